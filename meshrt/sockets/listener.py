@@ -6,6 +6,7 @@ import errno
 import socket
 import ssl
 from collections.abc import Callable
+from functools import partial
 from time import monotonic
 from typing import Any, Final
 
@@ -83,6 +84,9 @@ class Listener:
         self._stream = stream
         self._connected = connected
         self._tls = tls
+        # `accept` and the class `socket` wrap Python's C code in a tenth of the time for a request.
+        kind = socket.SocketType if tls is None else socket.socket
+        self._socket: Callable[[int], Any] = partial(kind, stream.family, stream.type, 0)
         stream.setblocking(False)
         # Inherited by the connections: an answer does not wait for more to be said.
         stream.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
@@ -92,7 +96,7 @@ class Listener:
         """Somebody has connected."""
         for _ in range(_ROUND):
             try:
-                stream, _address = self._stream.accept()
+                descriptor, _address = self._stream._accept()  # type: ignore[attr-defined]
             except BlockingIOError:
                 return
             except OSError as failure:
@@ -103,6 +107,7 @@ class Listener:
                     return
                 # That client has gone again.
                 continue
+            stream = self._socket(descriptor)
             stream.setblocking(False)
             if self._tls is None:
                 self._connected(stream)

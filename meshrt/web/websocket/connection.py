@@ -51,6 +51,9 @@ HANDSHAKE: Final = 5.0
 QUIET: Final = 30.0
 """Seconds between two pings."""
 
+# Python has room for so many bytes at hand; for more it asks the system, and gives back what is left.
+_LITTLE: Final = 448
+
 
 class Callbacks:
     """The functions of the program. `connect` takes the connection, or also the target and the
@@ -96,6 +99,7 @@ class WebSocketConnection(Connection):
 
     __slots__ = (
         "_decoder",
+        "_expected",
         "_inside",
         "_leaving",
         "_ping",
@@ -121,6 +125,8 @@ class WebSocketConnection(Connection):
         self.backlog = Backlog()
         self.departing = False
         self._decoder = Decoder()
+        # How many bytes are asked for where a message begins.
+        self._expected = _LITTLE
         # Whether a frame or message has begun to come.
         self._inside = False
         # The ping that was not answered yet.
@@ -145,7 +151,7 @@ class WebSocketConnection(Connection):
             return
         receive = self.receive
         try:
-            data = receive(CHUNK)
+            data = receive(self._expected)
         except BlockingIOError:
             return
         except OSError:
@@ -153,6 +159,8 @@ class WebSocketConnection(Connection):
             return
         text = short_text(data)
         if text is None:
+            if len(data) >= _LITTLE:
+                self._expected = CHUNK
             self.came(data)
             return
         process.awaiting = None
@@ -297,10 +305,20 @@ class WebSocketConnection(Connection):
         except UnicodeEncodeError:
             payload = text.encode("utf-8", "replace")
         size = len(payload)
-        if size < 126 and not binary:
-            self.send(SHORT_TEXT[size] + payload)
+        if size >= 126 or binary or self.unsent:
+            data = frame(BINARY if binary else TEXT, payload)
         else:
-            self.send(frame(BINARY if binary else TEXT, payload))
+            data = SHORT_TEXT[size] + payload
+            transmit = self.transmit
+            try:
+                sent = transmit(data)
+            except OSError:
+                # `send` meets it again, and knows what it means.
+                sent = 0
+            if sent == size + 2:
+                return True
+            data = data[sent:]
+        self.send(data)
         if self.unsent and not self.backlog.since:
             self._fall_behind()
         return self._events >= 0
