@@ -34,8 +34,11 @@ from meshrt.process import preemption, printing
 from meshrt.process.process import Process
 from meshrt.process.scheduler import PREEMPTED, QUEUE, ready, scheduler
 
-# Steps between two looks at Trio's I/O.
-_SLICE: Final = 512
+# The steps between two looks at timers and at Trio's I/O. To count them would make Ints.
+_SLICE: Final = (None,) * 512
+
+# Seconds between two turns of Trio's loop while no process waits for anything there.
+_SECLUDED: Final = 0.001
 
 # How many greenlets may block between two looks at Trio's I/O.
 _BLOCKS: Final = 32
@@ -43,11 +46,11 @@ _BLOCKS: Final = 32
 
 def work() -> None:
     """Step the processes that are runnable, some of them at most."""
-    pop = QUEUE.popleft
+    queue = QUEUE
     shared = scheduler
     try:
-        for _ in range(_SLICE):
-            shared.running = process = pop()
+        for _ in _SLICE:
+            shared.running = process = queue.popleft()
             out = process.out
             process.out = None
             # Python calls what was read from a slot faster than it calls the slot.
@@ -158,7 +161,7 @@ async def _dispatch() -> None:
     scheduler.hub = getcurrent()
     scheduler.worker = greenlet(_worker)
     scheduler.in_turn = in_turn
-    computed = monotonic()
+    computed = looked = monotonic()
     computing = False
     while True:
         scheduler.turn += 1
@@ -183,7 +186,9 @@ async def _dispatch() -> None:
             QUEUE.appendleft(scheduler.resumed)
             computing = True
         if QUEUE:
-            await cancel_shielded_checkpoint()
+            if now - looked > _SECLUDED or scheduler.needs_trio():
+                await cancel_shielded_checkpoint()
+                looked = now
             continue
         scheduler.resumed = None
         scheduler.check_lifetime()

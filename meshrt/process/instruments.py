@@ -11,11 +11,12 @@ more.
 from __future__ import annotations
 
 import os
+from collections import deque
 from typing import Any, Final
 
 from meshrt.output import write_error
 from meshrt.process.inspection import position
-from meshrt.process.mailbox import CLOSED, EMPTY, Mailbox
+from meshrt.process.mailbox import CLOSED, EMPTY
 from meshrt.process.process import DIRECT, Process
 from meshrt.process.scheduler import ready
 
@@ -23,7 +24,7 @@ _plain_send: Final = Process.send
 _most: int | None = None
 
 
-class WatchedMailbox(Mailbox):
+class WatchedMailbox(deque[Any]):
     """A mailbox that remembers: `last` is the message looked at last, once there is one."""
 
     __slots__ = ("last", "warned")

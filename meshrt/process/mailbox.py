@@ -2,8 +2,8 @@
 
 Most processes wait for their messages, which are then handed to them directly: so a process
 begins with `EMPTY`, an immutable empty tuple that any number of them share, and gets a
-`Mailbox` when a first message has to wait. (An empty deque takes 600 bytes.) A process that
-has ended has `CLOSED`, into which messages vanish.
+deque when a first message has to wait. (An empty one takes 600 bytes. It is of no subclass,
+whose methods Python would call more slowly.) A process that has ended has `CLOSED`, into which messages vanish.
 
 A selective receive takes out one message after the other until one matches, and puts back those
 that did not, in order: to look into the middle of a deque takes the longer, the more messages there
@@ -21,22 +21,17 @@ DOWN: Final = Atom("down")
 EXIT: Final = Atom("exit")
 
 
-class Mailbox(deque[Any]):
-    """A mailbox with at least one message so far."""
-
-    __slots__ = ()
-
-    def flush_down(self, ref: int) -> None:
-        """Remove the message that tells of the end of the process watched by `ref`."""
-        for at, message in enumerate(self):
-            if (
-                message.__class__ is tuple
-                and len(message) == 4
-                and message[0] is DOWN
-                and message[1] == ref
-            ):
-                del self[at]
-                return
+def flush_down(mailbox: deque[Any], ref: int) -> None:
+    """Remove the message that tells of the end of the process watched by `ref`."""
+    for at, message in enumerate(mailbox):
+        if (
+            message.__class__ is tuple
+            and len(message) == 4
+            and message[0] is DOWN
+            and message[1] == ref
+        ):
+            del mailbox[at]
+            return
 
 
 class _Closed(tuple[Any, ...]):
@@ -49,9 +44,6 @@ class _Closed(tuple[Any, ...]):
 
     def extend(self, messages: object) -> None:
         """Lose them."""
-
-    def flush_down(self, ref: int) -> None:
-        """There is nothing to remove."""
 
 
 EMPTY: Final[tuple[Any, ...]] = ()

@@ -14,27 +14,24 @@ if TYPE_CHECKING:
 
 
 class Names:
-    """A registry of processes by name."""
+    """A registry of processes by name. `held` has the names of each that has any."""
 
-    __slots__ = ("_by_name", "_of", "find")
+    __slots__ = ("_by_name", "find", "held")
 
     find: Callable[[str], Process | None]
 
     def __init__(self) -> None:
         self._by_name: dict[str, Process] = {}
-        self._of: dict[Process, dict[str, None]] = {}
+        self.held: dict[Process, dict[str, None]] = {}
         # The process of a name. C code, so that one who asks all the time can be interrupted.
         self.find = self._by_name.get
-
-    def __bool__(self) -> bool:
-        return bool(self._by_name)
 
     def register(self, name: str, process: Process) -> bool:
         """Give the living `process` the name; False if it is empty or taken."""
         if not name or name in self._by_name:
             return False
         self._by_name[name] = process
-        self._of.setdefault(process, {})[name] = None
+        self.held.setdefault(process, {})[name] = None
         return True
 
     def unregister(self, name: str) -> bool:
@@ -42,25 +39,25 @@ class Names:
         process = self._by_name.pop(name, None)
         if process is None:
             return False
-        held = self._of[process]
+        held = self.held[process]
         del held[name]
         if not held:
-            del self._of[process]
+            del self.held[process]
         return True
 
     def of(self, process: Process) -> list[str]:
         """The names of `process`, the oldest first."""
-        return list(self._of.get(process, ()))
+        return list(self.held.get(process, ()))
 
     def release(self, process: Process) -> None:
         """Free all names of `process`, which has ended."""
-        for name in self._of.pop(process, ()):
+        for name in self.held.pop(process, ()):
             del self._by_name[name]
 
     def clear(self) -> None:
         """Forget everything."""
         self._by_name.clear()
-        self._of.clear()
+        self.held.clear()
 
 
 NAMES = Names()

@@ -19,8 +19,8 @@ A message for a process in `receive` is the value of its `yield`: it never enter
 
 from __future__ import annotations
 
+from collections import deque
 from collections.abc import Callable, Generator, Sequence
-from itertools import count
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
@@ -28,7 +28,7 @@ from greenlet import getcurrent
 
 from meshrt.process.exit_signals import send_exit_signals
 from meshrt.process.links import Effect, by_request, from_link
-from meshrt.process.mailbox import CLOSED, DOWN, EMPTY, EXIT, Mailbox
+from meshrt.process.mailbox import CLOSED, DOWN, EMPTY, EXIT, flush_down
 from meshrt.process.monitors import Monitors
 from meshrt.process.names import NAMES
 from meshrt.process.pid import Pid
@@ -189,7 +189,7 @@ class Process(Pid):
             try:
                 self.mailbox.append(message)
             except AttributeError:
-                self.mailbox = Mailbox((message,))
+                self.mailbox = deque((message,))
 
     def send_all(self, messages: tuple[Any, ...]) -> None:
         """`send` each of them."""
@@ -200,7 +200,7 @@ class Process(Pid):
             self.mailbox.extend(messages)
         except AttributeError:
             if messages:
-                self.mailbox = Mailbox(messages)
+                self.mailbox = deque(messages)
 
     def breathe(self) -> bool:
         """`yield` the result to let all others go on first: the budget is used up."""
@@ -217,7 +217,7 @@ class Process(Pid):
         """That `receive` is over: the messages wait again, before those that came since."""
         self.passed = ()
         if self.mailbox is EMPTY:
-            self.mailbox = Mailbox(passed)
+            self.mailbox = deque(passed)
         else:
             self.mailbox.extendleft(reversed(passed))
 
@@ -487,8 +487,7 @@ class Process(Pid):
             # No message can have come of it yet.
             target.demonitor(ref, self)
             return True
-        if self.mailbox:
-            self.mailbox.flush_down(ref)
+        flush_down(self.mailbox, ref)
         return False
 
     def monitor(self, ref: int, watcher: Pid) -> None:
@@ -535,7 +534,7 @@ class Process(Pid):
         self.waiting = False
         self.pending = None
         PROCESSES.pop(self.number, None)
-        if NAMES:
+        if NAMES.held:
             NAMES.release(self)
         if self._callbacks is not None:
             callbacks, self._callbacks = self._callbacks, None
@@ -557,23 +556,6 @@ def dead(number: int) -> Process:
 
 
 NULL_PID: Final = dead(0)
-
-_numbers = count(1)
-
-
-def new_process(entry: Callable[..., Any], arguments: tuple[Any, ...]) -> Process:
-    """A process that will run `entry(process, *arguments)`, with the next number."""
-    number = next(_numbers)
-    process = PROCESSES[number] = Process(number, (entry, arguments))
-    return process
-
-
-def restart_numbers() -> None:
-    """Number from 1 again, for a new program."""
-    global _numbers
-    PROCESSES.clear()
-    NAMES.clear()
-    _numbers = count(1)
 
 
 def local(number: int) -> Process:

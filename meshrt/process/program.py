@@ -27,11 +27,11 @@ from meshrt.output import write_error
 from meshrt.panics import report
 from meshrt.process import aside, preemption, printing
 from meshrt.process.dispatcher import dispatch
-from meshrt.process.process import PROCESSES, restart_numbers
+from meshrt.process.process import PROCESSES
 from meshrt.process.reason import KILLED, PROGRAM_END, Reason
 from meshrt.process.scheduler import scheduler
 from meshrt.process.seat import TERMINATE_SECONDS, admit
-from meshrt.process.spawning import spawn
+from meshrt.process.spawning import restart_numbers, spawn
 from meshrt.stack import allow_recursion
 
 # How deep processes may recurse, in calls.

@@ -207,6 +207,10 @@ class Scheduler:
         """What `at_shutdown` was given."""
         return self._shutdown_hooks
 
+    def needs_trio(self) -> bool:
+        """Whether a process may be waiting for something that a turn of Trio's loop brings."""
+        return bool(self.starting or self.operations or self._holds or self.sockets or self.ending)
+
     def quiet(self) -> bool:
         """Whether all processes are in a `receive` that only a message from another process
         could end: nothing is runnable, sleeping, in a timed wait, or in a Trio operation. The call

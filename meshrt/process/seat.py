@@ -100,7 +100,11 @@ class Seat:
                     pending.kind == "killed" or not hasattr(entry, "mesh_terminates")
                 ):
                     raise ExitSignal(pending)
-                result = entry(process, *arguments)
+                # Unpacking costs more than the rest of the call.
+                if len(arguments) == 1:
+                    result = entry(process, arguments[0])
+                else:
+                    result = entry(process, *arguments)
                 if result.__class__ is GENERATOR:
                     self.step = process.step = result.send
                     result = yield from result
@@ -131,7 +135,9 @@ class Seat:
             del entry, arguments
             result = self.result = None
             process.exit_reason = reason
-            process.stop_timer()
+            if reason is not NORMAL:
+                # It may have been in a `receive`.
+                process.stop_timer()
             if process.on_terminate is not None and reason is not KILLED:
                 yield from terminate(process)
             process.close()
@@ -140,7 +146,7 @@ class Seat:
             self.process = process = None
             scheduler.pool.append(self)
             resumed = yield
-            if resumed.__class__ is outcome.Error:
+            if resumed is not None and resumed.__class__ is outcome.Error:
                 # Cancelled while it was in the pool, so it is Trio that resumes it.
                 resumed.unwrap()
             process = self.process

@@ -398,13 +398,16 @@ def serve(me: Process, server: Server) -> Generator[Any, Any, None]:
                 server.state = yield from other(me, server.state, message)
             continue
         handler = message.handler
+        function = handler.function
+        arguments = message.arguments
         # Unpacking costs more than the rest of the call of a small handler.
-        if len(message.arguments) == 1:
-            result = handler.function(me, server.state, message.arguments[0])
-        elif message.arguments:
-            result = handler.function(me, server.state, *message.arguments)
+        if len(arguments) == 1:
+            result = function(me, server.state, arguments[0])
+        elif arguments:
+            result = function(me, server.state, *arguments)
         else:
-            result = handler.function(me, server.state)
+            result = function(me, server.state)
+        del arguments
         if handler.suspends:
             result = yield from result
         caller = message.caller

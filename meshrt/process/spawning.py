@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from itertools import count
 from types import CodeType
 from typing import Any, Final
 
-from meshrt.process.process import Process, current, new_process
+from meshrt.process.names import NAMES
+from meshrt.process.process import PROCESSES, Process, current
 from meshrt.process.reason import PROGRAM_END
 from meshrt.process.scheduler import ready, scheduler
 from meshrt.process.suspending import Suspending
@@ -18,6 +20,19 @@ FUNCTIONS: Final[dict[tuple[str, int], tuple[Callable[..., Any], str, str]]] = {
 # What the start function of a supervisor's child has started so far, by the supervisor: nobody
 # else knows of these processes until it has returned.
 STARTED: Final[dict[Process, list[Process]]] = {}
+
+
+_numbers = count(1)
+_new = object.__new__
+_initialise = Process.__init__
+
+
+def restart_numbers() -> None:
+    """Number from 1 again, for a new program."""
+    global _numbers
+    PROCESSES.clear()
+    NAMES.clear()
+    _numbers = count(1)
 
 
 def register_functions(
@@ -40,7 +55,10 @@ def terminating(entry: Callable[..., Any]) -> Callable[..., Any]:
 def spawn(entry: Callable[..., Any], *arguments: Any) -> Process:
     """Start a process that runs the actor `entry(process, *arguments)`. It may be sent to at
     once."""
-    process = new_process(entry, arguments)
+    number = next(_numbers)
+    # To call the class takes longer: C code would stand between this function and that.
+    process = PROCESSES[number] = _new(Process)
+    _initialise(process, number, (entry, arguments))
     if STARTED and scheduler.running in STARTED:
         STARTED[scheduler.running].append(process)
     if scheduler.ending:

@@ -5,12 +5,12 @@ No test here measures time: it sees to it that nobody searches.
 
 from __future__ import annotations
 
+from collections import deque
 from collections.abc import Callable
 from typing import Any
 
 import pytest
 
-from meshrt.process.mailbox import Mailbox
 from meshrt.process.names import Names
 from meshrt.process.process import dead
 from meshrt.process.restart_rules import Child, Limit, Supervision
@@ -85,8 +85,9 @@ def _forbidden(*_what: object) -> None:
 def test_a_selective_receive_takes_messages_from_the_ends(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    for name in ("__getitem__", "__delitem__", "insert", "remove", "index", "flush_down"):
-        monkeypatch.setattr(Mailbox, name, _forbidden, raising=False)
+    methods = dict.fromkeys(("__getitem__", "__delitem__", "insert", "remove", "index"), _forbidden)
+    monkeypatch.setattr("meshrt.process.process.deque", type("Ends", (deque,), methods))
+    monkeypatch.setattr("meshrt.process.process.flush_down", _forbidden)
     ran = program("""
 def main(me):
     for number in range(5):

@@ -1,11 +1,12 @@
 from __future__ import annotations
 
 import heapq
+from collections import deque
 
 from hypothesis import given
 from hypothesis import strategies as st
 
-from meshrt.process.mailbox import CLOSED, DOWN, Mailbox
+from meshrt.process.mailbox import CLOSED, DOWN, flush_down
 from meshrt.process.monitors import Monitors
 from meshrt.process.names import Names
 from meshrt.process.process import NULL_PID, Process, dead
@@ -15,10 +16,10 @@ from meshrt.process.timers import Timer, Timers
 class TestMailbox:
     def test_flush_removes_the_one_message_of_that_reference(self) -> None:
         down = (DOWN, 4, dead(9), "normal")
-        box = Mailbox([1, (DOWN, 3, dead(9), "normal"), down, "x"])
-        box.flush_down(4)
+        box = deque([1, (DOWN, 3, dead(9), "normal"), down, "x"])
+        flush_down(box, 4)
         assert list(box) == [1, (DOWN, 3, dead(9), "normal"), "x"]
-        box.flush_down(4)
+        flush_down(box, 4)
         assert len(box) == 3
 
     def test_a_closed_mailbox_loses_messages(self) -> None:
@@ -76,7 +77,7 @@ class TestNames:
         assert names.find("b") is process
         assert names.unregister("b")
         names.release(process)
-        assert not names
+        assert not names.held
 
     def test_names_are_case_sensitive(self) -> None:
         names = Names()
