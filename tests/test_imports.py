@@ -152,7 +152,7 @@ FLOORS = {
             "dictionaries",
             "matching",
         ),
-        "loops",
+        *("loops", "ownership"),
         *("expressions", "definitions", "module"),
     ),
     "meshc.bindings": (

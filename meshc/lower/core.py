@@ -22,9 +22,11 @@ from typing import Any, NamedTuple
 
 from meshc.effects import Effects, Unit
 from meshc.lower.python.exports import Exports, Key, plan
-from meshc.lower.python.expressions import is_stable
+from meshc.lower.python.expressions import all_names, is_stable
 from meshc.lower.python.names import Globals, Locals
-from meshc.lower.python.nodes import Python
+from meshc.lower.python.nodes import KEY_IN, KEYED, Python
+from meshc.lower.python.plain_types import has_plain_keys
+from meshc.lower.python.rewriting import replace
 from meshc.modules.naming import python_name
 from meshc.ranges.analysis import Ranges
 from meshc.ranges.intervals import Interval
@@ -32,7 +34,7 @@ from meshc.source import Span
 from meshc.syntax import tree
 from meshc.types.environment.refs import ActorRef, Dictionary, FunctionRef, Passed, Ref, StructRef
 from meshc.types.terms.term import TCon, TVar, Type
-from meshc.types.typed import TypedModule
+from meshc.types.typed import Function, TypedModule
 from meshrt.library import LibraryFunction
 
 Statements = list[ast.stmt]
@@ -92,6 +94,8 @@ class ModuleContext:
     )
     """Calls of functions that give an Option or a Result by one expression: who takes that apart may
     write the expression out (`meshc.lower.library_bodies`)."""
+    value_types: dict[ast.expr, Type | None] = field(default_factory=dict)
+    """The types of expressions that have been lowered."""
     positions: dict[ast.expr, Interval] = field(default_factory=dict)
     """Between which bounds the indices of lists lie."""
     standing_in: list[tree.Block] = field(default_factory=list)
@@ -119,6 +123,34 @@ class ModuleContext:
         if module == self.typed.name:
             return name
         return self.names.import_name(python_name(module), name)
+
+    def imported(self, module: str, key: Key) -> str | None:
+        """As `definition`; None if no code has named it."""
+        name = self.exports(module).names[key]
+        return (
+            name
+            if module == self.typed.name
+            else self.names.imports.get((python_name(module), name))
+        )
+
+    def private_functions(self) -> dict[str, Function]:
+        """Those that no code calls but this module's, by their Python names."""
+        return {
+            self.own.names["fn", function.name, function.arity]: function
+            for function in self.typed.functions
+            if function.is_private
+        }
+
+    def has_impl(self, trait: str) -> bool:
+        """Whether the program has an impl of a trait of the language, for whatever type."""
+        modules = self.effects.modules.values()
+        return any(impl.trait == trait for module in modules for impl in module.impls)
+
+    def reopened(self, function: ast.FunctionDef) -> Lowerer:
+        """The state with which a finished function gets more code."""
+        names = Locals(self.names, None)
+        names.used = all_names(function)
+        return Lowerer(self, names, None, False)
 
     def in_cycle(self, ref: object) -> bool:
         """Whether `ref` is one of the functions that become one loop."""
@@ -205,6 +237,8 @@ class Lowerer:
             result = self.py.name(name)
         if node in self.module.typed.bodies:
             result = self.py.attribute(result, "body")
+        else:
+            self.module.value_types[result] = self.types.get(node)
         self.py.back(before)
         return result
 
@@ -273,7 +307,9 @@ class Lowerer:
             return value
         name = self.names.claim(hint)
         out.append(self.py.assign(name, value))
-        return self.py.name(name)
+        local = self.py.name(name)
+        self.module.value_types[local] = self.type_of(value)
+        return local
 
     def named(self, value: ast.expr, hint: str = "value") -> tuple[ast.expr, ast.expr]:
         """`value`, to be evaluated first, and what stands for it from then on in the same expression."""
@@ -324,8 +360,19 @@ class Lowerer:
     def ref(self, node: tree.Node) -> Ref | None:
         return self.refs.get(node)
 
-    def type_of(self, node: tree.Node) -> Type | None:
+    def type_of(self, node: tree.Node | ast.expr) -> Type | None:
+        if isinstance(node, ast.AST):
+            return self.module.value_types.get(node)
         return self.types.get(node)
+
+    def keyed(self, value: ast.expr) -> ast.expr:
+        """A call of a method, or an `in`, marked if it is about a table whose keys are plain."""
+        match value:
+            case ast.Call(ast.Attribute(table) as method) if has_plain_keys(self.type_of(table)):
+                return replace(value, func=KEYED(**vars(method)))
+            case ast.Compare(_, [ast.In()], [table]) if has_plain_keys(self.type_of(table)):
+                return replace(value, ops=[KEY_IN()])
+        return value
 
     def passed(self, node: tree.Node) -> Sequence[Passed | None]:
         """What `node` passes for the dictionary parameters of the function that it means."""
@@ -333,9 +380,7 @@ class Lowerer:
 
     def type_name(self, node: tree.Node | ast.expr) -> str | None:
         """The name of a node's type if that is one of the language; None for any other."""
-        if isinstance(node, ast.AST):
-            return None
-        type_ = self.types.get(node)
+        type_ = self.type_of(node)
         return type_.name if isinstance(type_, TCon) and type_.module is None else None
 
     def runtime(self, module: str, name: str) -> str:

@@ -37,7 +37,7 @@ _EXPRESSIONS = (
 _OPEN = ("__class__", "_0")
 """Attributes that emitted code may use although they begin with `_`."""
 
-_LONGEST = 24
+_LONGEST = 26
 """Nodes, without contexts and operators: a longer expression is not easier to read than a call."""
 
 _ORDERS = {type_: FLOAT_COMPARISONS[op] for op, type_ in (
@@ -130,7 +130,7 @@ def gone_through(f: Lowerer, items: ast.expr) -> ast.expr:
         return items
 
 
-def _made(f: Lowerer, items: ast.expr) -> ast.expr | None:
+def _made_list(f: Lowerer, items: ast.expr) -> ast.expr | None:
     """How a library function makes a list, if it only does that: `List.adopt(list(text))` for `String.chars(text)`."""
     call = f.module.library_calls.get(items)
     body = _body_of(*call) if call is not None else None
@@ -168,6 +168,12 @@ def opened(f: Lowerer, value: ast.expr) -> Opened | None:
         return None
     then, orelse = _variant(expression.body), _variant(expression.orelse)
     return None if then is None or orelse is None else Opened(expression.test, then, orelse)
+
+
+def made(f: Lowerer, variant: Variant) -> ast.expr:
+    """The value itself."""
+    name = f.py.name(f.runtime("meshrt.values", variant.name))
+    return name if variant.payload is None else f.py.call(name, [variant.payload])
 
 
 def _variant(value: ast.expr) -> Variant | None:
@@ -255,8 +261,7 @@ def _placed(f: Lowerer, node: Any, given: Given) -> Any:
     if isinstance(node, ast.Name):
         argument = given.get(node.id)
         if isinstance(argument, Variant):
-            made = f.py.name(f.runtime("meshrt.values", argument.name))
-            return made if argument.payload is None else f.py.call(made, [argument.payload])
+            return made(f, argument)
         if argument is not None:
             if isinstance(argument, ast.NamedExpr):
                 given[node.id] = f.py.name(argument.target.id)
@@ -294,13 +299,13 @@ def _placed(f: Lowerer, node: Any, given: Given) -> Any:
     function = fields.get("func")
     if kind is ast.Call and isinstance(function, METHOD) and function.attr == "to_python":
         # A list that has just been made of a Python list.
-        items = as_python(_made(f, function.value) or function.value)
+        items = as_python(_made_list(f, function.value) or function.value)
         if items is not function.value:
             return items
     if isinstance(node, ast.expr):
         fields |= f.py.place
     # What a comparison of Floats gives is not the opposite of the opposite comparison.
-    return _ORDERS.get(kind, kind)(**fields)
+    return f.keyed(_ORDERS.get(kind, kind)(**fields))
 
 
 def _known(test: ast.AST, given: Given) -> bool | None:

@@ -6,6 +6,7 @@ import ast
 
 from meshc.effects import Effects
 from meshc.lower.core import DISCARD, Cycle, Lowerer, ModuleContext, Statements
+from meshc.lower.definitions.bare_results import return_bare
 from meshc.lower.definitions.services import service
 from meshc.lower.definitions.supervisors import supervisor
 from meshc.lower.definitions.types import struct, sum_type
@@ -24,6 +25,7 @@ from meshc.lower.expressions.entries import entry_of, wire_name
 from meshc.lower.expressions.functions import actor, function
 from meshc.lower.json.decoders import derived_functions
 from meshc.lower.loops.cycles import cycle_name, cycles, joined
+from meshc.lower.ownership.in_place import change_in_place
 from meshc.lower.python.exports import bound_names, plan
 from meshc.lower.python.names import Locals
 from meshc.lower.python.nodes import Python
@@ -91,6 +93,8 @@ def lower(typed: TypedModule, effects: Effects, *, measured: bool = False) -> as
     if typed.name == "Main":
         body += _start(module)
     constants = [python.assign(alias, value) for alias, value in module.constants.values()]
+    change_in_place(module, [*constants, *body])
+    return_bare(module, [*constants, *body])
     head: Statements = [python.assign("__mesh__", python.constant(typed.name))]
     head += _imports(module, [*constants, *body])
     travelling = _travelling(module, body)

@@ -84,10 +84,8 @@ class _Analysis(Walk):
         self._functions: dict[Key, _Function] = {}
         used, calls = self._uses()
         for function in module.functions:
-            first = function.clauses[0]
             key = (function.name, function.arity)
-            is_open = function.public or first.cluster is not None or function.name == "main"
-            outer = self._unit(key, is_open=is_open or key in used)
+            outer = self._unit(key, is_open=not function.is_private or key in used)
             inner = self._unit(key, is_open=False) if key in calls[key] else None
             self._functions[key] = _Function(outer, inner)
         self._units = [_Unit(run) for run in self._others()]

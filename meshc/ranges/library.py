@@ -165,8 +165,8 @@ TAKES: dict[str, Takes] = {
     ),
     "List.group_by": Takes(2, 1, "both"),
     "List.sort": Takes(2, 2, "items"),
-    **dict.fromkeys(("List.any", "List.all"), Takes(2, 1, "")),
-    **dict.fromkeys(("List.reduce", "reduce"), Takes(3, 1, "accumulator")),
+    **dict.fromkeys(("List.any", "List.all", "Iter.any", "Iter.all"), Takes(2, 1, "")),
+    **dict.fromkeys(("List.reduce", "Iter.reduce", "reduce"), Takes(3, 1, "accumulator")),
     "Range.map": Takes(2, 1, "results"),
     "Range.filter": Takes(2, 1, "items"),
 }

@@ -8,10 +8,12 @@ at `x` first.
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
-from meshc.types.environment.refs import FunctionRef
-from meshc.types.terms.term import TVar, Type, free_variables, substitute
+from meshc.syntax import tree
+from meshc.types.environment.refs import FunctionRef, LibraryRef, MethodRef, OpenRef, Ref
+from meshc.types.terms.term import TCon, TVar, Type, free_variables, substitute
 from meshc.types.typed import TypedModule
 
 
@@ -19,10 +21,23 @@ def specialised(typed: TypedModule) -> TypedModule:
     """The module with the types that its private functions are used at. It is equal in all else, and
     shares that."""
     known = _known(typed, _candidates(typed))
-    if not known:
-        return typed
-    types = {node: substitute(type_, known) for node, type_ in typed.types.items()}
-    return replace(typed, types=types)
+    types = typed.types
+    if known:
+        types = {node: substitute(type_, known) for node, type_ in types.items()}
+    return replace(typed, types=types, refs=typed.refs | dict(_decided(typed.refs, types)))
+
+
+def _decided(
+    refs: Mapping[tree.Node, Ref], types: Mapping[tree.Node, Type]
+) -> Iterator[tuple[tree.Node, Ref]]:
+    """The methods that were left to the class of a value whose type has become known."""
+    for node, ref in refs.items():
+        match node, ref:
+            case tree.Field(object=receiver), MethodRef(OpenRef(functions=functions, traits=())):
+                type_ = types.get(receiver)
+                for name, function in functions:
+                    if isinstance(type_, TCon) and (type_.module, type_.name) == (None, name):
+                        yield node, MethodRef(LibraryRef(function))
 
 
 def _candidates(typed: TypedModule) -> set[TVar]:

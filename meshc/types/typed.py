@@ -40,6 +40,11 @@ class Function:
     scheme: Scheme
     dictionaries: tuple[Dictionary, ...] = ()
 
+    @property
+    def is_private(self) -> bool:
+        """Whether nothing calls it that its module does not hand it to."""
+        return not (self.public or self.clauses[0].cluster is not None or self.name == "main")
+
 
 @dataclass(slots=True, eq=False)
 class GenericLet:

@@ -96,15 +96,28 @@ class Regex:
         result: T = ASIDE.call(how, text, *more)
         return result
 
+    def _quick_form(self, text: str) -> Compiled | None:
+        """What searches a line of ASCII, where the spans that RE2 gives are right as they are."""
+        forms = self._forms or self._compiled()
+        is_short = forms.positions * len(text) <= _QUICKLY_SEARCHED
+        return forms.for_ascii if is_short and forms.numbers is None and text.isascii() else None
+
     # -- what programs do
 
     def is_match(self, text: str) -> bool:
         """Whether the pattern matches anywhere in the text."""
-        return self._search(self._is_match, text)
+        form = self._quick_form(text)
+        if form is None:
+            return self._search(self._is_match, text)
+        return search(form, text.encode(), 0) is not None
 
     def captures(self, text: str) -> list[str] | None:
         """The leftmost match and its groups, empty where a group took no part."""
-        return self._search(self._captures, text)
+        form = self._quick_form(text)
+        if form is None:
+            return self._search(self._captures, text)
+        spans = search(form, text.encode(), 0)
+        return None if spans is None else [text[start:stop] for start, stop in spans]
 
     def find_all(self, text: str) -> list[str]:
         """Every match."""

@@ -6,6 +6,7 @@ from _collections import _count_elements, defaultdict  # type: ignore[import-not
 
 from meshrt.library import mesh
 from meshrt.values import List, Map, Panic, Set, equal
+from meshrt.values.list import view
 from meshrt.values.pieces import PIECE, keyed
 from meshrt.values.plain import are_plain
 
@@ -136,7 +137,7 @@ def windows(items: List, size: int) -> List:
     _check("List.windows", size)
     values = items.to_python()
     # They share the elements.
-    return List.adopt([List(values, at, at + size) for at in range(len(values) - size + 1)])
+    return List.adopt([view(values, at, at + size) for at in range(len(values) - size + 1)])
 
 
 @mesh("List.unzip", "(List<(A, B)>) -> (List<A>, List<B>)")

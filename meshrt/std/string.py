@@ -334,10 +334,11 @@ def split_once(text: str, separator: str) -> Variant:
 
     Example: String.split_once("k=v=w", "=") == Some(("k", "v=w"))
     """
-    if not separator:
-        return Some(("", text))
-    before, found, behind = text.partition(separator)
-    return Some((before, behind)) if found else NONE
+    return (
+        Some((text[:at], text[at + len(separator) :]))
+        if (at := text.find(separator)) >= 0
+        else NONE
+    )
 
 
 @mesh("String.index_of", "(String, String) -> Option<Int>")
@@ -346,8 +347,7 @@ def index_of(text: str, part: str) -> Variant:
 
     Example: String.index_of("añb", "b") == Some(2)
     """
-    at = text.find(part)
-    return Some(at) if at >= 0 else NONE
+    return Some(at) if (at := text.find(part)) >= 0 else NONE
 
 
 @mesh("String.at", "(String, Int) -> Option<String>")

@@ -92,6 +92,16 @@ EQUAL = EqualVariant()
 GREATER = GreaterVariant()
 
 
+def as_option(outcome: Any) -> Variant:
+    """The Option for what a function gives that returns a value as it is, or `NONE`."""
+    return NONE if outcome is NONE else Some(outcome)
+
+
+def as_result(outcome: Any) -> Variant:
+    """The Result for what a function gives that returns a value as it is, or an `Err`."""
+    return outcome if outcome.__class__ is Err else Ok(outcome)
+
+
 def compare(a: Any, b: Any) -> Variant:
     """`LESS`, `EQUAL` or `GREATER`."""
     result = order(a, b)

@@ -21,7 +21,8 @@ Emitted code subclasses them:
     Eof = EofVariant()
 
 `mesh_shape` is a digest of the types of the parts, if there are any. Making the class prepares its `mesh_parts` (see `meshrt.values.structure`) and enters it in
-`TYPES`. Values are never changed after `__init__`.
+`TYPES`. Values are never changed after `__init__`, as far as anybody can tell: emitted code changes those of
+which it is the only owner.
 """
 
 from __future__ import annotations
@@ -144,7 +145,12 @@ class _Composite:
         return not self == other
 
     def __hash__(self) -> int:
-        return structural_hash(self)
+        cls = self.__class__
+        parts = cls.mesh_parts(self)
+        for part in parts:
+            if part.__class__ not in LEAVES:
+                return structural_hash(self)
+        return hash((cls, parts))
 
     def __repr__(self) -> str:
         from meshrt.values.text import inspect
@@ -193,6 +199,7 @@ class Variant(_Composite):
             cls.mesh_display_layout = (cls.mesh_name,)
             only: Any = object.__new__(cls)
             cls.__new__ = lambda _cls: only  # type: ignore[assignment, method-assign]
+            cls.__hash__ = object.__hash__  # type: ignore[method-assign]
         cls.mesh_debug_layout = cls.mesh_display_layout
         variants = TYPES.setdefault(cls.mesh_type, {})
         if not isinstance(variants, dict):
@@ -226,11 +233,11 @@ def implement(mesh_type: str, trait: str, methods: dict[str, Callable[..., Any]]
             target.mesh_inspect = staticmethod(methods["inspect"])
         elif trait == "Hash":
             target.mesh_hash = staticmethod(methods["hash"])
+            target.__hash__ = structural_hash
             OWN_EQUALITY.add(cls)
         elif trait == "Eq":
             target.mesh_pairs = _pairs_by(methods["eq"])
             target.__eq__ = equal
-            target.__hash__ = structural_hash
             OWN_EQUALITY.add(cls)
         elif trait == "Ord":
             target.mesh_order = staticmethod(_order_by(methods))

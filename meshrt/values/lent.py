@@ -24,10 +24,12 @@ class Lent:
         self._left = len(table) >> 4
 
     def get(self, key: Any, default: Any) -> Any:
-        return self.table.get(key, default) if self.own is None else self.own.get(key, default)
+        if self.own is None:
+            return (self.table.entries or self.table).get(key, default)
+        return self.own.get(key, default)
 
     def __contains__(self, key: Any) -> bool:
-        return key in (self.table if self.own is None else self.own)
+        return key in ((self.table.entries or self.table) if self.own is None else self.own)
 
     def __len__(self) -> int:
         return len(self.table if self.own is None else self.own)

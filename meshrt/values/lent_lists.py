@@ -123,6 +123,6 @@ class LentDeque:
 
     def closed(self) -> List:
         """The Mesh list; the deque is given up."""
-        from meshrt.values.list import List
+        from meshrt.values.list import view
 
-        return List(self._items, self._start, self._stop)
+        return view(self._items, self._start, self._stop)

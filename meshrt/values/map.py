@@ -9,7 +9,7 @@ from meshrt.values.ownership import OWNED, references
 from meshrt.values.panic import Panic
 from meshrt.values.pieces import mapped
 from meshrt.values.plain import is_plain
-from meshrt.values.structure import equal
+from meshrt.values.structure import OWN_EQUALITY, equal
 from meshrt.values.table import Table
 from meshrt.values.text import display
 
@@ -48,10 +48,11 @@ class Map(Table):
     @transparent
     def __getitem__(self, key: Any) -> Any:
         """The value under `key`; a panic if there is none, which Python code may take for its KeyError."""
-        if key.__class__ is str or key.__class__ is int:
+        cls = key.__class__
+        if cls is str or cls is int or (cls is tuple and not OWN_EQUALITY):
             # Most maps, without another call.
             try:
-                return self._entries[key]  # type: ignore[index]
+                return self.entries[key]  # type: ignore[index]
             except (KeyError, TypeError):
                 # It is not there, or this is an older version.
                 pass
@@ -66,7 +67,7 @@ class Map(Table):
         caller gives this version up."""
         before = self.get(key, ABSENT)
         value = initial if before is ABSENT else function(before)
-        entries = self._entries or self.entries()
+        entries = self.entries or self.own_entries()
         # The function may have got hold of the map.
         if references(self) == OWNED and key.__class__ in (str, int):
             self._change_in_place(entries, key, value)
@@ -76,7 +77,7 @@ class Map(Table):
     def with_values(self, values: list[Any]) -> Map:
         """This map with other values under its keys, in their order."""
         table = self._fresh()
-        entries = table.entries()
+        entries = table.own_entries()
         entries.update(zip(entries, values, strict=True))
         return table
 

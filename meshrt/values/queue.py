@@ -42,6 +42,16 @@ class Queue:
         rest.items = self.items.tail()
         return rest
 
+    def push_in_place(self, item: Any) -> Queue:
+        """`push`, by the only owner."""
+        self.items = self.items.append_in_place(item)
+        return self
+
+    def rest_in_place(self) -> Queue:
+        """`rest`, by the only owner."""
+        self.items.start += 1
+        return self
+
     def deque(self) -> Any:
         """As `List.deque`."""
         return self.items.deque()

@@ -19,6 +19,8 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
+_put = Table.put
+
 
 class Set(Table):
     """An immutable Mesh set: a table whose values are None. `Set()` is empty; fill it with `add` or
@@ -39,16 +41,12 @@ class Set(Table):
 
     def put(self, item: Any, value: None = None) -> Set:
         """This set with `item`, which keeps its place if it is there."""
-        return self if item in self else Table.put(self, item, None)
+        return self if self.__contains__(item) else _put(self, item, None)
 
     add = put
 
     add_owned = Table.put_owned
     """`add`, where the caller gives this version up (`meshrt.values.ownership`)."""
-
-    def remove(self, item: Any) -> Set:
-        """This set without `item`."""
-        return self.delete(item)
 
     def union(self, other: Set) -> Set:
         """The elements of this set, then the new ones of `other`."""

@@ -36,6 +36,7 @@ from itertools import chain, filterfalse, islice
 
 from meshrt.values.history import ABSENT, History
 from meshrt.values.interruption import interruptible, passing, transparent
+from meshrt.values.lent import Lent
 from meshrt.values.ownership import OWNED, references
 from meshrt.values.pieces import PIECE, mapped
 from meshrt.values.plain import are_plain
@@ -48,7 +49,6 @@ if TYPE_CHECKING:
 
     from meshrt.values.computed_keys import Token
     from meshrt.values.history import Change
-    from meshrt.values.lent import Lent
 
 # Up to so many entries are copied with every change: as quick as a change that can be undone.
 _SMALL = 12
@@ -66,16 +66,18 @@ _new = object.__new__
 class Table:
     """An immutable table. The constructor takes over a dict whose keys are plain and no NaN."""
 
-    __slots__ = ("_change", "_entries", "_history", "_next")
+    __slots__ = ("_change", "_history", "_next", "entries")
 
-    _entries: dict[Any, Any] | None
-    """None in an older version."""
+    entries: dict[Any, Any] | None
+    """None in an older version. Emitted code looks plain keys up in it, with no call in between: another
+    process might take the dict away meanwhile. It changes it where it is the only owner of a table that never
+    had other versions."""
     _history: History | None
     _next: Any  # Of the same class.
     _change: Change
 
     def __init__(self, entries: dict[Any, Any] | None = None) -> None:
-        self._entries = {} if entries is None else entries
+        self.entries = {} if entries is None else entries
         self._history = None
 
     @classmethod
@@ -97,7 +99,7 @@ class Table:
     @transparent
     def _fill(self, pairs: Iterable[tuple[Any, Any]]) -> Self:
         """This table, which nobody else has yet, changed to have computed keys too."""
-        entries = self._entries or self.entries()
+        entries = self.entries or self.own_entries()
         for key, value in pairs:
             if key.__class__ in PLAIN or not is_computed(key):
                 entries[distinct(key)] = value
@@ -117,7 +119,7 @@ class Table:
             return number, self._find_among_plain(key)
         bucket = history.tokens.get(number)
         if bucket is not None:
-            entries = self._entries or self.entries()
+            entries = self.entries or self.own_entries()
             # What has been found there is true for good, whatever happens to the dict meanwhile.
             for token in [token for token in bucket if token in entries]:
                 if token.key is key or token.key == key:
@@ -126,7 +128,7 @@ class Table:
 
     def _find_among_plain(self, key: Any) -> Any:
         # A constant that was made before the module with the first such impl was imported.
-        return key if key in self.entries() else None
+        return key if key in self.own_entries() else None
 
     def _token(self, key: Any, number: int) -> Token:
         """A new token for a computed key."""
@@ -147,7 +149,7 @@ class Table:
         if not len(self):
             first = self.__class__()
             first._history = History({})
-            first.entries()[first._token(key, number)] = value
+            first.own_entries()[first._token(key, number)] = value
             return first
         if self._history is None or self._history.tokens is None:
             return self.from_pairs([*self.pairs(), (key, value)])
@@ -158,7 +160,7 @@ class Table:
         history = self._history
         owners = references(self)
         number, found = self._find(key)
-        entries = self._entries or self.entries()
+        entries = self.entries or self.own_entries()
         if (
             history is None
             or history.tokens is None
@@ -174,18 +176,18 @@ class Table:
 
     # ------------------------------------------------------------------ versions
 
-    def entries(self) -> dict[Any, Any]:
-        """The dict of this version, taken over if need be. Computed keys are tokens in it. `_entries or
-        entries()` is quicker."""
-        return self._taken_over() if self._entries is None else self._entries
+    def own_entries(self) -> dict[Any, Any]:
+        """The dict of this version, taken over if need be. Computed keys are tokens in it. `entries or
+        own_entries()` is quicker."""
+        return self._taken_over() if self.entries is None else self.entries
 
     def _taken_over(self) -> dict[Any, Any]:
         path: list[Any] = [self]
         version = self._next
-        while version._entries is None:
+        while version.entries is None:
             path.append(version)
             version = version._next
-        entries: dict[Any, Any] = version._entries
+        entries: dict[Any, Any] = version.entries
         history: History = version._history
         history.moves += len(path)
         if history.moves > 32 + len(entries):
@@ -193,15 +195,15 @@ class Table:
             entries, own = history.copied(entries)
             for older in reversed(path):
                 own.apply(entries, older._change)
-            self._entries = entries
+            self.entries = entries
             self._history = own
             del self._next, self._change
             return entries
         for older in reversed(path):
             version._change = history.apply(entries, older._change)
             version._next = older
-            version._entries = None
-            older._entries = entries
+            version.entries = None
+            older.entries = entries
             older._history = history  # Not what it was, if the dict has been copied since.
             del older._next, older._change
             version = older
@@ -220,12 +222,12 @@ class Table:
     def _successor(self, key: Any, value: Any) -> Self:
         """The version after the change, which it makes: it has the entries from now on. A computed key
         is given by its token; `value` is ABSENT to delete the key, which is there."""
-        entries = self._entries or self.entries()
+        entries = self.entries or self.own_entries()
         newer = _new(self.__class__)
         history = self._history
         if history is None:
             if len(entries) <= _SMALL:
-                newer._entries = entries = entries.copy()
+                newer.entries = entries = entries.copy()
                 newer._history = None
                 if value is ABSENT:
                     del entries[key]
@@ -239,12 +241,12 @@ class Table:
         most = 64 + 2 * len(entries)
         if made > most:
             fresh = self._fresh()
-            fresh._change_in_place(fresh.entries(), key, value)
+            fresh._change_in_place(fresh.own_entries(), key, value)
             history.changes = history.left = 0
             return fresh
         history.changes = most
         history.left = most - made
-        newer._entries = entries
+        newer.entries = entries
         newer._history = history
         if history.places is None:
             self._change = (key, entries.get(key, ABSENT), None)
@@ -252,7 +254,7 @@ class Table:
         else:
             self._change = history.apply(entries, (key, value, None))
         self._next = newer
-        self._entries = None
+        self.entries = None
         return newer
 
     def _change_in_place(self, entries: dict[Any, Any], key: Any, value: Any) -> None:
@@ -270,15 +272,10 @@ class Table:
     def open(self) -> dict[Any, Any] | Lent:
         """What a loop may change and read as a dict, if the caller gives this version up; its keys are
         plain. `closed` makes a table of it."""
-        entries = self.ordered()
+        entries = self.entries or self.own_entries()
         if references(self) == OWNED:
-            return entries
-        if len(entries) <= _SHORT:
-            return self.copied()
-        # Not at the top, because most programs have no such loops.
-        from meshrt.values.lent import Lent
-
-        return Lent(self)
+            return self.ordered()
+        return self.copied() if len(entries) <= _SHORT else Lent(self)
 
     @classmethod
     def closed(cls, entries: dict[Any, Any] | Lent) -> Self:
@@ -300,17 +297,17 @@ class Table:
         elif OWN_EQUALITY and key.__class__ not in PLAIN and is_computed(key):
             return self._put_computed(key, value)
         history = self._history
-        entries = self._entries
+        entries = self.entries
         if entries is None or history is None or history.places is not None or not history.left:
             return self._successor(key, value)
         # What that does, without the call and the questions.
         history.left -= 1
         newer = _new(self.__class__)
-        newer._entries = entries
+        newer.entries = entries
         newer._history = history
         self._change = (key, entries.get(key, ABSENT), None)
         self._next = newer
-        self._entries = None
+        self.entries = None
         entries[key] = value
         return newer
 
@@ -318,7 +315,7 @@ class Table:
     def put_owned(self, key: Any, value: Any = None) -> Self:
         """`put`, where the caller gives this version up (`meshrt.values.ownership`). An older
         version would refer to this one, so if nothing does, the entries are not shared."""
-        entries = self._entries or self.entries()
+        entries = self.entries or self.own_entries()
         if references(self) != OWNED:
             return self.put(key, value)
         if key.__class__ is float:
@@ -338,14 +335,16 @@ class Table:
             _, key = self._find(key)
             if key is None:
                 return self
-        elif key != key or key not in self.entries():
+        elif key != key or key not in (self.entries or self.own_entries()):
             return self
         return self._successor(key, ABSENT)
+
+    remove = delete
 
     @passing
     def delete_owned(self, key: Any) -> Self:
         """`delete`, where the caller gives this version up."""
-        entries = self._entries or self.entries()
+        entries = self.entries or self.own_entries()
         if references(self) != OWNED or (
             OWN_EQUALITY and key.__class__ not in PLAIN and is_computed(key)
         ):
@@ -359,6 +358,16 @@ class Table:
             if history.changes > 64 + 2 * len(entries):
                 # To go through a dict takes as long as it has ever been.
                 return self._fresh()
+        return self
+
+    def put_in_place(self, key: Any, value: Any = None) -> Self:
+        """`put` of a plain key, by the only owner of a table that never had other versions."""
+        self.entries[key] = value  # type: ignore[index]
+        return self
+
+    def delete_in_place(self, key: Any) -> Self:
+        """`delete`, likewise."""
+        self.entries.pop(key, None)  # type: ignore[union-attr]
         return self
 
     @interruptible  # What it has read of a table is a copy.
@@ -382,7 +391,7 @@ class Table:
 
     def is_plain(self) -> bool:
         """Whether C code finds the keys, and there are neither Floats nor tokens among them."""
-        entries = self._entries or self.entries()
+        entries = self.entries or self.own_entries()
         for key in entries:
             return are_plain((key,)) and (self._history is None or self._history.tokens is None)
         return True
@@ -391,7 +400,7 @@ class Table:
 
     def ordered(self) -> dict[Any, Any]:
         """The entries, in order of insertion; not to be changed. Computed keys are tokens."""
-        entries = self._entries or self.entries()
+        entries = self.entries or self.own_entries()
         history = self._history
         if history is not None and not history.sorted:
             history.sort(entries)
@@ -407,16 +416,16 @@ class Table:
             _, key = self._find(key)
             if key is None:
                 return default
-        return (self._entries or self.entries()).get(key, default)
+        return (self.entries or self.own_entries()).get(key, default)
 
     @passing
     def __contains__(self, key: Any) -> bool:
         if OWN_EQUALITY or key.__class__ is float:
             return self.get(key, ABSENT) is not ABSENT
-        return key in (self._entries or self.entries())
+        return key in (self.entries or self.own_entries())
 
     def __len__(self) -> int:
-        return len(self._entries or self.entries())
+        return len(self.entries or self.own_entries())
 
     def keys(self) -> list[Any]:
         """The keys in order, as a new Python list."""
@@ -434,7 +443,7 @@ class Table:
         """The keys that are in the other table, or are not, where both are plain."""
         # Copied first: to look into one version may take the dict away from the other.
         keys = self.keys()
-        found = other.entries().__contains__
+        found = other.own_entries().__contains__
         return list(filter(found, keys) if there else filterfalse(found, keys))
 
     def values(self) -> list[Any]:

@@ -108,7 +108,7 @@ def test_threads_share_no_collections(kinds: Any, mesh: Any) -> None:
     book.write("0", 1)
     assert book.page().entries["0"] == 1
     # A version that shares its dict loses it to the next one.
-    assert page.entries._entries == entries
+    assert page.entries.entries == entries
 
 
 def test_recursive_structs_in_pydantic(kinds: Any) -> None:

@@ -14,7 +14,8 @@ from meshc.lower.core import Lowerer, Statements, value_rule
 from meshc.lower.dictionaries.references import call_function
 from meshc.lower.library_bodies import gone_through
 from meshc.lower.loops.overflow_statements import unchecked
-from meshc.lower.python.expressions import is_stable
+from meshc.lower.python.expressions import is_quiet, is_stable
+from meshc.lower.python.rewriting import contains
 from meshc.ranges.intervals import (
     FULL,
     INT_MAX,
@@ -122,7 +123,11 @@ def _link(
 def _float(f: Lowerer, link: tree.Binary, left: ast.expr, right: ast.expr) -> ast.expr:
     op = link.op
     if op == "/" and not (isinstance(link.right, tree.Float) and link.right.value):
-        return f.py.call(f.runtime("meshrt.values", "float_divide"), [left, right])
+        divide = f.runtime("meshrt.values", "float_divide")
+        if not is_stable(left):
+            return f.py.call(divide, [left, right])
+        first, by = f.named(right, "divisor")
+        return f.py.choose(first, f.py.binary(left, op, by), f.py.call(divide, [left, by]))
     if op == "%":
         return f.py.call(f.runtime("meshrt.values", "float_remainder"), [left, right])
     return f.py.binary(left, op, right)
@@ -149,7 +154,7 @@ def _division(
     if b[1] > 0 and is_stable(right):
         # Most are positive, though nobody knows of these.
         checks = [] if b[0] > 0 else [py.compare(right, ">", py.constant(0))]
-        if fits(a) and is_stable(left):
+        if fits(a) and (is_stable(left) or (a[0] >= 0 and _is_short(left))):
             if a[0] < 0:
                 checks.insert(0, py.compare(left, ">=", py.constant(0)))
             unusual = py.call(f.runtime("meshrt.values", helper), [left, right])
@@ -161,6 +166,11 @@ def _division(
         return py.choose(usual, py.binary(py.name(name), floor, right), unusual)
     left = wrapped(f, left, a)
     return py.call(f.runtime("meshrt.values", helper), [left, right])
+
+
+def _is_short(value: ast.expr) -> bool:
+    """Whether a number may as well be written twice."""
+    return is_quiet(value) and not contains([value], (ast.IfExp, ast.NamedExpr))
 
 
 def is_zero_remainder(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr | None:
@@ -222,10 +232,12 @@ def unary(f: Lowerer, node: tree.Unary, out: Statements) -> ast.expr:
     return generic(f, "negate", [operand]) if is_open(f, node) else f.py.negative(operand)
 
 
-def of_ints(f: Lowerer, callee: tree.Expr, name: str, values: list[ast.expr]) -> ast.expr | None:
-    """`Math.min`, `max`, `abs` and `List.sum` where the numbers are Ints; None for all other calls."""
+def of_numbers(f: Lowerer, callee: tree.Expr, name: str, values: list[ast.expr]) -> ast.expr | None:
+    """`Math.min`, `max`, `abs` and `List.sum` of Ints, and `abs` of a Float; None for all other calls."""
     if name not in _OF_INTS:
         return None
+    if name == "Math.abs" and f.type_name(values[0]) == "Float":
+        return f.py.call("abs", values)
     type_ = f.type_of(callee)
     if not isinstance(type_, TFun) or type_.result != INT:
         return None

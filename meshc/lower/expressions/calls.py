@@ -25,18 +25,19 @@ from meshc.lower.dictionaries.references import (
     target,
 )
 from meshc.lower.dictionaries.zeros import by_result_type
-from meshc.lower.expressions.arithmetic import of_ints
+from meshc.lower.expressions.arithmetic import of_numbers
 from meshc.lower.expressions.entries import entry_of, wire_name
 from meshc.lower.expressions.functions import is_same
 from meshc.lower.expressions.literals import map_of
 from meshc.lower.foreign.names import runtime
 from meshc.lower.json.decoders import static_call
 from meshc.lower.json.encoders import ENCODING, encoding_call
-from meshc.lower.library_bodies import can_be_opened, written_out
+from meshc.lower.library_bodies import can_be_opened, made, opened, written_out
+from meshc.lower.loops.fresh_values import is_only_made
 from meshc.lower.loops.items import item_at
 from meshc.lower.loops.library_loops import inline_call
 from meshc.lower.loops.updates import update
-from meshc.lower.python.expressions import is_quiet, is_stable
+from meshc.lower.python.expressions import is_stable
 from meshc.lower.python.rewriting import as_python
 from meshc.syntax import tree
 from meshc.types.environment.declarations import ClusteredRoute
@@ -96,6 +97,8 @@ def pipe(f: Lowerer, node: tree.Pipe, out: Statements) -> ast.expr:
         value = _invoke(f, stage, callee, args, keywords, out)
         if stage is not node and stage in f.module.typed.bodies:
             value = f.py.attribute(value, "body")
+        else:
+            f.module.value_types[value] = f.type_of(stage)
         if i % 20 == 0:
             value = f.saved(value, out)
         f.py.back(before)
@@ -118,6 +121,8 @@ def _deliver(
     """Deliver what a call gives. An actor that ends by calling another one goes on as that."""
     if dest is RETURN and isinstance(f.ref(callee), ActorRef):
         out.append(f.py.return_(value))
+    elif dest is RETURN and (either := opened(f, value)) is not None:
+        f.finish(f.py.choose(either.test, made(f, either.then), made(f, either.orelse)), dest, out)
     else:
         f.finish(value, dest, out)
 
@@ -229,11 +234,6 @@ def _invoke(
     args = _with_receiver(f, callee, args)
     if isinstance(ref, MethodRef):
         ref = ref.target
-    if isinstance(ref, OpenRef) and not ref.traits:
-        # The type may have become known behind the call.
-        found_function = dict(ref.functions).get(f.type_name(args[0]) or "")
-        if found_function is not None:
-            ref = LibraryRef(found_function)
     if isinstance(ref, LocalRef):
         local = f.env[ref.name]
         values = _arguments(f, args, keywords, out)
@@ -276,11 +276,11 @@ def _invoke(
             return encoding_call(f, callee, values, out)
         special = by_result_type(f, ref.function.name, values, f.type_of(node), f.type_of(callee))
         if special is None:
-            special = of_ints(f, callee, ref.function.name, values)
+            special = of_numbers(f, callee, ref.function.name, values)
         if special is not None:
             return special
-        if ref.function.name == "Map.get_or" and isinstance(args[-1], tree.StructLiteral):
-            return _or_new(f, *values)
+        if ref.function.name == "Map.get_or":
+            return _or_default(f, *values)
         if ref.function.name == "List.get":
             f.module.positions[values[1]] = f.module.ranges.of(args[1])
             item = _item_of_literal(f, target(f, ref), *values)
@@ -321,13 +321,13 @@ def _item_of_literal(
     )
 
 
-def _or_new(f: Lowerer, table: ast.expr, key: ast.expr, default: ast.expr) -> ast.expr:
-    """`Map.get_or` with a struct, which is made only if the key is absent, unless that can be noticed."""
-    if not (isinstance(default, ast.Call) and all(map(is_quiet, default.args))):
-        return f.py.method(table, "get", [key, default])
+def _or_default(f: Lowerer, table: ast.expr, key: ast.expr, default: ast.expr) -> ast.expr:
+    """`Map.get_or`. A new value is made only if the key is absent, unless that can be noticed."""
+    if not (isinstance(default, ast.Call) and is_only_made(f, default)):
+        return f.keyed(f.py.method(table, "get", [key, default]))
     absent = f.py.name(f.runtime("meshrt.values", "ABSENT"))
     name = f.temporary("found")
-    found = f.py.walrus(name, f.py.method(table, "get", [key, absent]))
+    found = f.py.walrus(name, f.keyed(f.py.method(table, "get", [key, absent])))
     return f.py.choose(f.py.compare(found, "is not", absent), f.py.name(name), default)
 
 

@@ -16,14 +16,14 @@ from meshc.lower.core import (
 )
 from meshc.lower.dictionaries.references import call_function, target
 from meshc.lower.expressions.opened_cases import opened_case
-from meshc.lower.library_bodies import Opened, gone_through, opened
+from meshc.lower.library_bodies import Opened, gone_through, made, opened
 from meshc.lower.matching.choices import choose
 from meshc.lower.matching.decision_tree import Arm
 from meshc.lower.matching.one_by_one import take_apart
 from meshc.lower.python.expressions import contains_walrus, contains_yield
+from meshc.lower.python.outcomes import ERR, NONE, OK, SOME
 from meshc.syntax import tree
 from meshc.syntax.walk import children
-from meshc.types.environment.refs import VariantRef
 from meshc.types.terms.term import UNIT, TVar
 
 # ---------------------------------------------------------------- if
@@ -300,12 +300,13 @@ def try_(f: Lowerer, node: tree.Try, out: Statements) -> ast.expr:
         return _opened_try(f, node, taken, out)
     if not isinstance(result, ast.Name):
         result = _named(f, result, out, "result")
-    if f.type_name(node.operand) == "Option":
-        failed = py.compare(result, "is", target(f, _NONE))
+    is_option = f.type_name(node.operand) == "Option"
+    if is_option:
+        failed = py.compare(result, "is", target(f, NONE))
     else:
         failed = py.class_is(result, f.runtime("meshrt.values", "Err"))
-    _leave(f, node, failed, result, py.attribute(result, "_0"), out)
-    return py.attribute(result, "_0")
+    _leave(f, node, failed, result, py.field(result, "_0", ERR), out)
+    return py.field(result, "_0", SOME if is_option else OK)
 
 
 def _opened_try(f: Lowerer, node: tree.Try, taken: Opened, out: Statements) -> ast.expr:
@@ -313,9 +314,7 @@ def _opened_try(f: Lowerer, node: tree.Try, taken: Opened, out: Statements) -> a
     failed, failure, success = taken
     if failure.name in ("Some", "Ok"):
         failed, failure, success = f.py.negated(failed), success, failure
-    name = f.py.name(f.runtime("meshrt.values", failure.name))
-    early = name if failure.payload is None else f.py.call(name, [failure.payload])
-    _leave(f, node, failed, early, failure.payload, out)
+    _leave(f, node, failed, made(f, failure), failure.payload, out)
     assert success.payload is not None
     return success.payload
 
@@ -342,6 +341,3 @@ def _leave(
         py.back(before)
     else:
         out.append(py.if_(failed, [py.return_(early)]))
-
-
-_NONE = VariantRef(None, "Option", "None", 1, 0)

@@ -10,6 +10,7 @@ from meshc.lower.dictionaries.references import call_function, reference, struct
 from meshc.lower.dictionaries.zeros import map_get
 from meshc.lower.foreign.conversions import class_of
 from meshc.lower.python.names import slot_name
+from meshc.lower.python.plain_types import has_plain_keys
 from meshc.syntax import tree
 from meshc.types.environment.refs import StructRef
 from meshc.types.terms.term import TCon
@@ -94,6 +95,9 @@ def list_(f: Lowerer, node: tree.List, out: Statements) -> ast.expr:
 @value_rule(tree.Map)
 def map_(f: Lowerer, node: tree.Map, out: Statements) -> ast.expr:
     flat = f.values([e for entry in node.entries for e in entry], out)
+    if flat and has_plain_keys(f.type_of(node)):
+        entries = ast.Dict([*flat[::2]], flat[1::2], **f.py.place)
+        return f.py.call(f.runtime("meshrt.values.map", "Map"), [entries])
     return map_of(f, list(zip(flat[::2], flat[1::2], strict=True)))
 
 
@@ -116,7 +120,7 @@ def name(f: Lowerer, node: tree.Name, out: Statements) -> ast.expr:
 def field(f: Lowerer, node: tree.Field, out: Statements) -> ast.expr:
     if f.ref(node) is not None:
         return reference(f, node)
-    return f.py.attribute(f.value(node.object, out), slot_name(node.name))
+    return f.py.field(f.value(node.object, out), slot_name(node.name), _struct_of(f, node.object))
 
 
 @value_rule(tree.Index)
@@ -148,7 +152,7 @@ def struct_update(f: Lowerer, node: tree.StructUpdate, out: Statements) -> ast.e
         named = list(zip(map(slot_name, written), values, strict=True))
         return f.py.call(update, [base], named)
     base = f.saved(base, out, "base")
-    kept = {name: f.py.attribute(base, slot_name(name)) for name in ref.fields}
+    kept = {name: f.py.field(base, slot_name(name), ref) for name in ref.fields}
     return _made(f, ref, written, values, kept, out)
 
 

@@ -28,11 +28,13 @@ from meshc.lower.expressions.arithmetic import (
     is_zero_remainder,
 )
 from meshc.lower.expressions.functions import is_same
+from meshc.lower.loops.lent_lists import is_empty_list
 from meshc.lower.loops.overflow_statements import compared
 from meshc.lower.python.expressions import is_quiet, is_stable
+from meshc.lower.python.plain_types import is_plain_type
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import tail_callees
-from meshc.types.environment.refs import FunctionRef
+from meshc.types.environment.refs import FunctionRef, VariantRef
 from meshrt.library_types import LIBRARY_TYPES
 
 _EQUALITY = frozenset({"==", "!="})
@@ -61,7 +63,7 @@ def binary(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
             return found
     left, right = f.values([node.left, node.right], out)
     if op == "::":
-        if is_stable(right) or is_quiet(left):
+        if is_stable(right) or is_stable(left) or is_quiet(left):
             return f.py.method(right, "prepend", [left])
         list_class = f.py.name(f.runtime("meshrt.values.list", "List"))
         first = f.py.method(list_class, "adopt", [f.py.list_([left])])
@@ -71,6 +73,8 @@ def binary(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
         return _user_comparison(f, node, ref, left, right, out)
     if op == "..":
         return f.py.call(f.runtime("meshrt.values.range", "Range"), [left, right])
+    if op in _EQUALITY and _is_only_value(f, node.right):
+        return f.py.compare(left, "is" if op == "==" else "is not", right)
     if op in _GENERIC_COMPARISON and is_open(f, node.left):
         return generic(f, _GENERIC_COMPARISON[op], [left, right])
     return _comparison(f, op, left, right, f.type_name(node.left), out)
@@ -138,6 +142,12 @@ def _text(value: ast.expr) -> str | ast.expr:
 # ---------------------------------------------------------------- comparison and logic
 
 
+def _is_only_value(f: Lowerer, node: tree.Expr) -> bool:
+    """Whether it is a variant without payload, which nothing else is equal to."""
+    ref = f.ref(node)
+    return isinstance(ref, VariantRef) and not ref.arity and not f.module.has_impl("Eq")
+
+
 def _comparison(
     f: Lowerer, op: str, left: ast.expr, right: ast.expr, kind: str | None, out: Statements
 ) -> ast.expr:
@@ -145,15 +155,17 @@ def _comparison(
     if op in _EQUALITY:
         if kind == "Float" and op == "!=":
             return py.call(f.runtime("meshrt.values", "not_equal_float"), [left, right])
-        if kind in _PYTHON_EQUAL:
+        if kind in _PYTHON_EQUAL or is_plain_type(f.type_of(left)):
             return py.compare(left, op, right)
+        if is_empty_list(f, right) and isinstance(left, ast.Name):
+            return py.compare(py.attribute(left, "start"), op, py.attribute(left, "stop"))
         same = py.call(f.runtime("meshrt.values", "equal"), [left, right])
         return same if op == "==" else py.not_(same)
     if kind == "Float":
         return py.compare_floats(left, op, right)
     if kind == "Int":
         return compared(py, left, op, right)
-    if kind in _PYTHON_ORDER:
+    if kind in _PYTHON_ORDER or is_plain_type(f.type_of(left), ordered=True):
         return py.compare(left, op, right)
     if op in (">", "<="):
         pair = [left, right]

@@ -139,7 +139,7 @@ class _Cursor:
     def _rest(self, statement: ast.stmt) -> tuple[str, int] | None:
         """In `rest = xs.tail()`: the name and by how many elements it is shorter."""
         pair = assigned(statement)
-        if pair is None or pair[0] == self.param or isinstance(pair[1], ast.Name):
+        if pair is None or pair[0] == self.param:
             return None
         steps = self._remaining(pair[1])
         return None if steps is None else (pair[0], steps)
@@ -382,7 +382,7 @@ class _Index(_Cursor):
         if steps:
             start = f.py.binary(start, "+", f.py.constant(steps))
         items, stop = f.py.name(self.names["items"]), f.py.name(self.names["stop"])
-        return f.py.call(f.runtime("meshrt.values.list", "List"), [items, start, stop])
+        return f.py.call(f.runtime("meshrt.values.list", "view"), [items, start, stop])
 
 
 def _is_part(node: ast.AST, param: str, part: str) -> bool:

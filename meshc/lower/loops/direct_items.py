@@ -22,11 +22,11 @@ def with_direct_items(f: Lowerer, body: Statements) -> Statements:
     head, get = (imports.get(("meshrt.std.list", name)) for name in ("head", "get"))
 
     def of_list(node: ast.AST, name: str | None) -> ast.Call | None:
-        """The node, if it calls that function for a variable."""
+        """The node, if it calls that function for a variable, or a field of one."""
         if name is None or not isinstance(node, ast.Call) or not is_name(node.func, name):
             return None
         items = node.args[0]
-        return node if isinstance(items, ast.Name) and items.id != "EMPTY_LIST" else None
+        return node if is_stable(items) and not is_name(items, "EMPTY_LIST") else None
 
     def unless_missing(
         node: ast.AST, name: str | None, rule: Callable[[ast.AST], ast.AST | None]

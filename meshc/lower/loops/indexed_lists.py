@@ -17,6 +17,7 @@ from collections.abc import Collection, Iterator
 
 from meshc.lower.core import Lowerer
 from meshc.lower.loops.items import item_at
+from meshc.lower.python.nodes import BUFFER, LOAD
 from meshc.lower.python.rewriting import Statements, rewritten, stored_names
 
 _FUNCTIONS = (ast.Lambda, ast.FunctionDef)
@@ -111,7 +112,7 @@ def _with_buffer(
     before = py.beside(loop)
     given = py.name(name)
     begin, stop = py.attribute(given, "start"), py.attribute(given, "stop")
-    parts = [py.attribute(given, "items"), begin, py.binary(stop, "-", begin)]
+    parts = [BUFFER(given, "items", LOAD, **py.place), begin, py.binary(stop, "-", begin)]
     made = py.assign_many([items, start, size], parts)
     py.back(before)
     return made, rewritten(loop, rule)

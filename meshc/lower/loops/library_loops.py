@@ -12,7 +12,9 @@ import ast
 from collections.abc import Sequence
 
 from meshc.lower.core import Local, Lowerer, Statements
+from meshc.lower.library_bodies import gone_through
 from meshc.lower.loops.each import Each, each
+from meshc.lower.loops.fresh_values import is_only_made, is_struct_literal
 from meshc.lower.loops.own_lists import own_list
 from meshc.lower.loops.own_structs import (
     Apart,
@@ -20,22 +22,28 @@ from meshc.lower.loops.own_structs import (
     with_own_structs,
     without_passing_structs,
 )
-from meshc.lower.loops.own_tables import has_plain_keys, is_new, own_table, plain_tables
+from meshc.lower.loops.own_tables import own_table, plain_tables
 from meshc.lower.loops.same_variable import with_same_variables
 from meshc.lower.loops.sources import Source, is_element
 from meshc.lower.loops.sources import source as source_of
 from meshc.lower.loops.updates import in_place, update
 from meshc.lower.matching.unpacking import declared
-from meshc.lower.python.expressions import contains_walrus, is_stable
+from meshc.lower.python.expressions import contains_walrus
 from meshc.lower.python.nodes import METHOD, Names
+from meshc.lower.python.outcomes import SOME
+from meshc.lower.python.plain_types import has_plain_keys
 from meshc.lower.python.rewriting import as_python, assigned, is_name
 from meshc.syntax import tree
 
 _PARAMETERS = {
     **dict.fromkeys(("List.map", "List.filter", "List.flat_map", "Range.map", "Range.filter"), 1),
-    **dict.fromkeys(("map", "filter"), 1),
-    **dict.fromkeys(("List.reduce", "reduce"), 2),
+    **dict.fromkeys(("map", "filter", "List.count", "List.filter_map"), 1),
+    **dict.fromkeys(("List.any", "List.all", "List.find", "Iter.any", "Iter.all", "Iter.find"), 1),
+    **dict.fromkeys(("List.reduce", "Iter.reduce", "reduce"), 2),
 }
+
+_ITERABLE = ("Iter", "List", "Range")
+"""Types that Python's `for` goes through as the functions of `Iter` do."""
 
 _PARTS: dict[str, tuple[str, int | None]] = {
     "Map.keys": ("keys", 0),
@@ -52,11 +60,13 @@ def inline_call(
     if name == "Map.update" and len(args) == 4:
         return _update(f, args, out)
     if name == "Map.filter" and len(args) == 2:
-        return _filter_map(f, args, out)
+        return _filter_entries(f, args, out)
     if name in _PARTS and len(args) == 1:
         return _parts_of_map(f, *_PARTS[name], f.values(args, out)[0])
     count = _PARAMETERS.get(name)
     if count is None or len(args) != count + 1:
+        return None
+    if name.startswith("Iter.") and f.type_name(args[0]) not in _ITERABLE:
         return None
     function = each(f, args[-1], count)
     if function is None:
@@ -64,9 +74,49 @@ def inline_call(
     items, *initial = f.values(args[:-1], out)
     if initial:
         return _reduce(f, items, initial[0], function, out)
-    if name.endswith("filter"):
-        return _filter(f, items, function, out)
+    match name.rpartition(".")[2]:
+        case "filter":
+            return _filter(f, items, function, out)
+        case "count":
+            return f.py.call("len", [as_python(_filter(f, items, function, out))])
+        case "filter_map":
+            return _filter_map(f, items, function, out)
+        case "any" | "all" | "find" as question:
+            return _search(f, question, items, function, out)
     return _map(f, items, function, out, flat=name == "List.flat_map")
+
+
+def _search(
+    f: Lowerer, question: str, items: ast.expr, function: Each, out: Statements
+) -> ast.expr:
+    """`any`, `all` or `find`: a loop that ends at the first element that decides it."""
+    py = f.py
+    items = gone_through(f, items)
+    scope = _Loop(f, function, Source())
+    holds, found = f.temporary("holds"), f.temporary("every" if question == "all" else "found")
+    body = scope.body(holds)
+    scope.leave()
+    test = _only_value(body, holds)
+    body, test = (body, py.name(holds)) if test is None else ([], test)
+    otherwise, answer = py.constant(question == "all"), py.constant(question != "all")
+    if question == "find":
+        otherwise = py.name(f.runtime("meshrt.values", "NONE"))
+        answer = py.call(f.runtime("meshrt.values", "Some"), [_again(f, scope.names[0])])
+    decides = py.negated(test) if question == "all" else test
+    body.append(py.if_(decides, [py.assign(found, answer), py.break_()]))
+    out += [py.assign(found, otherwise), py.for_(scope.names[0], items, body)]
+    return py.name(found)
+
+
+def _filter_map(f: Lowerer, items: ast.expr, function: Each, out: Statements) -> ast.expr:
+    py = f.py
+    source = source_of(f, items, function.patterns[-1], out, in_list=False)
+    scope = _Loop(f, function, source)
+    found = f.temporary("found")
+    body = scope.body(found)
+    scope.leave()
+    there = py.compare(py.name(found), "is not", py.name(f.runtime("meshrt.values", "NONE")))
+    return _collect(f, scope, source, body, py.field(py.name(found), "_0", SOME), out, there)
 
 
 def _map(f: Lowerer, items: ast.expr, function: Each, out: Statements, *, flat: bool) -> ast.expr:
@@ -105,27 +155,28 @@ def _update(f: Lowerer, args: Sequence[tree.Expr | ast.expr], out: Statements) -
     if function is None or not isinstance(function.patterns[0], tree.PName | tree.PWildcard):
         return None
     table, key, initial = f.values(args[:-1], out)
-    f.save(operands := [table, key, initial], out)
-    table, key, initial = operands
+    table, key = f.saved(table, out, "table"), f.saved(key, out, "key")
+    if not is_only_made(f, initial):
+        initial = f.saved(initial, out)
     scope = _Loop(f, function, Source())
     (before,) = scope.names
     assert isinstance(before, str)
     value = f.temporary("value")
     body = scope.body(value)
     scope.leave()
-    found = f.py.method(table, "get", [key, f.py.name(f.runtime("meshrt.values", "ABSENT"))])
     absent = f.py.name(f.runtime("meshrt.values", "ABSENT"))
+    found = f.keyed(f.py.method(table, "get", [key, absent]))
     changed = _only_value(body, value)
     if changed is not None:
         there = f.py.compare(f.py.walrus(before, found), "is not", absent)
-        return f.py.method(table, "put", [key, f.py.choose(there, changed, initial)])
+        return f.keyed(f.py.method(table, "put", [key, f.py.choose(there, changed, initial)]))
     out.append(f.py.assign(before, found))
     there = f.py.compare(f.py.name(before), "is not", absent)
     out.append(f.py.if_(there, body, [f.py.assign(value, initial)]))
-    return f.py.method(table, "put", [key, f.py.name(value)])
+    return f.keyed(f.py.method(table, "put", [key, f.py.name(value)]))
 
 
-def _filter_map(
+def _filter_entries(
     f: Lowerer, args: Sequence[tree.Expr | ast.expr], out: Statements
 ) -> ast.expr | None:
     """`Map.filter`: the map of the pairs for which a function of key and value holds."""
@@ -176,9 +227,8 @@ def _again(f: Lowerer, names: Names) -> ast.expr:
 def _reduce(
     f: Lowerer, items: ast.expr, initial: ast.expr, function: Each, out: Statements
 ) -> ast.expr:
-    starting = initial.elts if isinstance(initial, ast.Tuple) else [initial]
-    if not all(is_stable(start) or is_new(start) for start in starting):
-        items = f.saved(items, out, "items")
+    if not is_only_made(f, initial):
+        items = f.saved(gone_through(f, items), out, "items")
     source = source_of(f, items, function.patterns[-1], out, in_list=False)
     scope = _Loop(f, function, source)
     accumulated, names = scope.names
@@ -241,7 +291,7 @@ def _in_fields(
     if whole not in found:
         return None, body, {whole: initial}
     apart = found[whole]
-    if isinstance(initial, ast.Call) and len(initial.args) == len(apart.variables):
+    if isinstance(initial, ast.Call) and is_struct_literal(f, initial):
         return apart, changed, dict(zip(apart.variables.values(), initial.args, strict=True))
     out += [f.py.assign(whole, initial), *unpacked]
     return apart, changed, {}

@@ -73,7 +73,7 @@ def _split(py: Python, statement: ast.stmt) -> Statements:
         check = _check(value)
         if check is not None and isinstance(target, ast.Name):
             return [py.assign(target.id, check.value), _guarded(py, check, target.id)]
-        if check is not None and isinstance(target, ast.Subscript):
+        if check is not None and isinstance(target, ast.Subscript | ast.Attribute):
             # What is changed is a variable, and evaluated last.
             named = ast.Assign(statement.targets, py.name(check.name), **py.place)
             return [py.assign(check.name, check.value), _guarded(py, check, check.name), named]

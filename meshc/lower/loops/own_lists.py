@@ -11,7 +11,7 @@ from meshc.lower.core import Lowerer, Statements
 from meshc.lower.loops.lent_lists import growth, is_empty_list
 from meshc.lower.loops.queues import Deque
 from meshc.lower.loops.stacks import Stack
-from meshc.lower.python.rewriting import is_name
+from meshc.lower.python.rewriting import as_python, is_name
 
 
 class InPlace(NamedTuple):
@@ -39,13 +39,14 @@ def own_list(f: Lowerer, name: str, start: ast.expr, body: Statements) -> InPlac
         return InPlace(opened, changed, stack.closed())
     deque = Deque(f, name, "Queue" if "push" in ways else "List")
     changed = deque.loop(body)
-    if changed is None or not (deque.is_taken_from or is_empty):
+    if changed is None or not (deque.is_taken_from or is_empty or as_python(start) is not start):
         return None
     if deque.is_taken_from:
         way = "whole_deque" if _is_used_up(name, changed) else "deque"
         return InPlace(f.py.method(start, way, []), changed, deque.closed())
     cls = f.py.name(f.runtime("meshrt.values.list", "List"))
-    return InPlace(f.py.list_([]), changed, f.py.method(cls, "adopt", [f.py.name(name)]))
+    opened = f.py.list_([]) if is_empty else as_python(start)
+    return InPlace(opened, changed, f.py.method(cls, "adopt", [f.py.name(name)]))
 
 
 def _is_used_up(name: str, body: Statements) -> bool:

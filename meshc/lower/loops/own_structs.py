@@ -64,7 +64,7 @@ def with_own_structs(
         if changed is not None:
             body = changed
             found[name] = apart
-            fields = [f.py.attribute(f.py.name(name), slot) for slot in apart.variables]
+            fields = [f.py.field(f.py.name(name), slot, ref) for slot in apart.variables]
             before.append(f.py.assign_many(list(apart.variables.values()), fields))
             # Nobody else is to have what the struct has.
             before.append(f.py.assign(name, f.py.constant(None)))

@@ -15,36 +15,29 @@ size, and where Python compares keys as Mesh does.
 from __future__ import annotations
 
 import ast
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.python.expressions import contains_walrus, is_quiet
+from meshc.lower.python.expressions import contains_walrus, is_unnoticed
 from meshc.lower.python.nodes import METHOD
+from meshc.lower.python.plain_types import has_plain_keys
 from meshc.lower.python.rewriting import (
+    N,
     all_rewritten,
     assigned,
+    contains,
     is_name,
     mentions,
     occurrences,
     parted,
+    replace,
+    with_parts,
 )
-from meshc.types.terms.term import TCon, TTuple, Type
-
-_PLAIN = frozenset({"Atom", "Bool", "Int", "String"})
+from meshc.types.terms.term import TCon, Type
 
 
 class _Shared(Exception):
     """The table is used otherwise."""
-
-
-def has_plain_keys(type_: Type | None) -> bool:
-    """Whether a type is that of a map or set whose keys C code hashes and compares."""
-    return (
-        isinstance(type_, TCon)
-        and type_.module is None
-        and type_.name in ("Map", "Set")
-        and _is_plain(type_.args[0])
-    )
 
 
 def plain_tables(types: Mapping[str, Type | None]) -> dict[str, str]:
@@ -54,12 +47,6 @@ def plain_tables(types: Mapping[str, Type | None]) -> dict[str, str]:
         for name, type_ in types.items()
         if isinstance(type_, TCon) and has_plain_keys(type_)
     }
-
-
-def _is_plain(type_: Type) -> bool:
-    if isinstance(type_, TTuple):
-        return all(map(_is_plain, type_.items))
-    return isinstance(type_, TCon) and type_.module is None and type_.name in _PLAIN
 
 
 def is_new(value: ast.expr) -> bool:
@@ -120,11 +107,10 @@ class _Open:
         going, leaving = parted(body)
         for statement in going:
             if isinstance(statement, ast.If):
-                _check(self._name, statement.test)
                 parts: dict[str, object] = {
                     part: self.loop(getattr(statement, part)) for part in ("body", "orelse")
                 }
-                out.append(type(statement)(**{**vars(statement), **parts}))
+                out.append(replace(statement, test=_read(self._name, statement.test), **parts))
             else:
                 out += _changed(self._f, self._name, [statement])
         return [*out, *self._exit(leaving)]
@@ -157,13 +143,13 @@ def _changed(f: Lowerer, name: str, body: Statements) -> Statements:
             parts: dict[str, object] = {
                 part: _changed(f, name, getattr(statement, part)) for part in ("body", "orelse")
             }
-            _check(name, statement.iter if isinstance(statement, ast.For) else statement.test)
-            out.append(type(statement)(**{**vars(statement), **parts}))
+            head = "iter" if isinstance(statement, ast.For) else "test"
+            parts[head] = _read(name, getattr(statement, head))
+            out.append(replace(statement, **parts))
             continue
         pair = assigned(statement)
         if pair is None or pair[0] != name:
-            _check(name, statement)
-            out.append(statement)
+            out.append(_read(name, statement))
             continue
         before = f.py.beside(statement)
         out.append(_change(f, name, pair[1], out))
@@ -177,51 +163,46 @@ def _change(f: Lowerer, name: str, value: ast.expr, out: Statements) -> ast.stmt
         isinstance(value, ast.Call)
         and isinstance(value.func, METHOD)
         and is_name(value.func.value, name)
-        and value.func.attr in _CHANGES
+        and value.func.attr in ("add_owned", "delete_owned", "put_owned")
     ):
         raise _Shared
-    for argument in value.args:
-        _check(name, argument)
-    args = list(value.args)
-    if len(args) == 2 and (contains_walrus(args[0]) or not any(map(is_quiet, args))):
-        # Python computes what it assigns before the key.
-        args[0] = f.saved(args[0], out, "key")
-    return _CHANGES[value.func.attr](f, f.py.name(name), args)
+    args = [_read(name, argument) for argument in value.args]
+    return dict_change(f, value.func.attr.removesuffix("_owned"), f.py.name(name), args, out)
 
 
-def _delete(f: Lowerer, table: ast.expr, args: list[ast.expr]) -> ast.stmt:
-    return f.py.expression(f.py.method(table, "pop", [args[0], f.py.constant(None)]))
+def dict_change(
+    f: Lowerer, method: str, entries: ast.expr, args: list[ast.expr], out: Statements
+) -> ast.stmt:
+    """What does to a dict what a method does to a table. `out` gets what has to stand before it."""
+    py = f.py
+    key = args[0]
+    if method == "add":
+        return py.assign_item(entries, key, py.constant(None))
+    if method != "put":
+        return py.expression(py.method(entries, "pop", [key, py.constant(None)]))
+    # Python computes what it assigns before the key. A call there may change fields in place.
+    is_fixed = is_unnoticed(key) and not contains([key], (ast.Attribute,))
+    if contains_walrus(key) or not (is_fixed or isinstance(args[1], ast.Name | ast.Constant)):
+        key = f.saved(key, out, "key")
+    return py.assign_item(entries, key, args[1])
 
 
-_CHANGES: dict[str, Callable[[Lowerer, ast.expr, list[ast.expr]], ast.stmt]] = {
-    "put_owned": lambda f, table, args: f.py.assign_item(table, args[0], args[1]),
-    "add_owned": lambda f, table, args: f.py.assign_item(table, args[0], f.py.constant(None)),
-    "delete_owned": _delete,
-}
-
-
-def _check(name: str, node: ast.AST) -> None:
-    """See to it that the code does nothing with the table but look a key up and ask for the size."""
-    if isinstance(node, ast.Lambda | ast.FunctionDef):
-        if mentions(node, name):
-            raise _Shared
-        return
-    if is_name(node, name):
-        raise _Shared
-    if isinstance(node, ast.Call):
-        function = node.func
-        if isinstance(function, METHOD) and is_name(function.value, name):
-            if function.attr != "get" or len(node.args) != 2:
+def _read(name: str, node: N) -> N:
+    """Code that does nothing with the table but look a key up and ask for the size, for a dict."""
+    part: ast.AST = node
+    match part:
+        case ast.Lambda() | ast.FunctionDef() | ast.Name():
+            if mentions(node, name):
                 raise _Shared
-            node = ast.Tuple(node.args)
-        elif is_name(function, "len") and is_name(node.args[0], name):
-            return
-    elif (
-        isinstance(node, ast.Compare)
-        and isinstance(node.ops[0], ast.In | ast.NotIn)
-        and is_name(node.comparators[0], name)
-    ):
-        _check(name, node.left)
-        return
-    for part in ast.iter_child_nodes(node):
-        _check(name, part)
+            return node
+        case ast.Call(ast.Attribute(table, "get") as method, [key, default]) if is_name(
+            table, name
+        ):
+            args = [_read(name, key), _read(name, default)]
+            return replace(node, func=METHOD(**vars(method)), args=args)
+        case ast.Call(ast.Name("len"), [table]) if is_name(table, name):
+            return node
+        case ast.Compare(key, [ast.In() | ast.NotIn() as op], [table]) if is_name(table, name):
+            ops = [ast.In() if isinstance(op, ast.In) else ast.NotIn()]
+            return replace(node, left=_read(name, key), ops=ops)
+    return with_parts(node, lambda part: _read(name, part))

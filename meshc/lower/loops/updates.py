@@ -14,7 +14,7 @@ from collections.abc import Sequence
 from meshc.lower.core import Lowerer, Statements
 from meshc.lower.python.expressions import is_quiet, loaded_names
 from meshc.lower.python.nodes import METHOD
-from meshc.lower.python.rewriting import is_name
+from meshc.lower.python.rewriting import is_name, replace
 from meshc.syntax import tree
 
 _OWNED_FUNCTIONS = {
@@ -140,7 +140,7 @@ def _in_place(f: Lowerer, param: str, value: ast.expr, node: object) -> ast.expr
             if owned == "concat_owned" and (single := only_item(value.args[0])) is not None:
                 return f.py.method(function.value, "append_owned", [single])
             if owned is not None:
-                return f.py.method(function.value, owned, value.args)
+                return replace(value, func=replace(function, attr=owned))
     elif isinstance(value, ast.JoinedStr):
         first, *rest = value.values
         if isinstance(first, ast.FormattedValue) and is_name(first.value, param) and rest:

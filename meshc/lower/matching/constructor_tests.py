@@ -33,16 +33,14 @@ def _step(f: Lowerer, value: ast.expr, kind: str, of: object) -> ast.expr:
     if kind == "same":
         return value
     if kind == "member":
-        assert isinstance(of, str)
-        return py.attribute(value, slot_name(of))
+        assert isinstance(of, tuple)
+        return py.field(value, slot_name(of[1]), of[0])
     if kind == "field":
         assert isinstance(of, tuple)
-        return py.attribute(value, f"_{of[1]}")
+        return py.field(value, f"_{of[1]}", of[0])
     assert isinstance(of, int)
     if kind == "item":
-        return (
-            value.elts[of] if isinstance(value, ast.Tuple) else py.subscript(value, py.constant(of))
-        )
+        return value.elts[of] if isinstance(value, ast.Tuple) else py.component(value, of)
     if kind == "element":
         start = py.attribute(value, "start")
         index = py.binary(start, "+", py.constant(of)) if of else start

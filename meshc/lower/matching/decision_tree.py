@@ -473,6 +473,11 @@ def _tag(head: Head) -> int:
 
 def is_tiny(body: Statements) -> bool:
     """Whether a body may as well be repeated as be shared."""
-    if len(body) != 1 or not isinstance(body[0], ast.Return | ast.Assign | ast.Expr | ast.Continue):
-        return not body
-    return sum(1 for n in ast.walk(body[0]) if isinstance(n, ast.expr)) <= 6
+    if body and isinstance(body[-1], ast.Continue):
+        # A loop without jumps can go through lists, and change them, at less cost.
+        body, most = body[:-1], 30
+    else:
+        most = 9 if len(body) == 1 else 0
+    if not all(isinstance(part, ast.Return | ast.Assign | ast.Expr) for part in body):
+        return False
+    return sum(isinstance(n, ast.expr) for part in body for n in ast.walk(part)) <= most

@@ -83,9 +83,7 @@ def _match(f: Lowerer, pattern: tree.Pattern, subject: ast.expr, open_: bool, in
                 into.conditions.append(_length(f, subject, "==", len(pattern.items)))
             for i, item in enumerate(pattern.items):
                 part = (
-                    subject.elts[i]
-                    if isinstance(subject, ast.Tuple)
-                    else py.subscript(subject, py.constant(i))
+                    subject.elts[i] if isinstance(subject, ast.Tuple) else py.component(subject, i)
                 )
                 _match(f, item, part, open_, into)
         case tree.PConstructor():
@@ -93,14 +91,14 @@ def _match(f: Lowerer, pattern: tree.Pattern, subject: ast.expr, open_: bool, in
             assert isinstance(ref, VariantRef)
             into.conditions.append(_is_variant(f, ref, subject))
             for i, item in enumerate(pattern.args or ()):
-                _match(f, item, py.attribute(subject, f"_{i}"), open_, into)
+                _match(f, item, py.field(subject, f"_{i}", ref), open_, into)
         case tree.PStruct():
             ref = f.ref(pattern)
             assert isinstance(ref, StructRef)
             if open_:
                 into.conditions.append(py.class_is(subject, struct_class(f, ref)))
             for name, item in pattern.fields:
-                _match(f, item, py.attribute(subject, slot_name(name)), open_, into)
+                _match(f, item, py.field(subject, slot_name(name), ref), open_, into)
         case tree.PCons():
             _cons(f, pattern, subject, open_, into)
         case tree.PList():

@@ -35,6 +35,14 @@ def is_stable(value: ast.expr) -> bool:
     return isinstance(value, ast.Attribute) and is_stable(value.value)
 
 
+def all_names(node: ast.AST) -> set[str]:
+    """The names of variables, parameters and functions in a piece of code."""
+    return {getattr(n, _NAMED[type(n)]) for n in ast.walk(node) if type(n) in _NAMED}
+
+
+_NAMED: dict[type, str] = {ast.Name: "id", ast.arg: "arg", ast.FunctionDef: "name"}
+
+
 def loaded_names(node: ast.AST) -> set[str]:
     """The names that a piece of code reads, without those that lambdas and comprehensions in it
     bind for themselves."""

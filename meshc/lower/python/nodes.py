@@ -8,10 +8,12 @@ from __future__ import annotations
 import ast
 import sys
 from collections.abc import Sequence
-from typing import Any, TypeAlias
+from functools import cache
+from typing import Any, ClassVar, TypeAlias
 
 from meshc.source import Source
 from meshc.syntax.tree import Span
+from meshc.types.environment.refs import StructRef, VariantRef
 
 Names: TypeAlias = "str | Sequence[Names]"
 """What a value is bound to: a name, or those of its parts if there are several."""
@@ -42,7 +44,36 @@ METHOD: type[ast.Attribute] = type("Attribute", (ast.Attribute,), {})
 CHANGING: type[ast.Attribute] = type("Attribute", (METHOD,), {})
 """A method of a Python list or deque that stands for a Mesh list, which it changes."""
 
+KEYED: type[ast.Attribute] = type("Attribute", (METHOD,), {})
+KEY_IN: type[ast.In] = type("In", (ast.In,), {})
+KEY_NOT_IN: type[ast.NotIn] = type("NotIn", (ast.NotIn,), {})
+"""A method of a map or set whose keys C code compares, and the question whether it has a key."""
+
+BUFFER: type[ast.Attribute] = type("Attribute", (ast.Attribute,), {})
+"""The `items` of a list, for code that mentions the list itself wherever it reads them."""
+
+ENTRY: type[ast.Subscript] = type("Subscript", (ast.Subscript,), {})
+"""The value of a map under a key."""
+
+COMPONENT: type[ast.Subscript] = type("Subscript", (ast.Subscript,), {})
+"""A part of a tuple."""
+
+Owner: TypeAlias = StructRef | VariantRef
+
+
+class Field(ast.Attribute):
+    """A field of a struct, or a part of a payload. `owner` is what the value was made by, if that is known."""
+
+    owner: ClassVar[Owner | None]
+
+
+@cache
+def _field_of(owner: Owner | None) -> type[Field]:
+    return type("Attribute", (Field,), {"owner": owner})
+
+
 _PAIRS = (
+    (KEY_IN, KEY_NOT_IN),
     (ast.Eq, ast.NotEq),
     (ast.Lt, ast.GtE),
     (ast.Gt, ast.LtE),
@@ -102,6 +133,15 @@ class Python:
     def attribute(self, value: ast.expr, name: str) -> ast.expr:
         return ast.Attribute(value, name, LOAD, **self.place)
 
+    def field(self, value: ast.expr, slot: str, owner: Owner | None) -> ast.expr:
+        return _field_of(owner)(value, slot, LOAD, **self.place)
+
+    def component(self, value: ast.expr, at: int) -> ast.expr:
+        return COMPONENT(value, self.constant(at), LOAD, **self.place)
+
+    def entry(self, table: ast.expr, key: ast.expr) -> ast.expr:
+        return ENTRY(table, key, LOAD, **self.place)
+
     def call(
         self,
         function: ast.expr | str,
@@ -147,7 +187,8 @@ class Python:
 
     def not_(self, operand: ast.expr) -> ast.expr:
         if isinstance(operand, ast.Compare) and isinstance(operand.ops[0], ast.In):
-            return ast.Compare(operand.left, [ast.NotIn()], operand.comparators, **self.place)
+            opposite = _OPPOSITES[type(operand.ops[0])]
+            return ast.Compare(operand.left, [opposite()], operand.comparators, **self.place)
         return ast.UnaryOp(ast.Not(), operand, **self.place)
 
     def negated(self, condition: ast.expr) -> ast.expr:

@@ -26,17 +26,27 @@ def rewritten(node: N, rule: Callable[[ast.AST], ast.AST | None]) -> N:
     found = rule(node)
     if found is not None:
         return found  # type: ignore[return-value]
+    return with_parts(node, lambda part: rewritten(part, rule))
+
+
+def with_parts(node: N, change: Callable[[ast.AST], ast.AST]) -> N:
+    """`node` with what `change` makes of each of the nodes right below it."""
     changes: dict[str, object] = {}
     for name, value in ast.iter_fields(node):
         if isinstance(value, list):
-            new = [rewritten(v, rule) if isinstance(v, ast.AST) else v for v in value]
-            if any(a is not b for a, b in zip(new, value, strict=True)):
+            new = [change(v) if isinstance(v, ast.AST) else v for v in value]
+            if new != value:
                 changes[name] = new
         elif isinstance(value, ast.AST):
-            other = rewritten(value, rule)
+            other = change(value)
             if other is not value:
                 changes[name] = other
-    return type(node)(**{**vars(node), **changes}) if changes else node
+    return replace(node, **changes) if changes else node
+
+
+def replace(node: N, **fields: object) -> N:
+    """A node like this one, but for some fields."""
+    return type(node)(**{**vars(node), **fields})
 
 
 def all_rewritten(statements: Statements, rule: Callable[[ast.AST], ast.AST | None]) -> Statements:

@@ -20,7 +20,7 @@ from meshc.types.environment.declarations import BUILT_IN_SUMS, Interface, SumIn
 from meshc.types.environment.refs import Ref, StructRef, VariantRef
 
 Step = tuple[str, object]
-"""From a value to a part: `("field", (name, i))` of a variant, `("member", name)` of a struct,
+"""From a value to a part: `("field", (ref, i))` of a variant, `("member", (ref, name))` of a struct,
 `("item", i)` of a tuple, `("element", i)` of a list, `("rest", n)` all but its first n, and
 `("same", None)`, the value itself once its class is known."""
 
@@ -144,7 +144,7 @@ class Shapes:
         if not isinstance(ref, StructRef):
             return ANY
         given = {name: self.shape(part) for name, part in pattern.fields}
-        head = Head("struct", ref, tuple(("member", name) for name in ref.fields))
+        head = Head("struct", ref, tuple(("member", (ref, name)) for name in ref.fields))
         return Shape(head, tuple(given.get(name, ANY) for name in ref.fields))
 
     def _list(self, pattern: tree.Pattern) -> Shape:
@@ -197,7 +197,7 @@ def _literal(value: int | float | str | bool | None) -> Head:
 
 
 def _variant_head(ref: VariantRef) -> Head:
-    return Head("variant", ref, tuple(("field", (ref.name, i)) for i in range(ref.arity)))
+    return Head("variant", ref, tuple(("field", (ref, i)) for i in range(ref.arity)))
 
 
 def _list_head(kind: str, size: int) -> Head:

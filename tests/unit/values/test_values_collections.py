@@ -236,7 +236,7 @@ def test_map_versions_by_turns() -> None:
 
 
 def _has_entries(version: Map) -> bool:
-    return version._entries is not None
+    return version.entries is not None
 
 
 def test_two_map_versions_used_by_turns_are_separated() -> None:
@@ -290,7 +290,7 @@ def test_deleting_many_keys_is_not_quadratic() -> None:
     for number in range(49_999):
         entries = entries.delete(number)
     assert entries.pairs() == [(49_999, 49_999)]
-    assert sys.getsizeof(entries.entries()) < 5_000
+    assert sys.getsizeof(entries.own_entries()) < 5_000
 
 
 def test_nan_keys_are_never_equal() -> None:
@@ -308,7 +308,7 @@ def test_who_stops_early_copies_little() -> None:
     entries = Map.from_pairs((n, n) for n in range(10_000))
     cursor = entries.items()
     assert [next(cursor) for _ in range(100)] == [(n, n) for n in range(100)]
-    del entries.entries()[5_000]  # Behind what has been copied.
+    del entries.own_entries()[5_000]  # Behind what has been copied.
     assert len(list(cursor)) == 9_899
     elements = Set.from_iterable(range(10_000))
     first = elements.cursor()

@@ -85,10 +85,10 @@ def test_nan_keys_stay_apart() -> None:
 
 def test_a_set_with_one_owner_grows_in_place() -> None:
     members = Set.from_iterable([1])
-    before, inner = id(members), id(members.entries())
+    before, inner = id(members), id(members.own_entries())
     members = members.add_owned(2)
     members = members.add_owned(1)
-    assert (id(members), id(members.entries())) == (before, inner)
+    assert (id(members), id(members.own_entries())) == (before, inner)
     other = members
     members = members.add_owned(3)
     assert (members.to_python(), other.to_python()) == ([1, 2, 3], [1, 2])

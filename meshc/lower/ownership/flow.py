@@ -1,0 +1,514 @@
+"""An emitted function as a graph of steps, in the order in which Python evaluates it."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from itertools import count, permutations
+
+from meshc.lower.core import ModuleContext, Statements
+from meshc.lower.ownership.constructors import Constructor
+from meshc.lower.ownership.steps import (
+    SHELL,
+    VALUES,
+    Call,
+    Change,
+    Flow,
+    Fork,
+    Get,
+    Key,
+    Look,
+    Make,
+    Path,
+    Return,
+    Step,
+    Take,
+    overlap,
+)
+from meshc.lower.python.expressions import loaded_names
+from meshc.lower.python.nodes import BUFFER, COMPONENT, ENTRY, KEYED, METHOD, Field
+from meshc.lower.python.outcomes import succeeds, tested
+from meshc.lower.python.rewriting import stored_names
+
+TABLE_CHANGES = frozenset({"add", "delete", "put", "remove"})
+SEQUENCE_CHANGES = frozenset({"append", "prepend", "push", "replaced", "rest", "tail"})
+"""Methods that give another version of a collection, also with `_owned` behind their names."""
+
+# What keeps nothing of a collection but keys, or items of a list. `pop` is that of a loop's own dict.
+_READING_METHODS = frozenset({"front", "keys", "pop", "to_python"})
+_READING_FUNCTIONS = [("meshrt.std.list", name) for name in ("get", "head", "last")]
+
+# What gives a collection that shares nothing with its arguments but the items.
+_MAKING_METHODS = frozenset({"adopt", "from_pairs", "of_list"})
+_MAKING_FUNCTIONS = [
+    *(("meshrt.std.list", name) for name in ("collect", "flatten", "map_items")),
+    ("meshrt.std.queue", "new"),
+    ("meshrt.std.range", "to_list"),
+    ("meshrt.std.string", "chars"),
+]
+
+# The time for a function grows with the square of its steps.
+_MOST_STEPS = 2000
+
+
+class Vocabulary:
+    """What the globals of a module mean."""
+
+    def __init__(
+        self, module: ModuleContext, classes: Mapping[str, Constructor], functions: Collection[str]
+    ) -> None:
+        imports = module.names.imports
+        self.functions = functions
+        self.classes = classes
+        self.labels = {made.owner: made.labels for made in classes.values()}
+        self.readers = {"len", *map(imports.get, _READING_FUNCTIONS)}
+        self.makers = set(map(imports.get, _MAKING_FUNCTIONS))
+        self.unchanging = {"ABSENT", "EMPTY_LIST", "NONE"}
+        self.unchanging.update(name for name, made in classes.items() if not made.labels)
+        # A loop over a value of the program's own type hands it to an impl.
+        self.loops_only_read = not (module.has_impl("Iterable") or module.has_impl("Iterator"))
+
+
+class _NotUnderstood(Exception):
+    """The function is left as it is."""
+
+
+def flow_of(function: ast.FunctionDef, known: Vocabulary) -> Flow | None:
+    """None for a function that may go on after a failure, or is too long."""
+    if function.decorator_list:
+        return None
+    try:
+        return _Builder(function, known).flow
+    except _NotUnderstood:
+        return None
+
+
+def _variables(function: ast.FunctionDef) -> tuple[set[str], set[str]]:
+    """The variables that a function assigns; and those that are not worth following: numbers, texts, and the
+    items of collections."""
+    stored: set[str] = set()
+    plain: set[str] = set()
+    for node in ast.walk(function):
+        if isinstance(node, ast.Name):
+            if not isinstance(node.ctx, ast.Load):
+                stored.add(node.id)
+        elif isinstance(node, ast.BinOp | ast.FormattedValue | ast.AugAssign):
+            plain.update(n.id for n in ast.iter_child_nodes(node) if isinstance(n, ast.Name))
+        elif isinstance(node, ast.For | ast.comprehension):
+            plain |= stored_names(node.target)
+    return stored, plain
+
+
+class _Builder:
+    """`_ends` are the steps that the next one follows."""
+
+    def __init__(self, function: ast.FunctionDef, known: Vocabulary) -> None:
+        parameters = [arg.arg for arg in function.args.args]
+        stored, plain = _variables(function)
+        self._known = known
+        self._locals = {*parameters, *stored}
+        self._followed = self._locals - plain
+        self._numbers = count()
+        self._ends: list[Step] = []
+        self._loops: list[tuple[Step, list[Step]]] = []
+        self.flow = Flow(parameters, frozenset(self._followed - stored), [], set())
+        self._add(Step(None))
+        self._block(function.body)
+        self._leave(None, succeeds=False)
+
+    # ------------------------------------------------------------ the graph
+
+    def _add(self, step: Step) -> Step:
+        if len(self.flow.steps) > _MOST_STEPS:
+            raise _NotUnderstood
+        self._go_to(step)
+        self._ends = [step]
+        self.flow.steps.append(step)
+        return step
+
+    def _go_to(self, step: Step) -> None:
+        for end in self._ends:
+            end.after.append(step)
+        self._ends = []
+
+    def _temporary(self) -> str:
+        return str(next(self._numbers))
+
+    def _fork(self, variable: str) -> tuple[list[Step], list[Step]]:
+        """Where it goes on after a success, and after a failure."""
+        fork = self._add(Fork(None, variable))
+        success = self._add(Step(None))
+        self._ends = [fork]
+        return [success], [self._add(Step(None))]
+
+    def _branch(self, test: ast.expr, *ways: Callable[[], object]) -> None:
+        asked = tested(test)
+        path = self._path(test if asked is None else asked[0])
+        if asked is not None and path is not None and len(path) == 1:
+            starts = self._fork(path[0])[:: 1 if asked[1] else -1]
+        else:
+            self._look(path)
+            starts = (self._ends, self._ends)
+        ends: list[Step] = []
+        for start, way in zip(starts, ways, strict=True):
+            self._ends = start
+            way()
+            ends += self._ends
+        self._ends = list(dict.fromkeys(ends))
+
+    def _leave(self, value: str | None, *, succeeds: bool) -> None:
+        self._add(Return(None, value, succeeds))
+        self._ends = []
+
+    # ------------------------------------------------------------ statements
+
+    def _block(self, body: Statements) -> None:
+        for statement in body:
+            self._statement(statement)
+
+    def _statement(self, node: ast.stmt) -> None:
+        match node:
+            case ast.Assign([ast.Name(name)], value):
+                self._assign(name, value)
+            case ast.Assign([target], value):
+                self._store(target, self._value(value))
+            case ast.If(test, then, orelse):
+                self._branch(test, lambda: self._block(then), lambda: self._block(orelse))
+            case ast.Return(value):
+                self._return(value or ast.Constant(None))
+            case ast.While(ast.Constant(True), body, []):
+                self._repeat(self._add(Step(None)), [], lambda: self._block(body))
+            case ast.For(target, items, body, []):
+                self._go_through(node, target, items, lambda: self._block(body))
+            case ast.Continue():
+                self._go_to(self._loops[-1][0])
+            case ast.Break():
+                self._loops[-1][1].extend(self._ends)
+                self._ends = []
+            case ast.AugAssign(target, _, value):
+                self._give(value)
+                self._store(target, None)
+            case ast.Raise():
+                self._give_parts(node)
+                self._ends = []
+            case ast.Expr() | ast.Delete() | ast.Pass() | ast.Import():
+                self._give_parts(node)
+            # An actor's `terminate` clause reads the variables whenever it ends.
+            case ast.FunctionDef(name) if name != "terminate":
+                self._capture(node)
+            case _:
+                raise _NotUnderstood
+
+    def _assign(self, name: str, value: ast.expr) -> None:
+        if name in self._followed:
+            self._into(name, value)
+        else:
+            self._give(value)
+            self._add(Step(name))
+
+    def _store(self, target: ast.expr, value: str | None) -> None:
+        """Assign the value of a temporary."""
+        match target:
+            case ast.Name(name):
+                self._take(name, (value,) if value and name in self._followed else None)
+            case ast.Tuple(parts):
+                for at, part in enumerate(parts):
+                    self._store(part, value and self._take(self._temporary(), (value, str(at))))
+            case ast.Subscript(ast.Name(name), key) if name in self._followed:
+                self._give(key)
+                self._add(Change(name, (name,), _key(key), {VALUES: value}, target))
+            case _:
+                self._give_parts(target)
+
+    def _return(self, value: ast.expr) -> None:
+        if isinstance(value, ast.IfExp):
+            then, orelse = value.body, value.orelse
+            self._branch(value.test, lambda: self._return(then), lambda: self._return(orelse))
+            return
+        result = self._value(value)
+        last = self.flow.steps[-1]
+        if result is not None and isinstance(last, Call) and last.target == result:
+            for ends, well in zip(self._fork(result), (True, False), strict=True):
+                self._ends = ends
+                self._leave(result, succeeds=well)
+        else:
+            self._leave(result, succeeds=bool(succeeds(value)))
+
+    def _repeat(self, head: Step, exits: list[Step], body: Callable[[], object]) -> None:
+        self._loops.append((head, exits))
+        body()
+        self._go_to(head)
+        self._ends = self._loops.pop()[1]
+
+    def _go_through(
+        self, loop: ast.AST, target: ast.expr, items: ast.expr, body: Callable[[], object]
+    ) -> None:
+        path = self._path(items)
+        if path is not None and (not self._known.loops_only_read or path[0] in stored_names(loop)):
+            self._take(None, path)
+            path = None
+        head = self._add(Step(None) if path is None else Look(None, path))
+        self._store(target, None)
+        self._repeat(head, [head], body)
+
+    def _comprehension(self, node: ast.ListComp, loops: Sequence[ast.comprehension]) -> None:
+        def body() -> None:
+            for condition in loops[0].ifs:
+                self._give(condition)
+                for end in self._ends:
+                    end.after.append(self._loops[-1][0])
+            self._comprehension(node, loops[1:])
+
+        if loops:
+            self._go_through(node, loops[0].target, loops[0].iter, body)
+        else:
+            self._give(node.elt)
+
+    def _capture(self, function: ast.AST) -> None:
+        for name in sorted(loaded_names(function)):
+            self._give(ast.Name(name, ast.Load()))
+
+    # ------------------------------------------------------------ what is done with a value
+
+    def _look(self, path: Path | None, site: ast.AST | None = None) -> None:
+        if path is not None:
+            self._add(Look(None, path, site))
+
+    def _take(self, target: str | None, path: Path | None) -> str | None:
+        if path is not None:
+            self._add(Take(target, path))
+        elif target is not None:
+            self._add(Step(target))
+        return target
+
+    def _give(self, node: ast.expr) -> None:
+        """Evaluate it for somebody who may keep it."""
+        if not isinstance(node, ast.Constant):
+            self._value(node)
+
+    def _give_parts(self, node: ast.AST) -> None:
+        for part in ast.iter_child_nodes(node):
+            if isinstance(part, ast.expr):
+                self._give(part)
+            else:
+                self._give_parts(part)
+
+    def _value(self, node: ast.expr) -> str | None:
+        """A temporary that has the value."""
+        path = self._path(node)
+        if path is None:
+            return None
+        return path[0] if _is_temporary(path) else self._take(self._temporary(), path)
+
+    def _into(self, target: str, node: ast.expr) -> None:
+        path = self._path(node)
+        last = self.flow.steps[-1]
+        if path and _is_temporary(path) and last.target == path[0] and self._ends == [last]:
+            # So a call stands right before the question whether it has succeeded.
+            last.target = target
+        else:
+            self._take(target, path)
+
+    def _result(self, step: Step) -> Path:
+        step.target = self._temporary()
+        self._add(step)
+        return (step.target,)
+
+    # ------------------------------------------------------------ expressions
+
+    def _path(self, node: ast.expr) -> Path | None:
+        """Evaluate an expression, but for reading the place where its value is then."""
+        match node:
+            case ast.Name(name):
+                return self._name(name)
+            case ast.Constant():
+                return self._result(Make(None, {}))
+            case ast.Call():
+                return self._call(node)
+            case ast.YieldFrom(ast.Call() as call):
+                return self._call(call)
+            case ast.Attribute() | ast.Subscript():
+                return self._part(node)
+            case ast.NamedExpr(ast.Name(name), value):
+                self._assign(name, value)
+                return self._name(name)
+            case ast.Tuple(items):
+                parts = {str(at): self._value(item) for at, item in enumerate(items)}
+                return self._result(Make(None, parts))
+            case ast.Dict(keys, values):
+                for pair in zip(keys, values, strict=True):
+                    for part in filter(None, pair):
+                        self._give(part)
+                return self._result(Make(None, {VALUES: None} if values else {}))
+            case ast.IfExp(test, then, orelse):
+                own = self._temporary()
+                self._branch(test, lambda: self._into(own, then), lambda: self._into(own, orelse))
+                self._add(Step(None))
+                return (own,)
+            case ast.BoolOp(op, [first, *others]):
+                rest = ast.BoolOp(op, others) if len(others) > 1 else others[0]
+                ways = (lambda: self._look(self._path(rest)), lambda: None)
+                self._branch(first, *(ways if isinstance(op, ast.And) else ways[::-1]))
+            case ast.UnaryOp(ast.Not(), operand):
+                self._look(self._path(operand))
+            case ast.Compare(left, [ast.Is() | ast.IsNot()], [right]):
+                self._look(self._path(left))
+                self._look(self._path(right))
+            case ast.Compare(key, [ast.In() | ast.NotIn()], [table]):
+                self._give(key)
+                self._look(self._path(table), node)
+            case ast.Lambda():
+                self._capture(node)
+            case ast.ListComp():
+                self._comprehension(node, node.generators)
+            case ast.GeneratorExp() | ast.DictComp() | ast.SetComp() | ast.Starred():
+                raise _NotUnderstood
+            case _:
+                self._give_parts(node)
+        return None
+
+    def _name(self, name: str) -> Path | None:
+        if name in self._known.functions:
+            self.flow.escaping.add(name)
+        if name in self._locals:
+            return (name,) if name in self._followed else None
+        return self._result(Make(None, {})) if name in self._known.unchanging else None
+
+    def _part(self, node: ast.Attribute | ast.Subscript) -> Path | None:
+        if isinstance(node, ENTRY):
+            return self._get(node, node.value, node.slice, ast.Constant(None))
+        whole, index = node.value, node.slice if isinstance(node, ast.Subscript) else None
+        is_item = index is not None and _is_of_runtime(whole, "items")
+        path = self._path(whole.value if is_item else whole)  # type: ignore[attr-defined]
+        if isinstance(node, COMPONENT) and isinstance(index, ast.Constant):
+            return path and (*path, str(index.value))
+        if index is not None:
+            self._give(index)
+        if isinstance(node, Field) and node.owner in self._known.labels:
+            label = self._known.labels[node.owner][node.attr]
+            if label is not None:
+                return path and (*path, label)
+            self._look(path)
+        elif is_item or isinstance(node, BUFFER) or _is_of_runtime(node, *_FACTS):
+            self._look(path)
+        else:
+            self._take(None, path)
+        return None
+
+    def _call(self, node: ast.Call) -> Path | None:
+        known, args = self._known, node.args
+        match None if node.keywords else node.func:
+            case ast.Name(name) if name in self._locals:
+                pass
+            case ast.Name(name) if name in known.functions:
+                paths = [self._path(arg) for arg in args]
+                for one, other in permutations(filter(None, paths), 2):
+                    if overlap(one, other):
+                        self._take(None, one)
+                return self._result(Call(None, name, paths))
+            case ast.Name(name) if name in known.classes:
+                return self._construct(node, known.classes[name])
+            case ast.Name(name) if name in known.readers:
+                self._look(self._with_arguments(args[0], args[1:]))
+                return None
+            case ast.Name(name) if name in known.makers:
+                self._give_parts(node)
+                return self._result(Make(None, {}))
+            case ast.Name("Map" | "Set") | ast.Attribute(ast.Name("Map" | "Set"), "closed"):
+                entries = self._value(args[0] if args else ast.Constant(None))
+                return None if entries is None else (entries,)
+            case ast.Attribute(ast.Name("List" | "Map" | "Set" as cls), name) if (
+                name in _MAKING_METHODS
+            ):
+                self._give_parts(node)
+                return self._result(Make(None, {VALUES: None} if cls == "Map" else {}))
+            case ast.Attribute() as method if isinstance(method, METHOD):
+                return self._method(node, method)
+        self._give_parts(node)
+        return None
+
+    def _with_arguments(self, first: ast.expr, others: Sequence[ast.expr]) -> Path | None:
+        path = self._path(first)
+        for other in others:
+            self._give(other)
+        return path
+
+    def _method(self, node: ast.Call, method: ast.Attribute) -> Path | None:
+        name, args = method.attr.removesuffix("_owned"), node.args
+        is_keyed = isinstance(method, KEYED)
+        if name == "get" and len(args) == 2:
+            return self._get(node, method.value, *args)
+        if name == "put" and is_keyed:
+            path = self._with_arguments(method.value, args[:1])
+            value = self._value(args[1])
+            return path and self._result(
+                Change(None, path, self._same_key(args[0]), {VALUES: value}, node)
+            )
+        path = self._with_arguments(method.value, args)
+        if path is None:
+            return None
+        if name in (TABLE_CHANGES if is_keyed else SEQUENCE_CHANGES) or name == "open":
+            return self._result(Change(None, path, None, {}, node))
+        if name in _READING_METHODS:
+            self._look(path)
+        elif name in ("pairs", "values"):
+            self._look(path)
+            self._take(None, (*path, VALUES))
+        else:
+            self._take(None, path)
+        return None
+
+    def _get(self, site: ast.AST, table: ast.expr, key: ast.expr, default: ast.expr) -> Path | None:
+        path = self._with_arguments(table, [key])
+        other = self._value(default)
+        return path and self._result(Get(None, path, self._same_key(key), other, site))
+
+    def _same_key(self, node: ast.expr) -> Key | None:
+        """A key that has been evaluated, and has to mean the same until now."""
+        key = _key(node)
+        if key is not None:
+            self._give(node)
+        return key
+
+    def _construct(self, node: ast.Call, made: Constructor) -> Path:
+        values = zip(made.labels.values(), map(self._value, node.args), strict=True)
+        parts = {label: value for label, value in values if label is not None}
+        read = [
+            field.value.id
+            for field in _certain_fields(node)
+            if field.owner == made.owner and isinstance(field.value, ast.Name)
+        ]
+        donors = [name for name in read if name in self._followed and made.owner.module]
+        return self._result(Make(None, parts, node, max(donors, key=read.count, default=None)))
+
+
+_FACTS = ("__class__", "mesh_tag", "start", "stop")
+
+
+def _is_of_runtime(node: ast.expr, *names: str) -> bool:
+    """Whether it is one of these attributes, and no field of the program's."""
+    return isinstance(node, ast.Attribute) and not isinstance(node, Field) and node.attr in names
+
+
+def _is_temporary(path: Path) -> bool:
+    return len(path) == 1 and path[0].isdecimal()
+
+
+def _key(node: ast.expr) -> Key | None:
+    if isinstance(node, Field):
+        whole = _key(node.value)
+        return whole and (*whole, node.attr)
+    if isinstance(node, ast.Constant):
+        return (SHELL, repr(node.value))
+    return (node.id,) if isinstance(node, ast.Name) else None
+
+
+def _certain_fields(node: ast.AST) -> Iterator[Field]:
+    """The fields that are read whenever an expression is evaluated."""
+    if isinstance(node, Field):
+        yield node
+    if isinstance(node, ast.IfExp):
+        yield from _certain_fields(node.test)
+    elif not isinstance(node, ast.BoolOp | ast.Lambda | ast.ListComp):
+        for part in ast.iter_child_nodes(node):
+            yield from _certain_fields(part)
