@@ -305,7 +305,8 @@ def _placed(f: Lowerer, node: Any, given: Given) -> Any:
     if isinstance(node, ast.expr):
         fields |= f.py.place
     # What a comparison of Floats gives is not the opposite of the opposite comparison.
-    return f.keyed(_ORDERS.get(kind, kind)(**fields))
+    placed: Any = _ORDERS.get(kind, kind)(**fields)
+    return f.keyed(placed)
 
 
 def _known(test: ast.AST, given: Given) -> bool | None:

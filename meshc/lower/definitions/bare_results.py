@@ -86,12 +86,12 @@ def _used_otherwise(node: ast.stmt) -> set[str]:
     return {name for name, count in uses.items() if count}
 
 
-def _called(value: ast.AST | None) -> str | None:
-    """The function of which a value is the result."""
+def _called(value: ast.AST | None) -> str:
+    """The function of which a value is the result, if it is one."""
     match value:
         case ast.Call(ast.Name(name)) | ast.YieldFrom(ast.Call(ast.Name(name))):
             return name
-    return None
+    return ""
 
 
 def _holders(function: ast.FunctionDef, bare: Kinds) -> dict[str, set[str]]:
@@ -172,7 +172,7 @@ class _Writer:
 
     def _kind(self, value: ast.expr) -> str | None:
         """Of which a value is the bare form, if it is one."""
-        return self._bare.get(_called(value) or "") or self._holders.get(_variable(value))
+        return self._bare.get(_called(value)) or self._holders.get(_variable(value))
 
     def _as_it_is(self, value: ast.expr) -> ast.expr:
         if isinstance(value, ast.NamedExpr | ast.YieldFrom):

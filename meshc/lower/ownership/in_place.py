@@ -96,7 +96,7 @@ class _Writer:
         if isinstance(node, ast.Lambda | ast.FunctionDef):
             # It stays the same node, by which it is known whether it travels.
             inner = _Writer(self._f, self._classes, {})
-            node.body = with_parts(node, inner._expression).body  # type: ignore[assignment]
+            node.body = with_parts(node, inner._expression).body
             return node
         made = with_parts(node, self._expression)
         if not isinstance(made, ast.Call | ast.Compare):

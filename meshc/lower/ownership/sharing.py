@@ -17,6 +17,7 @@ from meshc.lower.ownership.steps import (
     Call,
     Change,
     Flow,
+    Fork,
     Get,
     Look,
     Make,
@@ -25,10 +26,14 @@ from meshc.lower.ownership.steps import (
     Step,
     Take,
 )
+from meshc.lower.python.outcomes import ERR
 
 Sharing = frozenset[Path]
 _OWNED: Sharing = frozenset()
 _SHARED: Sharing = frozenset({()})
+
+# There is no success in it, and nobody changes an `Err`.
+_FAILURE: Sharing = frozenset({(ERR.name,)})
 
 # What is shared further down, or in more places, makes a larger part shared.
 _DEEPEST = 5
@@ -108,6 +113,8 @@ class _Analysis:
                 if step.target is not None:
                     _set(state, step.target, result)
                 for following in step.after:
+                    if isinstance(step, Fork) and following is step.after[1]:
+                        state = state | {step.variable: _FAILURE}
                     known = states.get(following)
                     both = state if known is None else _either(known, state)
                     if both != known:
