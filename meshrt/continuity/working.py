@@ -4,10 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Generator
 from types import GeneratorType
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import TYPE_CHECKING, Any, Final, Protocol
+
+import trio
 
 from meshrt.process.declared_work import DECLARED
 from meshrt.process.process import Process
+from meshrt.process.scheduler import scheduler
 from meshrt.process.spawning import FUNCTIONS, spawn
 from meshrt.values import Err
 from meshrt.values.interruption import transparent
@@ -31,6 +34,27 @@ def start_work(host: Host, record: Record) -> None:
     task = _Task(host, record)
     process = spawn(_work, task)
     process.at_exit(task.ended)
+    if record.home:
+        _answering.add(process)
+        process.at_exit(_answering.discard)
+        if _finish_requests not in scheduler.last_hooks:
+            scheduler.before_shutdown(_finish_requests)
+
+
+# The processes of clustered routes.
+_answering: Final[set[Process]] = set()
+
+
+async def _finish_requests() -> None:
+    """The program is to end: answer the requests that are under way, as servers do."""
+    for process in list(_answering):
+        await _ended(process)
+
+
+async def _ended(process: Process) -> None:
+    ended = trio.Event()
+    process.at_exit(lambda _process: ended.set())
+    await ended.wait()
 
 
 class _Task:
@@ -63,9 +87,10 @@ class _Task:
         self._over = True
 
     def ended(self, process: Process) -> None:
-        """The process has ended, by itself or not."""
+        """The process has ended, by itself or not. What ends with the program has not failed: the others
+        will miss this node, and go on with it."""
         reason = process.exit_reason
-        if not self._over and reason is not None:
+        if not self._over and reason is not None and not scheduler.ending:
             error = f"{'panic' if reason.kind == 'error' else 'exit'}: {reason.text}"
             self.host.carry_out(self.host.ledger.finished(self.record, error))
 

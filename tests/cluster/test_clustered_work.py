@@ -172,6 +172,17 @@ def test_another_node_goes_on_with_the_work_of_a_lost_one(
         assert worker.tell("ask", key)[2] in (first.name, left.name)
 
 
+def test_another_node_goes_on_with_the_work_of_one_that_is_stopped(workers: list[Worker]) -> None:
+    first = workers[0]
+    key, executor = submit_elsewhere(first, "wait")
+    (stopped,) = [worker for worker in workers if worker.name == executor]
+    stopped.expect("resizing wait")
+    stopped.process.terminate()
+    while (record := first.tell("ask", key))[0] == "error:" or record[2] == executor:
+        assert record[0] != "rejected"
+    assert record[0] == "submitted"
+
+
 def test_work_of_the_program_itself(workers: list[Worker]) -> None:
     a, b, c = workers
     outcome, attempt, executor = c.tell("take", "order", "x")
