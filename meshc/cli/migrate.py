@@ -5,7 +5,8 @@ from __future__ import annotations
 import os
 import re
 from dataclasses import dataclass
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
+from glob import glob
 from itertools import pairwise
 from typing import TYPE_CHECKING, Any
 
@@ -75,7 +76,10 @@ def _generate(directory: str, name: str, reporter: Reporter) -> None:
         raise _Failed("the migration needs a name")
     if not re.fullmatch("[a-z0-9_]+", name):
         raise _Failed(f"'{name}' is no name for a migration: use a-z, 0-9 and _ only")
-    file = f"{datetime.now(UTC):%Y%m%d%H%M%S}_{name}.mpl"
+    moment = datetime.now(UTC)
+    while glob(f"{moment:%Y%m%d%H%M%S}_*.mpl", root_dir=os.path.join(directory, FOLDER)):
+        moment += timedelta(seconds=1)
+    file = f"{moment:%Y%m%d%H%M%S}_{name}.mpl"
     try:
         os.makedirs(os.path.join(directory, FOLDER), exist_ok=True)
         with open(os.path.join(directory, FOLDER, file), "x", encoding="utf-8") as new:

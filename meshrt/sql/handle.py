@@ -114,13 +114,14 @@ def later(
 class Handle:
     """A connection as programs have it. When nobody has it any more, it is closed."""
 
-    __slots__ = ("__weakref__", "_name", "session")
+    __slots__ = ("__weakref__", "_name", "_transacting", "session")
 
     session: Session
 
     def __init__(self, session: Session, name: str) -> None:
         self.session = session
         self._name = name
+        self._transacting: set[Process] = set()
 
     def __str__(self) -> str:
         return self._name
@@ -153,11 +154,15 @@ class Handle:
     def transact(self, me: Process, function: Callable[..., Any]) -> Generator[Any, Any, Variant]:
         """What `function(self)` gives, within a transaction: `Ok` commits it, `Err` and a panic roll
         it back, as does the end of the process."""
+        if me in self._transacting:
+            # PostgreSQL would only warn, and commit the outer one with the inner.
+            return Err("BEGIN: cannot start a transaction within a transaction")
         session = self.session
         begun = yield from session.execute(me, "BEGIN", ())
         if isinstance(begun, Err):
             return Err(f"BEGIN: {message(begun._0)}")
         ended = False
+        self._transacting.add(me)
         try:
             result = yield from _call(me, function, self)
             if not isinstance(result, Err):
@@ -169,6 +174,7 @@ class Handle:
                 ended = True
             return result
         finally:
+            self._transacting.discard(me)
             if not ended:
                 session.reset()
 

@@ -83,7 +83,7 @@ def _run(url: str, work: Work) -> Any:
     results: list[Any] = []
 
     def main(me: Process) -> Generator[Any, Any, None]:
-        opened: Any = yield from open_pool(me, url, 1, 2, _TIMEOUT)
+        opened: Any = yield from open_pool(me, url, 1, 2, _TIMEOUT, patient=True)
         if opened.__class__ is Err:
             results.append(opened)
             return

@@ -43,8 +43,11 @@ class Nested:
     def execute(self, me: Process, sql: str, parameters: Sequence[str]) -> Running:
         if sql in self._STATEMENTS:
             self.in_transaction = sql == "BEGIN"
-            sql = self._STATEMENTS[sql]
-        return (yield from self._session.execute(me, sql, parameters))
+        result = yield from self._session.execute(me, self._STATEMENTS.get(sql, sql), parameters)
+        if sql == "ROLLBACK":
+            # The savepoint is still there, and would be taken for that of the transaction around it.
+            yield from self._session.execute(me, self._STATEMENTS["COMMIT"], ())
+        return result
 
     def end(self) -> None:
         """The connection stays open."""

@@ -9,6 +9,7 @@ what was left open on the connection is rolled back.
 
 from __future__ import annotations
 
+from math import inf
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 from weakref import ref
@@ -261,10 +262,10 @@ class Pool:
 
 
 def open_pool(
-    me: Process, url: str, least: int, most: int, timeout: int
+    me: Process, url: str, least: int, most: int, timeout: int, *, patient: bool = False
 ) -> Generator[Any, Any, Variant]:
     """`Ok` of a `Pool` for a PostgreSQL server, or for `sqlite:PATH`; or `Err`. `timeout` is in
-    milliseconds."""
+    milliseconds. The statements of a `patient` one may take any time."""
     least = max(least, 0)
     most = max(most, least, 1)
     if url.startswith("sqlite:"):
@@ -274,7 +275,7 @@ def open_pool(
             least = most = 1
         pool = Pool("sqlite", _sqlite(path), least, most, max(timeout, 100))
     else:
-        pool = Pool("postgresql", _postgres(url), least, most, max(timeout, 100))
+        pool = Pool("postgresql", _postgres(url, patient), least, most, max(timeout, 100))
     failure = yield from pool.fill(me)
     return Ok(pool) if failure is None else failure
 
@@ -288,13 +289,16 @@ def _sqlite(path: str) -> Opener:
     return opener
 
 
-def _postgres(url: str) -> Opener:
+def _postgres(url: str, patient: bool) -> Opener:
     def opener(me: Process, seconds: float) -> Generator[Any, Any, Variant]:
         from meshrt.sql.postgres.address import SCHEMES
         from meshrt.sql.postgres.opening import open_session
 
         if not url.startswith(SCHEMES):
             return _UNKNOWN
-        return (yield from open_session(me, url, seconds))
+        opened = yield from open_session(me, url, seconds)
+        if patient and isinstance(opened, Ok):
+            opened._0.patience = inf
+        return opened
 
     return opener

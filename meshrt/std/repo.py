@@ -230,7 +230,7 @@ def delete(me: Process, pool: Pool, table: str, id: str) -> Running:
 @mesh("Repo.delete_where", "(PoolHandle, String, Query) -> Result<Int, String>", suspends=True)
 def delete_where(me: Process, pool: Pool, table: str, query: Query) -> Running:
     """Deletes all rows that meet the conditions of a query, of which there must be at least one:
-    how many they were.
+    how many they were. Nothing else of the query counts, not its limit either.
 
     Example: Repo.delete_where(garden()?, "beds", Query.from("beds") |> Query.where_op(:width, :gt, "9"))? \
         == 2

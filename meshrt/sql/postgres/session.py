@@ -49,7 +49,8 @@ Result = pq.abc.PGresult
 
 
 class PostgresSession:
-    """`usable` is False when the connection is closed or lost."""
+    """`usable` is False when the connection is closed or lost. For `patience` seconds the server may be silent
+    in the middle of a statement."""
 
     __slots__ = (
         "_asked",
@@ -59,7 +60,6 @@ class PostgresSession:
         "_hub",
         "_line",
         "_number",
-        "_patience",
         "_plans",
         "_process",
         "_result",
@@ -67,6 +67,7 @@ class PostgresSession:
         "_stopping",
         "_taken",
         "due",
+        "patience",
         "usable",
     )
 
@@ -88,7 +89,7 @@ class PostgresSession:
         self._rolling_back = False
         self._ending = False
         self.usable = True
-        self._patience = _SILENCE
+        self.patience = _SILENCE
         self.due = NEVER
         self._hub = hub()
         self._hub.add(self._number, self, READ)
@@ -122,11 +123,11 @@ class PostgresSession:
 
     def test(self, me: Process, seconds: float) -> Generator[Any, Any, bool]:
         """Whether the server answers within so many seconds."""
-        self._patience = seconds
+        usual, self.patience = self.patience, seconds
         try:
             result = yield from self._run(me, "SELECT 1", ())
         finally:
-            self._patience = _SILENCE
+            self.patience = usual
         return not isinstance(result, Err)
 
     def reset(self) -> None:
@@ -209,7 +210,7 @@ class PostgresSession:
 
     def _ask(self, me: Process) -> None:
         """Let the process wait for the answer to what has just been sent: its next `yield` has it."""
-        self._send(self._patience)
+        self._send(self.patience)
         self._process = me
         me.awaiting = self
         scheduler.operations += 1
@@ -296,7 +297,7 @@ class PostgresSession:
                     connection.flush()
                 self._copying = result.status == _COPY_OUT
             if self._asked:
-                self.due = monotonic() + _SILENCE
+                self.due = monotonic() + self.patience
         except OperationalError as error:
             self._lose(_line(error))
 

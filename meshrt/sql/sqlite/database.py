@@ -55,7 +55,8 @@ class Database:
 
     A `strict` one refuses what PostgreSQL refuses, too: several statements at once, of which only the
     first would run, missing parameters, names in double quotes that are unknown, which SQLite takes for
-    texts, and rows that refer to none (`REFERENCES`)."""
+    texts, and rows that refer to none (`REFERENCES`). And where a failure has made SQLite roll a transaction
+    back, it refuses all but `ROLLBACK`: what follows would be kept, each statement by itself."""
 
     def __init__(self, path: str, strict: bool = False) -> None:
         """Raises `sqlite3.Error`."""
@@ -71,6 +72,7 @@ class Database:
         self._connection.set_progress_handler(self._is_late, _INSTRUCTIONS)
         if strict:
             self._connection.execute("PRAGMA foreign_keys = ON").close()
+        self._aborted = False
         self._patient = True
         self._until = inf
         self._lengthy: dict[str, float] = {}
@@ -101,7 +103,7 @@ class Database:
 
     @property
     def in_transaction(self) -> bool:
-        return not self.closed and self._connection.in_transaction
+        return not self.closed and (self._aborted or self._connection.in_transaction)
 
     def reset(self) -> None:
         """Roll back a transaction that is open."""
@@ -146,12 +148,15 @@ class Database:
         """`Ok` of the number of rows that a statement has changed, or `Err`."""
         if sql == "BEGIN":
             return self._begin()
+        if self._aborted and sql.strip("; \n").upper() == "ROLLBACK":
+            self._aborted = False
+            return Ok(0)
         connection = self._connection
         try:
             found = self._read(sql, parameters)
             self._wait_for_locks(True)
             before = connection.total_changes
-            connection.execute(found.text, _bound(found, parameters)).close()
+            self._run(found, parameters).close()
             if connection.total_changes == before:
                 return Ok(0)
             return Ok(connection.execute("SELECT changes()").fetchone()[0])
@@ -170,6 +175,8 @@ class Database:
         """The first statement of a text, which may be run with these parameters."""
         if self.closed:
             raise _Refused("connection is closed")
+        if self._aborted:
+            raise _Refused("current transaction is aborted")
         if "\0" in sql:
             raise _Refused("SQL contains null byte")
         for parameter in parameters:
@@ -185,8 +192,17 @@ class Database:
                 )
         return found
 
+    def _run(self, found: Statement, parameters: Sequence[str]) -> sqlite3.Cursor:
+        connection = self._connection
+        was_open = connection.in_transaction
+        try:
+            return connection.execute(found.text, _bound(found, parameters))
+        except sqlite3.Error:
+            self._aborted = self.strict and was_open and not connection.in_transaction
+            raise
+
     def _rows(self, found: Statement, parameters: Sequence[str]) -> Table:
-        cursor = self._connection.execute(found.text, _bound(found, parameters))
+        cursor = self._run(found, parameters)
         try:
             return [column[0] for column in cursor.description or ()], cursor.fetchall()
         finally:

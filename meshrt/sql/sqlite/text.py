@@ -61,7 +61,10 @@ _LONG: Final = frozenset(("like", "glob", "match", "regexp"))
 
 
 # PostgreSQL's types of columns that number rows, as that of a key.
-_SERIAL: Final = re.compile(r"(?:big|small)?serial\s+primary\s+key\b", re.IGNORECASE)
+_SERIAL: Final = re.compile(
+    r"(?:big|small)?serial\s+primary\s+key\b(?=(\s+(?:autoincrement|asc|desc|on)\b)?)",
+    re.IGNORECASE,
+)
 
 # After WITH, what tells a change from a query.
 _CHANGES: Final = frozenset(("insert", "update", "delete", "replace"))
@@ -96,6 +99,7 @@ def _read(sql: str, strict: bool) -> Statement:
     changes = False
     begun = False
     before = ""
+    serial: re.Match[str] | None = None
     tokens = _TOKEN.finditer(sql)
     for token in tokens:
         kind = token.lastgroup
@@ -114,9 +118,13 @@ def _read(sql: str, strict: bool) -> Statement:
         elif kind == "call":
             calls = calls or text.lower() not in _NO_CALLS
         elif kind == "word":
-            if strict and before not in "(," and _SERIAL.match(sql, token.start()):
+            if strict and before not in "(," and (key := _SERIAL.match(sql, token.start())):
+                serial = key
                 # The primary key of this type numbers the rows.
                 text = "INTEGER"
+            elif serial is not None and token.end() == serial.end() and not serial[1]:
+                # Or the number of a row that was deleted would be given to the next one.
+                text += " AUTOINCREMENT"
             calls = calls or text.lower() in _LONG
             changes = changes or text.lower() in _CHANGES
         if kind != "comment":

@@ -272,6 +272,13 @@ def test_generate(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> None:
     assert main(["check", str(file)]) == 0
 
 
+def test_migrations_of_one_second_keep_their_order(tmp_path: Path) -> None:
+    (tmp_path / "main.mpl").write_text("fn main() = ()\n")
+    for name in "cba":
+        assert main(["migrate", str(tmp_path), "generate", name]) == 0
+    assert [file.stem[-1] for file in sorted((tmp_path / "migrations").iterdir())] == [*"cba"]
+
+
 WRONG = [
     (["generate"], "error: meshc migrate: the migration needs a name"),
     (

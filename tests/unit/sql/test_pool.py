@@ -419,3 +419,64 @@ def test_a_program(url: str, tmp_path: Path) -> None:
     done = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
     assert done.stderr == ""
     assert done.stdout == ("20 Ok(Ok(1))\nErr(pool is closed)\nOk([%{n => 20, last => 20}])\n")
+
+
+ALL_OR_NOTHING = """
+fn add(conn, n) = Repo.insert(conn, "t", %{"n" => "${n}"})
+
+fn refused(conn, n) -> Int ! String do
+  add(conn, n)?
+  Err("no")
+end
+
+fn main() do
+  let pool = Pool.open(List.head(Env.args()), 1, 1, 60000)?
+  Migration.create_table(pool, "t", ["id:BIGSERIAL:PRIMARY KEY", "n:INTEGER:UNIQUE"])?
+  Repo.delete(pool, "t", Map.get(add(pool, 0)?, "id"))?
+  add(pool, 1)?
+  let _ = Repo.transaction(pool, fn conn -> do_nested(conn) end)
+  let _ = Repo.transaction(pool, fn conn ->
+    let _ = Repo.transaction(conn, fn outer ->
+      add(outer, 4)?
+      Repo.transaction(outer, fn inner -> refused(inner, 5) end)
+    end)
+    Ok(0)
+  end)
+  let _ = Repo.transaction(pool, fn conn ->
+    let _ = Pg.execute(conn, "INSERT OR ROLLBACK INTO t (n) VALUES (1)", [])
+    add(conn, 6)
+  end)
+  println("${Pool.query(pool, "SELECT * FROM t", [])?}")
+  Ok(())
+end
+
+fn do_nested(conn :: PgConn) do
+  add(conn, 2)?
+  println("${Pg.transaction(conn, fn _ -> Ok(0) end)}")
+  refused(conn, 3)
+end
+"""
+
+
+def test_nothing_is_kept_of_a_transaction_that_fails(url: str, tmp_path: Path) -> None:
+    (tmp_path / "p.mpl").write_text(ALL_OR_NOTHING)
+    command = [sys.executable, "-m", "meshc", "run", str(tmp_path / "p.mpl"), "--", url]
+    done = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
+    assert done.stderr == ""
+    assert done.stdout.splitlines() == [
+        "Err(BEGIN: cannot start a transaction within a transaction)",
+        "[%{id => 2, n => 1}]",
+    ]
+
+
+def test_a_patient_pool_waits_for_a_silent_server(
+    postgres: str, in_process: InProcess, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("meshrt.sql.postgres.session._SILENCE", 0.0)
+    monkeypatch.setattr("meshrt.sockets.hub._SWEEP", 0.01)
+
+    def main(me: Any) -> Generator[Any, Any, Any]:
+        pool: Any = yield from open_pool(me, postgres, 1, 1, 60_000, patient=True)
+        return (yield from pool._0.execute(me, "SELECT pg_sleep(0.2)", []))
+
+    assert in_process(main) == Ok(1)

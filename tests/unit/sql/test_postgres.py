@@ -227,7 +227,7 @@ def test_a_server_that_is_silent_for_too_long(
     def main(me: Any) -> Any:
         db = yield from opened(me, postgres)
         late = yield from db.query(me, "SELECT pg_sleep(1000)", [])
-        db.session._patience = 30.0  # type: ignore[attr-defined]
+        db.session.patience = 30.0  # type: ignore[attr-defined]
         return [late, (yield from db.query(me, "SELECT 1 AS n", []))]
 
     late, after = in_process(main)

@@ -85,10 +85,13 @@ def test_names_are_no_texts(sql: str, text: str) -> None:
 @pytest.mark.parametrize(
     ("sql", "text"),
     [
-        ("create table t (id BIGSERIAL PRIMARY KEY)", "create table t (id INTEGER PRIMARY KEY)"),
+        (
+            "create table t (id BIGSERIAL PRIMARY KEY)",
+            "create table t (id INTEGER PRIMARY KEY AUTOINCREMENT)",
+        ),
         (
             'create table t ("a" serial  primary key, b)',
-            "create table t (`a` INTEGER  primary key, b)",
+            "create table t (`a` INTEGER  primary key AUTOINCREMENT, b)",
         ),
         ("create table t (serial primary key)", "create table t (serial primary key)"),
         ("create table t (a, serial text)", "create table t (a, serial text)"),
