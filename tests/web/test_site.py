@@ -102,13 +102,14 @@ def test_a_folder_without_a_slash(site: int) -> None:
     with Client(site) as client:
         answer = client.ask("/files/sub%20dir")
         assert (answer.status, answer.fields["location"]) == (301, "/files/sub%20dir/")
+        assert client.ask("/files/sub%20dir?x=1").fields["location"] == "/files/sub%20dir/?x=1"
         assert client.ask("/files/index.html", method="DELETE").status == 405
 
 
 @pytest.mark.parametrize(
     "target",
     [
-        "//files/gr%C3%BCn.css",
+        "/files/gr%C3%BCn.css/",
         "/files//gr%c3%bcn.css",
         "/files/%67r%C3%BCn.css",
         "/files%2Fgr%C3%BCn.css",

@@ -23,6 +23,8 @@ def text_of(failure: BaseException) -> str:
             return f"TIMEOUT: {system_text(cause)}"
         if isinstance(cause, socket.gaierror):
             return f"DNS_FAILURE: {cause.strerror or cause}"
+        if isinstance(cause, UnicodeError) and "idna" in str(cause):
+            return "DNS_FAILURE: that is no name of a host"
         if isinstance(cause, ssl.SSLError):
             return f"TLS_ERROR: {_tls_text(cause)}"
         if isinstance(cause, OSError) and cause.errno is not None:

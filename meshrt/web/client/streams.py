@@ -15,12 +15,14 @@ from typing import Any, Final
 import httpx2
 import trio
 
+from meshrt.output import write_error
 from meshrt.process import Process, Suspending, scheduler, spawn
 from meshrt.process.reason import KILLED
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.interruption import transparent
 from meshrt.web.client.charsets import decoder
 from meshrt.web.client.exchange import attempt, one_shot
+from meshrt.web.client.failures import text_of
 from meshrt.web.client.requests import NUMBERS, Request
 
 # How many bytes are made into text at once. With what a decoder may have kept of a character that
@@ -82,8 +84,12 @@ class Stream:
     async def _receive(self) -> bytes:
         """What comes next; nothing at the end, after a failure, and when the stream is cancelled."""
         assert self._body is not None
-        with trio.CancelScope() as self._waiting, suppress(httpx2.HTTPError, httpx2.StreamError):
-            return await anext(self._body, b"")
+        with trio.CancelScope() as self._waiting:
+            try:
+                return await anext(self._body, b"")
+            except (httpx2.HTTPError, httpx2.StreamError) as failure:
+                # The function cannot be told.
+                write_error(f"[mesh-rt] Http.stream broke off: {text_of(failure)}\n", report=True)
         return b""
 
     def _decode(self, part: bytes, is_end: bool) -> str:

@@ -26,7 +26,7 @@ SWITCHING: Final = 101
 """The status after which a connection speaks another protocol."""
 
 # Those whose answers have no body. 304 tells the length that there would be, if it tells one.
-_BODILESS: Final = frozenset({204, 304})
+BODILESS: Final = frozenset({204, 304})
 
 
 class WrongResponse(Exception):
@@ -52,7 +52,7 @@ def render(response: Response, request: Request) -> bytes:
         remember(_starts, beginning, start)
     if request.told is not None:
         request.answered(status)
-    if status in _BODILESS:
+    if status in BODILESS:
         return f"{start}\r\n".encode()
     body = response.body
     if isinstance(body, str):
@@ -88,7 +88,7 @@ def _start(status: int, closing: bool, fields: Fields) -> str:
         names.add(lower)
         if lower not in _OWN:
             own.append(f"{name}: {value}")
-    if "content-type" not in names and status not in _BODILESS:
+    if "content-type" not in names and status not in BODILESS:
         lines.append(f"Content-Type: {JSON}")
     if closing:
         lines.append("Connection: close")

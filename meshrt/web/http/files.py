@@ -37,7 +37,7 @@ _CODE: Final = re.compile(r"%([0-9A-Fa-f]{2})")
 _SLASHES: Final = re.compile("//+")
 
 # What stands for itself in the path of a redirect.
-_SAFE: Final = "/%:@!$&'()*+,;=~"
+_SAFE: Final = "/?%:@!$&'()*+,;=~"
 
 # What browsers need and not every system knows.
 _TYPES: Final = mimetypes.MimeTypes()
@@ -78,6 +78,12 @@ class FileResponse(Deferred):
         made._packed = True
         return made
 
+    @property
+    def _added(self) -> tuple[tuple[str, str], ...]:
+        """What the program says also where the file is not sent."""
+        of_file = ("content-type", "content-disposition", "content-encoding")
+        return tuple(field for field in self.fields if field[0].lower() not in of_file)
+
     def follow(
         self, me: Process, connection: HttpConnection, request: Request
     ) -> Generator[Any, Any, object]:
@@ -85,7 +91,10 @@ class FileResponse(Deferred):
         try:
             file, size, changed = yield from me.trio(to_thread.run_sync, _open, self._path)
         except (OSError, ValueError):
-            connection.respond(request, plain(404))
+            missing = plain(404)
+            connection.respond(
+                request, Response(404, missing.body, (*missing.fields, *self._added))
+            )
             return False
         with file:
             type_ = content_type(self._path)
@@ -100,7 +109,7 @@ class FileResponse(Deferred):
                 *self.fields,
             )
             if _is_known(request, tag, changed):
-                connection.respond(request, Response(304, "", fields[1:3]))
+                connection.respond(request, Response(304, "", (*fields[1:3], *self._added)))
                 return False
             if packed:
                 data = yield from me.trio(to_thread.run_sync, _pack, file)
@@ -108,7 +117,7 @@ class FileResponse(Deferred):
                 return False
             wanted = _range(request, size, tag)
             if wanted is None:
-                unsatisfied = (("Content-Range", f"bytes */{size}"),)
+                unsatisfied = (("Content-Range", f"bytes */{size}"), *self._added)
                 connection.respond(request, Response(416, "", unsatisfied))
                 return False
             first, end = wanted
@@ -227,7 +236,8 @@ class Folder:
             own += "/"
         if own != request.head.path:
             # Routes and middleware compare paths as they are written, and may keep some from the client.
-            return Response(301, "", (("Location", quote(own, safe=_SAFE)),))
+            target = f"{own}?{request.head.query}" if request.head.query else own
+            return Response(301, "", (("Location", quote(target, safe=_SAFE)),))
         return FileResponse(path)
 
     def _find(self, parts: list[str]) -> str | None:
@@ -237,4 +247,7 @@ class Folder:
             return None
         if os.path.isdir(path):
             path = os.path.join(path, "index.html")
+        elif not parts[-1]:
+            # A file with a slash behind its name.
+            return None
         return path if os.path.isfile(path) else None

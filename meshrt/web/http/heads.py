@@ -61,6 +61,8 @@ class Target(NamedTuple):
     handler: Any
     parameters: Mapping[str, str]
     upload: int = 0
+    path: str = ""
+    """How the route has read the path, if not letter by letter."""
 
 
 NOWHERE: Final = Target(None, {})
@@ -104,7 +106,7 @@ class Head:
         self.path = path
         self.query = query
         self.fields = {} if fields is None else fields
-        self.handler, self.parameters, self.upload = target
+        self.handler, self.parameters, self.upload, _ = target
         self.length = length
         self.old = old
         self.closing = closing
@@ -264,7 +266,7 @@ class Heads:
                 raise Refused(400)
         path, _, query = target.partition("?")
         meant = self._route(method, _utf8(path))
-        return _Line(method, _utf8(path), _utf8(query), minor == "0", host, meant)
+        return _Line(method, meant.path or _utf8(path), _utf8(query), minor == "0", host, meant)
 
 
 def remember(known: dict[_K, _T], data: _K, meaning: _T) -> None:

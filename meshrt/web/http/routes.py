@@ -6,6 +6,7 @@ whatever order they were registered. Paths are compared as they come: nothing is
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Generator, Mapping
 from typing import TYPE_CHECKING, Any, Final
 
@@ -104,12 +105,12 @@ class Routes:
             if (wanted is None or wanted == method) and len(pattern) == len(segments):
                 found = _match(pattern, segments)
                 if found is not None:
-                    return target._replace(parameters=found)
+                    return target._replace(parameters=found, path=_as_matched(path, pattern))
         for wanted, pattern, target in self._wildcards:
             if (wanted is None or wanted == method) and len(pattern) <= len(segments):
                 found = _match(pattern, segments)
                 if found is not None:
-                    return target._replace(parameters=found)
+                    return target._replace(parameters=found, path=_as_matched(path, pattern))
         return self._missing
 
     def _wrap(self, handler: Handler) -> Handler:
@@ -120,6 +121,12 @@ class Routes:
 
 def _segments(path: str) -> list[str]:
     return [segment for segment in path.split("/") if segment]
+
+
+def _as_matched(path: str, pattern: list[str]) -> str:
+    """A path without the slashes that a pattern has passed over: middleware that guards `/admin/` has to
+    know `//admin/7` for what it is taken for."""
+    return re.sub("/+", "/", path, count=len(pattern)) if pattern and "//" in path else path
 
 
 def _match(pattern: list[str], segments: list[str]) -> dict[str, str] | None:

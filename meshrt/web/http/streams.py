@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any, Final
 from meshrt.panics import report
 from meshrt.process.suspending import Suspending, call
 from meshrt.values.interruption import transparent
-from meshrt.web.http.answers import start_of
-from meshrt.web.http.response import Deferred
+from meshrt.web.http.answers import BODILESS, start_of
+from meshrt.web.http.response import Deferred, Response
 
 if TYPE_CHECKING:
     from meshrt.process.process import Process
@@ -41,6 +41,9 @@ class Streamed(Deferred):
     ) -> Generator[Any, Any, object]:
         """Send the head, then what the function writes. A client that speaks HTTP/1.0 knows no
         chunks: for it the end of the connection is that of the body."""
+        if self.status in BODILESS:
+            connection.respond(request, Response(self.status, "", self.fields))
+            return False
         chunked = not request.head.old
         if not chunked:
             request.closing = True

@@ -230,25 +230,28 @@ fn start(path, f) = Http.stream(Http.build(:get, "URL/${path}"), f) != 0
 
 fn main() do
   println("${start("none", fn _ -> "ok" end)}")
-  println("${start("cut", fn piece ->
-    println(piece)
-    "ok"
-  end)}")
   println("${start("whole", fn _ -> panic("no") end)}")
   println("${HTTP.get("URL/whole")}")
 end
 """
-    answers = {"/none": reset, "/whole": answer(200, "whole"), "/cut": answer(200, "cut")[:-1]}
-
-    def respond(request: Received) -> bytes | Callable[[Connection], None]:
-        given = answers[request.target]
-        if request.target == "/cut":
-            return lambda connection: connection.wfile.write(given)
-        return given
-
-    with Server(respond) as server:
+    answers = {"/none": reset, "/whole": answer(200, "whole")}
+    with Server(lambda request: answers[request.target]) as server:
         lines = run(program, server, errors=": no\n").splitlines()
-    assert sorted(lines) == ["Ok(whole)", "cu", "false", "true", "true"]
+    assert sorted(lines) == ["Ok(whole)", "false", "true"]
+
+
+def test_a_stream_that_is_cut_off_is_reported(run: Run) -> None:
+    program = """
+fn main() do
+  Http.stream(Http.build(:get, "URL/"), fn piece ->
+    println(piece)
+    "ok"
+  end)
+end
+"""
+    cut = answer(200, "cut")[:-1]
+    with Server(lambda _request: lambda connection: connection.wfile.write(cut)) as server:
+        assert run(program, server, errors="(received 2 bytes, expected 3)\n") == "cu\n"
 
 
 def test_downloads(run: Run, tmp_path: Path) -> None:

@@ -17,7 +17,7 @@ def router(*routes: tuple[str | None, str]) -> Router:
 
 
 def asked(router: Router, method: str, path: str) -> tuple[str, dict[str, str]]:
-    handler, parameters, _upload = Routes(router).find(method, path)
+    handler, parameters, *_ = Routes(router).find(method, path)
     return str(handler(Request(Head(method, path), None)).body), dict(parameters)
 
 
