@@ -24,7 +24,7 @@ from meshc.effects import Effects, Unit
 from meshc.lower.python.exports import Exports, Key, plan
 from meshc.lower.python.expressions import all_names, is_stable
 from meshc.lower.python.names import Globals, Locals
-from meshc.lower.python.nodes import KEY_IN, KEYED, Python
+from meshc.lower.python.nodes import KEY_IN, KEYED, KEYED_ENTRY, Python
 from meshc.lower.python.plain_types import has_plain_keys
 from meshc.lower.python.rewriting import replace
 from meshc.modules.naming import python_name
@@ -92,8 +92,8 @@ class ModuleContext:
     library_calls: dict[ast.expr, tuple[LibraryFunction, list[ast.expr]]] = field(
         default_factory=dict
     )
-    """Calls of functions that give an Option or a Result by one expression: who takes that apart may
-    write the expression out (`meshc.lower.library_bodies`)."""
+    """Calls of functions that only make a list of something: who goes through it may
+    go through that (`meshc.lower.library_bodies`)."""
     value_types: dict[ast.expr, Type | None] = field(default_factory=dict)
     """The types of expressions that have been lowered."""
     positions: dict[ast.expr, Interval] = field(default_factory=dict)
@@ -366,12 +366,14 @@ class Lowerer:
         return self.types.get(node)
 
     def keyed(self, value: ast.expr) -> ast.expr:
-        """A call of a method, or an `in`, marked if it is about a table whose keys are plain."""
+        """A call of a method, a subscript or an `in`, marked if it is about a table whose keys are plain."""
         match value:
             case ast.Call(ast.Attribute(table) as method) if has_plain_keys(self.type_of(table)):
                 return replace(value, func=KEYED(**vars(method)))
             case ast.Compare(_, [ast.In()], [table]) if has_plain_keys(self.type_of(table)):
                 return replace(value, ops=[KEY_IN()])
+            case ast.Subscript(table) if has_plain_keys(self.type_of(table)):
+                return KEYED_ENTRY(**vars(value))
         return value
 
     def passed(self, node: tree.Node) -> Sequence[Passed | None]:

@@ -20,7 +20,9 @@ from meshc.lower.core import Lowerer
 from meshc.lower.python.exports import RUNTIME_NAMES
 from meshc.lower.python.expressions import is_quiet, is_stable
 from meshc.lower.python.nodes import FLOAT_COMPARISONS, METHOD
-from meshc.lower.python.rewriting import as_python, is_name, rewritten
+from meshc.lower.python.outcomes import EITHER, OK, SOME
+from meshc.lower.python.rewriting import as_python, is_name, replace, rewritten
+from meshc.ranges.intervals import FULL
 from meshrt.library import LibraryFunction
 
 _BUILTINS = frozenset(
@@ -57,13 +59,11 @@ class Use(NamedTuple):
 
 
 class Body(NamedTuple):
-    """The expression that a function returns, and the uses of its parameters in order of evaluation.
-    `locals` are the names that it binds itself."""
+    """The expression that a function returns. `locals` are the names that it binds itself."""
 
     parameters: tuple[str, ...]
     locals: frozenset[str]
     expression: ast.expr
-    uses: tuple[Use, ...]
 
 
 class Variant(NamedTuple):
@@ -97,18 +97,31 @@ def written_out(
 ) -> ast.expr | None:
     """The value of calling a library function; None where it has to be called."""
     body = _body_of(function, values)
-    if body is None or _gives_variant(body) or _source(body) is not None:
+    if body is None or _source(body) is not None:
         return None
     try:
-        return _expression(f, body, values)
+        return _marked(f, _expression(f, body, values))
     except _OutOfReach:
         return None
 
 
-def can_be_opened(function: LibraryFunction, values: Sequence[ast.expr]) -> bool:
-    """Whether a call, if it remains one, is of interest to `opened` or `gone_through`."""
+def _marked(f: Lowerer, value: ast.expr | None) -> ast.expr | None:
+    """With the marks of a choice between two variants, and of the payload of a success."""
+    match value:
+        case ast.IfExp(_, then, orelse) if _variant(then) and _variant(orelse):
+            return EITHER(**vars(value))
+        case ast.IfExp(
+            ast.Compare(_, [ast.Is()], [ast.Name("Ok" | "Some" as name)]),
+            ast.Attribute(whole, "_0") as payload,
+        ) if isinstance(payload, METHOD):
+            return replace(value, body=f.py.field(whole, "_0", OK if name == "Ok" else SOME))
+    return value
+
+
+def only_lists(function: LibraryFunction, values: Sequence[ast.expr]) -> bool:
+    """Whether a call, if it remains one, is of interest to `gone_through`."""
     body = _body_of(function, values)
-    return body is not None and (_gives_variant(body) or _source(body) is not None)
+    return body is not None and _source(body) is not None
 
 
 def gone_through(f: Lowerer, items: ast.expr) -> ast.expr:
@@ -118,14 +131,16 @@ def gone_through(f: Lowerer, items: ast.expr) -> ast.expr:
         start, stop = items.args
         from_zero = isinstance(start, ast.Constant) and start.value == 0
         return f.py.call("range", [stop] if from_zero else [start, stop])
+    match as_python(items):
+        case ast.Call(ast.Name("list"), [ast.Call(ast.Name("range")) as numbers]):
+            return numbers
     call = f.module.library_calls.get(items)
     body = _body_of(*call) if call is not None else None
     source = _source(body) if body is not None else None
     if call is None or body is None or source is None:
         return as_python(items)
-    uses = tuple(_uses(source, set(body.parameters), True))
     try:
-        return _expression(f, body._replace(expression=source, uses=uses), call[1]) or items
+        return _expression(f, body._replace(expression=source), call[1]) or items
     except _OutOfReach:
         return items
 
@@ -153,21 +168,13 @@ def _source(body: Body) -> ast.expr | None:
     return None
 
 
-def opened(f: Lowerer, value: ast.expr) -> Opened | None:
+def opened(value: ast.expr) -> Opened | None:
     """What a call of a library function gives, for those who take it apart at once: no value of Option
     or Result need be made then."""
-    call = f.module.library_calls.get(value)
-    body = _body_of(*call) if call is not None else None
-    if body is None or call is None:
+    if not isinstance(value, EITHER):
         return None
-    try:
-        expression = _expression(f, body, call[1])
-    except _OutOfReach:
-        return None
-    if not isinstance(expression, ast.IfExp):
-        return None
-    then, orelse = _variant(expression.body), _variant(expression.orelse)
-    return None if then is None or orelse is None else Opened(expression.test, then, orelse)
+    then, orelse = _variant(value.body), _variant(value.orelse)
+    return None if then is None or orelse is None else Opened(value.test, then, orelse)
 
 
 def made(f: Lowerer, variant: Variant) -> ast.expr:
@@ -193,18 +200,12 @@ def _body_of(function: LibraryFunction, values: Sequence[ast.expr]) -> Body | No
     return None if body is None or len(body.parameters) != len(values) else body
 
 
-def _gives_variant(body: Body) -> bool:
-    expression = body.expression
-    return isinstance(expression, ast.IfExp) and any(
-        map(_variant, (expression.body, expression.orelse))
-    )
-
-
 def _expression(f: Lowerer, body: Body, values: Sequence[ast.expr]) -> ast.expr | None:
     """The expression of a function with arguments in the place of its parameters; None where it would
     not mean the same."""
     given: Given = dict(zip(body.parameters, values, strict=True))
-    expression, uses = body.expression, body.uses
+    expression = rewritten(body.expression, lambda node: _not_negative(f, node, given))
+    uses = tuple(_uses(expression, set(body.parameters), True))
     while (
         isinstance(expression, ast.IfExp) and (holds := _known(expression.test, given)) is not None
     ):
@@ -212,7 +213,7 @@ def _expression(f: Lowerer, body: Body, values: Sequence[ast.expr]) -> ast.expr 
         uses = tuple(_uses(expression, set(body.parameters), True))
     for own in body.locals:
         given[own] = f.py.name(f.temporary(own))
-    first = opened(f, values[0]) if values and _takes_apart(expression, body) else None
+    first = opened(values[0]) if values and _takes_apart(expression, body) else None
     if first is not None and all(is_stable(value) or is_quiet(value) for value in values[1:]):
         branches = [
             _placed(f, expression, {**given, body.parameters[0]: variant})
@@ -239,6 +240,16 @@ def _expression(f: Lowerer, body: Body, values: Sequence[ast.expr]) -> ast.expr 
     if [use.name for use in used] != list(moving) and not all(map(is_quiet, moving.values())):
         return None
     return _placed(f, expression, given)  # type: ignore[no-any-return]
+
+
+def _not_negative(f: Lowerer, node: ast.AST, given: Given) -> ast.expr | None:
+    """What `… if position >= 0 else …` is, where that is known to hold."""
+    match node:
+        case ast.IfExp(ast.Compare(ast.Name(name), [ast.GtE()], [ast.Constant(0)]), then):
+            position = given.get(name)
+            if isinstance(position, ast.expr) and f.module.positions.get(position, FULL)[0] >= 0:
+                return then
+    return None
 
 
 def _takes_apart(expression: ast.expr, body: Body) -> bool:
@@ -281,6 +292,8 @@ def _placed(f: Lowerer, node: Any, given: Given) -> Any:
         return _placed(f, node.body if known else node.orelse, given)
     if (known := _known(node, given)) is not None:
         return f.py.constant(known)
+    if (number := _number(node, given)) is not None:
+        return f.py.constant(number)
     kind = type(node)
     if kind is ast.Attribute:
         kind = METHOD
@@ -373,7 +386,7 @@ def _body(function: Any) -> Body | None:
         return None
     known = _BUILTINS.union(parameters, bound)
     expression = rewritten(expression, lambda node: _out_of_reach(node, function, known))
-    return Body(parameters, bound, expression, tuple(_uses(expression, set(parameters), True)))
+    return Body(parameters, bound, expression)
 
 
 def _out_of_reach(node: ast.AST, function: FunctionType, known: frozenset[str]) -> ast.AST | None:

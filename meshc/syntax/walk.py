@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import fields, replace
 from operator import is_
 from typing import Any, TypeVar
@@ -38,6 +38,15 @@ def children(node: tree.Node) -> list[tree.Node]:
         elif isinstance(value, tree.Node):
             found.append(value)
     return found
+
+
+def below(node: tree.Node) -> Iterator[tree.Node]:
+    """`node` and all nodes below it."""
+    stack = [node]
+    while stack:
+        at = stack.pop()
+        yield at
+        stack.extend(children(at))
 
 
 def _add(items: tuple[object, ...], found: list[tree.Node]) -> None:

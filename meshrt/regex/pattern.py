@@ -11,6 +11,7 @@ from meshrt.regex.weight import weigh
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
+    import re
     from collections.abc import Callable, Iterator
     from typing import Any, TypeVar
 
@@ -33,6 +34,10 @@ _QUICKLY_COMPILED = 10_000
 # Searches that may look at more positions, at 25 ns each, are made aside.
 _QUICKLY_SEARCHED = 4_000_000
 
+# After so many searches it pays to load `re`, for a pattern of at most so many characters.
+_OFTEN = 500
+_SHORT = 200
+
 
 class RegexTooLarge(ValueError):
     """A pattern whose compiled form is larger than is sensible."""
@@ -48,12 +53,16 @@ class Regex:
     compiled when it is first used: its methods raise RegexSyntaxError or RegexTooLarge unless
     `check` has found it valid."""
 
-    __slots__ = ("_forms", "flags", "source")
+    __slots__ = ("_for_lines", "_forms", "_longest_line", "_uses", "flags", "source")
+
+    _for_lines: re.Pattern[str]
 
     def __init__(self, source: str, flags: str = "") -> None:
         self.source = source
         self.flags = flags
         self._forms: _Forms | None = None
+        self._longest_line = -1
+        self._uses = 0
 
     def __reduce__(self) -> tuple[Any, ...]:
         return (Regex, (self.source, self.flags))
@@ -88,6 +97,12 @@ class Regex:
         """What `how(text, *more)` finds in the text. RE2 takes time in proportion to the text and,
         at the worst, to the size of the pattern too; when both are large that is long."""
         forms = self._compiled()
+        self._uses += 1
+        if self._uses == _OFTEN and len(self.source) <= _SHORT:
+            from meshrt.regex.lines import for_lines
+
+            if found := for_lines(forms.pattern):
+                self._for_lines, self._longest_line = found
         if forms.positions * len(text) <= _QUICKLY_SEARCHED or (
             # The machine can be pre-empted.
             forms.pattern.unicode_boundary and not text.isascii()
@@ -96,31 +111,27 @@ class Regex:
         result: T = ASIDE.call(how, text, *more)
         return result
 
-    def _quick_form(self, text: str) -> Compiled | None:
-        """What searches a line of ASCII, where the spans that RE2 gives are right as they are."""
-        forms = self._forms or self._compiled()
-        is_short = forms.positions * len(text) <= _QUICKLY_SEARCHED
-        return forms.for_ascii if is_short and forms.numbers is None and text.isascii() else None
-
     # -- what programs do
 
     def is_match(self, text: str) -> bool:
         """Whether the pattern matches anywhere in the text."""
-        form = self._quick_form(text)
-        if form is None:
-            return self._search(self._is_match, text)
-        return search(form, text.encode(), 0) is not None
+        if len(text) <= self._longest_line and text.isascii():
+            return self._for_lines.search(text) is not None
+        return self._search(self._is_match, text)
 
     def captures(self, text: str) -> list[str] | None:
         """The leftmost match and its groups, empty where a group took no part."""
-        form = self._quick_form(text)
-        if form is None:
-            return self._search(self._captures, text)
-        spans = search(form, text.encode(), 0)
-        return None if spans is None else [text[start:stop] for start, stop in spans]
+        if len(text) <= self._longest_line and text.isascii():
+            found = self._for_lines.search(text)
+            return None if found is None else [found[0], *found.groups("")]
+        return self._search(self._captures, text)
 
     def find_all(self, text: str) -> list[str]:
         """Every match."""
+        if len(text) <= self._longest_line and text.isascii():
+            if not self._for_lines.groups:
+                return self._for_lines.findall(text)
+            return [found[0] for found in self._for_lines.finditer(text)]
         return self._search(self._find_all, text)
 
     def parts(self, text: str) -> tuple[list[str], list[list[str]]]:
@@ -129,10 +140,15 @@ class Regex:
 
     def replace(self, text: str, template: str) -> str:
         """The text with every match replaced by the template's value."""
+        is_plain = "$" not in template and "\\" not in template
+        if len(text) <= self._longest_line and text.isascii() and is_plain:
+            return self._for_lines.sub(template, text)
         return self._search(self._replace, text, template)
 
     def split(self, text: str) -> list[str]:
         """The pieces between the matches."""
+        if len(text) <= self._longest_line and text.isascii():
+            return self._for_lines.split(text)[:: self._for_lines.groups + 1]
         return self._search(self._split, text)
 
     def _is_match(self, text: str) -> bool:

@@ -113,5 +113,5 @@ def encode(rows: List) -> str:
     """
     lines = _Lines()
     # Only what can end a line is quoted, and that is both of these for others.
-    writer(lines, lineterminator="\r\n").writerows(rows)
+    writer(lines, lineterminator="\r\n").writerows([row.to_python() for row in rows])
     return "".join([line[:-2] + "\n" for line in lines])

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from meshrt.library import mesh
-from meshrt.values import NONE, Err, Ok, Panic, Some, Variant
+from meshrt.std.prelude import panic
+from meshrt.values import NONE, Err, Ok, Some, Variant
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -46,9 +47,7 @@ def unwrap(option: Variant) -> Any:
 
     Example: Option.unwrap(Some(3)) == 3
     """
-    if option.__class__ is Some:
-        return option._0
-    raise Panic("Option.unwrap: None")
+    return option._0 if option.__class__ is Some else panic("Option.unwrap: None")
 
 
 @mesh("Option.expect", "(Option<T>, String) -> T")
@@ -57,9 +56,7 @@ def expect(option: Variant, text: str) -> Any:
 
     Example: Option.expect(Some(3), "no number") == 3
     """
-    if option.__class__ is Some:
-        return option._0
-    raise Panic(text)
+    return option._0 if option.__class__ is Some else panic(text)
 
 
 @mesh("Option.is_some", "(Option<T>) -> Bool")

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from meshrt.library import mesh
-from meshrt.values import NONE, Panic, Queue, Some, Variant
+from meshrt.std.prelude import panic
+from meshrt.values import NONE, Queue, Some, Variant
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -36,9 +37,7 @@ def pop(queue: Queue) -> tuple[Any, Queue]:
 
     Example: Tuple.first(Queue.pop(Queue.push(Queue.new(), 4))) == 4
     """
-    if not queue:
-        raise Panic("Queue.pop: empty queue")
-    return (queue.front(), queue.rest())
+    return (queue.front(), queue.rest()) if queue else panic("Queue.pop: empty queue")
 
 
 @mesh("Queue.try_pop", "(Queue<T>) -> Option<(T, Queue<T>)>")
@@ -56,9 +55,7 @@ def peek(queue: Queue) -> Any:
 
     Example: Queue.peek(Queue.push(Queue.new(), 4)) == 4
     """
-    if not queue:
-        raise Panic("Queue.peek: empty queue")
-    return queue.front()
+    return queue.front() if queue else panic("Queue.peek: empty queue")
 
 
 @mesh("Queue.size", "(Queue<T>) -> Int")

@@ -38,7 +38,7 @@ def slice_text(text: str, start: int, stop: int) -> str:
     Example: String.slice("Übermut", 1, 5) == "berm"
     """
     # Without calls, which take longer than the rest.
-    return text[start if start > 0 else 0 : stop if stop > 0 else 0]
+    return text[start if start >= 0 else 0 : stop if stop >= 0 else 0]
 
 
 @mesh("String.to_bytes", "(String) -> Bytes")

@@ -145,12 +145,7 @@ class _Composite:
         return not self == other
 
     def __hash__(self) -> int:
-        cls = self.__class__
-        parts = cls.mesh_parts(self)
-        for part in parts:
-            if part.__class__ not in LEAVES:
-                return structural_hash(self)
-        return hash((cls, parts))
+        return structural_hash(self)
 
     def __repr__(self) -> str:
         from meshrt.values.text import inspect
@@ -160,11 +155,13 @@ class _Composite:
 
 class Struct(_Composite):
     """Base of every struct. `mesh_fields` are the Mesh names of the slots; a slot whose
-    name means something to Python or to this class is changed a little."""
+    name means something to Python or to this class is changed a little. `mesh_plain`: C code hashes and compares all
+    fields as Mesh does."""
 
     __slots__ = ()
 
     mesh_fields: ClassVar[tuple[str, ...]]
+    mesh_plain: ClassVar[bool] = False
 
     def __init_subclass__(cls) -> None:
         slots: tuple[str, ...] = cls.__dict__["__slots__"]
@@ -172,12 +169,19 @@ class Struct(_Composite):
         cls.mesh_parts = staticmethod(_parts_getter(slots))
         if "mesh_fields" not in cls.__dict__:
             cls.mesh_fields = slots
+        if cls.mesh_plain:
+            _compare_plainly(cls, attrgetter(*slots))
         cls.mesh_display_layout = _display_layout(cls.mesh_name, len(slots))
         cls.mesh_debug_layout = _debug_layout(cls.mesh_name, cls.mesh_fields)
         earlier: Any = TYPES.get(cls.mesh_type)
         if earlier is not None and not isinstance(earlier, dict):
             TYPES.pop(wire_name(earlier.mesh_type, earlier.mesh_shape), None)
         TYPES[cls.mesh_type] = TYPES[wire_name(cls.mesh_type, cls.mesh_shape)] = cls
+
+
+def _compare_plainly(cls: Any, fields: Callable[[Any], object]) -> None:
+    cls.__eq__ = lambda self, other: other.__class__ is cls and fields(self) == fields(other)
+    cls.__hash__ = lambda self: hash(fields(self))
 
 
 class Variant(_Composite):

@@ -7,9 +7,9 @@ from meshrt.values.interruption import interruptible, transparent
 from meshrt.values.list import List
 from meshrt.values.ownership import OWNED, references
 from meshrt.values.panic import Panic
-from meshrt.values.pieces import mapped
-from meshrt.values.plain import is_plain
-from meshrt.values.structure import OWN_EQUALITY, equal
+from meshrt.values.pieces import PIECE, mapped
+from meshrt.values.plain import are_plain, is_plain
+from meshrt.values.structure import equal
 from meshrt.values.table import Table
 from meshrt.values.text import display
 
@@ -21,6 +21,11 @@ if TYPE_CHECKING:
 
 class KeyNotFound(Panic, KeyError):
     """There is nothing under a key."""
+
+    @staticmethod
+    @transparent
+    def of(key: object) -> KeyNotFound:
+        return KeyNotFound(f"Map.get: key not found: {display(key)}")
 
 
 class Map(Table):
@@ -48,8 +53,7 @@ class Map(Table):
     @transparent
     def __getitem__(self, key: Any) -> Any:
         """The value under `key`; a panic if there is none, which Python code may take for its KeyError."""
-        cls = key.__class__
-        if cls is str or cls is int or (cls is tuple and not OWN_EQUALITY):
+        if key.__class__ is str or key.__class__ is int:
             # Most maps, without another call.
             try:
                 return self.entries[key]  # type: ignore[index]
@@ -58,7 +62,7 @@ class Map(Table):
                 pass
         value = self.get(key, ABSENT)
         if value is ABSENT:
-            raise KeyNotFound(f"Map.get: key not found: {display(key)}")
+            raise KeyNotFound.of(key)
         return value
 
     @transparent
@@ -116,6 +120,9 @@ class Map(Table):
     def mesh_pairs(self, other: Map) -> list[tuple[Any, Any]] | None:
         if len(self) != len(other):
             return None
+        if len(self) <= PIECE and self.is_plain() and are_plain(self.values()):
+            # A copy: to look into the other version may take the dict away from this one.
+            return [] if self.copied() == other.own_entries() else None
         matched = []
         for key, value in self.pairs():
             value_there = other.get(key, ABSENT)

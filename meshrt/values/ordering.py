@@ -7,10 +7,12 @@ parts, a variant into the number of its declaration and its payload.
 
 from __future__ import annotations
 
+from _operator import attrgetter, itemgetter
 from math import isnan
 
 from meshrt.values.data import Struct, Variant
 from meshrt.values.list import List
+from meshrt.values.pieces import PIECE
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -19,6 +21,8 @@ if TYPE_CHECKING:
 __mesh_preemptible__ = True
 
 _LEAVES = frozenset({int, str, bool})
+
+_ARITY, _TAG = attrgetter("mesh_arity"), attrgetter("mesh_tag")
 
 # How deep values may be: those of recursive types are larger than what `order` looks at.
 _DEPTH: Final = 4
@@ -32,9 +36,29 @@ def keys_for(values: list[Any]) -> list[Any] | None:
     """Keys for values of one static type. None if there is a NaN, an order of the program's own, or
     much that would have to be looked at."""
     try:
-        return [_key(value, _DEPTH) for value in values]
+        return _keys(values, _DEPTH)
     except _NoKey:
         return None
+
+
+def _keys(values: list[Any], depth: int) -> list[Any]:
+    """Tuples and structs are taken column by column: most columns are keys as they are."""
+    first = values[0]
+    cls = first.__class__
+    if cls in _LEAVES or (cls is float and not isnan(sum(values))):
+        return values
+    if len(values) <= 2 * PIECE and depth:
+        if cls is tuple:
+            return _rows(values, [*map(itemgetter, range(len(first)))], depth)
+        if issubclass(cls, Struct) and cls.mesh_order is None and cls.__match_args__:
+            return _rows(values, [*map(attrgetter, cls.__match_args__)], depth)
+        if issubclass(cls, Variant) and cls.mesh_order is None and not any(map(_ARITY, values)):
+            return [*map(_TAG, values)]
+    return [_key(value, depth) for value in values]
+
+
+def _rows(values: list[Any], parts: list[Any], depth: int) -> list[Any]:
+    return list(zip(*[_keys([*map(part, values)], depth - 1) for part in parts], strict=True))
 
 
 def _key(value: Any, depth: int) -> Any:

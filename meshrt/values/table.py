@@ -360,14 +360,21 @@ class Table:
                 return self._fresh()
         return self
 
+    @transparent
     def put_in_place(self, key: Any, value: Any = None) -> Self:
-        """`put` of a plain key, by the only owner of a table that never had other versions."""
-        self.entries[key] = value  # type: ignore[index]
+        """`put`, by the only owner of a table whose plain keys never had other versions."""
+        if OWN_EQUALITY and key.__class__ not in PLAIN and is_computed(key):
+            return self._put_owned_computed(key, value)
+        self.entries[distinct(key) if key.__class__ is float else key] = value  # type: ignore[index]
         return self
 
+    @passing
     def delete_in_place(self, key: Any) -> Self:
         """`delete`, likewise."""
-        self.entries.pop(key, None)  # type: ignore[union-attr]
+        if OWN_EQUALITY and key.__class__ not in PLAIN and is_computed(key):
+            return self.delete(key)
+        if key.__class__ is not float or key == key:
+            self.entries.pop(key, None)  # type: ignore[union-attr]
         return self
 
     @interruptible  # What it has read of a table is a copy.

@@ -8,7 +8,8 @@
         return Ok(-left._0)                             return -left
 
 To make an `Ok` takes as long as three calls. Failures stay what they are, so this is for functions whose payload
-cannot be taken for one. Who wants the value whole makes it, by `as_result` or `as_option`.
+cannot be taken for one. Who wants the value whole makes it, by `as_result` or `as_option`. So it is with
+variables that get nothing but such values, or Options that the library has found.
 """
 
 from __future__ import annotations
@@ -18,22 +19,24 @@ from collections import Counter
 from collections.abc import Mapping
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements
-from meshc.lower.foreign.conversions import class_of
+from meshc.lower.loops.library_outcomes import distinct_kind
 from meshc.lower.loops.overflow_statements import checks_as_statements
 from meshc.lower.python.expressions import loaded_names
 from meshc.lower.python.nodes import Field
-from meshc.lower.python.outcomes import ERR, OK, succeeds, tested
+from meshc.lower.python.outcomes import DISTINCT, ERR, OK, succeeds, tested
 from meshc.lower.python.rewriting import N, is_name, replace, with_parts
-from meshc.types.terms.term import TCon, TFun, TTuple, Type, prune
+from meshc.types.terms.term import TFun, prune
 
 Kinds = Mapping[str, str]
 """`Option` or `Result`, by the names of functions or variables."""
+
+_HERE = "."
 
 
 def return_bare(module: ModuleContext, body: Statements) -> None:
     """Give the functions among the statements of a module such bodies."""
     bare = _candidates(module)
-    if not bare:
+    if not bare and ("meshrt.values", "Some") not in module.names.imports:
         return
     functions = [node for node in body if isinstance(node, ast.FunctionDef)]
     for node in body:
@@ -41,7 +44,7 @@ def return_bare(module: ModuleContext, body: Statements) -> None:
             bare.pop(name, None)
     bare = {name: bare[name] for name in _taken_apart(functions, bare)}
     for function in functions:
-        if function.name in bare or not loaded_names(function).isdisjoint(bare):
+        if function.name in bare or not loaded_names(function).isdisjoint(("Some", *bare)):
             writer = _Writer(module.reopened(function), bare, function)
             function.body = writer.block(function.body)
 
@@ -50,23 +53,13 @@ def _candidates(module: ModuleContext) -> dict[str, str]:
     found: dict[str, str] = {}
     for name, function in module.private_functions().items():
         type_ = prune(function.scheme.type)
-        result = prune(type_.result) if isinstance(type_, TFun) else None
-        match result:
-            case TCon(name="Option" | "Result" as kind, module=None):
-                if _differs(module, prune(result.args[0]), kind):
-                    found[name] = kind
+        if isinstance(type_, TFun) and (kind := distinct_kind(module, type_.result)):
+            found[name] = kind
     # These return what the loop of their cycle gives.
     for cycle in module.cycles:
         for name in cycle.members.values():
             found.pop(name, None)
     return found
-
-
-def _differs(module: ModuleContext, payload: Type, kind: str) -> bool:
-    """Whether no value of a type is an Option, or a Result."""
-    if isinstance(payload, TCon):
-        return payload.name not in (kind, "Any", "Ptr", "Python") and not class_of(module, payload)
-    return isinstance(payload, TTuple)
 
 
 def _used_otherwise(node: ast.stmt) -> set[str]:
@@ -95,17 +88,16 @@ def _called(value: ast.AST | None) -> str:
 
 
 def _holders(function: ast.FunctionDef, bare: Kinds) -> dict[str, set[str]]:
-    """The variables that get nothing but results of such functions, and are asked for their variants; each with
-    these functions."""
+    """The variables that get nothing but what can be bare, and are asked for their variants; each with
+    the functions that it comes from."""
     sources: dict[str, set[str]] = {}
     others: Counter[str] = Counter(arg.arg for arg in function.args.args)
     asked: set[str] = set()
     for node in ast.walk(function):
         match node:
             case ast.Assign([ast.Name(name)], value) | ast.NamedExpr(ast.Name(name), value):
-                if (source := _called(value)) in bare:
-                    sources.setdefault(name, set()).add(source)
-                    others[name] -= 1
+                sources.setdefault(name, set()).update(_sources(value))
+                others[name] -= 1
             case ast.Name(name, ast.Store()):
                 others[name] += 1
             case ast.Lambda() | ast.FunctionDef() if node is not function:
@@ -115,8 +107,26 @@ def _holders(function: ast.FunctionDef, bare: Kinds) -> dict[str, set[str]]:
     return {
         name: called
         for name, called in sources.items()
-        if name in asked and not others[name] and len({bare[each] for each in called}) == 1
+        if name in asked and not others[name] and _common_kind(called, bare)
     }
+
+
+def _sources(value: ast.expr) -> set[str]:
+    """The functions whose results a value may be. An Option that is made here is from `_HERE`."""
+    match value:
+        case ast.IfExp(_, then, orelse):
+            return _sources(then) | _sources(orelse)
+        case ast.Call(ast.Name("Some") as name) if isinstance(name, DISTINCT):
+            return {_HERE}
+        case ast.Name("NONE"):
+            return {_HERE}
+    return {_called(value)}
+
+
+def _common_kind(sources: set[str], bare: Kinds) -> str:
+    """Empty unless all of them give bare values of one kind."""
+    kinds = {"Option" if source == _HERE else bare.get(source, "") for source in sources}
+    return kinds.pop() if len(kinds) == 1 else ""
 
 
 def _variable(value: ast.expr) -> str:
@@ -131,11 +141,25 @@ def _taken_apart(functions: list[ast.FunctionDef], bare: Kinds) -> set[str]:
     waiting = [n for each in functions for called in _holders(each, bare).values() for n in called]
     found: set[str] = set()
     for name in waiting:
-        if name not in found:
+        if name in bare and name not in found:
             found.add(name)
             ends = (node for node in ast.walk(by_name[name]) if isinstance(node, ast.Return))
             waiting += [other for end in ends if (other := _called(end.value)) in bare]
     return found
+
+
+def _shortened(value: ast.expr) -> ast.expr:
+    """`entries.get(key, NONE)`, where that is what a choice comes to."""
+    match value:
+        case ast.IfExp(
+            ast.Compare(
+                ast.NamedExpr(found, ast.Call(_, [key, _]) as get), [ast.Is()], [ast.Name("ABSENT")]
+            ),
+            ast.Name("NONE") as nothing,
+            ast.Name(name),
+        ) if name == found.id:
+            return replace(get, args=[key, nothing])
+    return value
 
 
 class _Writer:
@@ -145,7 +169,9 @@ class _Writer:
         self._f = f
         self._bare = bare
         self._own = bare.get(function.name)
-        self._holders = {name: bare[min(of)] for name, of in _holders(function, bare).items()}
+        self._holders = {
+            name: _common_kind(of, bare) for name, of in _holders(function, bare).items()
+        }
 
     def block(self, body: Statements, failed: str = "") -> Statements:
         """`failed` is a variable that is a failure where the statements begin."""
@@ -157,7 +183,7 @@ class _Writer:
                 case ast.Return(ast.expr() as value) if not out and is_name(value, failed):
                     out.append(node)
                 case ast.Return(ast.expr() as value) if self._own:
-                    out += checks_as_statements(py, [py.return_(self._returned(value))])
+                    out += checks_as_statements(py, [py.return_(self._unwrapped(value))])
                 case ast.If(test, then, orelse):
                     asked = tested(test)
                     then = self.block(then, _variable(asked[0]) if asked and not asked[1] else "")
@@ -175,17 +201,19 @@ class _Writer:
         return self._bare.get(_called(value)) or self._holders.get(_variable(value))
 
     def _as_it_is(self, value: ast.expr) -> ast.expr:
-        if isinstance(value, ast.NamedExpr | ast.YieldFrom):
+        if isinstance(value, ast.NamedExpr):
+            return replace(value, value=self._unwrapped(value.value))
+        if isinstance(value, ast.YieldFrom):
             return replace(value, value=self._as_it_is(value.value))
         return with_parts(value, self._whole)
 
-    def _returned(self, value: ast.expr) -> ast.expr:
+    def _unwrapped(self, value: ast.expr) -> ast.expr:
         py = self._f.py
         if self._kind(value):
             return self._as_it_is(value)
         if isinstance(value, ast.IfExp):
-            branches = self._returned(value.body), self._returned(value.orelse)
-            return py.choose(self._whole(value.test), *branches)
+            branches = self._unwrapped(value.body), self._unwrapped(value.orelse)
+            return _shortened(py.choose(self._whole(value.test), *branches))
         value = self._whole(value)
         known = succeeds(value)
         if known is not None:
@@ -202,7 +230,7 @@ class _Writer:
     def _whole(self, node: N) -> N:
         """Code that means what it meant."""
         if isinstance(node, ast.Assign) and _variable(node.targets[0]) in self._holders:
-            return replace(node, value=self._as_it_is(node.value))
+            return replace(node, value=self._unwrapped(node.value))
         if isinstance(node, ast.Lambda | ast.FunctionDef):
             return node
         found = None

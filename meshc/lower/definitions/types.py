@@ -10,6 +10,7 @@ from collections.abc import Mapping
 from meshc.lower.core import ModuleContext, Statements
 from meshc.lower.json.encoders import declaration, struct_encoder, variant_encoder
 from meshc.lower.python.names import slot_name
+from meshc.lower.python.plain_types import is_plain_type
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.terms.print import show_parts
 from meshc.types.terms.term import TVar, Type
@@ -36,6 +37,8 @@ def struct(module: ModuleContext, definition: Struct) -> list[ast.stmt]:
     info = declaration(module, ref.name)
     if isinstance(info, StructInfo):
         facts += _shape(module, info.variables, info.fields)
+        if slots and all(map(is_plain_type, info.fields.values())):
+            facts.append(py.assign("mesh_plain", py.constant(True)))
     name = module.own.names[("struct", ref.name)]
     base = module.runtime("meshrt.values", "Struct")
     result = py.class_(

@@ -51,7 +51,7 @@ def map_get(
         entries, key = values
         return f.keyed(f.py.method(entries, "get", [key, missing]))
     if missing is None:
-        return f.py.entry(*values)
+        return f.keyed(f.py.entry(*values))
     get = f.module.names.import_name("meshrt.std.map", "get_or_zero", "Map_get_or_zero")
     return f.py.call(get, [*values, missing])
 

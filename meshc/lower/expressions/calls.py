@@ -32,10 +32,11 @@ from meshc.lower.expressions.literals import map_of
 from meshc.lower.foreign.names import runtime
 from meshc.lower.json.decoders import static_call
 from meshc.lower.json.encoders import ENCODING, encoding_call
-from meshc.lower.library_bodies import can_be_opened, made, opened, written_out
+from meshc.lower.library_bodies import only_lists, written_out
 from meshc.lower.loops.fresh_values import is_only_made
 from meshc.lower.loops.items import item_at
 from meshc.lower.loops.library_loops import inline_call
+from meshc.lower.loops.library_outcomes import distinct
 from meshc.lower.loops.updates import update
 from meshc.lower.python.expressions import is_stable
 from meshc.lower.python.rewriting import as_python
@@ -121,8 +122,6 @@ def _deliver(
     """Deliver what a call gives. An actor that ends by calling another one goes on as that."""
     if dest is RETURN and isinstance(f.ref(callee), ActorRef):
         out.append(f.py.return_(value))
-    elif dest is RETURN and (either := opened(f, value)) is not None:
-        f.finish(f.py.choose(either.test, made(f, either.then), made(f, either.orelse)), dest, out)
     else:
         f.finish(value, dest, out)
 
@@ -246,7 +245,7 @@ def _invoke(
         function, *values = _arguments(f, [callee, *args], keywords, out)
         return _call_value(f, function, values, out)
     if isinstance(ref, LibraryRef) and not keywords:
-        looped = inline_call(f, ref.function.name, args, out)
+        looped = inline_call(f, ref.function.name, args, f.type_of(node), out)
         if looped is not None:
             return looped
     if callee in f.module.typed.time_limits:
@@ -286,13 +285,15 @@ def _invoke(
             item = _item_of_literal(f, target(f, ref), *values)
             if item is not None:
                 return item
+        if ref.function.name == "String.slice":
+            f.module.positions.update(zip(values, map(f.module.ranges.of, args), strict=True))
         written = written_out(f, ref.function, values)
         if written is not None:
-            return written
+            return distinct(f, written, f.type_of(node))
     values += dictionaries_of(f, callee)
     colour = suspends(f, ref)
     result = apply(f, target(f, ref), values, colour, takes_me=colour or isinstance(ref, ActorRef))
-    if isinstance(ref, LibraryRef) and can_be_opened(ref.function, values):
+    if isinstance(ref, LibraryRef) and only_lists(ref.function, values):
         f.module.library_calls[result] = (ref.function, values)
     return result
 

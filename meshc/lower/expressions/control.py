@@ -295,7 +295,7 @@ def continue_(f: Lowerer, node: tree.Continue, dest: Destination, out: Statement
 def try_(f: Lowerer, node: tree.Try, out: Statements) -> ast.expr:
     py = f.py
     result = f.value(node.operand, out)
-    taken = opened(f, result)
+    taken = opened(result)
     if taken is not None:
         return _opened_try(f, node, taken, out)
     if not isinstance(result, ast.Name):

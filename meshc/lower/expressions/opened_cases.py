@@ -24,7 +24,7 @@ def opened_case(
     f: Lowerer, node: tree.Case, subject: ast.expr, dest: Destination, out: Statements
 ) -> bool:
     """Lower a `case` in this way, if that is possible."""
-    found = opened(f, subject)
+    found = opened(subject)
     if found is None or any(arm.guard is not None for arm in node.arms):
         return False
     then, orelse = _arm(f, node, found.then), _arm(f, node, found.orelse)

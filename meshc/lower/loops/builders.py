@@ -142,7 +142,19 @@ class _Builder:
         py.back(before)
         if count > 1 or contains(body, _REPEATED):
             return [py.assign(self.param, finished), *body]
-        return all_rewritten(body, lambda n: finished if is_name(n, self.param) else None)
+        return all_rewritten(
+            body, lambda n: finished if is_name(n, self.param) else self._turned(n)
+        )
+
+    def _turned(self, node: ast.AST) -> ast.expr | None:
+        """The items of the list from the last to the first: that is the order in which they were put before it."""
+        match node:
+            case ast.Subscript(
+                ast.Call(ast.Attribute(ast.Name(self.param), "to_python")),
+                ast.Slice(None, None, ast.UnaryOp(ast.USub(), ast.Constant(1))),
+            ) if self.finish == _PREPEND:
+                return self.f.py.binary(node, "+", self.f.py.name(self.added))
+        return None
 
 
 # Where what is written once may be evaluated later, or more than once.

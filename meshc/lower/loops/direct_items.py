@@ -12,8 +12,8 @@ from collections.abc import Callable
 
 from meshc.lower.core import Lowerer
 from meshc.lower.loops.items import item_at
-from meshc.lower.python.expressions import is_stable
-from meshc.lower.python.rewriting import Statements, all_rewritten, is_name, rewritten
+from meshc.lower.python.expressions import is_stable, is_unnoticed
+from meshc.lower.python.rewriting import Statements, all_rewritten, is_name, replace, rewritten
 
 
 def with_direct_items(f: Lowerer, body: Statements) -> Statements:
@@ -50,8 +50,11 @@ def with_direct_items(f: Lowerer, body: Statements) -> Statements:
         known = unless_missing(node, get, items)
         if known is not None:
             return known
+        if isinstance(node, ast.comprehension):
+            # Python's grammar has no walrus where a comprehension takes its items from.
+            return replace(node, ifs=[rewritten(test, items) for test in node.ifs])
         call = of_list(node, get)
-        return None if call is None or not is_stable(call.args[1]) else _item(f, call)
+        return None if call is None or not is_unnoticed(call.args[1]) else _item(f, call)
 
     def loops(node: ast.AST) -> ast.AST | None:
         if isinstance(node, ast.Lambda | ast.FunctionDef):

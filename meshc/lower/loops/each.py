@@ -5,15 +5,18 @@ the loop with their bodies."""
 from __future__ import annotations
 
 import ast
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from typing import NamedTuple
 
-from meshc.lower.core import Assign, Lowerer, Statements
+from meshc.lower.core import Assign, Local, Lowerer, Statements
 from meshc.lower.dictionaries.references import only_function, suspends, table, target
 from meshc.lower.library_bodies import written_out
-from meshc.lower.matching.unpacking import binds_only
+from meshc.lower.loops.sources import Source
+from meshc.lower.matching.unpacking import binds_only, declared
+from meshc.lower.python.nodes import Names
+from meshc.lower.python.rewriting import is_name
 from meshc.syntax import tree
-from meshc.syntax.walk import children
+from meshc.syntax.walk import below, children
 from meshc.types.environment.refs import FunctionRef, LibraryRef, TraitRef
 
 # Python allows 20 loops one inside another. So many may be in one function, and so many functions stand in one
@@ -87,17 +90,9 @@ def _short(f: Lowerer, ref: FunctionRef) -> tree.Clause | None:
     for function in typed.functions:
         if (function.name, function.arity) == (ref.name, ref.arity) and len(function.clauses) == 1:
             clause = function.clauses[0].clause
-            nodes = list(_below(clause.body))
+            nodes = list(below(clause.body))
             return clause if len(nodes) <= _SHORT and ref not in map(f.ref, nodes) else None
     return None
-
-
-def _below(node: tree.Node) -> Iterator[tree.Node]:
-    stack = [node]
-    while stack:
-        at = stack.pop()
-        yield at
-        stack.extend(children(at))
 
 
 def _written(f: Lowerer, clause: tree.Clause, count: int) -> Each | None:
@@ -136,3 +131,56 @@ def _depth(clause: tree.Clause) -> int:
             deepest = max(deepest, depth)
         stack.extend((child, depth) for child in children(at))
     return deepest
+
+
+class Scope:
+    """The scope of a closure's body inside a loop. `names` are the Python names of its
+    parameters."""
+
+    def __init__(self, f: Lowerer, function: Each, source: Source) -> None:
+        self._f = f
+        self._function = function
+        self._saved = f.env, f.in_python_loop, f.rebinds
+        f.env = dict(f.env)
+        f.in_python_loop = f.rebinds = True
+        *first, item = function.patterns
+        self.names = [declared(f, pattern, "item") for pattern in first]
+        self.names.append(
+            declared(f, item, "item") if source.item is None else self._known(item, source.item)
+        )
+
+    def _known(self, pattern: tree.Pattern, item: ast.expr) -> Names:
+        """The names that an element has already."""
+        if isinstance(item, ast.Tuple):
+            parts = pattern.items if isinstance(pattern, tree.PTuple) else item.elts
+            return [self._known(part, e) for part, e in zip(parts, item.elts, strict=True)]  # type: ignore[arg-type]
+        assert isinstance(item, ast.Name)
+        if isinstance(pattern, tree.PName):
+            self._f.env[pattern.name] = Local(item)
+        return item.id
+
+    def body(self, name: str) -> Statements:
+        """What gives `name` the value of the function."""
+        f, does = self._f, self._function.does
+        if isinstance(does, tree.Block):
+            return self._function.standing_in(f, name)
+        return [f.py.assign(name, does([again(f, names) for names in self.names]))]
+
+    def leave(self) -> None:
+        self._f.env, self._f.in_python_loop, self._f.rebinds = self._saved
+
+
+def again(f: Lowerer, names: Names) -> ast.expr:
+    """The value that has been taken apart into `names`."""
+    if isinstance(names, str):
+        return f.py.name(names)
+    return f.py.tuple_([again(f, part) for part in names])
+
+
+def only_value(body: Statements, name: str) -> ast.expr | None:
+    """The value of a body that does nothing but assign `name`."""
+    if len(body) == 1 and isinstance(body[0], ast.Assign):
+        (target,) = body[0].targets
+        if is_name(target, name):
+            return body[0].value
+    return None

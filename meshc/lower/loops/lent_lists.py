@@ -33,7 +33,7 @@ _REPEATED = (*_LATER, ast.ListComp, ast.For, ast.While)
 _EMPTY = ("meshrt.values", "EMPTY_LIST")
 
 Step = tuple[str, ast.expr]
-"""How a list grows, `prepend`, `append` or `extend`, and by what."""
+"""How a list grows, and by what: `prepend` and `append` an item, `precede` and `extend` it by a list."""
 
 _STEPS = {
     "prepend": "prepend",
@@ -265,7 +265,8 @@ class LentList(ABC):
             item = only_item(of)
             if item is not None:
                 return ("prepend", item), value.args[0]
-        if how is None or how == "extend":
+            return ("precede", of), value.args[0]
+        if how is None:
             raise Otherwise
         return (how, value.args[0]), of
 

@@ -11,10 +11,11 @@ from __future__ import annotations
 import ast
 from collections.abc import Sequence
 
-from meshc.lower.core import Local, Lowerer, Statements
-from meshc.lower.library_bodies import gone_through
-from meshc.lower.loops.each import Each, each
+from meshc.lower.core import Lowerer, Statements
+from meshc.lower.library_bodies import gone_through, opened
+from meshc.lower.loops.each import Each, Scope, again, each, only_value
 from meshc.lower.loops.fresh_values import is_only_made, is_struct_literal
+from meshc.lower.loops.library_outcomes import CHAINED, chained, extreme, search
 from meshc.lower.loops.own_lists import own_list
 from meshc.lower.loops.own_structs import (
     Apart,
@@ -27,17 +28,17 @@ from meshc.lower.loops.same_variable import with_same_variables
 from meshc.lower.loops.sources import Source, is_element
 from meshc.lower.loops.sources import source as source_of
 from meshc.lower.loops.updates import in_place, update
-from meshc.lower.matching.unpacking import declared
 from meshc.lower.python.expressions import contains_walrus
 from meshc.lower.python.nodes import METHOD, Names
 from meshc.lower.python.outcomes import SOME
 from meshc.lower.python.plain_types import has_plain_keys
 from meshc.lower.python.rewriting import as_python, assigned, is_name
 from meshc.syntax import tree
+from meshc.types.terms.term import Type
 
 _PARAMETERS = {
     **dict.fromkeys(("List.map", "List.filter", "List.flat_map", "Range.map", "Range.filter"), 1),
-    **dict.fromkeys(("map", "filter", "List.count", "List.filter_map"), 1),
+    **dict.fromkeys(("map", "filter", "List.count", "List.filter_map", "List.find_index"), 1),
     **dict.fromkeys(("List.any", "List.all", "List.find", "Iter.any", "Iter.all", "Iter.find"), 1),
     **dict.fromkeys(("List.reduce", "Iter.reduce", "reduce"), 2),
 }
@@ -54,9 +55,18 @@ _PARTS: dict[str, tuple[str, int | None]] = {
 
 
 def inline_call(
-    f: Lowerer, name: str, args: Sequence[tree.Expr | ast.expr], out: Statements
+    f: Lowerer, name: str, args: Sequence[tree.Expr | ast.expr], type_: Type | None, out: Statements
 ) -> ast.expr | None:
-    """The value of calling the library function `name`; None where it has to be called."""
+    """The value, of that type, of calling the library function `name`; None where it has to be called."""
+    if name in CHAINED and len(args) == 2:
+        return chained(f, name, args, type_, out)
+    if name in ("List.min", "List.max"):
+        return extreme(f, name.removeprefix("List."), args[0], type_, out)
+    if (
+        name in ("Range.to_list", "List.collect", "Iter.collect")
+        and f.type_name(args[0]) == "Range"
+    ):
+        return _adopted(f, f.py.call("list", [gone_through(f, f.value(args[0], out))]))
     if name == "Map.update" and len(args) == 4:
         return _update(f, args, out)
     if name == "Map.filter" and len(args) == 2:
@@ -81,51 +91,36 @@ def inline_call(
             return f.py.call("len", [as_python(_filter(f, items, function, out))])
         case "filter_map":
             return _filter_map(f, items, function, out)
-        case "any" | "all" | "find" as question:
-            return _search(f, question, items, function, out)
+        case "any" | "all" | "find" | "find_index" as question:
+            return search(f, question, items, function, type_, out)
     return _map(f, items, function, out, flat=name == "List.flat_map")
-
-
-def _search(
-    f: Lowerer, question: str, items: ast.expr, function: Each, out: Statements
-) -> ast.expr:
-    """`any`, `all` or `find`: a loop that ends at the first element that decides it."""
-    py = f.py
-    items = gone_through(f, items)
-    scope = _Loop(f, function, Source())
-    holds, found = f.temporary("holds"), f.temporary("every" if question == "all" else "found")
-    body = scope.body(holds)
-    scope.leave()
-    test = _only_value(body, holds)
-    body, test = (body, py.name(holds)) if test is None else ([], test)
-    otherwise, answer = py.constant(question == "all"), py.constant(question != "all")
-    if question == "find":
-        otherwise = py.name(f.runtime("meshrt.values", "NONE"))
-        answer = py.call(f.runtime("meshrt.values", "Some"), [_again(f, scope.names[0])])
-    decides = py.negated(test) if question == "all" else test
-    body.append(py.if_(decides, [py.assign(found, answer), py.break_()]))
-    out += [py.assign(found, otherwise), py.for_(scope.names[0], items, body)]
-    return py.name(found)
 
 
 def _filter_map(f: Lowerer, items: ast.expr, function: Each, out: Statements) -> ast.expr:
     py = f.py
     source = source_of(f, items, function.patterns[-1], out, in_list=False)
-    scope = _Loop(f, function, source)
+    scope = Scope(f, function, source)
     found = f.temporary("found")
     body = scope.body(found)
     scope.leave()
+    value = only_value(body, found)
+    if value is not None and (either := opened(value)):
+        test, success, other = either
+        if success.payload is None:
+            test, success = py.negated(test), other
+        assert success.payload is not None
+        return _collect(f, scope, source, [], success.payload, out, test)
     there = py.compare(py.name(found), "is not", py.name(f.runtime("meshrt.values", "NONE")))
     return _collect(f, scope, source, body, py.field(py.name(found), "_0", SOME), out, there)
 
 
 def _map(f: Lowerer, items: ast.expr, function: Each, out: Statements, *, flat: bool) -> ast.expr:
     source = source_of(f, items, function.patterns[-1], out, in_list=True)
-    scope = _Loop(f, function, source)
+    scope = Scope(f, function, source)
     item = f.temporary("item")
     body = scope.body(item)
     scope.leave()
-    value = _only_value(body, item)
+    value = only_value(body, item)
     if value is None or (flat and contains_walrus(value)):
         return _collect(f, scope, source, body, f.py.name(item), out, flat=flat)
     if flat:
@@ -137,13 +132,13 @@ def _map(f: Lowerer, items: ast.expr, function: Each, out: Statements, *, flat: 
 
 def _filter(f: Lowerer, items: ast.expr, function: Each, out: Statements) -> ast.expr:
     source = source_of(f, items, function.patterns[-1], out, in_list=True)
-    scope = _Loop(f, function, source)
+    scope = Scope(f, function, source)
     names = scope.names[-1]
     holds = f.temporary("holds")
     body = scope.body(holds)
     scope.leave()
-    item = _again(f, names)
-    condition = _only_value(body, holds)
+    item = again(f, names)
+    condition = only_value(body, holds)
     if condition is None:
         return _collect(f, scope, source, body, item, out, f.py.name(holds))
     return _adopted(f, source.comprehension(f.py, item, names, [condition]))
@@ -158,7 +153,7 @@ def _update(f: Lowerer, args: Sequence[tree.Expr | ast.expr], out: Statements) -
     table, key = f.saved(table, out, "table"), f.saved(key, out, "key")
     if not is_only_made(f, initial):
         initial = f.saved(initial, out)
-    scope = _Loop(f, function, Source())
+    scope = Scope(f, function, Source())
     (before,) = scope.names
     assert isinstance(before, str)
     value = f.temporary("value")
@@ -166,7 +161,7 @@ def _update(f: Lowerer, args: Sequence[tree.Expr | ast.expr], out: Statements) -
     scope.leave()
     absent = f.py.name(f.runtime("meshrt.values", "ABSENT"))
     found = f.keyed(f.py.method(table, "get", [key, absent]))
-    changed = _only_value(body, value)
+    changed = only_value(body, value)
     if changed is not None:
         there = f.py.compare(f.py.walrus(before, found), "is not", absent)
         return f.keyed(f.py.method(table, "put", [key, f.py.choose(there, changed, initial)]))
@@ -217,20 +212,13 @@ def _is_method(value: ast.expr, name: str) -> bool:
     )
 
 
-def _again(f: Lowerer, names: Names) -> ast.expr:
-    """The value that has been taken apart into `names`."""
-    if isinstance(names, str):
-        return f.py.name(names)
-    return f.py.tuple_([_again(f, part) for part in names])
-
-
 def _reduce(
     f: Lowerer, items: ast.expr, initial: ast.expr, function: Each, out: Statements
 ) -> ast.expr:
     if not is_only_made(f, initial):
         items = f.saved(gone_through(f, items), out, "items")
     source = source_of(f, items, function.patterns[-1], out, in_list=False)
-    scope = _Loop(f, function, source)
+    scope = Scope(f, function, source)
     accumulated, names = scope.names
     whole = accumulated if isinstance(accumulated, str) else f.temporary("result")
     plain = _plain_tables(f, function.patterns[0], accumulated)
@@ -272,7 +260,7 @@ def _reduce(
             out.append(f.py.assign(name, start))
     out.append(source.loop(f.py, names, body))
     out += finished
-    return _again(f, accumulated)
+    return again(f, accumulated)
 
 
 def _in_fields(
@@ -329,46 +317,9 @@ def _in_parts(f: Lowerer, body: Statements, whole: str, parts: Sequence[str]) ->
     return out
 
 
-class _Loop:
-    """The scope of a closure's body inside a loop. `names` are the Python names of its
-    parameters."""
-
-    def __init__(self, f: Lowerer, function: Each, source: Source) -> None:
-        self._f = f
-        self._function = function
-        self._saved = f.env, f.in_python_loop, f.rebinds
-        f.env = dict(f.env)
-        f.in_python_loop = f.rebinds = True
-        *first, item = function.patterns
-        self.names = [declared(f, pattern, "item") for pattern in first]
-        self.names.append(
-            declared(f, item, "item") if source.item is None else self._known(item, source.item)
-        )
-
-    def _known(self, pattern: tree.Pattern, item: ast.expr) -> Names:
-        """The names that an element has already."""
-        if isinstance(item, ast.Tuple):
-            parts = pattern.items if isinstance(pattern, tree.PTuple) else item.elts
-            return [self._known(part, e) for part, e in zip(parts, item.elts, strict=True)]  # type: ignore[arg-type]
-        assert isinstance(item, ast.Name)
-        if isinstance(pattern, tree.PName):
-            self._f.env[pattern.name] = Local(item)
-        return item.id
-
-    def body(self, name: str) -> Statements:
-        """What gives `name` the value of the function."""
-        f, does = self._f, self._function.does
-        if isinstance(does, tree.Block):
-            return self._function.standing_in(f, name)
-        return [f.py.assign(name, does([_again(f, names) for names in self.names]))]
-
-    def leave(self) -> None:
-        self._f.env, self._f.in_python_loop, self._f.rebinds = self._saved
-
-
 def _collect(
     f: Lowerer,
-    scope: _Loop,
+    scope: Scope,
     source: Source,
     body: Statements,
     item: ast.expr,
@@ -381,8 +332,13 @@ def _collect(
     is several."""
     py = f.py
     items = f.temporary("items")
+    last = assigned(body[-1]) if body and condition is None else None
+    if last is not None and is_name(item, last[0]):
+        body, item = body[:-1], last[1]
     method = "extend" if flat else "append"
-    append: ast.stmt = py.expression(py.method(py.name(items), method, [item]))
+    append: ast.stmt = py.expression(
+        py.method(py.name(items), method, [as_python(item) if flat else item])
+    )
     if condition is not None:
         append = py.if_(condition, [append])
     body = [*body, append]
@@ -393,15 +349,6 @@ def _collect(
 
 def _adopted(f: Lowerer, items: ast.expr) -> ast.expr:
     return f.py.method(f.py.name(f.runtime("meshrt.values.list", "List")), "adopt", [items])
-
-
-def _only_value(body: Statements, name: str) -> ast.expr | None:
-    """The value of a body that does nothing but assign `name`."""
-    if len(body) == 1 and isinstance(body[0], ast.Assign):
-        (target,) = body[0].targets
-        if is_name(target, name):
-            return body[0].value
-    return None
 
 
 def _change_in_place(f: Lowerer, body: Statements, name: str) -> None:

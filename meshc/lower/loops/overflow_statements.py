@@ -18,7 +18,7 @@ from __future__ import annotations
 import ast
 from dataclasses import dataclass
 
-from meshc.lower.python.expressions import is_stable
+from meshc.lower.python.expressions import is_stable, measured
 from meshc.lower.python.nodes import Python
 from meshc.lower.python.rewriting import N, Statements, is_name, rewritten
 from meshc.ranges.intervals import INT_MAX, INT_MIN
@@ -119,7 +119,7 @@ def _is_outside(py: Python, check: _Check, name: str) -> ast.expr:
         return py.compare(value, ">", py.constant(INT_MAX))
     if not check.high:
         return py.compare(value, "<", py.constant(INT_MIN))
-    return py.not_(py.fits(value))
+    return py.negated(py.fits(value))
 
 
 def _comprehension(py: Python, node: ast.AST) -> ast.AST | None:
@@ -195,8 +195,8 @@ def _check(value: ast.expr) -> _Check | None:
         and isinstance(test, ast.Compare)
     ):
         return None
-    both = isinstance(test.ops[0], ast.In)
-    number = test.left.left if both and isinstance(test.left, ast.BinOp) else test.left
+    number = measured(test.left) or test.left
+    both = number is not test.left
     if not isinstance(number, ast.NamedExpr) or number.target.id != name:
         return None
     low = both or isinstance(test.ops[0], ast.GtE)

@@ -29,11 +29,8 @@ def own_list(f: Lowerer, name: str, start: ast.expr, body: Statements) -> InPlac
     if not ways:
         return None
     is_empty = is_empty_list(f, start)
-    if ways == {"prepend"}:
-        stack = Stack(f, name)
-        changed = stack.loop(body)
-        if changed is None:
-            return None
+    stack = Stack(f, name)
+    if ways <= {"prepend", "concat"} and (changed := stack.loop(body)) is not None:
         way = "whole_stack" if _is_used_up(name, changed) else "stack"
         opened = f.py.list_([]) if is_empty else f.py.method(start, way, [])
         return InPlace(opened, changed, stack.closed())

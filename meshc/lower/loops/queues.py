@@ -13,7 +13,7 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.loops.lent_lists import LentList, Step
+from meshc.lower.loops.lent_lists import LentList, Otherwise, Step
 from meshc.lower.python.rewriting import as_python, mentions
 
 
@@ -44,6 +44,8 @@ class Deque(LentList):
 
     def exchange(self, gone: int, steps: list[Step]) -> Statements:
         py = self.f.py
+        if any(how == "precede" for how, _ in steps):
+            raise Otherwise
         out: Statements = []
         if gone or any(how == "prepend" for how, _ in steps):
             self.is_taken_from = True

@@ -14,7 +14,7 @@ import ast
 
 from meshc.lower.core import Statements
 from meshc.lower.loops.lent_lists import LentList, Otherwise, Step
-from meshc.lower.python.rewriting import mentions
+from meshc.lower.python.rewriting import as_python, mentions
 
 
 class Stack(LentList):
@@ -29,9 +29,16 @@ class Stack(LentList):
         return self.f.py.subscript(self.own(), self.f.py.constant(-1 - index))
 
     def exchange(self, gone: int, steps: list[Step]) -> Statements:
+        py = self.f.py
+        match steps:
+            case [("precede", first)] if not mentions(first, self.name):
+                own = as_python(first)
+                turned = py.call(
+                    "reversed", [py.method(first, "to_python", []) if own is first else own]
+                )
+                return [*self.exchange(gone, []), self.call("extend", [turned])]
         if any(how != "prepend" for how, _ in steps):
             raise Otherwise
-        py = self.f.py
         items = [item for _, item in steps]
         if gone == len(items) == 1:
             return [py.assign_item(self.own(), py.constant(-1), items[0])]

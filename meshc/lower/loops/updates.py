@@ -12,9 +12,9 @@ import ast
 from collections.abc import Sequence
 
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.python.expressions import is_quiet, loaded_names
-from meshc.lower.python.nodes import METHOD
-from meshc.lower.python.rewriting import is_name, replace
+from meshc.lower.python.expressions import is_quiet, is_unnoticed, loaded_names
+from meshc.lower.python.nodes import KEYED, METHOD
+from meshc.lower.python.rewriting import is_name, replace, rewritten
 from meshc.syntax import tree
 
 _OWNED_FUNCTIONS = {
@@ -104,9 +104,9 @@ def _sequence(f: Lowerer, moves: list[_Move], out: Statements) -> list[_Move]:
 
 
 def _is_quiet(f: Lowerer, param: str, value: ast.expr) -> bool:
-    """Whether it does not matter when the value is computed: of numbers, or a list that grows by
-    one item."""
-    if is_quiet(value):
+    """Whether it does not matter when the value is computed: of numbers, tables with plain keys, or
+    a list that grows by one item."""
+    if is_unnoticed(rewritten(value, _operands)):
         return True
     changed = in_place(f, param, value)
     return (
@@ -116,6 +116,13 @@ def _is_quiet(f: Lowerer, param: str, value: ast.expr) -> bool:
         and is_quiet(changed.func.value)
         and is_quiet(changed.args[0])
     )
+
+
+def _operands(node: ast.AST) -> ast.expr | None:
+    """What is given to a method of a table with plain keys, which cannot fail."""
+    if isinstance(node, ast.Call) and isinstance(node.func, KEYED):
+        return rewritten(ast.Tuple([node.func.value, *node.args], ast.Load()), _operands)
+    return None
 
 
 def in_place(f: Lowerer, param: str, value: ast.expr, node: object = None) -> ast.expr:

@@ -27,7 +27,7 @@ from meshc.lower.matching.numbered import LONGEST_CHAIN, MANY, chain, halved
 from meshc.lower.python.expressions import is_stable
 from meshc.lower.python.rewriting import leaves
 from meshc.syntax import tree
-from meshc.syntax.walk import children
+from meshc.syntax.walk import below, children
 from meshc.types.environment.refs import VariantRef
 from meshc.types.matching.decision_tree import Bindings, Fail, Guard, Leaf, Node, Place, Switch
 from meshc.types.matching.shapes import LITERALS, Head
@@ -198,8 +198,15 @@ class Tree:
     def _guard(self, node: Guard, out: Statements) -> None:
         f = self.f
         row = self.rows[node.row]
-        env = self._bind(row, node.bindings, out)
         assert row.arm.guard is not None
+        # The rest of a list has to be made, which can wait until the guard has held.
+        asked = {part.name for part in below(row.arm.guard) if isinstance(part, tree.Name)}
+        later = tuple(
+            (name, place)
+            for name, place in node.bindings
+            if place and place[-1][0] == "rest" and name not in asked
+        )
+        env = self._bind(row, tuple(each for each in node.bindings if each not in later), out)
         saved = f.env
         f.env = {**saved, **env}
         if row.guard is None:
@@ -208,7 +215,9 @@ class Tree:
         out.extend(row.guard[0])
         f.env = saved
         then: Statements = []
-        self.chosen(row, env, then)
+        known = dict(self._known)
+        self.chosen(row, env | self._bind(row, later, then), then)
+        self._known = known
         orelse = self.emit(node.otherwise)
         self._if(row.guard[1], then, orelse, out, flat=bool(out))
 

@@ -94,7 +94,7 @@ def take_apart(f: Lowerer, pattern: tree.Pattern, value: ast.expr, out: Statemen
     if found.conditions:
         text = f.py.constant("non-exhaustive match")
         panic = f.py.call(f.runtime("meshrt.values", "Panic"), [text])
-        out.append(f.py.if_(f.py.not_(f.py.all_of(found.conditions)), [f.py.raise_(panic)]))
+        out.append(f.py.if_(f.py.negated(f.py.all_of(found.conditions)), [f.py.raise_(panic)]))
     bind_all(f, found, out)
 
 

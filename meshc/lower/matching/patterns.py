@@ -80,7 +80,8 @@ def _match(f: Lowerer, pattern: tree.Pattern, subject: ast.expr, open_: bool, in
         case tree.PTuple():
             if open_:
                 into.conditions.append(py.class_is(subject, "tuple"))
-                into.conditions.append(_length(f, subject, "==", len(pattern.items)))
+                size = py.constant(len(pattern.items))
+                into.conditions.append(py.compare(py.call("len", [subject]), "==", size))
             for i, item in enumerate(pattern.items):
                 part = (
                     subject.elts[i] if isinstance(subject, ast.Tuple) else py.component(subject, i)
@@ -142,7 +143,8 @@ def _literal(
 
 
 def _length(f: Lowerer, subject: ast.expr, op: str, size: int) -> ast.expr:
-    return f.py.compare(f.py.call("len", [subject]), op, f.py.constant(size))
+    length = f.py.binary(f.py.attribute(subject, "stop"), "-", f.py.attribute(subject, "start"))
+    return f.py.compare(length, op, f.py.constant(size))
 
 
 def _is_list(f: Lowerer, subject: ast.expr) -> ast.expr:

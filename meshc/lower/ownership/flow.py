@@ -28,7 +28,7 @@ from meshc.lower.ownership.steps import (
 from meshc.lower.python.expressions import loaded_names
 from meshc.lower.python.nodes import BUFFER, COMPONENT, ENTRY, KEYED, METHOD, Field
 from meshc.lower.python.outcomes import succeeds, tested
-from meshc.lower.python.rewriting import stored_names
+from meshc.lower.python.rewriting import is_name, stored_names
 
 TABLE_CHANGES = frozenset({"add", "delete", "put", "remove"})
 SEQUENCE_CHANGES = frozenset({"append", "prepend", "push", "replaced", "rest", "tail"})
@@ -41,9 +41,12 @@ _READING_FUNCTIONS = [("meshrt.std.list", name) for name in ("get", "head", "las
 # What gives a collection that shares nothing with its arguments but the items.
 _MAKING_METHODS = frozenset({"adopt", "from_pairs", "of_list"})
 _MAKING_FUNCTIONS = [
-    *(("meshrt.std.list", name) for name in ("collect", "flatten", "map_items")),
+    *(("meshrt.std.list", name) for name in ("collect", "flatten", "map_items", "sort_by")),
+    *(("meshrt.std.list_groups", name) for name in ("frequencies", "group_by")),
+    *(("meshrt.std.map", name) for name in ("collect", "map_values")),
+    ("meshrt.std.set", "collect"),
     ("meshrt.std.queue", "new"),
-    ("meshrt.std.range", "to_list"),
+    ("meshrt.std.regex", "find_all"),
     ("meshrt.std.string", "chars"),
 ]
 
@@ -61,7 +64,7 @@ class Vocabulary:
         self.functions = functions
         self.classes = classes
         self.labels = {made.owner: made.labels for made in classes.values()}
-        self.readers = {"len", *map(imports.get, _READING_FUNCTIONS)}
+        self.readers = {"len", "sum", *map(imports.get, _READING_FUNCTIONS)}
         self.makers = set(map(imports.get, _MAKING_FUNCTIONS))
         self.unchanging = {"ABSENT", "EMPTY_LIST", "NONE"}
         self.unchanging.update(name for name, made in classes.items() if not made.labels)
@@ -94,6 +97,8 @@ def _variables(function: ast.FunctionDef) -> tuple[set[str], set[str]]:
                 stored.add(node.id)
         elif isinstance(node, ast.BinOp | ast.FormattedValue | ast.AugAssign):
             plain.update(n.id for n in ast.iter_child_nodes(node) if isinstance(n, ast.Name))
+        elif isinstance(node, ast.Call) and is_name(node.func, "wrap"):
+            plain |= loaded_names(node)
         elif isinstance(node, ast.For | ast.comprehension):
             plain |= stored_names(node.target)
     return stored, plain
@@ -243,6 +248,9 @@ class _Builder:
     def _go_through(
         self, loop: ast.AST, target: ast.expr, items: ast.expr, body: Callable[[], object]
     ) -> None:
+        match items:
+            case ast.Call(ast.Name("enumerate"), [numbered]):
+                items = numbered
         path = self._path(items)
         if path is not None and (not self._known.loops_only_read or path[0] in stored_names(loop)):
             self._take(None, path)
@@ -413,6 +421,9 @@ class _Builder:
                 return None
             case ast.Name(name) if name in known.makers:
                 self._give_parts(node)
+                return self._result(Make(None, {VALUES: None}))
+            case ast.Name("panic"):
+                self._give_parts(node)
                 return self._result(Make(None, {}))
             case ast.Name("Map" | "Set") | ast.Attribute(ast.Name("Map" | "Set"), "closed"):
                 entries = self._value(args[0] if args else ast.Constant(None))
@@ -435,19 +446,18 @@ class _Builder:
 
     def _method(self, node: ast.Call, method: ast.Attribute) -> Path | None:
         name, args = method.attr.removesuffix("_owned"), node.args
-        is_keyed = isinstance(method, KEYED)
         if name == "get" and len(args) == 2:
             return self._get(node, method.value, *args)
-        if name == "put" and is_keyed:
+        if name == "put":
             path = self._with_arguments(method.value, args[:1])
             value = self._value(args[1])
-            return path and self._result(
-                Change(None, path, self._same_key(args[0]), {VALUES: value}, node)
-            )
+            # Other keys may differ from themselves.
+            key = self._same_key(args[0]) if isinstance(method, KEYED) else None
+            return path and self._result(Change(None, path, key, {VALUES: value}, node))
         path = self._with_arguments(method.value, args)
         if path is None:
             return None
-        if name in (TABLE_CHANGES if is_keyed else SEQUENCE_CHANGES) or name == "open":
+        if name in TABLE_CHANGES or name in SEQUENCE_CHANGES or name == "open":
             return self._result(Change(None, path, None, {}, node))
         if name in _READING_METHODS:
             self._look(path)

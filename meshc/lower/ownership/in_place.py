@@ -23,14 +23,16 @@ from meshc.lower.ownership.constructors import Constructor, constructors
 from meshc.lower.ownership.flow import SEQUENCE_CHANGES, TABLE_CHANGES, Vocabulary, flow_of
 from meshc.lower.ownership.sharing import Sites, owned_sites
 from meshc.lower.python.expressions import is_stable, loaded_names
-from meshc.lower.python.nodes import KEY_IN, KEY_NOT_IN, KEYED, STORE, Field
+from meshc.lower.python.nodes import KEY_IN, KEY_NOT_IN, KEYED, KEYED_ENTRY, STORE, Field
 from meshc.lower.python.rewriting import (
     N,
     assigned,
     contains,
     is_name,
+    mentions,
     occurrences,
     replace,
+    stored_names,
     with_parts,
 )
 
@@ -58,12 +60,17 @@ class _Writer:
         self._f = f
         self._classes = classes
         self._sites = sites
+        self._copies: dict[str, Field] = {}
+        """Variables that have what is in a field, where code has come to."""
 
     def block(self, body: Statements) -> Statements:
         py = self._f.py
         out: Statements = []
+        outer = self._copies
         for node in body:
             before = py.beside(node)
+            if isinstance(node, ast.For | ast.While):
+                self._forget(node)
             if isinstance(node, ast.If | ast.For | ast.While):
                 head = "iter" if isinstance(node, ast.For) else "test"
                 parts = {head: self._expression(getattr(node, head))}
@@ -80,7 +87,20 @@ class _Writer:
             else:
                 out.append(self._expression(node))
             py.back(before)
+            self._forget(node)
+            match node:
+                case ast.Assign([ast.Name(name)], Field(ast.Name(of)) as field) if of != name:
+                    self._copies = self._copies | {name: field}
+        self._copies = outer
         return out
+
+    def _forget(self, statement: ast.stmt) -> None:
+        stored = stored_names(statement) if self._copies else set()
+        self._copies = {
+            name: field
+            for name, field in self._copies.items()
+            if name not in stored and not mentions(field, *stored)
+        }
 
     def _change(self, node: ast.AST) -> str | None:
         """The method that a node calls, if that is on a value with one owner."""
@@ -99,7 +119,7 @@ class _Writer:
             node.body = with_parts(node, inner._expression).body
             return node
         made = with_parts(node, self._expression)
-        if not isinstance(made, ast.Call | ast.Compare):
+        if not isinstance(made, ast.Call | ast.Compare | ast.Subscript):
             return made
         before = self._f.py.beside(made)
         result = self._direct(made, self._change(node), is_owned=node in self._sites)
@@ -115,6 +135,9 @@ class _Writer:
                 # During a call others may run, and take the dict over for another version.
                 if is_owned or (is_stable(args[1]) and not contains(args, _CALLING)):
                     return py.method(self._entries(table, is_owned), "get", args)
+            case ast.Subscript(table, key) if isinstance(node, KEYED_ENTRY):
+                if is_owned or not contains([key], _CALLING):
+                    return py.subscript(self._entries(table, is_owned), key)
             case ast.Call(ast.Attribute(table)) if change == "open":
                 return py.attribute(table, "entries")
             case ast.Call(ast.Attribute(items), args) if change in _IN_PLACE:
@@ -141,7 +164,9 @@ class _Writer:
                 result = self._reused(self._sites[node], self._classes[name], args, out)
             case ast.Call(ast.Name(), args, []):
                 result = replace(node, args=self._operands(args, out))
-            case ast.Call(ast.Attribute(table), args) if change in TABLE_CHANGES:
+            case ast.Call(ast.Attribute(table) as method, args) if (
+                change in TABLE_CHANGES and isinstance(method, KEYED)
+            ):
                 result = self._f.saved(self._hoisting(table, out), out, "table")
                 result, *values = self._operands(args, out, [result])
                 entries = self._f.py.attribute(result, "entries")
@@ -179,7 +204,11 @@ class _Writer:
         py = self._f.py
         own = py.name(donor)
         values = zip(made.labels, self._operands(args, out, donor=donor), strict=True)
-        changes = [(slot, value) for slot, value in values if _slot(value, donor) != slot]
+        changes = [
+            (slot, value)
+            for slot, value in values
+            if _slot(self._copies.get(getattr(value, "id", ""), value), donor) != slot
+        ]
         while changes and not any(_reads(value, donor, changes[0][0]) for _, value in changes[1:]):
             out += self._checked(py.assign_attribute(own, *changes.pop(0)))
         if changes:

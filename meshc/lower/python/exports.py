@@ -42,6 +42,7 @@ RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
     "meshrt.std.list_groups": ("unique",),
     "meshrt.std.string": ("parsed_int", "split_at_blanks", "split_at_lines"),
     "meshrt.values.text": ("WHITE_SPACE",),
+    "meshrt.std.prelude": ("panic",),
     "meshrt.values.pieces": ("listed",),
     "meshrt.values.sorting": ("ascending",),
     "meshrt.json.encode": (

@@ -94,15 +94,22 @@ def is_quiet(value: ast.expr) -> bool:
 
 def _operands(node: ast.AST) -> Iterable[ast.AST]:
     """What is below a node, without what cannot fail with an Int: a shift or a division by a positive constant, and
-    a look for the result among constants."""
+    the count of its bits."""
     if isinstance(node, ast.BinOp) and isinstance(node.op, ast.RShift | ast.FloorDiv | ast.Mod):
         return [node.left] if _is_positive(node.right) else [node.op]
-    if isinstance(node, ast.Compare) and isinstance(node.ops[0], ast.In):
-        of_number = isinstance(node.left, ast.BinOp) and isinstance(
-            node.comparators[0], ast.Constant
-        )
-        return [node.left] if of_number else [node.ops[0]]
+    if isinstance(node, ast.Compare) and (number := measured(node.left)) is not None:
+        return [number]
     return ast.iter_child_nodes(node)
+
+
+def measured(value: ast.AST) -> ast.expr | None:
+    """The Int whose bits a value counts (`Python.fits`)."""
+    match value:
+        case ast.Call(ast.Attribute(number, "bit_length") as method) if (
+            type(method) is ast.Attribute
+        ):
+            return number
+    return None
 
 
 def _is_positive(node: ast.expr) -> bool:

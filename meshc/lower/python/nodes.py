@@ -53,7 +53,8 @@ BUFFER: type[ast.Attribute] = type("Attribute", (ast.Attribute,), {})
 """The `items` of a list, for code that mentions the list itself wherever it reads them."""
 
 ENTRY: type[ast.Subscript] = type("Subscript", (ast.Subscript,), {})
-"""The value of a map under a key."""
+KEYED_ENTRY: type[ast.Subscript] = type("Subscript", (ENTRY,), {})
+"""The value of a map under a key; under one that C code compares."""
 
 COMPONENT: type[ast.Subscript] = type("Subscript", (ast.Subscript,), {})
 """A part of a tuple."""
@@ -170,9 +171,10 @@ class Python:
         return ast.Compare(left, [FLOAT_COMPARISONS[op]()], [right], **self.place)
 
     def fits(self, value: ast.expr) -> ast.expr:
-        """Whether an Int is within 64 bits: two comparisons with their bounds take half as long again."""
-        high = ast.BinOp(value, ast.RShift(), self.constant(63), **self.place)
-        return ast.Compare(high, [ast.In()], [self.constant((0, -1))], **self.place)
+        """Whether an Int is within 64 bits, and not the least there, which `wrap` leaves as it is. Two
+        comparisons with the bounds take longer."""
+        bits = self.call(self.attribute(value, "bit_length"), [])
+        return self.compare(bits, "<", self.constant(64))
 
     def fits_positive(self, value: ast.expr) -> ast.expr:
         """Whether an Int is within 64 bits, and not negative."""

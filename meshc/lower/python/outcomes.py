@@ -11,6 +11,12 @@ NONE = VariantRef(None, "Option", "None", 1, 0)
 OK = VariantRef(None, "Result", "Ok", 0, 1)
 ERR = VariantRef(None, "Result", "Err", 1, 1)
 
+EITHER: type[ast.IfExp] = type("IfExp", (ast.IfExp,), {})
+"""What a library function gives that makes one variant or the other. Who takes it apart need not make it."""
+
+DISTINCT: type[ast.Name] = type("Name", (ast.Name,), {})
+"""`Some` or `Ok`, called with what cannot be taken for a failure of the same type."""
+
 
 def succeeds(value: ast.expr) -> bool | None:
     """Whether a value that is written out is a success; None for any other value."""

@@ -1,0 +1,133 @@
+"""Library functions that look for something, or go on with what was found, without a call of a closure:
+
+xs.find(fn x -> x > 2 end).map(fn x -> x * 2 end)       found = NONE
+                                                        for x in xs:
+                                                            if x > 2:
+                                                                found = Some(x)
+                                                                break
+                                                        if found.__class__ is Some:
+                                                            …
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Sequence
+
+from meshc.lower.core import Lowerer, ModuleContext, Statements
+from meshc.lower.foreign.conversions import class_of
+from meshc.lower.library_bodies import Variant, gone_through, made, opened
+from meshc.lower.loops.each import Each, Scope, again, each, only_value
+from meshc.lower.loops.sources import Source
+from meshc.lower.python.outcomes import DISTINCT, EITHER, OK, SOME
+from meshc.lower.python.plain_types import is_plain_type
+from meshc.lower.python.rewriting import as_python, replace
+from meshc.syntax import tree
+from meshc.types.terms.term import TCon, TTuple, Type, prune
+
+CHAINED = frozenset({"Option.map", "Option.and_then", "Result.map", "Result.and_then"})
+
+_NOTHING = Variant("NONE", None)
+
+
+def distinct_kind(module: ModuleContext, type_: Type | None) -> str | None:
+    """`Option` or `Result`, for such a type whose payload cannot be taken for one of its failures."""
+    match None if type_ is None else prune(type_):
+        case TCon(name="Option" | "Result" as kind, module=None, args=[first, *_]):
+            payload = prune(first)
+            if isinstance(payload, TTuple) or (
+                isinstance(payload, TCon)
+                and payload.name not in (kind, "Any", "Ptr", "Python")
+                and not class_of(module, payload)
+            ):
+                return kind
+    return None
+
+
+def distinct(f: Lowerer, value: ast.expr, type_: Type | None) -> ast.expr:
+    """A value with the mark `DISTINCT`, if it makes a success of such a type."""
+    match value:
+        case ast.IfExp(_, then, orelse):
+            return replace(value, body=distinct(f, then, type_), orelse=distinct(f, orelse, type_))
+        case ast.Call(ast.Name("Some" | "Ok") as name) if distinct_kind(f.module, type_):
+            return replace(value, func=DISTINCT(**vars(name)))
+    return value
+
+
+def search(
+    f: Lowerer, question: str, items: ast.expr, function: Each, type_: Type | None, out: Statements
+) -> ast.expr:
+    """`any`, `all`, `find` or `find_index`: a loop that ends at the first element that decides it."""
+    py = f.py
+    items = gone_through(f, items)
+    scope = Scope(f, function, Source())
+    holds, found = f.temporary("holds"), f.temporary("every" if question == "all" else "found")
+    body = scope.body(holds)
+    scope.leave()
+    test = only_value(body, holds)
+    body, test = (body, py.name(holds)) if test is None else ([], test)
+    names = wanted = scope.names[0]
+    if question == "find_index":
+        wanted = f.temporary("at")
+        names, items = [wanted, names], py.call("enumerate", [items])
+    if question in ("any", "all"):
+        otherwise, answer = py.constant(question == "all"), py.constant(question == "any")
+    else:
+        otherwise = made(f, _NOTHING)
+        answer = distinct(f, made(f, Variant("Some", again(f, wanted))), type_)
+    decides = py.negated(test) if question == "all" else test
+    body.append(py.if_(decides, [py.assign(found, answer), py.break_()]))
+    out += [py.assign(found, otherwise), py.for_(names, items, body)]
+    return py.name(found)
+
+
+def extreme(
+    f: Lowerer, which: str, operand: tree.Expr | ast.expr, type_: Type | None, out: Statements
+) -> ast.expr | None:
+    """`min` or `max` of a list, if Python's own will do."""
+    if not (isinstance(type_, TCon) and type_.args and is_plain_type(type_.args[0], ordered=True)):
+        return None
+    items = f.value(operand, out)
+    own = as_python(items)
+    first, named = f.named(f.py.method(items, "to_python", []) if own is items else own, "items")
+    found = made(f, Variant("Some", f.py.call(which, [named])))
+    return distinct(f, EITHER(first, found, made(f, _NOTHING), **f.py.place), type_)
+
+
+def chained(
+    f: Lowerer, name: str, args: Sequence[tree.Expr | ast.expr], type_: Type | None, out: Statements
+) -> ast.expr | None:
+    """One of `CHAINED`; None where it has to be called."""
+    function = each(f, args[1], 1)
+    if function is None:
+        return None
+    py = f.py
+    ref = SOME if name.startswith("Option.") else OK
+    value = f.value(args[0], out)
+    either = opened(value)
+    if either is None:
+        value = f.saved(value, out, "outcome")
+        test = py.class_is(value, f.runtime("meshrt.values", ref.name))
+        payload: ast.expr | None = py.field(value, "_0", ref)
+        failure = value if ref is OK else made(f, _NOTHING)
+    else:
+        test, success, other = either
+        if success.name != ref.name:
+            test, success, other = py.negated(test), other, success
+        payload, failure = success.payload, made(f, other)
+    assert payload is not None
+    scope = Scope(f, function, Source())
+    result = f.temporary("outcome")
+    inner = f.temporary("value") if name.endswith(".map") else result
+    body = scope.body(inner)
+    scope.leave()
+    short = only_value(body, inner)
+    if inner != result:
+        success = Variant(ref.name, short or py.name(inner))
+        body = [*([] if short else body), py.assign(result, distinct(f, made(f, success), type_))]
+    elif short is not None:
+        body = [py.assign(result, distinct(f, short, type_))]
+    out.append(
+        py.if_(test, [py.unpack(scope.names[0], payload), *body], [py.assign(result, failure)])
+    )
+    return py.name(result)

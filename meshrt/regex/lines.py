@@ -1,0 +1,116 @@
+"""Simple patterns on short lines of ASCII, searched by Python's `re`.
+
+To call RE2 takes 2 µs for each match, which is ten times what `re` needs for a word. But `re` backtracks. So it gets
+only patterns that repeat nothing but single characters, for which the most steps can be counted, and only texts
+for which these are few.
+"""
+
+from __future__ import annotations
+
+import re
+from functools import lru_cache
+from typing import Final, NamedTuple
+
+from meshrt.regex.emit import emit
+from meshrt.regex.engine import compile_pattern, search
+from meshrt.regex.nodes import Alternate, Assertion, Chars, Concat, Group, Node, Pattern, Repeat
+
+__mesh_preemptible__ = True
+
+_LENGTHS: Final = (256, 192, 128, 96, 64, 48, 32)
+
+# Steps for the worst text there is: a few milliseconds.
+_MOST_STEPS: Final = 1_000_000
+
+_ASSERTIONS: Final = {"start": r"\A", "end": r"\Z", "word": r"\b", "ascii word": r"\b"}
+
+_ANY: Final = frozenset(range(128))
+
+
+class _NotSimple(Exception):
+    """It is left to RE2."""
+
+
+class _Rest(NamedTuple):
+    """What remains to be matched: the most `steps` that it takes, and the characters at which it does not fail
+    at once."""
+
+    steps: int
+    first: frozenset[int] = _ANY
+
+
+def for_lines(pattern: Pattern) -> tuple[re.Pattern[str], int] | None:
+    """What finds the same in texts of ASCII, and how long these may be; None if there is nothing."""
+    try:
+        text = _written(pattern.root)
+    except _NotSimple:
+        return None
+    # The two differ in which empty matches count.
+    if not _may_be_empty(pattern.root):
+        for length in _LENGTHS:
+            if length * _before(pattern.root, _Rest(0), length).steps <= _MOST_STEPS:
+                return re.compile(text, re.ASCII), length
+    return None
+
+
+def _written(node: Node) -> str:
+    match node:
+        case Chars() if codes := _codes(node):
+            return "[" + "".join([f"\\x{code:02x}" for code in sorted(codes)]) + "]"
+        case Concat():
+            return "".join([_written(part) for part in node.parts])
+        case Alternate():
+            return f"(?:{'|'.join([_written(choice) for choice in node.choices])})"
+        case Group():
+            return f"({_written(node.body)})"
+        case Repeat(body=Chars()):
+            most = "" if node.most is None else node.most
+            return f"{_written(node.body)}{{{node.least},{most}}}{'' if node.greedy else '?'}"
+        case Assertion() if node.kind in _ASSERTIONS:
+            return _ASSERTIONS[node.kind]
+    raise _NotSimple
+
+
+def _before(node: Node, rest: _Rest, length: int) -> _Rest:
+    """A node and the rest behind it, in a text of that length."""
+    match node:
+        case Chars():
+            return _Rest(1 + rest.steps, _codes(node))
+        case Concat():
+            for part in reversed(node.parts):
+                rest = _before(part, rest, length)
+            return rest
+        case Alternate():
+            return _Rest(sum([1 + _before(choice, rest, length).steps for choice in node.choices]))
+        case Group():
+            return _before(node.body, rest, length)
+        case Repeat(body=Chars() as body):
+            codes = _codes(body)
+            most = length if node.most is None else min(node.most, length)
+            tries = 1 if codes.isdisjoint(rest.first) else max(most - node.least, 0) + 1
+            return _Rest(most + tries * rest.steps, codes if node.least else _ANY)
+    return _Rest(1 + rest.steps)
+
+
+def _may_be_empty(node: Node) -> bool:
+    match node:
+        case Concat():
+            return all(map(_may_be_empty, node.parts))
+        case Alternate():
+            return any(map(_may_be_empty, node.choices))
+        case Group():
+            return _may_be_empty(node.body)
+        case Repeat():
+            return not node.least
+    return not isinstance(node, Chars)
+
+
+def _codes(node: Chars) -> frozenset[int]:
+    """The characters of ASCII that a node matches. RE2 is asked, so that the two agree."""
+    return _matched(emit(Pattern(node, 0, {}, False), unicode=False))
+
+
+@lru_cache(1_000)
+def _matched(text: str) -> frozenset[int]:
+    compiled = compile_pattern(text)
+    return frozenset([code for code in _ANY if search(compiled, bytes([code]), 0)])
