@@ -8,6 +8,7 @@ import random
 
 from meshrt.process import run
 from tests.unit.lower.random_programs import random_program
+from tests.unit.lower.random_state import random_state
 from tests.unit.lower.test_emitted_code import emitted_module
 
 
@@ -16,10 +17,20 @@ class Differs(Exception):
 
 
 def programs(rng: random.Random) -> None:
-    """Make a program, compile it and run it. Every fifth one may wait wherever it prints."""
+    """Check a program of each kind."""
+    mixed_program(rng)
+    check(*random_state(rng.getrandbits(32)))
+
+
+def mixed_program(rng: random.Random) -> None:
+    """Check a program of `random_program`. Every fifth one may wait wherever it prints."""
     seed = rng.getrandbits(32)
     waits = rng.random() < 0.2
-    text, expected = random_program(seed, waits=waits)
+    check(*random_program(seed, waits=waits), waits=waits)
+
+
+def check(text: str, expected: str, *, waits: bool = False) -> None:
+    """Compile a program and run it: it must print what is expected."""
     module: dict[str, object] = {"__name__": "mesh.main"}
     printed = io.StringIO()
     try:

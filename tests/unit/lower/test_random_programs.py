@@ -11,7 +11,7 @@ from random import Random
 
 import pytest
 
-from tests.fuzz.programs import programs
+from tests.fuzz.programs import mixed_program
 from tests.unit.lower.random_programs import random_program
 
 SEEDS = range(150)
@@ -20,7 +20,7 @@ SEEDS = range(150)
 @pytest.mark.parametrize("first", SEEDS[::25])
 def test_random_programs(first: int) -> None:
     for seed in SEEDS[first : first + 25]:
-        programs(Random(seed))
+        mixed_program(Random(seed))
 
 
 def test_programs_differ() -> None:

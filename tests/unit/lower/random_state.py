@@ -1,0 +1,250 @@
+"""Random programs that thread a state through private functions, with what they print.
+
+They are for the passes that change values in place. A third are linear: nobody looks at a version of the
+state after it has been changed. The others have one or two *hazards*, where somebody does. `state_forms` has
+the pieces, and `state_model` says what is printed.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import itertools
+import re
+from collections import defaultdict
+from dataclasses import dataclass, replace
+from random import Random
+from string import Template
+
+from tests.unit.lower.state_forms import DEFINITIONS, OF_ALL, OF_KINDS
+from tests.unit.lower.state_model import TooLong, output
+
+_MOST_LINES = 110
+_HOLE = re.compile(r"@(int|step)|@(\w+)(?:\.([AB]))?\(([\w.]*)(?:, ([\w.]+))?\)")
+_LINE_END = re.compile(
+    r"; |(?<=\bdo) |(?<=\belse) | (?=(?:end|else)\b)|(?<=->) (?=let|for|println)"
+)
+_LEAVES_EARLY = re.compile(r"\?|\breturn\b")
+_RESULTS = {"new": "$T", "up": "$T", "loop": "$T", "read": "Int", "test": "Bool", "pair": "(Int, $T)",
+            "option": "Option<$T>", "result": "Result<$T, String>"}  # fmt: skip
+_WRAPPERS = {
+    "option": {"Ok": "Some", "Err": "None", "Fail": "None", "M": "Option", "W": "?"},
+    "result": {"Ok": "Ok", "Err": "Err(_)", "Fail": 'Err("e${@int}")', "M": "Result", "W": "!String"},
+}  # fmt: skip
+
+
+def random_state(seed: int) -> tuple[str, str]:
+    """The text of a program with `seed % 3` hazards, and its output."""
+    random = Random(seed)
+    while True:
+        text = _with_hazards(random, seed % 3)
+        if text is not None and text.count("\n") <= _MOST_LINES:
+            with contextlib.suppress(TooLong, RecursionError):
+                return text, output(text)
+
+
+def _with_hazards(random: Random, count: int) -> str | None:
+    """A program is made again for each hazard, and is the same up to there. None if there is no room."""
+    seed = random.getrandbits(64)
+    hazards: list[int] = []
+    while True:
+        program = _Program(seed, hazards)
+        text = program.text()
+        if len(hazards) == count:
+            return text
+        places = [place for place in program.places if place > max(hazards, default=0)]
+        if not places:
+            return None
+        hazards.append(random.choice(places))
+
+
+def _forms(grammar: str) -> dict[str, list[str]]:
+    """The forms under their headings, each as often as it weighs."""
+    forms: dict[str, list[str]] = defaultdict(list)
+    heading = ""
+    for entry in re.split(r"\n+(?! )", grammar.strip()):
+        if re.fullmatch(r"\[[\w! ]+\]", entry):
+            heading = entry[1:-1]
+        elif weighted := re.match(r"(\d)x ", entry):
+            forms[heading] += [entry[weighted.end() :]] * int(weighted[1])
+        else:
+            forms[heading].append(entry)
+    return forms
+
+
+_FORMS = _forms(OF_KINDS + OF_ALL)
+
+
+def _laid_out(definition: str) -> str:
+    """With a line for each statement."""
+    lines, depth = [], 0
+    for line in _LINE_END.split(definition):
+        lines.append("  " * (depth - line.startswith(("end", "else"))) + line)
+        depth += len(re.findall(r"\bdo$|\bfn (?!\w+\()", line)) - line.startswith("end")
+    return "\n".join(lines)
+
+
+@dataclass(frozen=True)
+class _Type:
+    kind: str
+    text: str
+    parts: tuple[_Type, ...] = ()
+
+    def filled(self, form: str, **more: str) -> str:
+        """The form with this type and its parts."""
+        names = {name: part.text for name, part in zip("AB", self.parts, strict=False)}
+        return Template(form).safe_substitute(names, T=self.text, **more)
+
+    def needs_annotation(self) -> bool:
+        """Fields do not tell which struct they are of."""
+        return self.kind == "Struct" or any(part.needs_annotation() for part in self.parts)
+
+
+_INT = _Type("Int", "Int")
+_KEYS = [
+    *[_Type("IntKey", "Int")] * 2,
+    _Type("String", "String"),
+    _Type("PairKey", "(Int, String)"),
+]
+
+
+@dataclass(frozen=True)
+class _Hole:
+    """What is wanted. `ints` are the Ints in scope; `is_block` says that statements may stand here."""
+
+    role: str
+    type: _Type
+    state: str
+    ints: tuple[str, ...]
+    depth: int
+    is_block: bool
+
+
+class _Program:
+    def __init__(self, seed: int, hazards: list[int]) -> None:
+        self.random = Random(seed)
+        self.numbers = itertools.count(1)
+        self.is_tight = self.random.random() < 0.3
+        """Whether it is one loop with the changes written out in it, as the passes for loops want it."""
+        self.hazards = hazards
+        self.places: list[int] = []
+        """Where a hazard could be, each as often as it weighs."""
+        self.of_types: list[str] = []
+        self.definitions: list[str] = []
+        self.functions: dict[tuple[str, _Type], list[str]] = defaultdict(list)
+
+    def text(self) -> str:
+        """The whole program."""
+        state = self._type(self.random.choice([0, 0, 1] if self.is_tight else [0, 0, 1, 1, 1, 2]))
+        role, depth = ("tight", 0) if self.is_tight else ("main", self.random.randint(2, 4))
+        main = self._code(_Hole(role, state, "", (), depth, True))
+        definitions = [*self.definitions, f"fn main() do {main} end"]
+        for definition in reversed(self.of_types):
+            name = re.findall(r"\w+", definition)[1]
+            if any(name in other for other in definitions):
+                definitions.insert(0, definition)
+        return "\n\n".join(map(_laid_out, definitions)) + "\n"
+
+    def _type(self, depth: int) -> _Type:
+        kinds = ["Map", "Map", "Map", "List", "List", "Tree"]
+        kinds += [*["Struct"] * 5, "Tuple", "Option"] if depth else ["Set", "Set", "List", "Queue"]
+        kind = self.random.choice(kinds)
+        parts = [self._type(depth - 1) if depth else _INT]
+        if kind == "Set":
+            parts = [self.random.choice(_KEYS)]
+        elif kind == "Map":
+            parts.insert(0, self.random.choice(_KEYS))
+        elif kind in ("Struct", "Tuple"):
+            parts.append(self.random.choice([parts[0], self._type(0), _INT]))
+        listed = ", ".join(part.text for part in parts)
+        text = f"({listed})" if kind == "Tuple" else f"{kind}<{listed}>"
+        if kind in DEFINITIONS:
+            text = f"{kind}{next(self.numbers)}"
+        made = _Type(kind, text, tuple(parts))
+        self.of_types += map(made.filled, DEFINITIONS.get(kind, []))
+        return made
+
+    def _int(self, ints: tuple[str, ...]) -> str:
+        number = str(self.random.randrange(8))
+        if not ints:
+            return number
+        return self.random.choice([number, ints[-1], ints[-1], f"({ints[0]} + {number})"])
+
+    def _form(self, hole: _Hole) -> str:
+        """One with a hazard if this is its place; one of the type's kind where the depth is used up."""
+        role, kind = "try" if hole.role in _WRAPPERS else hole.role, hole.type.kind
+        place = next(self.numbers)
+        if hole.type.parts and _FORMS[f"{role}!"]:
+            self.places += [place] * (1 if role in ("new", "read") else 6)
+            if place in self.hazards:
+                own = _FORMS[f"{role}! {kind}"]
+                return self.random.choice(self.random.choice([own, []]) or _FORMS[f"{role}!"])
+        own = _FORMS[f"{role} {kind}"]
+        general = _FORMS[role] + (_FORMS[hole.role] if role == "try" else [])
+        if role in ("new", "read", "up"):
+            chance = 0.75 if role == "up" else 0.15
+            goes_on = hole.type.parts and hole.depth > 0 and self.random.random() < chance
+            return self.random.choice(general if goes_on else own)
+        if self.is_tight and role == "test":
+            general = [form for form in general if "fn " not in form]
+        if hole.depth < 0:
+            general = [form for form in general if not re.search("@(try|pair|option|result)", form)]
+        return self.random.choice(general + own * 3)
+
+    def _code(self, hole: _Hole) -> str:
+        """What fills the hole: a form, or the call of a function, which may be one that others call too."""
+        known = self.functions[hole.role, hole.type]
+        if known and not self.is_tight and self.random.random() < 0.35:
+            name = self.random.choice(known)
+        else:
+            form = self._form(hole)
+            body = form.partition("\n")[0]
+            fits = hole.is_block or not body.startswith(("let ", "for "))
+            stays = self.is_tight or not hole.type.parts or self.random.random() < 0.65
+            if hole.role not in _RESULTS or (fits and stays and not _LEAVES_EARLY.search(body)):
+                return self._expanded(form, hole)
+            name = self._function(form, hole)
+        return f"{name}({', '.join(filter(None, [hole.state, self._int(hole.ints)]))})"
+
+    def _function(self, form: str, hole: _Hole) -> str:
+        """The name of a new function with the form as its body."""
+        name = f"{hole.role}{next(self.numbers)}"
+        body = self._expanded(form, replace(hole, state="s", ints=("n",)))
+        head = f"({'s :: $T, ' if hole.state else ''}n :: Int) -> {_RESULTS[hole.role]}"
+        if hole.role == "up" and not hole.type.needs_annotation() and self.random.random() < 0.3:
+            head = "(s, n)"
+        self.definitions.append(f"fn {name}{hole.type.filled(head)} do {body} end")
+        self.functions[hole.role, hole.type].append(name)
+        return name
+
+    def _expanded(self, form: str, hole: _Hole) -> str:
+        """The form with its holes filled. Its definitions become the program's."""
+        wrapper = hole.role if hole.role in _WRAPPERS else self.random.choice(list(_WRAPPERS))
+        form = form.replace("@try", f"@{wrapper}").replace("$R", _RESULTS[wrapper])
+        form = hole.type.filled(form, s=hole.state, **_WRAPPERS[wrapper])
+        body, *needed = re.sub(r"'(\w+)", rf"\g<1>{next(self.numbers)}", form).split("\n  ")
+        # Clauses must stay together, behind all that they need.
+        definitions = [
+            self._filled(line, replace(hole, ints=("n",) if line.startswith("fn") else ()))
+            for line in needed
+        ]
+        self.definitions += definitions
+        return self._filled(body, hole)
+
+    def _filled(self, line: str, outer: _Hole) -> str:
+        def fill(found: re.Match[str]) -> str:
+            word, role, part, state, number = found.groups()
+            if word == "int":
+                return self._int(outer.ints)
+            if word == "step":
+                step = replace(outer, role="up", state="s", depth=outer.depth - 1)
+                known = self.functions["up", outer.type]
+                if known and self.random.random() < 0.5:
+                    return self.random.choice(known)
+                return self._function(self._form(step), step)
+            begins = line[: found.start()].endswith(("do ", "else ", "; ", "-> "))
+            ends = line[found.end() :].startswith((" end", " else", ";"))
+            of = outer.type.parts["AB".index(part)] if part else outer.type
+            ints = (*outer.ints, number) if number else outer.ints
+            return self._code(_Hole(role, of, state, ints, outer.depth - 1, begins and ends))
+
+        return _HOLE.sub(fill, line)

@@ -1,0 +1,34 @@
+"""Programs that thread a state print the same as if every change made a copy.
+
+`./scripts/fuzz programs` makes any number of them. `MESH_SEEDS=0:1500` gives this test other seeds.
+"""
+
+from __future__ import annotations
+
+import os
+from typing import Any
+
+import pytest
+
+from tests.fuzz.programs import check
+from tests.unit.lower.random_state import random_state
+from tests.unit.lower.state_model import LIBRARY, output
+
+SEEDS = range(*map(int, os.environ.get("MESH_SEEDS", "0:150").split(":")))
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_random_state(seed: int) -> None:
+    check(*random_state(seed))
+
+
+def test_only_hazards_show_a_change_in_place(monkeypatch: pytest.MonkeyPatch) -> None:
+    def store(collection: Any, key: Any, value: Any = None) -> Any:
+        collection[key] = value
+        return collection
+
+    programs = {seed: random_state(seed) for seed in range(45)}
+    for name in ("Map.put", "Set.add", "List.set"):
+        monkeypatch.setitem(LIBRARY, name, store)
+    hazards = {seed % 3 for seed, (text, printed) in programs.items() if output(text) != printed}
+    assert hazards == {1, 2}
