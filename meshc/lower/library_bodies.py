@@ -22,6 +22,7 @@ from meshc.lower.python.expressions import is_quiet, is_stable
 from meshc.lower.python.nodes import FLOAT_COMPARISONS, METHOD
 from meshc.lower.python.outcomes import EITHER, OK, SOME
 from meshc.lower.python.rewriting import as_python, is_name, replace, rewritten
+from meshc.lower.python.walking import parts_of, walk
 from meshc.ranges.intervals import FULL
 from meshrt.library import LibraryFunction
 
@@ -77,7 +78,7 @@ def has_effects(value: ast.expr | None) -> bool:
     """Whether a payload has to be computed even if nobody asks for it: a function of the program makes
     it, as in `Option.map`."""
     return value is not None and any(
-        isinstance(node, ast.Call) and not isinstance(node.func, METHOD) for node in ast.walk(value)
+        isinstance(node, ast.Call) and not isinstance(node.func, METHOD) for node in walk(value)
     )
 
 
@@ -258,13 +259,13 @@ def _takes_apart(expression: ast.expr, body: Body) -> bool:
         isinstance(node, ast.Attribute)
         and node.attr == "__class__"
         and is_name(node.value, body.parameters[0])
-        for node in ast.walk(expression)
+        for node in walk(expression)
     )
 
 
 def _computes(branch: ast.expr, payload: ast.expr | None) -> bool:
     """Whether a payload is computed once in a branch, if that matters."""
-    return not has_effects(payload) or sum(node is payload for node in ast.walk(branch)) == 1
+    return not has_effects(payload) or sum(node is payload for node in walk(branch)) == 1
 
 
 def _placed(f: Lowerer, node: Any, given: Given) -> Any:
@@ -380,7 +381,7 @@ def _body(function: Any) -> Body | None:
     if expression is None:
         return None
     bound = frozenset(
-        node.target.id for node in ast.walk(expression) if isinstance(node, ast.NamedExpr)
+        node.target.id for node in walk(expression) if isinstance(node, ast.NamedExpr)
     )
     if not _can_stand_elsewhere(expression):
         return None
@@ -403,7 +404,7 @@ def _out_of_reach(node: ast.AST, function: FunctionType, known: frozenset[str]) 
 
 
 def _can_stand_elsewhere(expression: ast.expr) -> bool:
-    nodes = list(ast.walk(expression))
+    nodes = walk(expression)
     if not all(isinstance(node, _EXPRESSIONS) for node in nodes):
         return False
     if sum(isinstance(node, ast.expr) for node in nodes) > _LONGEST:
@@ -418,7 +419,7 @@ def _uses(node: ast.AST, parameters: set[str], certain: bool) -> list[Use]:
     """The uses of parameters below `node`, in order of evaluation."""
     if isinstance(node, ast.Name):
         return [Use(node.id, certain)] if node.id in parameters else []
-    parts = list(ast.iter_child_nodes(node))
+    parts = parts_of(node)
     first = 1
     if isinstance(node, ast.IfExp):
         parts = [node.test, node.body, node.orelse]

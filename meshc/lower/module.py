@@ -29,6 +29,7 @@ from meshc.lower.ownership.in_place import change_in_place
 from meshc.lower.python.exports import bound_names, plan
 from meshc.lower.python.names import Locals
 from meshc.lower.python.nodes import Python
+from meshc.lower.python.walking import parts_of, walk
 from meshc.modules.naming import python_name
 from meshc.ranges.analysis import ranges
 from meshc.syntax import tree
@@ -106,7 +107,7 @@ def lower(typed: TypedModule, effects: Effects, *, measured: bool = False) -> as
 def _imports(module: ModuleContext, body: Statements) -> Statements:
     """The imports of a module, without what `body` has written out in place of calls. All modules of
     the project stay: they may have impls."""
-    used = {n.id for statement in body for n in ast.walk(statement) if isinstance(n, ast.Name)}
+    used = {n.id for statement in body for n in walk(statement) if isinstance(n, ast.Name)}
     return [
         module.python.import_from(source, name, alias)
         for (source, name), alias in sorted(module.own.globals.imports.items())
@@ -171,7 +172,7 @@ def _travelling(module: ModuleContext, body: Statements) -> tuple[tuple[int | st
                 place: tuple[int | str, ...] = (sign * node.lineno, *parameters)
                 places[place] = places.get(place, True) and id(node) in known
             sign = -1
-        stack += [(child, sign) for child in ast.iter_child_nodes(node)]
+        stack += [(child, sign) for child in parts_of(node)]
     return tuple(place for place, travels in places.items() if travels)
 
 

@@ -5,12 +5,14 @@ from __future__ import annotations
 import re
 from re import _parser  # type: ignore[attr-defined]
 from typing import Any
+from unittest.mock import patch
 
 from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 
 from meshrt.regex.emit import emit
 from meshrt.regex.engine import compile_pattern, search
+from meshrt.regex.lines import for_lines
 from meshrt.regex.machine import Machine
 from meshrt.regex.pattern import Regex, RegexTooLarge
 from meshrt.regex.syntax import RegexSyntaxError, parse
@@ -54,6 +56,31 @@ def test_the_machine_agrees_with_re2(source: str, text: str) -> None:
                 for a, b in spans
             ]
         assert machine.search(text, 0) == spans
+
+
+@given(PATTERNS, st.text("aabbcA1 \n", max_size=12), st.sampled_from(["", "i", "s", "m"]))
+@settings(max_examples=500, deadline=None)
+def test_a_pattern_that_is_used_often_finds_the_same(source: str, text: str, flags: str) -> None:
+    def found(regex: Regex) -> list[object]:
+        ways = (regex.is_match, regex.captures, regex.find_all, regex.split)
+        return [*(way(text) for way in ways), regex.replace(text, "-")]
+
+    before = found(Regex(source, flags))
+    with patch("meshrt.regex.pattern._OFTEN", 1):
+        often = Regex(source, flags)
+        often.is_match("")
+    assert found(often) == before
+
+
+def test_nothing_backtracks_for_long() -> None:
+    def longest(source: str) -> int:
+        return (for_lines(parse(source)) or (None, 0))[1]
+
+    assert longest(r"(\d+) (\w+)") == 256
+    assert longest(r"\w+\w+!") == 96
+    assert not any(
+        map(longest, ["(a+)+b", "(a|a)*b", "a*a*a*a*b", "(a|a)" * 20, "a?" * 20 + "a" * 20])
+    )
 
 
 def repeats_the_empty(source: str) -> bool:

@@ -25,6 +25,7 @@ from meshc.lower.python.expressions import loaded_names
 from meshc.lower.python.nodes import Field
 from meshc.lower.python.outcomes import DISTINCT, ERR, OK, succeeds, tested
 from meshc.lower.python.rewriting import N, is_name, replace, with_parts
+from meshc.lower.python.walking import walk
 from meshc.types.terms.term import TFun, prune
 
 Kinds = Mapping[str, str]
@@ -39,12 +40,15 @@ def return_bare(module: ModuleContext, body: Statements) -> None:
     if not bare and ("meshrt.values", "Some") not in module.names.imports:
         return
     functions = [node for node in body if isinstance(node, ast.FunctionDef)]
-    for node in body:
+    for node in body if bare else ():
         for name in _used_otherwise(node):
             bare.pop(name, None)
-    bare = {name: bare[name] for name in _taken_apart(functions, bare)}
+    bare = {name: bare[name] for name in _taken_apart(functions, bare)} if bare else {}
     for function in functions:
-        if function.name in bare or not loaded_names(function).isdisjoint(("Some", *bare)):
+        if function.name in bare or any(
+            isinstance(node, ast.Name) and (node.id in bare or isinstance(node, DISTINCT))
+            for node in walk(function)
+        ):
             writer = _Writer(module.reopened(function), bare, function)
             function.body = writer.block(function.body)
 
@@ -69,7 +73,7 @@ def _used_otherwise(node: ast.stmt) -> set[str]:
     if node.decorator_list:
         return {node.name, *loaded_names(node)}
     uses: Counter[str] = Counter()
-    for part in ast.walk(node):
+    for part in walk(node):
         if isinstance(part, ast.Name):
             uses[part.id] += 1
         elif isinstance(part, ast.Call) and isinstance(part.func, ast.Name):
@@ -93,7 +97,7 @@ def _holders(function: ast.FunctionDef, bare: Kinds) -> dict[str, set[str]]:
     sources: dict[str, set[str]] = {}
     others: Counter[str] = Counter(arg.arg for arg in function.args.args)
     asked: set[str] = set()
-    for node in ast.walk(function):
+    for node in walk(function):
         match node:
             case ast.Assign([ast.Name(name)], value) | ast.NamedExpr(ast.Name(name), value):
                 sources.setdefault(name, set()).update(_sources(value))
@@ -143,7 +147,7 @@ def _taken_apart(functions: list[ast.FunctionDef], bare: Kinds) -> set[str]:
     for name in waiting:
         if name in bare and name not in found:
             found.add(name)
-            ends = (node for node in ast.walk(by_name[name]) if isinstance(node, ast.Return))
+            ends = (node for node in walk(by_name[name]) if isinstance(node, ast.Return))
             waiting += [other for end in ends if (other := _called(end.value)) in bare]
     return found
 

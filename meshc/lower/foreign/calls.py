@@ -24,6 +24,7 @@ from meshc.lower.constants import module_constant
 from meshc.lower.core import RETURN, Destination, Lowerer, Statements, into_rule
 from meshc.lower.foreign.conversions import Conversions, class_of, holds_object
 from meshc.lower.foreign.names import meaning, placed, put, runtime
+from meshc.lower.python.walking import walk
 from meshc.syntax import tree
 from meshc.types.foreign.expressions import expression_of
 from meshc.types.terms.term import UNIT, TCon, TFun, Type
@@ -82,7 +83,7 @@ class _Call:
         """The text with what Python gets in place of parameters, and packages in place of their names.
         Arguments are converted first where another thread would read what Mesh has, or read it twice."""
         expression = expression_of(self.node)
-        uses = [part.id for part in ast.walk(expression) if isinstance(part, ast.Name)]
+        uses = [part.id for part in walk(expression) if isinstance(part, ast.Name)]
         given: dict[str, str] = {}
         for name, type_ in zip(self.node.parameters or (), self.signature.params, strict=True):
             if name not in uses:

@@ -10,6 +10,7 @@ import builtins
 
 from meshc.lower.constants import module_constant
 from meshc.lower.core import Lowerer
+from meshc.lower.python.walking import walk
 
 
 def placed(f: Lowerer, text: str) -> ast.expr:
@@ -19,7 +20,7 @@ def placed(f: Lowerer, text: str) -> ast.expr:
 
 def put(f: Lowerer, expression: ast.expr) -> ast.expr:
     """An expression from elsewhere, moved to the current place."""
-    for node in ast.walk(expression):
+    for node in walk(expression):
         if isinstance(node, ast.expr | ast.arg | ast.keyword):
             node.lineno, node.col_offset = f.py.place["lineno"], f.py.place["col_offset"]
             node.end_lineno = node.end_col_offset = None

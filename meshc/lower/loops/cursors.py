@@ -17,7 +17,8 @@ import ast
 from collections.abc import Sequence
 
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.loops.updates import asked_item, asked_of_nothing
+from meshc.lower.loops.updates import asked_item, asked_of_nothing, tail_checks
+from meshc.lower.python.nodes import MATCHED, METHOD
 from meshc.lower.python.rewriting import (
     N,
     all_rewritten,
@@ -28,6 +29,7 @@ from meshc.lower.python.rewriting import (
     mentions,
     rewritten,
 )
+from meshc.lower.python.walking import walk
 
 _FUNCTIONS = (ast.Lambda, ast.FunctionDef)
 
@@ -90,6 +92,7 @@ class _Cursor:
             else:
                 rest = self._rest(statement)
                 steps = self._step(statement)
+                out += self.checks(statement)
                 if rest is not None:
                     self._name(*rest)
                 elif steps is not None:
@@ -105,6 +108,10 @@ class _Cursor:
     def exit(self, body: Statements) -> Statements:
         """What leaves the loop."""
         raise NotImplementedError
+
+    def checks(self, statement: ast.stmt) -> Statements:
+        """What sees to it that there is the element which a statement takes off."""
+        return []
 
     def is_done(self, statement: ast.stmt) -> bool:
         """Whether the loop itself does what the statement does."""
@@ -126,14 +133,14 @@ class _Cursor:
         """By how many elements the value, what remains of the list, is shorter."""
         if isinstance(value, ast.Name):
             return self.rests.get(value.id)
-        if not (isinstance(value, ast.Call) and isinstance(value.func, ast.Attribute)):
+        if not (isinstance(value, ast.Call) and isinstance(value.func, METHOD)):
             return None
         if not is_name(value.func.value, self.param):
             return None
         if value.func.attr == "tail":
             return 1
-        if value.func.attr == "drop" and isinstance(value.args[0], ast.Constant):
-            return int(value.args[0].value)  # type: ignore[arg-type]
+        if value.func.attr == "drop" and isinstance(value.func, MATCHED):
+            return int(value.args[0].value)  # type: ignore[attr-defined]
         return None
 
     def _rest(self, statement: ast.stmt) -> tuple[str, int] | None:
@@ -154,7 +161,7 @@ class _Cursor:
     def _moves(self, statement: ast.If) -> bool:
         return any(
             self._step(inner) is not None
-            for inner in ast.walk(statement)
+            for inner in walk(statement)
             if isinstance(inner, ast.Assign)
         )
 
@@ -245,7 +252,7 @@ class _For(_Cursor):
     def loop(self, first: ast.stmt, at_end: Statements, more: Statements) -> Statements:
         py = self.f.py
         before = py.beside(first)
-        heads = [n for statement in more for n in ast.walk(statement) if self._is_head(n)]
+        heads = [n for statement in more for n in walk(statement) if self._is_head(n)]
         self.item = self._name_of_head(more, at_end)
         if self.item is None and heads:
             self.item = self.f.temporary("item")
@@ -259,7 +266,7 @@ class _For(_Cursor):
 
     def _name_of_head(self, more: Statements, at_end: Statements) -> str | None:
         """The local that gets the element, when only one does and gets nothing else."""
-        nodes = [n for statement in more for n in ast.walk(statement)]
+        nodes = [n for statement in more for n in walk(statement)]
         bound = [n.id for n in nodes if isinstance(n, ast.Name) and isinstance(n.ctx, ast.Store)]
         pairs = [assigned(n) for n in nodes if isinstance(n, ast.Assign)]
         named = {pair[0] for pair in pairs if pair is not None and self._is_head(pair[1])}
@@ -318,10 +325,13 @@ class _Index(_Cursor):
         before.append(py.assign_many(list(self.names.values()), parts))
         return found
 
+    def checks(self, statement: ast.stmt) -> Statements:
+        return [self.read(check) for check in tail_checks(self.f, statement, [self.param])]
+
     def _is_list(self, body: Statements) -> bool:
         """Whether elements are taken from the parameter somewhere."""
-        return any(_is_part(n, self.param, "items") for s in body for n in ast.walk(s)) or any(
-            isinstance(n, ast.expr) and self._remaining(n) for s in body for n in ast.walk(s)
+        return any(_is_part(n, self.param, "items") for s in body for n in walk(s)) or any(
+            isinstance(n, ast.expr) and self._remaining(n) for s in body for n in walk(s)
         )
 
     def _part(self, node: ast.AST) -> ast.expr | None:

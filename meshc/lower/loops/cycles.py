@@ -32,6 +32,7 @@ from meshc.lower.matching.numbered import LONGEST_CHAIN
 from meshc.lower.python.expressions import contains_yield, loaded_names
 from meshc.lower.python.nodes import Python
 from meshc.lower.python.rewriting import all_rewritten, as_generator, leaves, rewritten
+from meshc.lower.python.walking import walk
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import tail_callees
 from meshc.types.declarations.call_graph import groups
@@ -114,7 +115,7 @@ def _apart(f: Lowerer, functions: Sequence[ast.FunctionDef]) -> list[ast.Functio
 
 def _bound_names(function: ast.FunctionDef) -> set[str]:
     found: set[str] = set()
-    for node in ast.walk(function):
+    for node in walk(function):
         if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store):
             found.add(node.id)
         elif isinstance(node, ast.arg):

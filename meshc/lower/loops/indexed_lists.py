@@ -18,7 +18,8 @@ from collections.abc import Collection, Iterator
 from meshc.lower.core import Lowerer
 from meshc.lower.loops.items import item_at
 from meshc.lower.python.nodes import BUFFER, LOAD
-from meshc.lower.python.rewriting import Statements, rewritten, stored_names
+from meshc.lower.python.rewriting import Statements, replace, rewritten, stored_names
+from meshc.lower.python.walking import parts_of, walk
 
 _FUNCTIONS = (ast.Lambda, ast.FunctionDef)
 
@@ -33,7 +34,7 @@ def with_buffers(f: Lowerer, params: Collection[str], body: Statements) -> State
     for statement in body:
         stores.update(
             node.id
-            for node in ast.walk(statement)
+            for node in walk(statement)
             if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)
         )
     fixed = {name for name, count in stores.items() if count == 1}
@@ -57,7 +58,7 @@ def _block(f: Lowerer, get: str, fixed: set[str], bound: set[str], body: Stateme
                 for part in ("body", "orelse")
             }
             if inner["body"] != statement.body or inner["orelse"] != statement.orelse:
-                statement = type(statement)(**{**vars(statement), **inner})
+                statement = replace(statement, **inner)
         elif isinstance(statement, ast.Assign):
             bound |= fixed & stored_names(statement)
         out.append(statement)
@@ -74,7 +75,7 @@ def _asked(get: str, loop: ast.stmt) -> Iterator[str]:
         name = _list_of(get, node)
         if name is not None:
             yield name.id
-        stack.extend(ast.iter_child_nodes(node))
+        stack.extend(parts_of(node))
 
 
 def _list_of(get: str, node: ast.AST) -> ast.Name | None:
@@ -94,6 +95,9 @@ def _with_buffer(
     def rule(node: ast.AST) -> ast.AST | None:
         if isinstance(node, _FUNCTIONS):
             return node
+        if isinstance(node, ast.comprehension):
+            # Python's grammar has no walrus where a comprehension takes its items from.
+            return replace(node, ifs=[rewritten(test, rule) for test in node.ifs])
         found = _list_of(get, node)
         if found is None or found.id != name:
             return None

@@ -12,8 +12,8 @@ from abc import ABC, abstractmethod
 from dataclasses import dataclass, field
 
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.loops.updates import asked_item, asked_of_nothing, only_item
-from meshc.lower.python.nodes import METHOD
+from meshc.lower.loops.updates import asked_item, asked_of_nothing, only_item, tail_checks
+from meshc.lower.python.nodes import MATCHED, METHOD
 from meshc.lower.python.rewriting import (
     N,
     all_rewritten,
@@ -24,9 +24,11 @@ from meshc.lower.python.rewriting import (
     mentions,
     occurrences,
     parted,
+    replace,
     rewritten,
     stored_names,
 )
+from meshc.lower.python.walking import walk
 
 _LATER = (ast.Lambda, ast.FunctionDef, ast.GeneratorExp)
 _REPEATED = (*_LATER, ast.ListComp, ast.For, ast.While)
@@ -136,7 +138,7 @@ class LentList(ABC):
         pairs = [
             pair
             for statement in body
-            for node in ast.walk(statement)
+            for node in walk(statement)
             if isinstance(node, ast.Assign) and (pair := assigned(node)) and pair[0] != self.name
         ]
         found = {self.name}
@@ -156,6 +158,11 @@ class LentList(ABC):
         for statement in going:
             before = py.beside(statement)
             pair = assigned(statement)
+            if pair is not None:
+                out += [
+                    self._read(check, known)
+                    for check in tail_checks(self.f, statement, self._rests)
+                ]
             if isinstance(statement, ast.If):
                 test = self._test(statement.test, known)
                 then, after = self._block(statement.body, known.copy())
@@ -197,7 +204,7 @@ class LentList(ABC):
         parts: dict[str, object] = {"body": body}
         if isinstance(loop, ast.For):
             parts["iter"] = self._read(loop.iter, known)
-        return type(loop)(**{**vars(loop), **parts})
+        return replace(loop, **parts)
 
     def _exit(self, body: Statements, known: _Known) -> Statements:
         """What leaves the loop, where the list itself may be asked for."""
@@ -395,6 +402,6 @@ def _rest_of(value: ast.expr, names: set[str]) -> tuple[str, int] | None:
     count = 0
     if _calls(value, "tail") or _calls(value, "rest"):
         value, count = value.func.value, 1  # type: ignore[attr-defined]
-    elif _calls(value, "drop") and isinstance(value.args[0], ast.Constant):  # type: ignore[attr-defined]
+    elif _calls(value, "drop") and isinstance(value.func, MATCHED):  # type: ignore[attr-defined]
         value, count = value.func.value, value.args[0].value  # type: ignore[attr-defined]
     return (value.id, count) if isinstance(value, ast.Name) and value.id in names else None

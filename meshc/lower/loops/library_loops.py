@@ -32,7 +32,7 @@ from meshc.lower.python.expressions import contains_walrus
 from meshc.lower.python.nodes import METHOD, Names
 from meshc.lower.python.outcomes import SOME
 from meshc.lower.python.plain_types import has_plain_keys
-from meshc.lower.python.rewriting import as_python, assigned, is_name
+from meshc.lower.python.rewriting import as_python, assigned, is_name, replace
 from meshc.syntax import tree
 from meshc.types.terms.term import Type
 
@@ -304,7 +304,7 @@ def _in_parts(f: Lowerer, body: Statements, whole: str, parts: Sequence[str]) ->
                 "body": _in_parts(f, statement.body, whole, parts) or [f.py.pass_()],
                 "orelse": _in_parts(f, statement.orelse, whole, parts),
             }
-            out.append(type(statement)(**{**vars(statement), **changes}))
+            out.append(replace(statement, **changes))
         elif isinstance(statement, ast.Assign) and is_name(statement.targets[0], whole):
             value = statement.value
             if isinstance(value, ast.Tuple):

@@ -20,7 +20,8 @@ from dataclasses import dataclass
 
 from meshc.lower.python.expressions import is_stable, measured
 from meshc.lower.python.nodes import Python
-from meshc.lower.python.rewriting import N, Statements, is_name, rewritten
+from meshc.lower.python.rewriting import N, Statements, is_name, replace, rewritten
+from meshc.lower.python.walking import walk
 from meshc.ranges.intervals import INT_MAX, INT_MIN
 
 
@@ -60,7 +61,7 @@ def _with_blocks(py: Python, statement: ast.stmt) -> ast.stmt:
     for name in ("test", "iter"):
         if name in statement._fields:
             changed[name] = _in_comprehensions(py, getattr(statement, name))
-    return type(statement)(**{**vars(statement), **changed})
+    return replace(statement, **changed)
 
 
 def _in_comprehensions(py: Python, node: N) -> N:
@@ -126,8 +127,8 @@ def _comprehension(py: Python, node: ast.AST) -> ast.AST | None:
     """A list comprehension whose item is a check, without `:=`."""
     if not (isinstance(node, ast.ListComp) and isinstance(node.elt, ast.IfExp)):
         return None
-    numbers = [n for n in ast.walk(node.elt) if isinstance(n, ast.NamedExpr)]
-    if len(numbers) != 1 or numbers[0] not in ast.walk(node.elt.test):
+    numbers = [n for n in walk(node.elt) if isinstance(n, ast.NamedExpr)]
+    if len(numbers) != 1 or numbers[0] not in walk(node.elt.test):
         return None
     (number,) = numbers
     before = py.beside(number)

@@ -12,6 +12,7 @@ from meshc.lower.loops.lent_lists import growth, is_empty_list
 from meshc.lower.loops.queues import Deque
 from meshc.lower.loops.stacks import Stack
 from meshc.lower.python.rewriting import as_python, is_name
+from meshc.lower.python.walking import walk
 
 
 class InPlace(NamedTuple):
@@ -48,7 +49,7 @@ def own_list(f: Lowerer, name: str, start: ast.expr, body: Statements) -> InPlac
 
 def _is_used_up(name: str, body: Statements) -> bool:
     """Whether a loop goes on until the list is empty, and so has a round for each of its items."""
-    exits_ = [node for part in body for node in ast.walk(part) if isinstance(node, ast.Return)]
+    exits_ = [node for part in body for node in walk(part) if isinstance(node, ast.Return)]
     for statement in body:
         if isinstance(statement, ast.If):
             test, end = statement.test, statement.orelse

@@ -32,6 +32,7 @@ from meshc.lower.python.rewriting import (
     rewritten,
     stored_names,
 )
+from meshc.lower.python.walking import walk
 from meshc.types.environment.declarations import StructInfo
 from meshc.types.environment.refs import StructRef
 from meshc.types.terms.term import TCon, Type
@@ -113,7 +114,7 @@ class Apart:
             and isinstance(node.value, ast.Call)
             and is_name(node.value.func, self._cls)
             for statement in body
-            for node in ast.walk(statement)
+            for node in walk(statement)
         )
 
     def _loop(self, body: Statements) -> Statements:
@@ -208,7 +209,7 @@ def _late_reads(name: str, loads: Mapping[str, set[str]], body: Statements) -> s
     late: set[str] = set()
 
     def look(node: ast.AST, changed: set[str]) -> None:
-        for part in ast.walk(node):
+        for part in walk(node):
             read = isinstance(part, ast.Attribute) and is_name(part.value, name)
             if read and loads[part.attr] & changed:  # type: ignore[attr-defined]
                 late.add(part.attr)  # type: ignore[attr-defined]
@@ -238,7 +239,7 @@ def _without(
     reads = {
         node.attr
         for statement in body
-        for node in ast.walk(statement)
+        for node in walk(statement)
         if isinstance(node, ast.Attribute) and is_name(node.value, name)
     }
     parts: dict[str, ast.expr] = {}

@@ -33,6 +33,7 @@ from meshc.lower.python.rewriting import (
     replace,
     with_parts,
 )
+from meshc.lower.python.walking import walk
 from meshc.types.terms.term import TCon, Type
 
 
@@ -88,8 +89,7 @@ def with_open_tables(
 
 def _changes(name: str, statement: ast.stmt) -> bool:
     return any(
-        isinstance(node, ast.Assign) and is_name(node.targets[0], name)
-        for node in ast.walk(statement)
+        isinstance(node, ast.Assign) and is_name(node.targets[0], name) for node in walk(statement)
     )
 
 

@@ -16,6 +16,7 @@ from collections.abc import Collection, Iterator
 
 from meshc.lower.core import Lowerer
 from meshc.lower.loops.items import item_at
+from meshc.lower.python.expressions import is_stable
 from meshc.lower.python.nodes import CHANGING, METHOD, Python
 from meshc.lower.python.rewriting import (
     Statements,
@@ -25,8 +26,10 @@ from meshc.lower.python.rewriting import (
     is_name,
     mentions,
     occurrences,
+    replace,
     rewritten,
 )
+from meshc.lower.python.walking import parts_of, walk
 
 # Functions, and methods of the runtime's and Python's values, that only go through what they are given. The others
 # may keep it.
@@ -94,7 +97,7 @@ def _extending(py: Python, body: Statements) -> Statements:
         if isinstance(statement, ast.If | ast.For | ast.While):
             inner = {name: _extending(py, getattr(statement, name)) for name in ("body", "orelse")}
             if inner["body"] != statement.body or inner["orelse"] != statement.orelse:
-                statement = type(statement)(**{**vars(statement), **inner})
+                statement = replace(statement, **inner)
             if isinstance(statement, ast.For):
                 statement = _extension(py, statement) or statement
         out.append(statement)
@@ -171,7 +174,10 @@ def _is_only_read(body: Statements, name: str, made: int, askers: Collection[str
     stack: list[ast.AST] = list(body)
     while stack:
         node = stack.pop()
-        stack.extend(ast.iter_child_nodes(node))
+        stack.extend(parts_of(node))
+        if isinstance(node, ast.comprehension) and _computes_index(node.iter, name, askers):
+            # It would get a name, and Python's grammar has no walrus there.
+            return False
         if isinstance(node, ast.For | ast.comprehension):
             allowed += is_name(node.iter, name)
         elif (asked := _asked(node, askers)) is not None:
@@ -183,6 +189,11 @@ def _is_only_read(body: Statements, name: str, made: int, askers: Collection[str
             found = _length(node) or _emptiness(node)[0] or _item(node)[0]
             allowed += 2 * (found is not None and found.id == name)
     return occurrences(body, [name]) == allowed
+
+
+def _computes_index(value: ast.expr, name: str, askers: Collection[str]) -> bool:
+    calls = filter(None, (_asked(node, askers) for node in walk(value)))
+    return any(items.id == name and not all(map(is_stable, call.args)) for items, call in calls)
 
 
 def _asked(node: ast.AST, askers: Collection[str]) -> tuple[ast.Name, ast.Call] | None:

@@ -13,7 +13,8 @@ from collections.abc import Iterator
 
 from meshc.lower.loops.overflow_statements import checked_number
 from meshc.lower.python.nodes import Python
-from meshc.lower.python.rewriting import Statements, rewritten
+from meshc.lower.python.rewriting import Statements, replace, rewritten
+from meshc.lower.python.walking import parts_of, walk
 
 _COMPREHENSIONS = (ast.ListComp, ast.SetComp, ast.GeneratorExp, ast.DictComp)
 _BLOCKS = (ast.If, ast.For, ast.While, ast.Try)
@@ -29,7 +30,7 @@ def repeated_checks_once(py: Python, body: Statements) -> Statements:
                 for part in ("body", "orelse")
             }
             if inner["body"] != statement.body or inner["orelse"] != statement.orelse:
-                statement = type(statement)(**{**vars(statement), **inner})
+                statement = replace(statement, **inner)
             out.append(statement)
         elif (
             isinstance(statement, ast.Assign | ast.Expr | ast.Return)
@@ -53,7 +54,7 @@ def _once(py: Python, statement: ast.stmt, value: ast.expr) -> Statements:
     repeated = [nodes for nodes in found.values() if len(nodes) > 1]
     if not repeated:
         return [statement]
-    bound = {n.target.id for n in ast.walk(value) if isinstance(n, ast.NamedExpr)}
+    bound = {n.target.id for n in walk(value) if isinstance(n, ast.NamedExpr)}
     out: Statements = []
     names: dict[ast.AST, str] = {}
     for nodes in repeated:
@@ -61,7 +62,7 @@ def _once(py: Python, statement: ast.stmt, value: ast.expr) -> Statements:
         assert isinstance(first, ast.IfExp) and isinstance(first.body, ast.Name)
         name, number = first.body.id, checked_number(first)
         assert number is not None
-        if any(isinstance(n, ast.Name) and n.id in bound for n in ast.walk(number)):
+        if any(isinstance(n, ast.Name) and n.id in bound for n in walk(number)):
             # It is not there yet before the statement.
             continue
         out.append(py.assign(name, first))
@@ -85,7 +86,7 @@ def _always_evaluated(value: ast.expr) -> Iterator[ast.AST]:
         elif isinstance(node, _COMPREHENSIONS):
             stack.append(node.generators[0].iter)
         elif not (isinstance(node, ast.Compare) and len(node.ops) > 1):
-            stack.extend(reversed(list(ast.iter_child_nodes(node))))
+            stack.extend(reversed(parts_of(node)))
 
 
 def _key(number: ast.expr) -> object:

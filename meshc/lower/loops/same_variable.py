@@ -14,7 +14,14 @@ import ast
 from collections.abc import Iterable
 
 from meshc.lower.core import Statements
-from meshc.lower.python.rewriting import all_rewritten, assigned, is_name, mentions, rewritten
+from meshc.lower.python.rewriting import (
+    all_rewritten,
+    assigned,
+    is_name,
+    mentions,
+    replace,
+    rewritten,
+)
 
 
 def with_same_variables(names: Iterable[str], body: Statements) -> Statements:
@@ -46,7 +53,7 @@ def _joined(name: str, body: Statements) -> Statements:
             "body": _joined(name, last.body) or [ast.copy_location(ast.Pass(), last)],
             "orelse": _joined(name, last.orelse),
         }
-        return [*body[:-1], type(last)(**{**vars(last), **parts})]
+        return [*body[:-1], replace(last, **parts)]
     return body
 
 

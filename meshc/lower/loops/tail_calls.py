@@ -23,7 +23,8 @@ from meshc.lower.loops.own_tables import plain_tables, with_open_tables
 from meshc.lower.loops.same_variable import with_same_variables
 from meshc.lower.python.expressions import is_quiet
 from meshc.lower.python.nodes import Python
-from meshc.lower.python.rewriting import assigned, exits, is_name, jumps, leaves, mentions
+from meshc.lower.python.rewriting import assigned, exits, is_name, jumps, leaves, mentions, replace
+from meshc.lower.python.walking import walk
 
 
 def as_loop(f: Lowerer, body: Statements) -> Statements:
@@ -133,7 +134,7 @@ def _movable(branch: Statements) -> list[int]:
             continue
         name, value = pair
         rest = branch[at + 1 :]
-        read = {n.id for n in ast.walk(value) if isinstance(n, ast.Name)}
+        read = {n.id for n in walk(value) if isinstance(n, ast.Name)}
         if mentions(rest, name) or any(_assigns(s, read) for s in rest) or not _passes(rest):
             continue
         found.append(at)
@@ -143,13 +144,13 @@ def _movable(branch: Statements) -> list[int]:
 def _passes(statements: Statements) -> bool:
     """Whether the end of the statements is reached on every path."""
     kinds = ast.Return | ast.Raise | ast.Continue | ast.Break
-    return not any(isinstance(n, kinds) for s in statements for n in ast.walk(s))
+    return not any(isinstance(n, kinds) for s in statements for n in walk(s))
 
 
 def _assigns(statement: ast.stmt, names: set[str]) -> bool:
     return any(
         isinstance(n, ast.Name) and isinstance(n.ctx, ast.Store) and n.id in names
-        for n in ast.walk(statement)
+        for n in walk(statement)
     )
 
 
@@ -163,7 +164,7 @@ def augmented(py: Python, body: Statements) -> Statements:
         pair = assigned(statement)
         if isinstance(statement, ast.If | ast.For | ast.While):
             inner = {name: augmented(py, getattr(statement, name)) for name in ("body", "orelse")}
-            statement = type(statement)(**{**vars(statement), **inner})
+            statement = replace(statement, **inner)
         elif pair is not None:
             name, value = pair
             if isinstance(value, ast.BinOp) and is_name(value.left, name):

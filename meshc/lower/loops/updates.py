@@ -9,12 +9,13 @@ the library's `…_owned` methods may then change it in place (`meshrt.values.ow
 from __future__ import annotations
 
 import ast
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
 from meshc.lower.core import Lowerer, Statements
 from meshc.lower.python.expressions import is_quiet, is_unnoticed, loaded_names
-from meshc.lower.python.nodes import KEYED, METHOD
+from meshc.lower.python.nodes import KEYED, MATCHED, METHOD
 from meshc.lower.python.rewriting import is_name, replace, rewritten
+from meshc.lower.python.walking import walk
 from meshc.syntax import tree
 
 _OWNED_FUNCTIONS = {
@@ -183,6 +184,24 @@ def asked_of_nothing(f: Lowerer, node: ast.AST) -> ast.expr:
     panics = f.py.call(node.func, [f.py.name(f.runtime("meshrt.values", "EMPTY_LIST"))])
     f.py.back(before)
     return panics
+
+
+def tail_checks(f: Lowerer, statement: ast.stmt, lists: Collection[str]) -> Statements:
+    """What panics if a statement asks for the tail of one of some lists, and that is empty: for loops that take
+    items off without the call."""
+    py = f.py
+    out: Statements = []
+    for node in walk(statement):
+        match node:
+            case ast.Attribute(ast.Name(name) as of, "tail") if name in lists and not isinstance(
+                node, MATCHED
+            ):
+                before = py.beside(node)
+                is_empty = py.compare(py.attribute(of, "start"), "==", py.attribute(of, "stop"))
+                fails = py.method(py.name(f.runtime("meshrt.values", "EMPTY_LIST")), "tail", [])
+                out.append(py.if_(is_empty, [py.expression(fails)]))
+                py.back(before)
+    return out
 
 
 def only_item(value: ast.expr) -> ast.expr | None:

@@ -45,9 +45,7 @@ def _step(f: Lowerer, value: ast.expr, kind: str, of: object) -> ast.expr:
         start = py.attribute(value, "start")
         index = py.binary(start, "+", py.constant(of)) if of else start
         return py.subscript(py.attribute(value, "items"), index)
-    if of == 1:
-        return py.method(value, "tail", [])
-    return py.method(value, "drop", [py.constant(of)])
+    return py.rest(value, of)
 
 
 def has_class(head: Head) -> bool:

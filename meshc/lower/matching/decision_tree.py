@@ -26,6 +26,7 @@ from meshc.lower.matching.constructor_tests import constants_table, has_class, p
 from meshc.lower.matching.numbered import LONGEST_CHAIN, MANY, chain, halved
 from meshc.lower.python.expressions import is_stable
 from meshc.lower.python.rewriting import leaves
+from meshc.lower.python.walking import walk
 from meshc.syntax import tree
 from meshc.syntax.walk import below, children
 from meshc.types.environment.refs import VariantRef
@@ -489,4 +490,4 @@ def is_tiny(body: Statements) -> bool:
         most = 9 if len(body) == 1 else 0
     if not all(isinstance(part, ast.Return | ast.Assign | ast.Expr) for part in body):
         return False
-    return sum(isinstance(n, ast.expr) for part in body for n in ast.walk(part)) <= most
+    return sum(isinstance(n, ast.expr) for part in body for n in walk(part)) <= most

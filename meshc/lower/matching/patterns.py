@@ -174,11 +174,7 @@ def _cons(f: Lowerer, pattern: tree.PCons, subject: ast.expr, open_: bool, into:
         into.conditions.append(_length(f, subject, ">=", len(heads)))
     for i, head in enumerate(heads):
         _match(f, head, _at(f, subject, i), open_, into)
-    if len(heads) == 1:
-        tail = py.method(subject, "tail", [])
-    else:
-        tail = py.method(subject, "drop", [py.constant(len(heads))])
-    _match(f, rest, tail, open_, into)
+    _match(f, rest, py.rest(subject, len(heads)), open_, into)
 
 
 def _alternatives(

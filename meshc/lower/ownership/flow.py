@@ -29,6 +29,7 @@ from meshc.lower.python.expressions import loaded_names
 from meshc.lower.python.nodes import BUFFER, COMPONENT, ENTRY, KEYED, METHOD, Field
 from meshc.lower.python.outcomes import succeeds, tested
 from meshc.lower.python.rewriting import is_name, stored_names
+from meshc.lower.python.walking import parts_of, walk
 
 TABLE_CHANGES = frozenset({"add", "delete", "put", "remove"})
 SEQUENCE_CHANGES = frozenset({"append", "prepend", "push", "replaced", "rest", "tail"})
@@ -91,12 +92,12 @@ def _variables(function: ast.FunctionDef) -> tuple[set[str], set[str]]:
     items of collections."""
     stored: set[str] = set()
     plain: set[str] = set()
-    for node in ast.walk(function):
+    for node in walk(function):
         if isinstance(node, ast.Name):
             if not isinstance(node.ctx, ast.Load):
                 stored.add(node.id)
         elif isinstance(node, ast.BinOp | ast.FormattedValue | ast.AugAssign):
-            plain.update(n.id for n in ast.iter_child_nodes(node) if isinstance(n, ast.Name))
+            plain.update(n.id for n in parts_of(node) if isinstance(n, ast.Name))
         elif isinstance(node, ast.Call) and is_name(node.func, "wrap"):
             plain |= loaded_names(node)
         elif isinstance(node, ast.For | ast.comprehension):
@@ -295,7 +296,7 @@ class _Builder:
             self._value(node)
 
     def _give_parts(self, node: ast.AST) -> None:
-        for part in ast.iter_child_nodes(node):
+        for part in parts_of(node):
             if isinstance(part, ast.expr):
                 self._give(part)
             else:
@@ -520,5 +521,5 @@ def _certain_fields(node: ast.AST) -> Iterator[Field]:
     if isinstance(node, ast.IfExp):
         yield from _certain_fields(node.test)
     elif not isinstance(node, ast.BoolOp | ast.Lambda | ast.ListComp):
-        for part in ast.iter_child_nodes(node):
+        for part in parts_of(node):
             yield from _certain_fields(part)

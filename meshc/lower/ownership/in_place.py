@@ -35,6 +35,7 @@ from meshc.lower.python.rewriting import (
     stored_names,
     with_parts,
 )
+from meshc.lower.python.walking import walk
 
 
 def change_in_place(module: ModuleContext, body: Statements) -> None:
@@ -49,8 +50,9 @@ def change_in_place(module: ModuleContext, body: Statements) -> None:
             entries |= loaded_names(node)
     sites = owned_sites(flows, entries)
     for name, function in functions.items():
-        writer = _Writer(module.reopened(function), classes, sites.get(name, {}))
-        function.body = writer.block(function.body)
+        if sites.get(name) or contains([function], (KEYED, KEYED_ENTRY, KEY_IN, KEY_NOT_IN)):
+            writer = _Writer(module.reopened(function), classes, sites.get(name, {}))
+            function.body = writer.block(function.body)
 
 
 class _Writer:
@@ -237,5 +239,5 @@ def _slot(value: ast.AST, variable: str) -> str | None:
 
 def _reads(value: ast.expr, variable: str, slot: str) -> bool:
     """Whether a value may depend on a field of a variable."""
-    others = sum(_slot(node, variable) not in (None, slot) for node in ast.walk(value))
+    others = sum(_slot(node, variable) not in (None, slot) for node in walk(value))
     return occurrences(value, [variable]) > others

@@ -25,15 +25,13 @@ from meshc.lower.ownership.steps import (
     Return,
     Step,
     Take,
+    overlap,
 )
 from meshc.lower.python.outcomes import ERR
 
 Sharing = frozenset[Path]
 _OWNED: Sharing = frozenset()
 _SHARED: Sharing = frozenset({()})
-
-# There is no success in it, and nobody changes an `Err`.
-_FAILURE: Sharing = frozenset({(ERR.name,)})
 
 # What is shared further down, or in more places, makes a larger part shared.
 _DEEPEST = 5
@@ -114,7 +112,7 @@ class _Analysis:
                     _set(state, step.target, result)
                 for following in step.after:
                     if isinstance(step, Fork) and following is step.after[1]:
-                        state = state | {step.variable: _FAILURE}
+                        state = state | {step.variable: _failed(_of(state, (step.variable,)))}
                     known = states.get(following)
                     both = state if known is None else _either(known, state)
                     if both != known:
@@ -208,6 +206,11 @@ def _of(state: State, path: Path) -> Sharing:
             return _SHARED
         sharing = frozenset(shared[1:] for shared in sharing if shared[0] == label)
     return sharing
+
+
+def _failed(outcome: Sharing) -> Sharing:
+    """Of an Option or Result that is a failure: there is no success in it, and nobody changes an `Err`."""
+    return frozenset(path or (ERR.name,) for path in outcome if overlap(path, (ERR.name,)))
 
 
 def _moved(state: State, path: Path) -> Sharing:

@@ -7,6 +7,7 @@ import ast
 from collections.abc import Iterable
 
 from meshc.lower.python.nodes import METHOD
+from meshc.lower.python.walking import parts_of, walk
 
 
 def contains_yield(node: ast.AST) -> bool:
@@ -18,14 +19,14 @@ def contains_yield(node: ast.AST) -> bool:
             return True
         if isinstance(at, ast.Lambda | ast.FunctionDef):
             continue
-        stack.extend(ast.iter_child_nodes(at))
+        stack.extend(parts_of(at))
     return False
 
 
 def contains_walrus(node: ast.AST) -> bool:
     """Whether evaluating `node` binds a name: such an expression cannot move into a
     comprehension or a lambda, where the name would live elsewhere."""
-    return any(isinstance(n, ast.NamedExpr) for n in ast.walk(node))
+    return any(isinstance(n, ast.NamedExpr) for n in walk(node))
 
 
 def is_stable(value: ast.expr) -> bool:
@@ -37,7 +38,7 @@ def is_stable(value: ast.expr) -> bool:
 
 def all_names(node: ast.AST) -> set[str]:
     """The names of variables, parameters and functions in a piece of code."""
-    return {getattr(n, _NAMED[type(n)]) for n in ast.walk(node) if type(n) in _NAMED}
+    return {getattr(n, _NAMED[type(n)]) for n in walk(node) if type(n) in _NAMED}
 
 
 _NAMED: dict[type, str] = {ast.Name: "id", ast.arg: "arg", ast.FunctionDef: "name"}
@@ -64,14 +65,14 @@ def loaded_names(node: ast.AST) -> set[str]:
             inner = bound.union(
                 name.id
                 for generator in at.generators
-                for name in ast.walk(generator.target)
+                for name in walk(generator.target)
                 if isinstance(name, ast.Name)
             )
-            parts = [part for each in at.generators for part in ast.iter_child_nodes(each)]
-            parts += [part for part in ast.iter_child_nodes(at) if part not in at.generators]
+            parts = [part for each in at.generators for part in parts_of(each)]
+            parts += [part for part in parts_of(at) if part not in at.generators]
             stack.extend((part, inner) for part in parts if part is not first)
         else:
-            stack.extend((part, bound) for part in ast.iter_child_nodes(at))
+            stack.extend((part, bound) for part in parts_of(at))
     return found
 
 
@@ -99,7 +100,7 @@ def _operands(node: ast.AST) -> Iterable[ast.AST]:
         return [node.left] if _is_positive(node.right) else [node.op]
     if isinstance(node, ast.Compare) and (number := measured(node.left)) is not None:
         return [number]
-    return ast.iter_child_nodes(node)
+    return parts_of(node)
 
 
 def measured(value: ast.AST) -> ast.expr | None:

@@ -49,6 +49,9 @@ KEY_IN: type[ast.In] = type("In", (ast.In,), {})
 KEY_NOT_IN: type[ast.NotIn] = type("NotIn", (ast.NotIn,), {})
 """A method of a map or set whose keys C code compares, and the question whether it has a key."""
 
+MATCHED: type[ast.Attribute] = type("Attribute", (METHOD,), {})
+"""`tail` or `drop` of a list that is known to be long enough."""
+
 BUFFER: type[ast.Attribute] = type("Attribute", (ast.Attribute,), {})
 """The `items` of a list, for code that mentions the list itself wherever it reads them."""
 
@@ -136,6 +139,11 @@ class Python:
 
     def field(self, value: ast.expr, slot: str, owner: Owner | None) -> ast.expr:
         return _field_of(owner)(value, slot, LOAD, **self.place)
+
+    def rest(self, items: ast.expr, gone: int) -> ast.expr:
+        """A list without its first items, which a pattern has found there."""
+        name, args = ("tail", []) if gone == 1 else ("drop", [self.constant(gone)])
+        return self.call(MATCHED(items, name, LOAD, **self.place), args)
 
     def component(self, value: ast.expr, at: int) -> ast.expr:
         return COMPONENT(value, self.constant(at), LOAD, **self.place)

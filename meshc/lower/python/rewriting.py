@@ -12,6 +12,7 @@ from typing import TypeVar
 
 from meshc.lower.python.expressions import contains_yield
 from meshc.lower.python.nodes import METHOD, Python
+from meshc.lower.python.walking import FIELDS, parts_of, walk
 
 N = TypeVar("N", bound=ast.AST)
 Statements = list[ast.stmt]
@@ -23,16 +24,18 @@ _LOOPS = (ast.For, ast.While)
 def rewritten(node: N, rule: Callable[[ast.AST], ast.AST | None]) -> N:
     """`node` with every part replaced for which `rule` gives another; it is asked from the
     outside in."""
-    found = rule(node)
-    if found is not None:
-        return found  # type: ignore[return-value]
-    return with_parts(node, lambda part: rewritten(part, rule))
+
+    def changed(part: ast.AST) -> ast.AST:
+        return rule(part) or (with_parts(part, changed) if FIELDS[part.__class__] else part)
+
+    return changed(node)  # type: ignore[return-value]
 
 
 def with_parts(node: N, change: Callable[[ast.AST], ast.AST]) -> N:
     """`node` with what `change` makes of each of the nodes right below it."""
     changes: dict[str, object] = {}
-    for name, value in ast.iter_fields(node):
+    for name in FIELDS[node.__class__]:
+        value = getattr(node, name, None)
         if isinstance(value, list):
             new = [change(v) if isinstance(v, ast.AST) else v for v in value]
             if new != value:
@@ -79,15 +82,13 @@ def occurrences(nodes: ast.AST | Iterable[ast.AST], names: Iterable[str]) -> int
             count += node.id in wanted
         elif isinstance(node, ast.FunctionDef):
             count += node.name in wanted
-        stack.extend(ast.iter_child_nodes(node))
+        stack.extend(parts_of(node))
     return count
 
 
 def stored_names(node: ast.AST) -> set[str]:
     """The names that a piece of code gives values."""
-    return {
-        n.id for n in ast.walk(node) if isinstance(n, ast.Name) and isinstance(n.ctx, ast.Store)
-    }
+    return {n.id for n in walk(node) if isinstance(n, ast.Name) and isinstance(n.ctx, ast.Store)}
 
 
 def mentions(nodes: ast.AST | Iterable[ast.AST], *names: str) -> bool:
@@ -103,7 +104,7 @@ def assigned(statement: ast.stmt) -> tuple[str, ast.expr] | None:
 
 def contains(nodes: Iterable[ast.AST], kinds: tuple[type[ast.AST], ...]) -> bool:
     """Whether there is a node of some kinds anywhere."""
-    return any(isinstance(n, kinds) for node in nodes for n in ast.walk(node))
+    return any(isinstance(n, kinds) for node in nodes for n in walk(node))
 
 
 def jumps(statements: Statements) -> bool:
@@ -114,7 +115,7 @@ def jumps(statements: Statements) -> bool:
         if isinstance(node, ast.Continue | ast.Break):
             return True
         if isinstance(node, ast.stmt) and not isinstance(node, _FUNCTIONS + _LOOPS):
-            stack.extend(n for n in ast.iter_child_nodes(node) if _may_jump(n))
+            stack.extend(n for n in parts_of(node) if _may_jump(n))
     return False
 
 
@@ -153,7 +154,7 @@ def leaves(statements: Statements) -> bool:
     if isinstance(last, ast.If):
         return leaves(last.body) and leaves(last.orelse)
     if isinstance(last, ast.While) and isinstance(last.test, ast.Constant):
-        return not any(isinstance(n, ast.Break) for n in ast.walk(last))
+        return not any(isinstance(n, ast.Break) for n in walk(last))
     return isinstance(last, ast.Return | ast.Raise | ast.Continue | ast.Break)
 
 

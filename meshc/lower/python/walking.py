@@ -1,0 +1,45 @@
+"""Going through emitted nodes, which is most of what lowering does. The functions of `ast` take three times as
+long: they look into every field, and stop at `Load` and `Store`."""
+
+from __future__ import annotations
+
+import ast
+
+_WITHOUT_NODES = frozenset({"arg", "attr", "conversion", "ctx", "id", "name", "type_comment"})
+
+
+class _Fields(dict[type[ast.AST], tuple[str, ...]]):
+    def __missing__(self, cls: type[ast.AST]) -> tuple[str, ...]:
+        fields = self[cls] = tuple(name for name in cls._fields if name not in _WITHOUT_NODES)
+        return fields
+
+
+FIELDS = _Fields({ast.Constant: ()})
+"""By class: the fields in which there may be nodes."""
+
+
+def parts_of(node: ast.AST) -> list[ast.AST]:
+    """The nodes right below a node, in order."""
+    found: list[ast.AST] = []
+    _add_parts(node, found)
+    return found
+
+
+def walk(node: ast.AST) -> list[ast.AST]:
+    """A node and all below it, the outer ones first."""
+    found = [node]
+    for each in found:
+        if FIELDS[each.__class__]:
+            _add_parts(each, found)
+    return found
+
+
+def _add_parts(node: ast.AST, found: list[ast.AST]) -> None:
+    for name in FIELDS[node.__class__]:
+        value = getattr(node, name, None)
+        if isinstance(value, ast.AST):
+            found.append(value)
+        elif isinstance(value, list):
+            for item in value:
+                if isinstance(item, ast.AST):
+                    found.append(item)
