@@ -190,8 +190,10 @@ def without_passing_structs(f: Lowerer, body: Statements) -> Statements:
     }
     made = [
         (pair[0], pair[1])
-        for statement in body
+        for at, statement in enumerate(body)
         if (pair := assigned(statement)) is not None
+        # What is read before it is made comes from the round before.
+        and not mentions([*body[:at], pair[1]], pair[0])
         and isinstance(pair[1], ast.Call)
         and isinstance(pair[1].func, ast.Name)
         and pair[1].func.id in classes

@@ -128,7 +128,10 @@ class _Open:
             [own],
         )
         last = body[0]
-        if len(body) == 1 and isinstance(last, ast.Return) and occurrences(body, [self._name]) == 1:
+        is_once = occurrences(body, [self._name]) == 1 and not contains(
+            body, (ast.Lambda, ast.ListComp)
+        )
+        if len(body) == 1 and isinstance(last, ast.Return) and is_once:
             out = all_rewritten(body, lambda node: table if is_name(node, self._name) else None)
         else:
             out = [py.assign(self._name, table), *body]
@@ -181,7 +184,7 @@ def dict_change(
     if method != "put":
         return py.expression(py.method(entries, "pop", [key, py.constant(None)]))
     # Python computes what it assigns before the key. A call there may change fields in place.
-    is_fixed = is_unnoticed(key) and not contains([key], (ast.Attribute,))
+    is_fixed = is_unnoticed(key) and not contains([key], (ast.Attribute, ast.Call, ast.UnaryOp))
     if contains_walrus(key) or not (is_fixed or isinstance(args[1], ast.Name | ast.Constant)):
         key = f.saved(key, out, "key")
     return py.assign_item(entries, key, args[1])
