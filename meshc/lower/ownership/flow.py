@@ -357,7 +357,9 @@ class _Builder:
             case ast.BoolOp(op, [first, *others]):
                 rest = ast.BoolOp(op, others) if len(others) > 1 else others[0]
                 ways = (lambda: self._look(self._path(rest)), lambda: None)
-                self._branch(first, *(ways if isinstance(op, ast.And) else ways[::-1]))
+                # Unpacked in the call, a long chain would use up the C stack of Python 3.12.
+                holds, fails = ways if isinstance(op, ast.And) else ways[::-1]
+                self._branch(first, holds, fails)
             case ast.UnaryOp(ast.Not(), operand):
                 self._look(self._path(operand))
             case ast.Compare(left, [ast.Is() | ast.IsNot()], [right]):
