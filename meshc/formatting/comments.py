@@ -13,6 +13,8 @@ from meshc.syntax.kinds import CODE
 from meshc.syntax.structure import Tokens
 
 _SEPARATORS = frozenset((CODE["NL"], CODE[";"]))
+# These join the line before them, if no comment keeps them from it.
+_JOINING = frozenset(CODE[text] for text in ")]},")
 _PIECE = re.compile(r"\r\n?|\n|\#=|\#[^\r\n]*")
 _BLOCK_EDGE = re.compile(r"#=|=#")
 _LINE_END = re.compile(r"\r\n?")
@@ -62,14 +64,14 @@ class Comments:
                 if gap == " ":
                     pass
                 elif "#" in gap:
-                    self._attach(gap, end, previous, index)
+                    self._attach(gap, end, previous, index, kind)
                 elif _has_blank_line(gap):
                     self.blank.add(index)
             previous = index
             end = ends[index]
 
-    def _attach(self, gap: str, offset: int, previous: int, following: int) -> None:
-        """Give the comments of a gap to the tokens around it."""
+    def _attach(self, gap: str, offset: int, previous: int, following: int, kind: int) -> None:
+        """Give the comments of a gap to the tokens around it; `kind` is that of the second."""
         line: list[tuple[str, int, int]] = []  # the comments of the line that is read
         behind_token = previous >= 0
         newlines = 0 if behind_token else 1
@@ -110,7 +112,7 @@ class Comments:
                 at = _block_end(gap, found.start())
             text = _LINE_END.sub("\n", gap[found.start() : at]).rstrip(" \t")
             line.append((text, offset + found.start(), offset + at))
-        finish(at_token=self.last != following)
+        finish(at_token=self.last != following and kind not in _JOINING)
         if newlines > 1:
             self.blank.add(following)
 

@@ -108,15 +108,14 @@ class ListRules(Rules):
             return row(head, close)
         *others, last = members
         parts = [part for pair in zip(others, commas, strict=True) for part in (*pair, " ")]
-        flat = row(head, shape.pad, *parts), last, row(shape.pad, close)
+        pad = " " if before or (isinstance(head, Doc) and head.ends == WORD) else shape.pad
+        flat = row(head, pad, *parts), last, row(shape.pad, close)
         if not shape.breaks:
             return row(*flat)
         inner = [Line(" ") if part == " " else part for part in (*parts, last)]
         if last_comma is not None:
             inner.append(IfSpread(","))
-        apart = before or (isinstance(head, Doc) and head.ends == WORD)
-        begin = Line(" " if apart else shape.pad)
-        content = row(head, Nest(row(begin, *inner)), Line(shape.pad), close)
+        content = row(head, Nest(row(Line(pad), *inner)), Line(shape.pad), close)
         yields = not shape.pliable and not any(map(is_hard, others))
         hugged = flat if yields and self._gives_way(last, elements[-1]) else None
         return Group(content, hugged, pliable=shape.pliable)

@@ -98,6 +98,13 @@ def test_comments_at_random_places(seed: int) -> None:
     assert parsed > 60
 
 
+@pytest.mark.parametrize(
+    "call", ['println("a"\n#= c =#)', "run(\n#= c =#fn -> let a = 1\na end)", "f(1\n#= c =#, 2)"]
+)
+def test_comments_before_what_joins_the_line_above(call: str) -> None:
+    assert check(Source("a.mpl", f"fn main() do\n{call}\nend\n"), STYLES[0])
+
+
 def with_comments(source: Source, rng: random.Random) -> Source:
     """The text with a few comments between its tokens."""
     text = source.text
