@@ -115,11 +115,15 @@ class _Run:
         say(f"Running {len(pending)} pending migration(s):")
         from meshrt.sql.migrations import apply
 
+        count = 0
         for migration in pending:
             say(f"  Applying: {migration}")
-            self.step(apply, migration, files[migration], 0)
-            say(f"  Applied:  {migration}")
-        say(f"Applied {len(pending)} migration(s)")
+            if self.step(apply, migration, files[migration], 0):
+                say(f"  Applied:  {migration}")
+                count += 1
+            else:
+                say(f"  Skipped:  {migration}: another program has applied it meanwhile")
+        say(f"Applied {count} migration(s)")
 
     def down(self) -> None:
         """Undo the last one that was applied."""
@@ -134,8 +138,10 @@ class _Run:
         from meshrt.sql.migrations import undo
 
         self.reporter.status(f"Rolling back: {last}")
-        self.step(undo, last, paths[0], 1)
-        self.reporter.status(f"Rolled back: {last}")
+        if self.step(undo, last, paths[0], 1):
+            self.reporter.status(f"Rolled back: {last}")
+        else:
+            self.reporter.status(f"Skipped: {last}: another program has rolled it back meanwhile")
 
     def status(self) -> None:
         """Show which have been applied. One whose file is gone is shown by its record."""
@@ -172,14 +178,14 @@ class _Run:
             raise _Failed(str(failure)) from None
 
     def step(
-        self, act: Callable[[str, Migration, Any], None], migration: Migration, path: str, at: int
-    ) -> None:
-        """Apply or undo a migration by one of its functions: 0 is `up`, 1 is `down`."""
+        self, act: Callable[[str, Migration, Any], bool], migration: Migration, path: str, at: int
+    ) -> bool:
+        """Apply or undo a migration by one of its functions (0 is `up`, 1 is `down`): whether that was left to do."""
         from meshrt.sql.migrations import MigrationFailed
 
         function = self.functions(path)[at]
         try:
-            act(self.url, migration, function)
+            return act(self.url, migration, function)
         except MigrationFailed as failure:
             reason = f": {failure}" if str(failure) else ""
             raise _Failed(f"migration {migration} failed{reason}") from None

@@ -76,6 +76,10 @@ class Changeset:
         "database error" there; a line on standard error tells the operator more."""
         field, text = refusal(error, table)
         if text == OTHER:
+            for name, value in self.changes.pairs():
+                # No text of PostgreSQL has one.
+                if "\0" in value:
+                    return self.with_error(name, "is invalid")
             write_error(f"[mesh-rt] changeset for {table}: {message(error)}\n", report=True)
         return self.with_error(field, text)
 

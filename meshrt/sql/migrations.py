@@ -65,17 +65,17 @@ def applied(url: str) -> list[Migration]:
     return [Migration(int(row.get("version")), row.get("name")) for row in _run(url, ask)]
 
 
-def apply(url: str, migration: Migration, up: Callable[..., Any]) -> None:
-    """Call `up` and record the migration. Raises MigrationFailed."""
+def apply(url: str, migration: Migration, up: Callable[..., Any]) -> bool:
+    """Call `up` and record the migration; False if another program has done so. Raises MigrationFailed."""
     values = (*parameter(str(migration.version)), ", ", *parameter(migration.name))
     record = ("INSERT INTO _mesh_migrations (version, name) VALUES (", *values, ")")
-    _run(url, _step(up, record, migration, applied=False))
+    return _run(url, _step(up, record, migration, applied=False)) is not None
 
 
-def undo(url: str, migration: Migration, down: Callable[..., Any]) -> None:
-    """Call `down` and forget the migration. Raises MigrationFailed."""
+def undo(url: str, migration: Migration, down: Callable[..., Any]) -> bool:
+    """Call `down` and forget the migration; False if another program has done so. Raises MigrationFailed."""
     record = ("DELETE FROM _mesh_migrations WHERE version = ", *parameter(str(migration.version)))
-    _run(url, _step(down, record, migration, applied=True))
+    return _run(url, _step(down, record, migration, applied=True)) is not None
 
 
 def _run(url: str, work: Work) -> Any:
@@ -116,7 +116,7 @@ def _step(
             yield from session.query(me, _LOCK, ())
         seen = yield from session.query(me, _SEEN, (str(migration.version),))
         if seen.__class__ is not Err and bool(seen._0) is not applied:  # type: ignore[attr-defined]
-            return Ok(0)
+            return Ok(None)
         return (yield from step(me, _OneTransaction(session)))
 
     def step(me: Process, pool: AnyPool) -> Running:

@@ -240,7 +240,8 @@ def test_several_programs_that_migrate_at_once(
         )
     with ThreadPoolExecutor() as threads:
         done = [*threads.map(lambda _: project.migrate("up"), range(3))]
-    assert [(status, errors) for status, _, errors in done] == [(0, errors) for *_, errors in done]
+    assert [status for status, *_ in done] == [0, 0, 0]
+    assert sum(line.startswith("  Applied: ") for *_, lines in done for line in lines) == 2
     assert project.migrate("down")[0] == project.migrate("down")[0] == 0
 
 

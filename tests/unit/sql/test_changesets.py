@@ -37,6 +37,11 @@ def test_refusal(error: str, field: str, message: str) -> None:
     assert refusal(error, "users") == (field, message)
 
 
+def test_a_nul_that_the_database_refuses_is_the_fault_of_its_field() -> None:
+    refused = changeset(name="Al", email="a\0@b").refused("a parameter has a NUL in it", "users")
+    assert refused.errors.pairs() == [("email", "is invalid")]
+
+
 def changeset(**changes: str) -> Changeset:
     return Changeset(Map(), row(**changes), Map())
 
