@@ -78,17 +78,30 @@ def test_routes(workers: list[Worker]) -> None:
     b.expect("503")
 
 
-def test_another_node_answers_for_a_lost_one(workers: list[Worker], tmp_path: Path) -> None:
+def held_up_elsewhere(workers: list[Worker], name: str) -> Worker:
+    """Ask the first node until another one has a request that waits: that one."""
     first = workers[0]
     while True:
-        first.write(f"who|wait|{first.name}")
+        first.write(f"who|{name}|{first.name}")
         what, node = first.match("(waiting|who waited) at (.*)").groups()
         if what == "waiting":
-            break
+            return next(worker for worker in workers if worker.name == node)
+
+
+def test_another_node_answers_for_a_lost_one(workers: list[Worker], tmp_path: Path) -> None:
+    lost = held_up_elsewhere(workers, "wait")
     (tmp_path / "go").touch()
-    (lost,) = [worker for worker in workers if worker.name == node]
     lost.kill()
-    assert first.match("who waited at (.*)")[1] != node
+    assert workers[0].match("who waited at (.*)")[1] != lost.name
+
+
+def test_a_node_that_is_stopped_answers_what_is_under_way(
+    workers: list[Worker], tmp_path: Path
+) -> None:
+    stopped = held_up_elsewhere(workers, "linger")
+    stopped.process.terminate()
+    (tmp_path / "go").touch()
+    assert workers[0].match("who waited at (.*)")[1] == stopped.name
 
 
 def test_work_is_done_once(workers: list[Worker]) -> None:

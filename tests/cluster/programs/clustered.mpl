@@ -17,6 +17,7 @@ pub fn hello(request :: Request) -> Response do
   case Request.param(request, "name") do
     Some("fail") -> panic("no such name")
     Some("wait") -> hold_up(Request.body(request))
+    Some("linger") -> linger(Request.body(request))
     Some(name) -> HTTP.response(200, "${name} at ${Node.self()}: ${Request.body(request)}")
     None -> HTTP.response(404, "")
   end
@@ -27,6 +28,18 @@ fn hold_up(node :: String) -> Response do
   if node != Node.self() && !File.exists("${directory()}/go") do
     send(Global.whereis("printer"), "waiting at ${Node.self()}")
     Timer.sleep(3_600_000)
+  end
+  HTTP.response(200, "waited at ${Node.self()}")
+end
+
+# As `hold_up`, but it goes on a while after the file has come.
+fn linger(node :: String) -> Response do
+  if node != Node.self() do
+    send(Global.whereis("printer"), "waiting at ${Node.self()}")
+    while !File.exists("${directory()}/go") do
+      Timer.sleep(10)
+    end
+    Timer.sleep(200)
   end
   HTTP.response(200, "waited at ${Node.self()}")
 end
