@@ -107,6 +107,8 @@ class ModuleContext:
     entries: dict[Span, int] = field(default_factory=dict)
     """In code that is to be measured, the line number that says that a block was entered
     (`meshc.syntax.branches`)."""
+    inlining: bool = True
+    """Whether functions that the library would call stand in loops of the module's own."""
 
     def exports(self, module: str) -> Exports:
         """The Python names of the definitions of a project module."""

@@ -61,9 +61,36 @@ def lower(typed: TypedModule, effects: Effects, *, measured: bool = False) -> as
     Raises RecursionError for code nested beyond the interpreter's limit.
     """
     typed = specialised(typed)
+    lowered = _module(typed, effects, measured=measured, inlining=True)
+    if _nesting(lowered.body) > _MOST_BLOCKS:
+        return _module(typed, effects, measured=measured, inlining=False)
+    return lowered
+
+
+# Python's limit is 20, of which a generator takes one.
+_MOST_BLOCKS = 19
+
+
+def _nesting(body: Statements) -> int:
+    """How many loops there are one inside another in one function."""
+    deepest = 0
+    stack = [(statement, 0) for statement in body]
+    while stack:
+        node, depth = stack.pop()
+        depth = 0 if isinstance(node, ast.FunctionDef) else depth
+        depth += isinstance(node, ast.For | ast.While | ast.Try)
+        deepest = max(deepest, depth)
+        stack += [
+            (inner, depth) for part in ("body", "orelse") for inner in getattr(node, part, ())
+        ]
+    return deepest
+
+
+def _module(typed: TypedModule, effects: Effects, *, measured: bool, inlining: bool) -> ast.Module:
     own = plan(typed)
     python = Python(typed.source)
     module = ModuleContext(typed, effects, own.globals, python, own, {}, {}, ranges(typed), [])
+    module.inlining = inlining
     if measured:
         module.entries = entries(typed.source, typed.tree)
     module.cycles += _cycles(module)

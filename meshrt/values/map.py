@@ -80,10 +80,7 @@ class Map(Table):
 
     def with_values(self, values: list[Any]) -> Map:
         """This map with other values under its keys, in their order."""
-        table = self._fresh()
-        entries = table.own_entries()
-        entries.update(zip(entries, values, strict=True))
-        return table
+        return self._fresh(dict(zip(self.ordered(), values, strict=True)))
 
     def __iter__(self) -> Iterator[Any]:
         """The keys, for Python code. Mesh goes through pairs."""

@@ -209,10 +209,10 @@ class Table:
             version = older
         return entries
 
-    def _fresh(self) -> Self:
-        """An equal table that shares nothing, and has no places and no tokens that it does not need."""
+    def _fresh(self, entries: dict[Any, Any]) -> Self:
+        """The table of a copy of the entries, which may have been changed. It shares nothing, and has no places and
+        no tokens that it does not need."""
         history = self._history
-        entries = self.ordered().copy()
         table = self.__class__(entries)
         if history is not None and history.tokens is not None:
             buckets = {n: [t for t in kept if t in entries] for n, kept in history.tokens.items()}
@@ -240,10 +240,10 @@ class Table:
         made = history.changes - history.left + 1
         most = 64 + 2 * len(entries)
         if made > most:
-            fresh = self._fresh()
-            fresh._change_in_place(fresh.own_entries(), key, value)
+            entries = self.copied()
+            History().apply(entries, (key, value, None))
             history.changes = history.left = 0
-            return fresh
+            return self._fresh(entries)
         history.changes = most
         history.left = most - made
         newer.entries = entries
@@ -284,7 +284,7 @@ class Table:
         return entries.table if entries.own is None else cls(entries.own)  # type: ignore[return-value]
 
     def copied(self) -> dict[Any, Any]:
-        """A dict of the entries, whose keys are plain."""
+        """A new dict of the entries. Computed keys are tokens."""
         return self.ordered().copy()
 
     # ------------------------------------------------------------------ changing
@@ -350,14 +350,7 @@ class Table:
         ):
             return self.delete(key)
         if key == key and key in entries:
-            history = self._history
-            if history is None:
-                history = self._history = History()
             self._change_in_place(entries, key, ABSENT)
-            history.changes += 1
-            if history.changes > 64 + 2 * len(entries):
-                # To go through a dict takes as long as it has ever been.
-                return self._fresh()
         return self
 
     @transparent
@@ -411,6 +404,11 @@ class Table:
         history = self._history
         if history is not None and not history.sorted:
             history.sort(entries)
+        elif entries.__sizeof__() >> 10 > len(entries):
+            # Nearly all is gone, and to go through a dict takes as long as it has ever been.
+            kept = entries.copy()
+            entries.clear()
+            entries.update(kept)
         return entries
 
     @passing

@@ -63,11 +63,9 @@ def binary(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
             return found
     left, right = f.values([node.left, node.right], out)
     if op == "::":
-        if is_stable(right) or is_stable(left) or is_quiet(left):
-            return f.py.method(right, "prepend", [left])
-        list_class = f.py.name(f.runtime("meshrt.values.list", "List"))
-        first = f.py.method(list_class, "adopt", [f.py.list_([left])])
-        return f.py.method(first, "concat", [right])
+        if not (is_stable(right) or is_quiet(left)):
+            left = f.saved(left, out, "item")
+        return f.py.method(right, "prepend", [left])
     ref = f.ref(node)
     if isinstance(ref, FunctionRef):
         return _user_comparison(f, node, ref, left, right, out)

@@ -19,8 +19,7 @@ from meshc.syntax import tree
 from meshc.syntax.walk import below, children
 from meshc.types.environment.refs import FunctionRef, LibraryRef, TraitRef
 
-# Python allows 20 loops one inside another. So many may be in one function, and so many functions stand in one
-# another.
+# So many closures and loops may be one inside another in what stands in a loop, and so many named functions.
 _DEEPEST = 5
 _MOST_NAMED = 2
 
@@ -49,6 +48,8 @@ class Each(NamedTuple):
 
 def each(f: Lowerer, function: tree.Expr | ast.expr, count: int) -> Each | None:
     """What a loop does with each element, if it need not call a function value for that."""
+    if not f.module.inlining:
+        return None
     if isinstance(function, tree.Closure):
         if function in f.module.effects.suspending or len(function.clauses) != 1:
             return None

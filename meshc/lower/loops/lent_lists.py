@@ -13,10 +13,12 @@ from dataclasses import dataclass, field
 
 from meshc.lower.core import Lowerer, Statements
 from meshc.lower.loops.updates import asked_item, asked_of_nothing, only_item, tail_checks
+from meshc.lower.python.expressions import is_unnoticed
 from meshc.lower.python.nodes import MATCHED, METHOD
 from meshc.lower.python.rewriting import (
     N,
     all_rewritten,
+    as_python,
     assigned,
     contains,
     is_name,
@@ -270,6 +272,9 @@ class LentList(ABC):
                 item = only_item(value.args[0])
                 return ("extend", value.args[0]) if item is None else ("append", item), of
             item = only_item(of)
+            if not (isinstance(value.args[0], ast.Name) or is_unnoticed(as_python(of))):
+                # It is computed before what it is put in front of, and the list grows from the inside out.
+                raise Otherwise
             if item is not None:
                 return ("prepend", item), value.args[0]
             return ("precede", of), value.args[0]

@@ -38,8 +38,13 @@ def _main(body: str) -> str:
             "if x == 0 do 0\n" + "".join(f"  else if x == {i} do 1\n" for i in range(400)) + "end"
         ),
         _main("if true do\n" * 150 + "1\n" + "end\n" * 150),
+        _main(
+            "for n in 0..2 do\n" * 17
+            + "[n].reduce(0, fn a, n -> a + " * 5
+            + ("n" + " end)" * 5 + "\n" + "end\n" * 17)
+        ),
     ],
-    ids=["sum", "text", "and", "pipe", "case", "clauses", "else-if", "nested"],
+    ids=["sum", "text", "and", "pipe", "case", "clauses", "else-if", "nested", "loops"],
 )
 def test_long_program(text: str, tmp_path: Path) -> None:
     compiled(text, tmp_path)

@@ -293,6 +293,14 @@ def test_deleting_many_keys_is_not_quadratic() -> None:
     assert sys.getsizeof(entries.own_entries()) < 5_000
 
 
+def test_a_dict_that_was_emptied_in_place_is_small_when_it_is_gone_through() -> None:
+    entries = Map(dict.fromkeys(range(50_000), 0))
+    for number in range(49_998):
+        entries = entries.delete_in_place(number)
+    assert entries.keys() == [49_998, 49_999]
+    assert sys.getsizeof(entries.own_entries()) < 5_000
+
+
 def test_nan_keys_are_never_equal() -> None:
     entries = Map().put(math.nan, 1).put(math.nan, 2)
     assert len(entries) == 2

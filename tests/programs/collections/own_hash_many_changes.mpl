@@ -1,0 +1,21 @@
+# Keys that the program may hash are found after more changes than a map keeps in its history.
+struct Tag do
+  number :: Int
+end deriving(Eq)
+
+impl Hash for Tag do
+  fn hash(self) = self.number
+end
+
+fn main() do
+  let many = (0..300).to_list().reduce(%{}, fn known, n ->
+    let key = Tag { number: n }
+    let longer = known.put(key, n)
+    if n % 3 == 0 and not known.has_key(key) do
+      longer
+    else
+      longer.delete(key)
+    end
+  end)
+  println("${many.size()} ${many.keys().count(fn key -> many.has_key(key) end)}")
+end

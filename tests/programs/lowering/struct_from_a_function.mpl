@@ -1,0 +1,14 @@
+# What a reduction begins with is no struct literal just because it has as many arguments as there are fields.
+struct Span do
+  low :: Int
+  high :: Int
+end
+
+fn around(middle, reach) = Span {
+  low: middle - reach,
+  high: middle + reach
+}
+
+fn main() do
+  println("${[1, 2].reduce(around(10, 3), fn span, n -> %{span | high: span.high + n} end)}")
+end
