@@ -21,7 +21,7 @@ from psycopg import OperationalError, pq
 from meshrt.process import Process, scheduler
 from meshrt.sockets.hub import NEVER, READ, WRITE, hub
 from meshrt.sql.line import Line
-from meshrt.sql.postgres.plans import OUTDATED, Plans
+from meshrt.sql.postgres.plans import DOUBTFUL, Plans
 from meshrt.sql.postgres.results import count, rows
 from meshrt.values import Err, Variant
 from meshrt.values.interruption import transparent
@@ -160,14 +160,16 @@ class PostgresSession:
                 return _NULL_BYTE
             connection = self._connection
             name = self._plans.names.get(sql)
-            if name is None or ("*" in sql and connection.transaction_status != _IDLE):
+            if name is None or connection.transaction_status != _IDLE:
                 return (yield from self._unprepared(me, sql, values))
             connection.send_query_prepared(name, values)
             self._ask(me)
             result: Result | Err = yield
-            if _is_outdated(result) and connection.transaction_status == _IDLE:
-                self._plans.forget()
+            state = _state(result)
+            if state.startswith(DOUBTFUL):
                 result = yield from self._unprepared(me, sql, values)
+                if _state(result) != state:
+                    self._plans.forget()
             return result
         except OperationalError as error:
             if self._connection.status == _BAD:
@@ -179,33 +181,43 @@ class PostgresSession:
     def _unprepared(
         self, me: Process, sql: str, values: list[bytes]
     ) -> Generator[Any, Any, Result | Err]:
-        """The result of a text that has no plan, or none that can be trusted: if that failed, a whole
-        transaction would. It may get one on this occasion."""
+        """The result of a text without the help of a plan. It may get one on this occasion."""
         if "\0" in sql:
             return Err("send query: SQL contains null byte")
         connection = self._connection
-        plans = self._plans
-        if sql not in plans.names and plans.due(sql):
-            if plans.discarded and connection.transaction_status == _IDLE:
-                plans.discarded = False
-                connection.send_query_params(b"DEALLOCATE ALL", [])
-                self._ask(me)
-                yield
-            name = plans.new_name()
-            connection.send_prepare(name, sql.encode())
-            self._ask(me)
-            prepared: Result | Err = yield
-            if isinstance(prepared, Err):
-                return prepared
-            if prepared.status == _COMMAND:
-                plans.prepared(sql, name)
-            elif not _is_outdated(prepared):
-                return prepared
+        if connection.transaction_status == _IDLE and self._plans.due(sql):
+            last = yield from self._prepare(me, sql)
+            if isinstance(last, Err):
+                return last
         connection.send_query_params(sql.encode(), values)
         self._ask(me)
         result: Result | Err = yield
         if not isinstance(result, Err) and result.status == _COMMAND:
-            plans.done(result.command_status or b"")
+            self._plans.done(result.command_status or b"")
+        return result
+
+    def _prepare(self, me: Process, sql: str) -> Generator[Any, Any, Result | Err]:
+        """Have a text prepared, if the server will: its last answer."""
+        connection = self._connection
+        plans = self._plans
+        if plans.discarded:
+            plans.discarded = False
+            connection.send_query_params(b"DEALLOCATE ALL", [])
+            self._ask(me)
+            cleared: Result | Err = yield
+            if isinstance(cleared, Err):
+                return cleared
+        name = plans.new_name()
+        connection.send_prepare(name, sql.encode())
+        self._ask(me)
+        prepared: Result | Err = yield
+        if isinstance(prepared, Err) or prepared.status != _COMMAND:
+            return prepared
+        connection.send_describe_prepared(name)
+        self._ask(me)
+        result: Result | Err = yield
+        if not isinstance(result, Err) and result.status == _COMMAND:
+            plans.prepared(sql, name, map(result.param_type, range(result.nparams)))
         return result
 
     def _ask(self, me: Process) -> None:
@@ -345,12 +357,11 @@ class PostgresSession:
             self._settle()
 
 
-def _is_outdated(result: Result | Err) -> bool:
-    return (
-        not isinstance(result, Err)
-        and result.status == _FAILED
-        and result.error_field(pq.DiagnosticField.SQLSTATE) in OUTDATED
-    )
+def _state(result: Result | Err) -> bytes:
+    """The SQLSTATE of an error of the server; empty for all else."""
+    if isinstance(result, Err) or result.status != _FAILED:
+        return b""
+    return result.error_field(pq.DiagnosticField.SQLSTATE) or b""
 
 
 def _line(error: OperationalError) -> str:
