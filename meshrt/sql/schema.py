@@ -6,12 +6,16 @@ SQLite has no `IF [NOT] EXISTS` for columns. There, `has_column` is asked first.
 from __future__ import annotations
 
 import re
+import zlib
 from collections.abc import Iterable, Sequence
 from typing import Final, NamedTuple
 
 from meshrt.sql.text import Text, identifier, parameter, qualified
 
 _COLUMN: Final = re.compile(r"\s*([^\W\d][\w$]*)\s*:(.*)", re.DOTALL)
+
+# PostgreSQL cuts names behind so many bytes.
+_LONGEST_NAME: Final = 63
 
 
 class Column(NamedTuple):
@@ -92,7 +96,13 @@ def drop_index(table: str, columns: Iterable[str]) -> str:
 
 def index_name(table: str, columns: Iterable[str]) -> str:
     """The name of an index that is given none. It is in the schema of its table."""
-    return "_".join(("idx", table.rpartition(".")[2], *columns))
+    name = "_".join(("idx", table.rpartition(".")[2], *columns))
+    encoded = name.encode()
+    if len(encoded) <= _LONGEST_NAME:
+        return name
+    # Of two names that begin alike, IF NOT EXISTS would pass over the second.
+    digest = f"_{zlib.crc32(encoded):08x}"
+    return encoded[: _LONGEST_NAME - len(digest)].decode(errors="ignore") + digest
 
 
 def _index_column(entry: str) -> tuple[str, str]:

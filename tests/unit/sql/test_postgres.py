@@ -14,6 +14,7 @@ import pytest
 
 from meshrt.process import spawn
 from meshrt.process.reason import KILLED
+from meshrt.sql import schema
 from meshrt.sql.handle import Handle
 from meshrt.sql.postgres import session as sessions
 from meshrt.sql.postgres.opening import open_session
@@ -171,6 +172,20 @@ def test_a_statement_with_an_error_is_not_prepared(answers: Any) -> None:
     )
     assert errors == [error] * 7
     assert prepared == "Ok([%{n => 0}])"
+
+
+def test_indexes_with_long_names_stay_apart(answers: Any) -> None:
+    table, first = "organization_membership_invitations", "inviting_organization_ïd"
+    found = answers(
+        f"!CREATE TABLE {table} ({first} int, a int, b int)",
+        "!" + schema.create_index(table, [first, "a"], ""),
+        "!" + schema.create_index(table, [first, "b"], "unique:true"),
+        "!" + schema.drop_index(table, [first, "a"]),
+        ("SELECT indexname AS name FROM pg_indexes WHERE tablename = $1", table),
+    )
+    assert found[-1] == f"Ok([%{{name => {schema.index_name(table, [first, 'b'])}}}])"
+    assert schema.index_name("t", ["a" * 57]) == "idx_t_" + "a" * 57
+    assert len(schema.index_name("tt", ["ä" * 40]).encode()) <= 63
 
 
 # ---------------------------------------------------------------- several processes
