@@ -10,6 +10,8 @@ import re
 from collections.abc import Callable, Iterable, Sequence
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from meshrt.values import Panic, inspect
+
 if TYPE_CHECKING:
     from meshrt.sql.database import Dialect
 
@@ -64,32 +66,50 @@ def join(separator: str, texts: Iterable[Text]) -> Text:
     return tuple(pieces)
 
 
-# Literals and quoted names are left alone.
-_PLACEHOLDER = re.compile(
-    r"""\b[eE]'(?:[^'\\]|\\.|'')*' | '(?:[^']|'')*' | "(?:[^"]|"")*"
-      | (\?\?) | (\?) | \$([1-9][0-9]{0,8})""",
+# Literals, quoted names, words and comments are left alone.
+_TOKEN = re.compile(
+    r"""[eE]'(?:[^'\\]|\\.|'')*' | '(?:[^']|'')*' | "(?:[^"]|"")*" | [^\W\d][\w$]*
+      | \$(?P<tag>(?:[^\W\d]\w*)?)\$ .*? \$(?P=tag)\$
+      | --[^\n]*\n | (?P<last_comment>--.*) | /\*.*?\*/ | (?P<open_comment>/\*)
+      | (?P<mark>\?\?) | (?P<next>\?) | \$(?P<number>[1-9][0-9]{0,8})""",
     re.VERBOSE | re.DOTALL,
 )
 
 
+def closed(sql: str) -> str:
+    """SQL of the program, such that a comment in it does not reach what is written behind it."""
+    if "--" in sql or "/*" in sql:
+        for found in _TOKEN.finditer(sql):
+            if found.lastgroup == "open_comment":
+                # SQLite would take all the rest for it.
+                raise Panic(f"Query: a comment is not closed in `{sql}`")
+            if found.lastgroup == "last_comment":
+                return sql + "\n"
+    return sql
+
+
 def raw(sql: str, parameters: Sequence[str]) -> Text:
     """SQL of the program with placeholders of its own: each `?` is the next parameter, `$2` the
-    second one; `??` is a question mark."""
+    second one; `??` is a question mark. A panic unless it has as many parameters as it takes."""
+    text = closed(sql)
     template: list[str | int] = []
     done = count = 0
-    for found in _PLACEHOLDER.finditer(sql):
-        if found.lastindex is None:
+    for found in _TOKEN.finditer(text):
+        if found.lastgroup not in ("mark", "next", "number"):
             continue
-        template.append(sql[done : found.start()])
+        template.append(text[done : found.start()])
         done = found.end()
-        if found[1]:
+        if found["mark"]:
             template.append("?")
-        elif found[2]:
+        elif found["next"]:
             template.append(count)
             count += 1
         else:
-            template.append(int(found[3]) - 1)
-    template.append(sql[done:])
+            template.append(int(found["number"]) - 1)
+    template.append(text[done:])
+    taken = max((part + 1 for part in template if isinstance(part, int)), default=0)
+    if taken != len(parameters):
+        raise Panic(f"Query: `{sql}` takes {taken} parameters, but has {len(parameters)}")
     return (Bound(tuple(template), tuple(parameters)),)
 
 
@@ -131,7 +151,5 @@ class Written:
         return hash(self.text())
 
     def mesh_display(self) -> str:
-        from meshrt.values import inspect
-
         sql, parameters = render(self.text())
         return f"{sql} -- [{', '.join(map(inspect, parameters))}]" if parameters else sql

@@ -6,7 +6,7 @@ from __future__ import annotations
 from meshrt.library import mesh
 from meshrt.sql.comparison import OPERATORS, compared, with_operator
 from meshrt.sql.query import Query
-from meshrt.sql.text import ByDialect, identifier, join, parameter, qualified, raw
+from meshrt.sql.text import ByDialect, closed, identifier, join, parameter, qualified, raw
 from meshrt.values import Panic
 
 TYPE_CHECKING = False
@@ -137,7 +137,7 @@ def where_expr(query: Query, condition: Expression) -> Query:
 def where_raw(query: Query, sql: str, parameters: List) -> Query:
     """Only rows for which a condition in SQL holds. In it `?` stands for the next parameter, or `$2`
     for the second one, and `??` for a question mark. It stands behind `AND` as it is: put one with `OR` in
-    parentheses.
+    parentheses. A panic if there are more or fewer parameters than it takes.
 
     Example: "${Query.from("t") |> Query.where_raw("lower(a) = ?", ["x"])}" \
         == "SELECT * FROM \\"t\\" WHERE lower(a) = $1 -- [\\"x\\"]"
@@ -176,7 +176,7 @@ def select_raw(query: Query, columns: List) -> Query:
     Example: "${Query.from("t") |> Query.select_raw(["count(*) AS n"])}" \
         == "SELECT count(*) AS n FROM \\"t\\""
     """
-    return query.changed(columns=(*query.columns, *((column,) for column in columns)))
+    return query.changed(columns=(*query.columns, *((closed(column),) for column in columns)))
 
 
 @mesh("Query.select_expr", "(Query, Expr) -> Query")
@@ -273,7 +273,7 @@ def join_(query: Query, type_: Atom, table: str, on: str) -> Query:
     Example: "${Query.from("t") |> Query.join(:left, "u", "u.id = t.uid")}" \
         == "SELECT * FROM \\"t\\" LEFT JOIN \\"u\\" ON u.id = t.uid"
     """
-    return query.adding("joins", f"{_kind(type_)} JOIN {qualified(table)} ON {on}")
+    return query.adding("joins", f"{_kind(type_)} JOIN {qualified(table)} ON {closed(on)}")
 
 
 @mesh("Query.join_as", "(Query, Atom, String, String, String) -> Query", choices=_JOINS)
@@ -283,7 +283,8 @@ def join_as(query: Query, type_: Atom, table: str, alias: str, on: str) -> Query
     Example: "${Query.from("t") |> Query.join_as(:inner, "users", "u", "u.id = t.uid")}" \
         == "SELECT * FROM \\"t\\" INNER JOIN \\"users\\" u ON u.id = t.uid"
     """
-    return query.adding("joins", f"{_kind(type_)} JOIN {qualified(table)} {alias} ON {on}")
+    joined = f"{qualified(table)} {closed(alias)}"
+    return query.adding("joins", f"{_kind(type_)} JOIN {joined} ON {closed(on)}")
 
 
 def _kind(type_: Atom) -> str:
@@ -307,7 +308,7 @@ def group_by_raw(query: Query, sql: str) -> Query:
     Example: "${Query.from("t") |> Query.select_count() |> Query.group_by_raw("lower(a)")}" \
         == "SELECT count(*) FROM \\"t\\" GROUP BY lower(a)"
     """
-    return query.adding("groups", sql)
+    return query.adding("groups", closed(sql))
 
 
 @mesh("Query.having", "(Query, String, String) -> Query")
@@ -317,7 +318,7 @@ def having(query: Query, clause: str, value: str) -> Query:
     Example: "${Query.from("t") |> Query.group_by(:a) |> Query.having("count(*) >", "5")}" \
         == "SELECT * FROM \\"t\\" GROUP BY \\"a\\" HAVING count(*) > $1 -- [\\"5\\"]"
     """
-    return query.adding("group_conditions", f"{clause} ", *compared(value))
+    return query.adding("group_conditions", f"{closed(clause)} ", *compared(value))
 
 
 @mesh("Query.order_by", "(Query, Atom, Atom) -> Query", choices=("asc", "desc"))
@@ -338,7 +339,7 @@ def order_by_raw(query: Query, sql: str) -> Query:
     Example: "${Query.from("t") |> Query.order_by_raw("lower(a)")}" \
         == "SELECT * FROM \\"t\\" ORDER BY lower(a)"
     """
-    return query.adding("orders", sql)
+    return query.adding("orders", closed(sql))
 
 
 @mesh("Query.limit", "(Query, Int) -> Query")

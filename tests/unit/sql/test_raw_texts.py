@@ -1,0 +1,53 @@
+"""SQL of the program ends where its text does: it takes nothing of the clauses behind it."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from meshrt.sql.text import render
+from meshrt.std import query
+from meshrt.values import Atom, List, Panic
+
+T = query.from_("t")
+
+
+@pytest.mark.parametrize("add", [query.where_raw, query.fragment])
+@pytest.mark.parametrize(
+    ("sql", "wanted", "given"),
+    [("? < ?", 2, 1), ("a = $2", 2, 1), ("a = ?", 1, 0), ("a = ?", 1, 2), ("a -- ?", 0, 1)],
+)
+def test_miscounted_parameters(add: Any, sql: str, wanted: int, given: int) -> None:
+    with pytest.raises(Panic, match=f"takes {wanted} parameters, but has {given}"):
+        add(T, sql, List.of(*["1"] * given))
+
+
+@pytest.mark.parametrize(
+    "before",
+    ["/* why? */", "-- it's $2?\n", "'--?' ||", "$$ ? -- $$ ||", "$q$ $$ $2 $q$ ||", "a$2 ||"],
+)
+def test_what_is_no_placeholder(before: str) -> None:
+    asked = query.where_raw(T, f"{before} ? = 'x'", List.of("1"))
+    assert render(asked.text()) == (f"SELECT * FROM \"t\" WHERE {before} $1 = 'x'", ["1"])
+
+
+@pytest.mark.parametrize(
+    "add",
+    [
+        lambda sql: query.where_raw(T, sql, List.of()),
+        lambda sql: query.fragment(T, sql, List.of()),
+        lambda sql: query.select_raw(T, List.of(sql)),
+        lambda sql: query.group_by_raw(T, sql),
+        lambda sql: query.order_by_raw(T, sql),
+        lambda sql: query.having(T, sql, "1"),
+        lambda sql: query.join_(T, Atom("inner"), "u", sql),
+        lambda sql: query.join_as(T, Atom("inner"), "u", "v", sql),
+        lambda sql: query.join_as(T, Atom("inner"), "u", sql, "true"),
+    ],
+)
+def test_comments_end_with_their_text(add: Any) -> None:
+    sql, _ = render(query.limit(add("a -- note"), 1).text())
+    assert "a -- note\n " in sql
+    with pytest.raises(Panic, match="comment is not closed"):
+        add("a /* note")
