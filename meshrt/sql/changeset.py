@@ -9,7 +9,7 @@ from meshrt.output import write_error
 from meshrt.row import BOOLS
 from meshrt.sql.handle import message
 from meshrt.sql.refusals import OTHER, refusal
-from meshrt.sql.text import Text, parameter
+from meshrt.sql.text import ByDialect, Text, parameter
 from meshrt.std.decimal import from_text
 from meshrt.std.string import to_float, to_int
 from meshrt.values import Map, display
@@ -29,17 +29,23 @@ _OPTIONAL: Final = {f"{type_} NULL": type_ for type_ in (*_PARSERS, "TEXT")}
 class Changeset:
     """`data` is what is in the table already, `changes` are the new values; `errors` has the first
     one of each field. All are maps from names to texts. `emptied` are the fields that become NULL,
-    which reads as `""` in `changes`, too."""
+    which reads as `""` in `changes`, too; `booleans` are those that were read as a Bool."""
 
-    __slots__ = ("changes", "data", "emptied", "errors")
+    __slots__ = ("booleans", "changes", "data", "emptied", "errors")
 
     def __init__(
-        self, data: Map, changes: Map, errors: Map, emptied: frozenset[str] = frozenset()
+        self,
+        data: Map,
+        changes: Map,
+        errors: Map,
+        emptied: frozenset[str] = frozenset(),
+        booleans: frozenset[str] = frozenset(),
     ) -> None:
         self.data = data
         self.changes = changes
         self.errors = errors
         self.emptied = emptied
+        self.booleans = booleans
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, Changeset) and self._parts() == other._parts()
@@ -47,8 +53,8 @@ class Changeset:
     def __hash__(self) -> int:
         return hash(self._parts())
 
-    def _parts(self) -> tuple[Map, Map, Map, frozenset[str]]:
-        return (self.data, self.changes, self.errors, self.emptied)
+    def _parts(self) -> tuple[Map, Map, Map, frozenset[str], frozenset[str]]:
+        return (self.data, self.changes, self.errors, self.emptied, self.booleans)
 
     def mesh_display(self) -> str:
         return f"Changeset(changes: {display(self.changes)}, errors: {display(self.errors)})"
@@ -57,7 +63,8 @@ class Changeset:
         """The changeset with one more error, unless the field has one."""
         if field in self.errors:
             return self
-        return Changeset(self.data, self.changes, self.errors.put(field, message), self.emptied)
+        errors = self.errors.put(field, message)
+        return Changeset(self.data, self.changes, errors, self.emptied, self.booleans)
 
     def new_value(self, field: str) -> str | None:
         """The new value of a field; None if it stays as it is, or will have none."""
@@ -66,10 +73,15 @@ class Changeset:
 
     def columns(self) -> list[tuple[str, Text]]:
         """The changes as they are written into a table."""
-        return [
-            (name, ("NULL",) if name in self.emptied else parameter(value))
-            for name, value in self.changes.pairs()
-        ]
+        return [(name, self._written(name, value)) for name, value in self.changes.pairs()]
+
+    def _written(self, name: str, value: str) -> Text:
+        if name in self.emptied:
+            return ("NULL",)
+        if name in self.booleans:
+            # SQLite would keep `true` as a text, and take it for false.
+            return (ByDialect(parameter(value), parameter("1" if BOOLS[value] else "0")),)
+        return parameter(value)
 
     def refused(self, error: str, table: str) -> Changeset:
         """The changeset with what the database says against it. What is no fault of the input becomes
@@ -89,6 +101,7 @@ def cast(data: Map, params: Map, allowed: Iterable[str], types: Iterable[str]) -
     read as such a value and written as the database does it. An empty text is no value for `SQLTYPE NULL`."""
     changes, errors = Map(), Map()
     emptied: set[str] = set()
+    booleans: set[str] = set()
     type_of = dict(entry.split(":", 1) for entry in types if ":" in entry)
     for name in allowed:
         if name in params:
@@ -104,4 +117,6 @@ def cast(data: Map, params: Map, allowed: Iterable[str], types: Iterable[str]) -
                 errors = errors.put(name, "is invalid")
             else:
                 changes = changes.put(name, display(parsed))
-    return Changeset(data, changes, errors, frozenset(emptied))
+            if isinstance(parsed, bool):
+                booleans.add(name)
+    return Changeset(data, changes, errors, frozenset(emptied), frozenset(booleans))

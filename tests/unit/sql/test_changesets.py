@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from meshrt.sql.changeset import Changeset
+from meshrt.sql.changeset import Changeset, cast
 from meshrt.sql.refusals import refusal
 from meshrt.std import repo
 from meshrt.values import Err, List, Map, Ok
@@ -88,3 +88,15 @@ def test_the_database_has_the_last_word() -> None:
         assert result.__class__ is Err
         assert [f"{name}: {error}" for name, error in result._0.errors.pairs()] == [text]
     assert save(pool, changeset(email="c@d"), "1") == Ok(row(id="1", email="c@d", team_id=""))
+
+
+def test_booleans_are_numbers_in_sqlite() -> None:
+    pool: Any = SqlitePool("CREATE TABLE t (id INTEGER PRIMARY KEY, a BOOLEAN, b BOOLEAN, c TEXT)")
+    types = ["a:BOOLEAN", "b:BOOLEAN NULL", "c:TEXT"]
+    made = cast(Map(), row(a="yes", b="F", c="true"), "abc", types)
+    assert made.changes == row(a="true", b="false", c="true")
+    inserted = finished(repo.insert_changeset(None, pool, "t", made))
+    assert inserted == Ok(row(id="1", a="1", b="0", c="true"))
+    made = cast(Map(), row(a="0", b=""), "ab", types)
+    updated = finished(repo.update_changeset(None, pool, "t", "1", made))
+    assert updated == Ok(row(id="1", a="0", b="", c="true"))
