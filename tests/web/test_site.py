@@ -25,6 +25,7 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     (folder / "index.html").write_text("<p>grün</p>")
     (folder / "sub dir" / "index.html").write_text("below")
     (folder / "grün.css").write_text("p {}")
+    (folder / "a@b+c [%41].txt").write_text("signs")
     (folder / "data.bin").write_bytes(DATA)
     (folder / ".secret").write_text("secret")
     (folder.parent / "outside.txt").write_text("secret")
@@ -123,6 +124,23 @@ def test_files_have_one_path(site: int, target: str) -> None:
         if answer.status == 301:
             assert answer.fields["location"].lower() == "/files/gr%c3%bcn.css"
             assert client.ask(answer.fields["location"]).status == 200
+
+
+@pytest.mark.parametrize(
+    ("written", "own"),
+    [
+        ("a%40b+c%20%5B%2541%5D.txt", "a@b+c%20%5B%2541%5D.txt"),
+        ("a@b%2Bc%20%5B%2541%5D.txt", "a@b+c%20%5B%2541%5D.txt"),
+        ("a@b+c%20[%25%341].txt", "a@b+c%20%5B%2541%5D.txt"),
+        ("gr%c3%bcn.css", "gr%C3%BCn.css"),
+        ("grün.css", "gr%C3%BCn.css"),
+    ],
+)
+def test_other_spellings_lead_to_the_one_path(site: int, written: str, own: str) -> None:
+    with Client(site) as client:
+        answer = client.ask(f"/files/{written}")
+        assert (answer.status, answer.fields.get("location")) == (301, f"/files/{own}")
+        assert client.ask(f"/files/{own}").status == 200
 
 
 @pytest.mark.parametrize(

@@ -33,11 +33,11 @@ _PACKED_AT_MOST: Final = 4 << 20
 
 _RANGE: Final = re.compile(r"bytes=([0-9]{0,18})-([0-9]{0,18})")
 
-_CODE: Final = re.compile(r"%([0-9A-Fa-f]{2})")
 _SLASHES: Final = re.compile("//+")
 
-# What stands for itself in the path of a redirect.
-_SAFE: Final = "/?%:@!$&'()*+,;=~"
+# What stands for itself in a path (RFC 3986, section 3.3). No client encodes these by itself, or decodes
+# others, so none is redirected in a circle.
+_PLAIN: Final = "/:@!$&'()*+,;="
 
 # What browsers need and not every system knows.
 _TYPES: Final = mimetypes.MimeTypes()
@@ -196,31 +196,24 @@ def _range(request: Request, size: int, tag: str) -> tuple[int, int] | None:
 
 
 def _one_spelling(path: str) -> str:
-    """A path as all write it who write it plainly (RFC 3986, section 6.2.2): without codes for letters, digits,
-    `-._~` and slashes, and with one slash at a time."""
-    return _SLASHES.sub("/", _CODE.sub(_decoded, path))
-
-
-def _decoded(code: re.Match[str]) -> str:
-    letter = chr(int(code[1], 16))
-    is_plain = letter.isascii() and (letter.isalnum() or letter in "-._~/")
-    return letter if is_plain else code[0]
+    """A path with codes for just what needs them, in capitals, and with one slash at a time."""
+    return _SLASHES.sub("/", quote(unquote_to_bytes(path), safe=_PLAIN))
 
 
 class Folder:
     """What the route of a folder does: the file that the path of a request means, or `index.html`."""
 
     def __init__(self, prefix: str, folder: str) -> None:
-        self._prefix = prefix
+        self._prefix = prefix.rstrip("/")
         self._root = os.path.realpath(folder)
 
     def answer(self, me: Process, request: Request) -> Generator[Any, Any, Response]:
         """The response to `request`."""
         if request.head.method not in ("GET", "HEAD"):
             return Response(405, "Method Not Allowed", (("Allow", "GET, HEAD"),))
-        relative = request.head.path.removeprefix(self._prefix).lstrip("/")
+        below = request.head.path.removeprefix(self._prefix)
         try:
-            name = unquote_to_bytes(relative).decode()
+            name = unquote_to_bytes(below.lstrip("/")).decode()
         except UnicodeDecodeError:
             return plain(404)
         parts = name.split("/")
@@ -230,14 +223,15 @@ class Folder:
         path = yield from me.trio(to_thread.run_sync, self._find, parts)
         if path is None:
             return plain(404)
-        own = _one_spelling(request.head.path)
+        # The route knows its prefix in one spelling only.
+        own = self._prefix + _one_spelling(below)
         if os.path.basename(path) == "index.html" and not own.endswith(("/", "index.html")):
             # Or the links in it would mean something else.
             own += "/"
         if own != request.head.path:
             # Routes and middleware compare paths as they are written, and may keep some from the client.
             target = f"{own}?{request.head.query}" if request.head.query else own
-            return Response(301, "", (("Location", quote(target, safe=_SAFE)),))
+            return Response(301, "", (("Location", quote(target, safe=f"{_PLAIN}?%")),))
         return FileResponse(path)
 
     def _find(self, parts: list[str]) -> str | None:
