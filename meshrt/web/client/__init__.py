@@ -2,6 +2,7 @@
 
     requests     requests under construction, and the Ints by which programs know them
     pool         connections, TLS, redirects
+    leftovers    bytes behind an answer, which end its connection
     exchange     a request sent and its answer read, with all limits
     streams      bodies handed to a function piece by piece, or written to a file
     charsets     text of bytes, as a server names it

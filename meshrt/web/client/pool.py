@@ -11,6 +11,7 @@ import httpx2
 
 from meshrt.process.scheduler import scheduler
 from meshrt.web.client.failures import CLOSED
+from meshrt.web.client.leftovers import CheckedBody
 from meshrt.web.client.requests import NUMBERS, Request
 
 MOST_REDIRECTS: Final = 10
@@ -52,6 +53,8 @@ class Pool:
                 raise Refused(f"invalid URL: there is no port {port}")
             client = self._client(message.url.scheme)
             response = await client.send(message, stream=True)
+            assert isinstance(response.stream, httpx2.AsyncByteStream)
+            response.stream = CheckedBody(response.stream)
             following = response.next_request
             if following is None:
                 return response

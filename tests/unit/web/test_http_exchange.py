@@ -385,3 +385,26 @@ def test_a_server_without_tls(authority: TestAuthority) -> None:
     with Server(lambda _request: answer()) as server:
         url = f"https://localhost:{server.port}/"
         assert failure(Request("GET", url)).startswith("TLS_ERROR: ")
+
+
+@pytest.mark.parametrize(
+    ("first", "connections"),
+    [
+        (answer(), [0, 0]),
+        (answer() + answer(200, "unasked"), [0, 1]),
+        (chunks(b"a") + b"more", [0, 1]),
+    ],
+)
+def test_a_connection_with_unasked_bytes_is_not_kept(first: bytes, connections: list[int]) -> None:
+    async def ask_twice(url: str) -> Variant:
+        kept = Pool(kept=1)
+        await exchange.send(kept, Request("GET", f"{url}/a"))
+        second = await exchange.send(kept, Request("GET", f"{url}/b"))
+        await kept.close()
+        return second
+
+    with Server(lambda request: first if request.target == "/a" else answer(200, "b")) as server:
+        outcome = trio.run(ask_twice, server.url)
+    assert isinstance(outcome, Ok), outcome
+    assert outcome._0.body == "b"
+    assert [request.connection for request in server.requests] == connections
