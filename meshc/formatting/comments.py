@@ -70,7 +70,7 @@ class Comments:
             previous = index
             end = ends[index]
 
-    def _attach(self, gap: str, offset: int, previous: int, following: int, kind: int) -> None:
+    def _attach(self, gap: str, offset: int, previous: int, following: int, kind: str) -> None:
         """Give the comments of a gap to the tokens around it; `kind` is that of the second."""
         line: list[tuple[str, int, int]] = []  # the comments of the line that is read
         behind_token = previous >= 0

@@ -25,7 +25,7 @@ from meshc.lower.python.exports import Exports, Key, plan
 from meshc.lower.python.expressions import all_names, is_stable
 from meshc.lower.python.names import Globals, Locals
 from meshc.lower.python.nodes import KEY_IN, KEYED, KEYED_ENTRY, Python
-from meshc.lower.python.plain_types import has_plain_keys
+from meshc.lower.python.plain_types import is_plain_key
 from meshc.lower.python.rewriting import replace
 from meshc.modules.naming import python_name
 from meshc.ranges.analysis import Ranges
@@ -147,6 +147,15 @@ class ModuleContext:
         """Whether the program has an impl of a trait of the language, for whatever type."""
         modules = self.effects.modules.values()
         return any(impl.trait == trait for module in modules for impl in module.impls)
+
+    def has_plain_keys(self, type_: Type | None) -> bool:
+        """Whether a type is that of a map or set whose keys can be looked up in its dict."""
+        return (
+            isinstance(type_, TCon)
+            and type_.module is None
+            and type_.name in ("Map", "Set")
+            and is_plain_key(type_.args[0], self.effects.modules)
+        )
 
     def reopened(self, function: ast.FunctionDef) -> Lowerer:
         """The state with which a finished function gets more code."""
@@ -367,14 +376,18 @@ class Lowerer:
             return self.module.value_types.get(node)
         return self.types.get(node)
 
+    def is_keyed(self, table: tree.Node | ast.expr) -> bool:
+        """Whether a node is a map or set whose keys are plain."""
+        return self.module.has_plain_keys(self.type_of(table))
+
     def keyed(self, value: ast.expr) -> ast.expr:
         """A call of a method, a subscript or an `in`, marked if it is about a table whose keys are plain."""
         match value:
-            case ast.Call(ast.Attribute(table) as method) if has_plain_keys(self.type_of(table)):
+            case ast.Call(ast.Attribute(table) as method) if self.is_keyed(table):
                 return replace(value, func=KEYED(**vars(method)))
-            case ast.Compare(_, [ast.In()], [table]) if has_plain_keys(self.type_of(table)):
+            case ast.Compare(_, [ast.In()], [table]) if self.is_keyed(table):
                 return replace(value, ops=[KEY_IN()])
-            case ast.Subscript(table) if has_plain_keys(self.type_of(table)):
+            case ast.Subscript(table) if self.is_keyed(table):
                 return KEYED_ENTRY(**vars(value))
         return value
 
@@ -389,6 +402,11 @@ class Lowerer:
 
     def runtime(self, module: str, name: str) -> str:
         return self.module.runtime(module, name)
+
+    def adopted(self, items: ast.expr) -> ast.expr:
+        """The Mesh list that takes a Python list over."""
+        cls = self.py.name(self.runtime("meshrt.values.list", "List"))
+        return self.py.method(cls, "adopt", [items])
 
     def process(self) -> ast.expr:
         """The running process."""

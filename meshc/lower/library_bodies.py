@@ -146,6 +146,23 @@ def gone_through(f: Lowerer, items: ast.expr) -> ast.expr:
         return items
 
 
+def gone_through_whole(f: Lowerer, items: ast.expr) -> ast.expr:
+    """As `gone_through`, for a loop that goes on to the end: that may as well begin with a copy."""
+    source = gone_through(f, items)
+    match source:
+        case ast.Call(ast.Name("enumerate"), [numbered]):
+            return replace(source, args=[gone_through_whole(f, numbered)])
+    if source is items and f.type_name(items) == "List":
+        return f.py.method(items, "to_python", [])
+    return source
+
+
+def python_list(f: Lowerer, items: ast.expr) -> ast.expr:
+    """A new Python list of the items of a Mesh list, which is not made if that can be helped."""
+    own = as_python(_made_list(f, items) or items)
+    return f.py.method(items, "to_python", []) if own is items else own
+
+
 def _made_list(f: Lowerer, items: ast.expr) -> ast.expr | None:
     """How a library function makes a list, if it only does that: `List.adopt(list(text))` for `String.chars(text)`."""
     call = f.module.library_calls.get(items)

@@ -24,6 +24,7 @@ from meshc.lower.expressions.blocks import let
 from meshc.lower.expressions.entries import entry_of, wire_name
 from meshc.lower.expressions.functions import actor, function
 from meshc.lower.json.decoders import derived_functions
+from meshc.lower.loops.buffers import slice_buffers
 from meshc.lower.loops.cycles import cycle_name, cycles, joined
 from meshc.lower.ownership.in_place import change_in_place
 from meshc.lower.python.exports import bound_names, plan
@@ -123,6 +124,7 @@ def _module(typed: TypedModule, effects: Effects, *, measured: bool, inlining: b
     constants = [python.assign(alias, value) for alias, value in module.constants.values()]
     change_in_place(module, [*constants, *body])
     return_bare(module, [*constants, *body])
+    slice_buffers(python, body)
     head: Statements = [python.assign("__mesh__", python.constant(typed.name))]
     head += _imports(module, [*constants, *body])
     travelling = _travelling(module, body)

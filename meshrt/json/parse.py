@@ -21,6 +21,8 @@ if TYPE_CHECKING:
 __mesh_preemptible__ = True
 
 _BLANK = " \t\n\r"
+# In a text of so many characters the numbers take less time than to look at them first.
+_SHORT = 200
 _NO_MARKS = bytes(set(range(256)) - set(b'[]{}"'))
 _STEPS = bytes.maketrans(b"[]{}", b"\x01\xff\x01\xff")
 
@@ -55,9 +57,20 @@ def numeral(digits: str) -> int | float | Numeral:
 # By the function that reads integers.
 _scanners: dict[Number, Scanner] = {}
 
+_SHAPES = bytes.maketrans(b"123456789E]} \t\n\r", b"000000000e,,,,,,")
+
+
+def _has_ordinary_numbers(text: str) -> bool:
+    """Whether C code is sure to read the numbers as `number_of` and `_finite` do, which saves a call for each:
+    none is long, has an exponent, or may be -0."""
+    shape = text.encode("utf-8", "surrogatepass").translate(_SHAPES) + b","
+    return b"0000000000000000000" not in shape and b"0e" not in shape and b"-0," not in shape
+
 
 def parse(text: str) -> Any:
     """The document in `text`. Raises JsonSyntaxError."""
+    if len(text) > _SHORT and _has_ordinary_numbers(text):
+        return _parse(text, int, float)
     return _parse(text, number_of, _finite)
 
 

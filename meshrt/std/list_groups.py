@@ -27,7 +27,7 @@ def frequencies(items: List) -> Map:
     values = items.to_python()
     if are_plain(values):
         counts: dict[Any, int] = {}
-        for piece in _pieces(values, PIECE):
+        for piece in (values,) if len(values) <= PIECE else _pieces(values, PIECE):
             _count_elements(counts, piece)
         return Map(counts)
     result = Map()
@@ -43,7 +43,11 @@ def group_by(items: List, key: Callable[[Any], Any]) -> Map:
     Example: List.group_by([3, 1, 2, 5], fn n -> n % 2 end) == %{1 => [3, 1, 5], 0 => [2]}
     """
     values = items.to_python()
-    keys = [key(item) for item in values]
+    return grouped(values, [key(item) for item in values])
+
+
+def grouped(values: list[Any], keys: list[Any]) -> Map:
+    """The lists of the values that have equal keys, under these."""
     pairs = zip(keys, values, strict=True)
     if are_plain(keys):
         groups: defaultdict[Any, list[Any]] = defaultdict(list)
@@ -82,10 +86,18 @@ def uniq_by(items: List, key: Callable[[Any], Any]) -> List:
 
     Example: List.uniq_by(["ab", "cd", "e"], String.length) == ["ab", "e"]
     """
+    values = items.to_python()
+    keys = [key(item) for item in values]
+    pairs = zip(keys, values, strict=True)
+    if are_plain(keys):
+        firsts: dict[Any, Any] = {}
+        for own, item in pairs:
+            if own not in firsts:
+                firsts[own] = item
+        return List.adopt(list(firsts.values()))
     seen = Set()
     result = []
-    for item in items.to_python():
-        own = key(item)
+    for own, item in pairs:
         if own not in seen:
             seen = seen.add_owned(own)
             result.append(item)
@@ -146,7 +158,8 @@ def unzip(pairs: List) -> tuple[List, List]:
 
     Example: List.unzip([(1, "a"), (2, "b")]) == ([1, 2], ["a", "b"])
     """
-    return List.adopt([first for first, _ in pairs]), List.adopt([second for _, second in pairs])
+    both = pairs.to_python()
+    return List.adopt([first for first, _ in both]), List.adopt([second for _, second in both])
 
 
 def _check(function: str, size: int) -> None:

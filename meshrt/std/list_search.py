@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from meshrt.library import mesh
-from meshrt.values import NONE, List, Some, Variant, equal, order, wrap
-from meshrt.values.plain import in_c_order, is_plain
+from meshrt.values import NONE, List, Some, Variant, equal, wrap
+from meshrt.values.plain import is_plain
+from meshrt.values.sorting import place_of
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -48,7 +49,7 @@ def slice_items(items: List, start: int, stop: int) -> List:
 
     Example: List.slice([5, 6, 7, 8], 1, 3) == [6, 7]
     """
-    return items.drop(start).take(stop - max(start, 0))
+    return items.between(start, stop)
 
 
 @mesh("List.set", "(List<T>, Int, T) -> List<T>")
@@ -187,7 +188,7 @@ def least(items: List) -> Variant:
     Example: List.min([3, 1, 2]) == Some(1)
     """
     values = items.to_python()
-    return Some(values[_extreme(values, -1)]) if values else NONE
+    return Some(values[place_of(min, values)]) if values else NONE
 
 
 @mesh("List.max", "(List<T>) -> Option<T> where T: Ord")
@@ -197,7 +198,7 @@ def greatest(items: List) -> Variant:
     Example: List.max(["b", "c", "a"]) == Some("c")
     """
     values = items.to_python()
-    return Some(values[_extreme(values, 1)]) if values else NONE
+    return Some(values[place_of(max, values)]) if values else NONE
 
 
 @mesh("List.min_by", "(List<T>, (T) -> U) -> Option<T> where U: Ord")
@@ -206,7 +207,7 @@ def least_by(items: List, key: Callable[[Any], Any]) -> Variant:
 
     Example: List.min_by(["bb", "c", "a"], String.length) == Some("c")
     """
-    return _by(items, key, -1)
+    return _by(items, key, min)
 
 
 @mesh("List.max_by", "(List<T>, (T) -> U) -> Option<T> where U: Ord")
@@ -215,26 +216,10 @@ def greatest_by(items: List, key: Callable[[Any], Any]) -> Variant:
 
     Example: List.max_by(["bb", "cc", "a"], String.length) == Some("bb")
     """
-    return _by(items, key, 1)
+    return _by(items, key, max)
 
 
-def _by(items: List, key: Callable[[Any], Any], sign: int) -> Variant:
+def _by(items: List, key: Callable[[Any], Any], choose: Callable[[Any], Any]) -> Variant:
     values = items.to_python()
     keys = [key(item) for item in values]
-    return Some(values[_extreme(keys, sign)]) if values else NONE
-
-
-def _extreme(values: list[Any], sign: int) -> int:
-    """Where the first of the least values is, or of the greatest if `sign` is 1."""
-    choose = min if sign < 0 else max
-    keys = in_c_order(values)
-    if keys is not None:
-        return keys.index(choose(keys))
-    if values[0].__class__ is float:
-        numbers = [value for value in values if value == value]
-        return values.index(choose(numbers)) if numbers else 0
-    best = 0
-    for place, value in enumerate(values):
-        if order(value, values[best]) == sign:
-            best = place
-    return best
+    return Some(values[place_of(choose, keys)]) if values else NONE

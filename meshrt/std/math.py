@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+from math import nan, sqrt
 
 from meshrt.library import mesh, mesh_value
 from meshrt.values import INT_MIN, Panic, display, truncate
@@ -16,6 +17,9 @@ if TYPE_CHECKING:
     N = TypeVar("N", int, float, Decimal)
 
 __mesh_preemptible__ = True
+
+# From here on Floats have no fraction.
+_WHOLE = 2.0**52
 
 
 pi = math.pi
@@ -103,7 +107,7 @@ def square_root(number: float) -> float:
 
     Example: Math.sqrt(9.0) == 3.0
     """
-    return math.sqrt(number) if number >= 0.0 else math.nan
+    return sqrt(number) if number >= 0.0 else nan
 
 
 @mesh("Math.floor", "(Float) -> Int")
@@ -112,7 +116,7 @@ def floor(number: float) -> int:
 
     Example: Math.floor(-1.5) == -2
     """
-    return truncate(number) if _without_fraction(number) else math.floor(number)
+    return math.floor(number) if -_WHOLE < number < _WHOLE else truncate(number)
 
 
 @mesh("Math.ceil", "(Float) -> Int")
@@ -121,7 +125,7 @@ def ceil(number: float) -> int:
 
     Example: Math.ceil(1.2) == 2
     """
-    return truncate(number) if _without_fraction(number) else math.ceil(number)
+    return math.ceil(number) if -_WHOLE < number < _WHOLE else truncate(number)
 
 
 @mesh("Math.round", "(Float) -> Int")
@@ -130,17 +134,13 @@ def round_number(number: float) -> int:
 
     Example: Math.round(2.5) == 3
     """
-    if _without_fraction(number):
+    if not -_WHOLE < number < _WHOLE:
         return truncate(number)
     whole = int(number)
     # The fraction is exact: below 2^53 a Float minus its whole part loses nothing.
     if abs(number - whole) < 0.5:
         return whole
     return whole + (1 if number > 0 else -1)
-
-
-def _without_fraction(number: float) -> bool:
-    return not abs(number) < 4503599627370496.0
 
 
 @mesh("Math.exp", "(Float) -> Float")

@@ -168,7 +168,8 @@ def parsed_int(text: str) -> int | None:
     """`parse_int` with white space around it allowed."""
     if len(text) < 19 and text.isascii() and text.isdigit():
         return int(text)
-    return parse_int(text.strip(WHITE_SPACE))
+    # Most texts that are no numbers begin with a letter.
+    return None if ":" <= text < "\x85" else parse_int(text.strip(WHITE_SPACE))
 
 
 def parse_int(text: str) -> int | None:

@@ -29,7 +29,8 @@ from __future__ import annotations
 
 from _operator import attrgetter  # `operator` itself takes longer to load.
 
-from meshrt.values.structure import LEAVES, OWN_EQUALITY, equal, structural_hash
+from meshrt.values.plain_structs import compare_plainly
+from meshrt.values.structure import LEAVES, OWN_EQUALITY, PLAIN, equal, structural_hash
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -90,7 +91,7 @@ def _debug_layout(name: str, fields: tuple[str, ...]) -> Layout:
 class _Composite:
     """What structs and variants share. `mesh_display`, `mesh_inspect`, `mesh_order`,
     `mesh_hash`, `mesh_iter` and `mesh_next` stay None unless a user's `impl` provides them
-    (`implement`)."""
+    (`implement`). `mesh_plain`: C code hashes and compares all parts as Mesh does, in all values of the type."""
 
     __slots__ = ()
 
@@ -98,6 +99,7 @@ class _Composite:
     mesh_name: ClassVar[str]
     mesh_derives: ClassVar[frozenset[str]]
     mesh_shape: ClassVar[str] = ""
+    mesh_plain: ClassVar[bool] = False
     mesh_parts: ClassVar[Callable[[Any], Sequence[Any]]]
     mesh_display_layout: ClassVar[Layout]
     mesh_debug_layout: ClassVar[Layout]
@@ -155,13 +157,11 @@ class _Composite:
 
 class Struct(_Composite):
     """Base of every struct. `mesh_fields` are the Mesh names of the slots; a slot whose
-    name means something to Python or to this class is changed a little. `mesh_plain`: C code hashes and compares all
-    fields as Mesh does."""
+    name means something to Python or to this class is changed a little."""
 
     __slots__ = ()
 
     mesh_fields: ClassVar[tuple[str, ...]]
-    mesh_plain: ClassVar[bool] = False
 
     def __init_subclass__(cls) -> None:
         slots: tuple[str, ...] = cls.__dict__["__slots__"]
@@ -170,18 +170,14 @@ class Struct(_Composite):
         if "mesh_fields" not in cls.__dict__:
             cls.mesh_fields = slots
         if cls.mesh_plain:
-            _compare_plainly(cls, attrgetter(*slots))
+            compare_plainly(cls, attrgetter(*slots))
+            PLAIN.add(cls)
         cls.mesh_display_layout = _display_layout(cls.mesh_name, len(slots))
         cls.mesh_debug_layout = _debug_layout(cls.mesh_name, cls.mesh_fields)
         earlier: Any = TYPES.get(cls.mesh_type)
         if earlier is not None and not isinstance(earlier, dict):
             TYPES.pop(wire_name(earlier.mesh_type, earlier.mesh_shape), None)
         TYPES[cls.mesh_type] = TYPES[wire_name(cls.mesh_type, cls.mesh_shape)] = cls
-
-
-def _compare_plainly(cls: Any, fields: Callable[[Any], object]) -> None:
-    cls.__eq__ = lambda self, other: other.__class__ is cls and fields(self) == fields(other)
-    cls.__hash__ = lambda self: hash(fields(self))
 
 
 class Variant(_Composite):
@@ -204,6 +200,8 @@ class Variant(_Composite):
             only: Any = object.__new__(cls)
             cls.__new__ = lambda _cls: only  # type: ignore[assignment, method-assign]
             cls.__hash__ = object.__hash__  # type: ignore[method-assign]
+        if cls.mesh_plain:
+            PLAIN.add(cls)
         cls.mesh_debug_layout = cls.mesh_display_layout
         variants = TYPES.setdefault(cls.mesh_type, {})
         if not isinstance(variants, dict):
@@ -239,10 +237,12 @@ def implement(mesh_type: str, trait: str, methods: dict[str, Callable[..., Any]]
             target.mesh_hash = staticmethod(methods["hash"])
             target.__hash__ = structural_hash
             OWN_EQUALITY.add(cls)
+            PLAIN.discard(cls)
         elif trait == "Eq":
             target.mesh_pairs = _pairs_by(methods["eq"])
             target.__eq__ = equal
             OWN_EQUALITY.add(cls)
+            PLAIN.discard(cls)
         elif trait == "Ord":
             target.mesh_order = staticmethod(_order_by(methods))
         elif trait == "Iterable":

@@ -46,8 +46,8 @@ class Map(Table):
     @interruptible  # As above.
     def of_list(pairs: list[tuple[Any, Any]]) -> Map:
         """As `from_pairs`, of pairs that are of one static type."""
-        if pairs and is_plain(pairs[0][0]):
-            return Map(mapped(pairs, len(pairs)))
+        if not pairs or pairs[0][0].__class__ is str or is_plain(pairs[0][0]):
+            return Map(dict(pairs) if len(pairs) <= PIECE else mapped(pairs, len(pairs)))
         return Map.from_pairs(pairs)
 
     @transparent

@@ -17,22 +17,27 @@ _LEAVES = frozenset({int, str, bool})
 
 def is_plain(value: Any) -> bool:
     """Whether it is such a value."""
-    cls = value.__class__
-    return cls in _LEAVES or (cls is tuple and all(map(is_plain, value)))
+    if value.__class__ is not tuple:
+        return value.__class__ in _LEAVES
+    for part in value:  # noqa: SIM110 - a generator takes twice as long
+        if part.__class__ not in _LEAVES and not is_plain(part):
+            return False
+    return True
 
 
 def are_plain(values: Sequence[Any]) -> bool:
     """Whether the values, which are of one static type, are such; not if there are none."""
-    return bool(values) and is_plain(values[0])
+    return bool(values) and (values[0].__class__ in _LEAVES or is_plain(values[0]))
 
 
 def in_c_order(values: list[Any]) -> list[Any] | None:
     """What C code orders as `order` does the values, which are of one static type: they themselves, or
     a key for each. None if there is no such thing."""
-    if not values or is_plain(values[0]):
+    if not values:
         return values
+    first = values[0]
     # Where there is a NaN, the sum is one.
-    if values[0].__class__ is float and not isnan(sum(values)):
+    if not isnan(sum(values)) if first.__class__ is float else is_plain(first):
         return values
     from meshrt.values.ordering import keys_for
 

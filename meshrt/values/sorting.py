@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 # `functools` itself takes two milliseconds to load.
-from _functools import cmp_to_key  # type: ignore[import-not-found]
+from _functools import cmp_to_key, partial  # type: ignore[import-not-found]
 
 from meshrt.values.pieces import PIECE, sorted_in_pieces
 from meshrt.values.plain import in_c_order
@@ -11,6 +11,7 @@ from meshrt.values.structure import order
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
+    from collections.abc import Callable
     from typing import Any
 
 __mesh_preemptible__ = True
@@ -29,7 +30,32 @@ def by_keys(values: list[Any], keys: list[Any]) -> list[Any]:
     if plain is values:
         return sorted_in_pieces(values)
     if plain is None:
-        positions = sorted(range(len(keys)), key=list(map(cmp_to_key(order), keys)).__getitem__)
-    else:
-        positions = sorted_in_pieces(range(len(keys)), plain.__getitem__)
-    return [values[position] for position in positions]
+        return sorted(values, key=partial(next, map(cmp_to_key(order), keys)))
+    return by_plain_keys(values, plain)
+
+
+def by_plain_keys(values: list[Any], keys: list[Any]) -> list[Any]:
+    """As `by_keys`, for keys that C code compares."""
+    if len(values) < 2:
+        return values[:]
+    if len(values) <= 2 * PIECE:
+        # Python asks for the keys once each, in order.
+        return sorted(values, key=partial(next, iter(keys)))
+    return [values[at] for at in sorted_in_pieces(range(len(keys)), keys.__getitem__)]
+
+
+def place_of(choose: Callable[[Any], Any], values: list[Any]) -> int:
+    """Where the first of the least values is if `choose` is `min`, of the greatest if it is `max`. There are
+    values; NaN is passed over."""
+    keys = in_c_order(values)
+    if keys is not None:
+        return keys.index(choose(keys))
+    if values[0].__class__ is float:
+        numbers = [value for value in values if value == value]
+        return values.index(choose(numbers)) if numbers else 0
+    sign = -1 if choose is min else 1
+    best = 0
+    for place, value in enumerate(values):
+        if order(value, values[best]) == sign:
+            best = place
+    return best

@@ -389,6 +389,20 @@ class Table:
             merged = merged.put(key, value)
         return merged
 
+    @passing
+    def merge_owned(self, other: Self) -> Self:
+        """`merge`, where the caller gives this version up."""
+        if (
+            references(self) == OWNED
+            and self._history is None
+            and len(other) <= PIECE
+            and self.is_plain()
+            and other.is_plain()
+        ):
+            self.own_entries().update(other.ordered())
+            return self
+        return self.merge(other)
+
     def is_plain(self) -> bool:
         """Whether C code finds the keys, and there are neither Floats nor tokens among them."""
         entries = self.entries or self.own_entries()
@@ -400,7 +414,9 @@ class Table:
 
     def ordered(self) -> dict[Any, Any]:
         """The entries, in order of insertion; not to be changed. Computed keys are tokens."""
-        entries = self.entries or self.own_entries()
+        entries = self.entries
+        if entries is None:
+            entries = self._taken_over()
         history = self._history
         if history is not None and not history.sorted:
             history.sort(entries)
@@ -434,7 +450,8 @@ class Table:
 
     def keys(self) -> list[Any]:
         """The keys in order, as a new Python list."""
-        return self._uncovered(list(self.ordered()))
+        keys = list(self.ordered())
+        return keys if self._history is None else self._uncovered(keys)
 
     def _uncovered(self, keys: list[Any]) -> list[Any]:
         """The keys themselves in place of their tokens."""

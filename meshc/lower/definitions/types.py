@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from meshc.lower.core import ModuleContext, Statements
 from meshc.lower.json.encoders import declaration, struct_encoder, variant_encoder
 from meshc.lower.python.names import slot_name
-from meshc.lower.python.plain_types import is_plain_type
+from meshc.lower.python.plain_types import has_plain_parts
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.terms.print import show_parts
 from meshc.types.terms.term import TVar, Type
@@ -37,8 +37,7 @@ def struct(module: ModuleContext, definition: Struct) -> list[ast.stmt]:
     info = declaration(module, ref.name)
     if isinstance(info, StructInfo):
         facts += _shape(module, info.variables, info.fields)
-        if slots and all(map(is_plain_type, info.fields.values())):
-            facts.append(py.assign("mesh_plain", py.constant(True)))
+        facts += _plain(module, info)
     name = module.own.names[("struct", ref.name)]
     base = module.runtime("meshrt.values", "Struct")
     result = py.class_(
@@ -65,6 +64,7 @@ def sum_type(module: ModuleContext, definition: Sum) -> list[ast.stmt]:
             py.assign("mesh_tag", py.constant(variant.tag)),
             py.assign("mesh_arity", py.constant(variant.arity)),
             *(_payload_shape(module, info, variant.name) if isinstance(info, SumInfo) else ()),
+            *_plain(module, info),
             *_init(module, slots),
             *variant_encoder(module, definition, variant.name),
         ]
@@ -89,6 +89,11 @@ def _derives(module: ModuleContext, derives: frozenset[str]) -> ast.stmt:
     names: list[ast.expr] = [py.constant(name) for name in sorted(derives)]
     value = py.call("frozenset", [py.tuple_(names)] if names else [])
     return py.assign("mesh_derives", value)
+
+
+def _plain(module: ModuleContext, info: object) -> Statements:
+    py = module.python
+    return [py.assign("mesh_plain", py.constant(True))] if has_plain_parts(info) else []
 
 
 def _payload_shape(module: ModuleContext, info: SumInfo, variant: str) -> Statements:

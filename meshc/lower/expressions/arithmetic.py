@@ -12,7 +12,7 @@ import ast
 
 from meshc.lower.core import Lowerer, Statements, value_rule
 from meshc.lower.dictionaries.references import call_function
-from meshc.lower.library_bodies import gone_through
+from meshc.lower.library_bodies import gone_through_whole
 from meshc.lower.loops.overflow_statements import unchecked
 from meshc.lower.python.expressions import is_quiet, is_stable
 from meshc.lower.python.rewriting import contains
@@ -244,7 +244,7 @@ def of_numbers(f: Lowerer, callee: tree.Expr, name: str, values: list[ast.expr])
     if name == "Math.abs":
         return wrapped(f, f.py.call("abs", values), (0, -INT_MIN))
     if name == "List.sum":
-        items = gone_through(f, values[0])
+        items = gone_through_whole(f, values[0])
         if isinstance(items, ast.ListComp):
             # A sum can be brought back into 64 bits at its end.
             items = ast.ListComp(unchecked(items.elt), items.generators, **f.py.place)

@@ -26,6 +26,7 @@ from meshc.lower.dictionaries.references import (
 )
 from meshc.lower.dictionaries.zeros import by_result_type
 from meshc.lower.expressions.arithmetic import of_numbers
+from meshc.lower.expressions.by_types import simpler_call
 from meshc.lower.expressions.entries import entry_of, wire_name
 from meshc.lower.expressions.functions import is_same
 from meshc.lower.expressions.literals import map_of
@@ -276,6 +277,8 @@ def _invoke(
         special = by_result_type(f, ref.function.name, values, f.type_of(node), f.type_of(callee))
         if special is None:
             special = of_numbers(f, callee, ref.function.name, values)
+        if special is None:
+            special = simpler_call(f, ref.function.name, values)
         if special is not None:
             return special
         if ref.function.name == "Map.get_or":

@@ -16,14 +16,14 @@ from meshc.lower.core import (
 )
 from meshc.lower.dictionaries.references import call_function, target
 from meshc.lower.expressions.opened_cases import opened_case
-from meshc.lower.library_bodies import Opened, gone_through, made, opened
+from meshc.lower.library_bodies import Opened, gone_through, gone_through_whole, made, opened
 from meshc.lower.matching.choices import choose
 from meshc.lower.matching.decision_tree import Arm
 from meshc.lower.matching.one_by_one import take_apart
 from meshc.lower.python.expressions import contains_walrus, contains_yield
 from meshc.lower.python.outcomes import ERR, NONE, OK, SOME
 from meshc.syntax import tree
-from meshc.syntax.walk import children
+from meshc.syntax.walk import below, children
 from meshc.types.terms.term import UNIT, TVar
 
 # ---------------------------------------------------------------- if
@@ -208,14 +208,13 @@ def for_(f: Lowerer, node: tree.For, dest: Destination, out: Statements) -> None
     if acc is None:
         out.append(f.py.for_(targets, iterable, body))
         return
-    list_class = f.py.name(f.runtime("meshrt.values.list", "List"))
     simple = _comprehension(f, acc, targets, iterable, body)
     if simple is not None:
-        f.finish(f.py.method(list_class, "adopt", [simple]), dest, out)
+        f.finish(f.adopted(simple), dest, out)
         return
     out.append(f.py.assign(acc, f.py.list_([])))
     out.append(f.py.for_(targets, iterable, body))
-    f.finish(f.py.method(list_class, "adopt", [f.py.name(acc)]), dest, out)
+    f.finish(f.adopted(f.py.name(acc)), dest, out)
 
 
 def _targets(f: Lowerer, pattern: tree.Pattern, body: Statements) -> list[str]:
@@ -247,7 +246,8 @@ def _iterable(f: Lowerer, node: tree.For, out: Statements) -> ast.expr:
     if isinstance(f.type_of(source), TVar):
         cursor_of = f.module.names.import_name("meshrt.values.iter", "cursor_of")
         return f.py.call(cursor_of, [value])
-    return gone_through(f, value)
+    leaves = any(isinstance(n, tree.Break | tree.Return | tree.Try) for n in below(node))
+    return gone_through(f, value) if leaves else gone_through_whole(f, value)
 
 
 def _comprehension(

@@ -367,7 +367,7 @@ def _define(
             ref,
             params,
             terminate is not None,
-            plain_tables(dict(zip(params, types, strict=True))),
+            plain_tables(f, dict(zip(params, types, strict=True))),
             structs_of(f, dict(zip(params, types, strict=True))),
         )
         f.rebinds = True

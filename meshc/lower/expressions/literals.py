@@ -10,7 +10,6 @@ from meshc.lower.dictionaries.references import call_function, reference, struct
 from meshc.lower.dictionaries.zeros import map_get
 from meshc.lower.foreign.conversions import class_of
 from meshc.lower.python.names import slot_name
-from meshc.lower.python.plain_types import has_plain_keys
 from meshc.syntax import tree
 from meshc.types.environment.refs import StructRef
 from meshc.types.terms.term import TCon
@@ -95,7 +94,7 @@ def list_(f: Lowerer, node: tree.List, out: Statements) -> ast.expr:
 @value_rule(tree.Map)
 def map_(f: Lowerer, node: tree.Map, out: Statements) -> ast.expr:
     flat = f.values([e for entry in node.entries for e in entry], out)
-    if flat and has_plain_keys(f.type_of(node)):
+    if flat and f.is_keyed(node):
         entries = ast.Dict([*flat[::2]], flat[1::2], **f.py.place)
         return f.py.call(f.runtime("meshrt.values.map", "Map"), [entries])
     return map_of(f, list(zip(flat[::2], flat[1::2], strict=True)))

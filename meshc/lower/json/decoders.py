@@ -24,6 +24,8 @@ _LEAVES = {
     "String": "json_to_string",
     "Json": "json_to_json",
 }
+# Parts of a document that have these classes are values as they are, without two calls.
+_CLASSES = {"Bool": "bool", "Float": "float", "Int": "int", "String": "str"}
 _COMPOSITE = {"List": "json_to_list", "Option": "json_to_option", "Map": "json_to_map"}
 
 _Parameters = Mapping[TVar, str]
@@ -128,7 +130,14 @@ def _field(module: ModuleContext, name: str, type_: Type, params: _Parameters) -
     if isinstance(type_, TCon) and type_.module is None and type_.name == "Option":
         helper, type_ = "json_optional_field", type_.args[0]
     arguments = [py.name("members"), py.constant(name), decoder(module, type_, params)]
-    return py.call(_runtime(module, helper), arguments)
+    field = py.call(_runtime(module, helper), arguments)
+    if not (isinstance(type_, TCon) and type_.module is None and type_.name in _CLASSES):
+        return field
+    member = py.walrus("value", py.method(py.name("members"), "get", [py.constant(name)]))
+    found = py.name("value")
+    if helper == "json_optional_field":
+        found = py.call(module.runtime("meshrt.values", "Some"), [found])
+    return py.choose(py.class_is(member, _CLASSES[type_.name]), found, field)
 
 
 def _from_row(module: ModuleContext, info: StructInfo) -> ast.stmt:

@@ -16,7 +16,9 @@ import ast
 from collections.abc import Mapping, Sequence
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements, value_rule
+from meshc.lower.python.expressions import contains_walrus
 from meshc.lower.python.names import slot_name
+from meshc.lower.python.rewriting import as_python
 from meshc.syntax import tree
 from meshc.types.environment.declarations import StructInfo, SumInfo, parameter_names
 from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type
@@ -79,7 +81,8 @@ def part(
     variable = "item" if depth == 1 else f"item_{depth}"
     if type_.name == "List":
         item = text(module, type_.args[0], py.name(variable), params, depth + 1)
-        texts = value if isinstance(item, ast.Name) else py.comprehension(item, variable, value, [])
+        items = py.method(value, "to_python", []) if as_python(value) is value else as_python(value)
+        texts = items if isinstance(item, ast.Name) else py.comprehension(item, variable, items, [])
         return py.call(_runtime(module, "json_array"), [texts])
     assert type_.name == "Map", type_
     key = variable.replace("item", "key")
@@ -139,7 +142,7 @@ def json_literal(f: Lowerer, node: tree.Json, out: Statements) -> ast.expr:
     last = {field.name: at for at, field in enumerate(node.fields)}
     chosen = [last[name] for name in sorted(last)]
     types = [f.type_of(field.value) for field in node.fields]
-    if chosen != list(range(len(values))) or any(map(_needs_name, types)):
+    if chosen != list(range(len(values))) or any(map(_needs_name, types, values)):
         f.save(values, out)
     members = [
         (node.fields[at].name, part(f.module, types[at], values[at], f.told.encoders))
@@ -148,8 +151,11 @@ def json_literal(f: Lowerer, node: tree.Json, out: Statements) -> ast.expr:
     return _text_of(f.module, _object(members))
 
 
-def _needs_name(type_: Type | None) -> bool:
-    """Whether the JSON of a value mentions the value more than once, or not at all."""
+def _needs_name(type_: Type | None, value: ast.expr) -> bool:
+    """Whether the JSON of a value mentions the value more than once, or not at all, or where Python's grammar has
+    no walrus: in what a comprehension goes through."""
+    if isinstance(type_, TCon) and type_.name in ("List", "Map"):
+        return contains_walrus(value)
     return isinstance(type_, TTuple) or (isinstance(type_, TCon) and type_.name == "Option")
 
 
@@ -159,7 +165,7 @@ def encoding_call(
     """A call of one of the functions in ENCODING."""
     function = f.type_of(callee)
     type_ = function.params[0] if isinstance(function, TFun) else None
-    value = f.saved(values[0], out) if _needs_name(type_) else values[0]
+    value = f.saved(values[0], out) if _needs_name(type_, values[0]) else values[0]
     return text(f.module, type_, value, f.told.encoders)
 
 

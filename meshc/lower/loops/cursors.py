@@ -260,7 +260,10 @@ class _For(_Cursor):
         if mentions(at_end, *self.rests):
             raise _NoCursor
         target = self.item or self.f.temporary("_")
-        loop = py.for_([target], py.name(self.param), inner)
+        items = py.name(self.param)
+        if not contains(inner, (ast.Return,)):
+            items = py.method(items, "to_python", [])
+        loop = py.for_([target], items, inner)
         py.back(before)
         return [loop, *at_end]
 

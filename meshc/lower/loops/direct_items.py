@@ -19,7 +19,7 @@ from meshc.lower.python.rewriting import Statements, all_rewritten, is_name, rep
 def with_direct_items(f: Lowerer, body: Statements) -> Statements:
     """The statements of a function with such lists. It comes last, since others look for the calls."""
     imports = f.module.names.imports
-    head, get = (imports.get(("meshrt.std.list", name)) for name in ("head", "get"))
+    head, last, get = (imports.get(("meshrt.std.list", n)) for n in ("head", "last", "get"))
 
     def of_list(node: ast.AST, name: str | None) -> ast.Call | None:
         """The node, if it calls that function for a variable, or a field of one."""
@@ -37,12 +37,15 @@ def with_direct_items(f: Lowerer, body: Statements) -> Statements:
         parts = {part: rewritten(getattr(node, part), rule) for part in ("test", "body")}
         return ast.IfExp(**{**vars(node), **parts})
 
-    def heads(node: ast.AST) -> ast.AST | None:
-        known = unless_missing(node, head, heads)
-        if known is not None:
-            return known
-        call = of_list(node, head)
-        return None if call is None else _head(f, call)
+    def ends(node: ast.AST) -> ast.AST | None:
+        for name in (head, last):
+            known = unless_missing(node, name, ends)
+            if known is not None:
+                return known
+            call = of_list(node, name)
+            if call is not None:
+                return _end(f, call, is_head=name == head)
+        return None
 
     def items(node: ast.AST) -> ast.AST | None:
         if isinstance(node, ast.Lambda | ast.FunctionDef):
@@ -63,16 +66,17 @@ def with_direct_items(f: Lowerer, body: Statements) -> Statements:
             rewritten(node, items) if isinstance(node, ast.For | ast.While | ast.ListComp) else None
         )
 
-    if head is not None:
-        body = all_rewritten(body, heads)
+    if head or last:
+        body = all_rewritten(body, ends)
     return body if get is None else all_rewritten(body, loops)
 
 
-def _head(f: Lowerer, call: ast.Call) -> ast.expr:
+def _end(f: Lowerer, call: ast.Call, *, is_head: bool) -> ast.expr:
     py = f.py
     place = py.beside(call)
     start, stop = (py.attribute(call.args[0], end) for end in ("start", "stop"))
-    item = py.subscript(py.attribute(call.args[0], "items"), start)
+    at = start if is_head else py.binary(stop, "-", py.constant(1))
+    item = py.subscript(py.attribute(call.args[0], "items"), at)
     answer = py.choose(py.compare(start, "!=", stop), item, call)
     py.back(place)
     return answer

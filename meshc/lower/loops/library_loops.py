@@ -10,11 +10,13 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Sequence
+from functools import partial
 
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.library_bodies import gone_through, opened
+from meshc.lower.library_bodies import gone_through, gone_through_whole, opened
 from meshc.lower.loops.each import Each, Scope, again, each, only_value
 from meshc.lower.loops.fresh_values import is_only_made, is_struct_literal
+from meshc.lower.loops.library_keys import WITH_KEYS, with_keys
 from meshc.lower.loops.library_outcomes import CHAINED, chained, extreme, search
 from meshc.lower.loops.own_lists import own_list
 from meshc.lower.loops.own_structs import (
@@ -31,7 +33,6 @@ from meshc.lower.loops.updates import in_place, update
 from meshc.lower.python.expressions import contains_walrus
 from meshc.lower.python.nodes import METHOD, Names
 from meshc.lower.python.outcomes import SOME
-from meshc.lower.python.plain_types import has_plain_keys
 from meshc.lower.python.rewriting import as_python, assigned, is_name, replace
 from meshc.syntax import tree
 from meshc.types.terms.term import Type
@@ -60,13 +61,17 @@ def inline_call(
     """The value, of that type, of calling the library function `name`; None where it has to be called."""
     if name in CHAINED and len(args) == 2:
         return chained(f, name, args, type_, out)
+    if name in WITH_KEYS and len(args) == 2:
+        return with_keys(f, name, args, type_, partial(_mapped, f, out), out)
+    if name == "Map.map_values" and len(args) == 2:
+        return _map_values(f, args, out)
     if name in ("List.min", "List.max"):
         return extreme(f, name.removeprefix("List."), args[0], type_, out)
     if (
         name in ("Range.to_list", "List.collect", "Iter.collect")
         and f.type_name(args[0]) == "Range"
     ):
-        return _adopted(f, f.py.call("list", [gone_through(f, f.value(args[0], out))]))
+        return f.adopted(f.py.call("list", [gone_through(f, f.value(args[0], out))]))
     if name == "Map.update" and len(args) == 4:
         return _update(f, args, out)
     if name == "Map.filter" and len(args) == 2:
@@ -127,7 +132,23 @@ def _map(f: Lowerer, items: ast.expr, function: Each, out: Statements, *, flat: 
         value, inner = f.py.name(item), [(item, as_python(value))]
     else:
         inner = []
-    return _adopted(f, source.comprehension(f.py, value, scope.names[-1], (), inner))
+    return f.adopted(source.comprehension(f.py, value, scope.names[-1], (), inner))
+
+
+def _mapped(f: Lowerer, out: Statements, items: ast.expr, function: Each) -> ast.expr:
+    """The Python list of what a function makes of the items of another."""
+    return as_python(_map(f, f.adopted(items), function, out, flat=False))
+
+
+def _map_values(
+    f: Lowerer, args: Sequence[tree.Expr | ast.expr], out: Statements
+) -> ast.expr | None:
+    function = each(f, args[1], 1)
+    if function is None:
+        return None
+    table = f.saved(f.value(args[0], out), out, "table")
+    values = _mapped(f, out, f.py.method(table, "values", []), function)
+    return f.py.method(table, "with_values", [values])
 
 
 def _filter(f: Lowerer, items: ast.expr, function: Each, out: Statements) -> ast.expr:
@@ -141,7 +162,7 @@ def _filter(f: Lowerer, items: ast.expr, function: Each, out: Statements) -> ast
     condition = only_value(body, holds)
     if condition is None:
         return _collect(f, scope, source, body, item, out, f.py.name(holds))
-    return _adopted(f, source.comprehension(f.py, item, names, [condition]))
+    return f.adopted(source.comprehension(f.py, item, names, [condition]))
 
 
 def _update(f: Lowerer, args: Sequence[tree.Expr | ast.expr], out: Statements) -> ast.expr | None:
@@ -201,8 +222,8 @@ def _parts_of_map(f: Lowerer, method: str, part: int | None, table: ast.expr) ->
             and _is_method(entries.iter, "pairs")
         ):
             item = chosen.elt if part is None else chosen.elt.elts[part]
-            return _adopted(f, ast.ListComp(item, chosen.generators, **f.py.place))
-    return _adopted(f, f.py.method(table, method, []))
+            return f.adopted(ast.ListComp(item, chosen.generators, **f.py.place))
+    return f.adopted(f.py.method(table, method, []))
 
 
 def _is_method(value: ast.expr, name: str) -> bool:
@@ -216,7 +237,7 @@ def _reduce(
     f: Lowerer, items: ast.expr, initial: ast.expr, function: Each, out: Statements
 ) -> ast.expr:
     if not is_only_made(f, initial):
-        items = f.saved(gone_through(f, items), out, "items")
+        items = f.saved(gone_through_whole(f, items), out, "items")
     source = source_of(f, items, function.patterns[-1], out, in_list=False)
     scope = Scope(f, function, source)
     accumulated, names = scope.names
@@ -231,7 +252,7 @@ def _reduce(
         if apart is None:
             _change_in_place(f, body, whole)
         else:
-            plain = set(plain_tables(apart.types()))
+            plain = set(plain_tables(f, apart.types()))
             finished.append(f.py.assign(whole, apart.made()))
     else:
         # Every part of the tuple is a variable by itself. A part that is a tuple too is taken apart anew.
@@ -288,7 +309,7 @@ def _in_fields(
 def _plain_tables(f: Lowerer, pattern: tree.Pattern, names: Names) -> set[str]:
     """Those names of a pattern that are for maps and sets with plain keys."""
     if isinstance(names, str):
-        return {names} if has_plain_keys(f.type_of(pattern)) else set()
+        return {names} if f.is_keyed(pattern) else set()
     assert isinstance(pattern, tree.PTuple)
     pairs = zip(pattern.items, names, strict=True)
     return {name for part, inner in pairs for name in _plain_tables(f, part, inner)}
@@ -344,11 +365,7 @@ def _collect(
     body = [*body, append]
     out.append(py.assign(items, py.list_([])))
     out.append(source.loop(py, scope.names[-1], body))
-    return _adopted(f, py.name(items))
-
-
-def _adopted(f: Lowerer, items: ast.expr) -> ast.expr:
-    return f.py.method(f.py.name(f.runtime("meshrt.values.list", "List")), "adopt", [items])
+    return f.adopted(py.name(items))
 
 
 def _change_in_place(f: Lowerer, body: Statements, name: str) -> None:

@@ -16,12 +16,12 @@ from collections.abc import Sequence
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.foreign.conversions import class_of
-from meshc.lower.library_bodies import Variant, gone_through, made, opened
+from meshc.lower.library_bodies import Variant, gone_through, made, opened, python_list
 from meshc.lower.loops.each import Each, Scope, again, each, only_value
 from meshc.lower.loops.sources import Source
 from meshc.lower.python.outcomes import DISTINCT, EITHER, OK, SOME
 from meshc.lower.python.plain_types import is_plain_type
-from meshc.lower.python.rewriting import as_python, replace
+from meshc.lower.python.rewriting import replace
 from meshc.syntax import tree
 from meshc.types.terms.term import TCon, TTuple, Type, prune
 
@@ -87,9 +87,7 @@ def extreme(
     """`min` or `max` of a list, if Python's own will do."""
     if not (isinstance(type_, TCon) and type_.args and is_plain_type(type_.args[0], ordered=True)):
         return None
-    items = f.value(operand, out)
-    own = as_python(items)
-    first, named = f.named(f.py.method(items, "to_python", []) if own is items else own, "items")
+    first, named = f.named(python_list(f, f.value(operand, out)), "items")
     found = made(f, Variant("Some", f.py.call(which, [named])))
     return distinct(f, EITHER(first, found, made(f, _NOTHING), **f.py.place), type_)
 

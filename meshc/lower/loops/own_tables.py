@@ -20,7 +20,6 @@ from collections.abc import Mapping
 from meshc.lower.core import Lowerer, Statements
 from meshc.lower.python.expressions import contains_walrus, is_unnoticed
 from meshc.lower.python.nodes import METHOD
-from meshc.lower.python.plain_types import has_plain_keys
 from meshc.lower.python.rewriting import (
     N,
     all_rewritten,
@@ -41,12 +40,12 @@ class _Shared(Exception):
     """The table is used otherwise."""
 
 
-def plain_tables(types: Mapping[str, Type | None]) -> dict[str, str]:
+def plain_tables(f: Lowerer, types: Mapping[str, Type | None]) -> dict[str, str]:
     """Those variables that are maps and sets with plain keys, each with the name of its type."""
     return {
         name: type_.name
         for name, type_ in types.items()
-        if isinstance(type_, TCon) and has_plain_keys(type_)
+        if isinstance(type_, TCon) and f.module.has_plain_keys(type_)
     }
 
 

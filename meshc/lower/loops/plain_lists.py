@@ -179,7 +179,9 @@ def _is_only_read(body: Statements, name: str, made: int, askers: Collection[str
             # It would get a name, and Python's grammar has no walrus there.
             return False
         if isinstance(node, ast.For | ast.comprehension):
-            allowed += is_name(node.iter, name)
+            allowed += is_name(_copied(node.iter) or node.iter, name)
+        elif isinstance(node, ast.Compare) and isinstance(node.ops[0], ast.In | ast.NotIn):
+            allowed += is_name(_copied(node.comparators[0]) or node, name)
         elif (asked := _asked(node, askers)) is not None:
             allowed += asked[0].id == name
         elif isinstance(node, ast.Call):

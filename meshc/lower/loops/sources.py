@@ -16,7 +16,7 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.library_bodies import gone_through
+from meshc.lower.library_bodies import gone_through_whole
 from meshc.lower.python.expressions import contains_walrus, is_unnoticed
 from meshc.lower.python.nodes import Names, Python
 from meshc.lower.python.rewriting import is_name, rewritten
@@ -96,7 +96,7 @@ def source(
 ) -> Source:
     """What a loop goes through that takes elements of `items` apart by a pattern; `in_list` if it may become a
     comprehension."""
-    items = gone_through(f, items)
+    items = gone_through_whole(f, items)
     if isinstance(items, ast.ListComp) and _is_unnoticed(items.generators):
         last = items.generators[-1]
         if is_element(items.elt, last.target) and _fits(pattern, items.elt):

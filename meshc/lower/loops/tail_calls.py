@@ -43,7 +43,7 @@ def as_loop(f: Lowerer, body: Statements) -> Statements:
         names = [name for name in names if name not in apart]
         for struct in apart.values():
             names += struct.variables.values()
-            tables = {**tables, **plain_tables(struct.types())}
+            tables = {**tables, **plain_tables(f, struct.types())}
         straight = not jumps(body)
         if straight:
             body = with_same_variables(names, body)

@@ -13,6 +13,7 @@ shares all that it touches.
 
     steps           the few things that can happen to a value
     constructors    the classes of structs and variants, and which of their fields are followed
+    vocabulary      what the names and forms of emitted code mean
     flow            a function as a graph of steps
     liveness        backwards: what will be read again, here or by a caller
     sharing         forwards: what others have too

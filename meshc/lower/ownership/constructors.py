@@ -40,7 +40,7 @@ def _declared(typed: TypedModule) -> Iterator[tuple[Key, Owner, dict[str, bool]]
     for struct in typed.structs:
         info = typed.interface.types.get(struct.ref.name)
         if isinstance(info, StructInfo):
-            slots = {slot_name(name): _has_parts(info.fields[name]) for name in struct.ref.fields}
+            slots = {slot_name(name): has_parts(info.fields[name]) for name in struct.ref.fields}
             yield ("struct", struct.ref.name), struct.ref, slots
     for sum_ in typed.sums:
         info = typed.interface.types.get(sum_.definition.name)
@@ -50,7 +50,7 @@ def _declared(typed: TypedModule) -> Iterator[tuple[Key, Owner, dict[str, bool]]
         for variant in info.variants.values():
             # Of a tree only the nodes: what they carry would be shared at paths without end.
             slots = {
-                f"_{at}": _is(part, info) if is_tree else _has_parts(part)
+                f"_{at}": _is(part, info) if is_tree else has_parts(part)
                 for at, part in enumerate(variant.payload)
             }
             yield ("variant", info.name, variant.ref.name), variant.ref, slots
@@ -60,7 +60,8 @@ def _is(type_: Type, info: SumInfo) -> bool:
     return isinstance(type_, TCon) and (type_.module, type_.name) == (info.module, info.name)
 
 
-def _has_parts(type_: Type) -> bool:
+def has_parts(type_: Type) -> bool:
+    """Whether there may be something in the values of a type that could change in place."""
     if isinstance(type_, TCon) and type_.module is None and type_.name in LIBRARY_TYPES:
         return not LIBRARY_TYPES[type_.name].is_scalar
     return True

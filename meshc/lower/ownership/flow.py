@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import ast
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from itertools import count, permutations
 
-from meshc.lower.core import ModuleContext, Statements
+from meshc.lower.core import Statements
 from meshc.lower.ownership.constructors import Constructor
 from meshc.lower.ownership.steps import (
-    SHELL,
     VALUES,
     Call,
     Change,
@@ -25,52 +24,25 @@ from meshc.lower.ownership.steps import (
     Take,
     overlap,
 )
+from meshc.lower.ownership.vocabulary import (
+    FACTS,
+    MAKING_METHODS,
+    READING_METHODS,
+    SEQUENCE_CHANGES,
+    TABLE_CHANGES,
+    Vocabulary,
+    certain_fields,
+    is_of_runtime,
+    key_of,
+)
 from meshc.lower.python.expressions import loaded_names
 from meshc.lower.python.nodes import BUFFER, COMPONENT, ENTRY, KEYED, METHOD, Field
 from meshc.lower.python.outcomes import succeeds, tested
 from meshc.lower.python.rewriting import is_name, stored_names
 from meshc.lower.python.walking import parts_of, walk
 
-TABLE_CHANGES = frozenset({"add", "delete", "put", "remove"})
-SEQUENCE_CHANGES = frozenset({"append", "prepend", "push", "replaced", "rest", "tail"})
-"""Methods that give another version of a collection, also with `_owned` behind their names."""
-
-# What keeps nothing of a collection but keys, or items of a list. `pop` is that of a loop's own dict.
-_READING_METHODS = frozenset({"front", "keys", "pop", "to_python"})
-_READING_FUNCTIONS = [("meshrt.std.list", name) for name in ("get", "head", "last")]
-
-# What gives a collection that shares nothing with its arguments but the items.
-_MAKING_METHODS = frozenset({"adopt", "from_pairs", "of_list"})
-_MAKING_FUNCTIONS = [
-    *(("meshrt.std.list", name) for name in ("collect", "flatten", "map_items", "sort_by")),
-    *(("meshrt.std.list_groups", name) for name in ("frequencies", "group_by")),
-    *(("meshrt.std.map", name) for name in ("collect", "map_values")),
-    ("meshrt.std.set", "collect"),
-    ("meshrt.std.queue", "new"),
-    ("meshrt.std.regex", "find_all"),
-    ("meshrt.std.string", "chars"),
-]
-
 # The time for a function grows with the square of its steps.
 _MOST_STEPS = 2000
-
-
-class Vocabulary:
-    """What the globals of a module mean."""
-
-    def __init__(
-        self, module: ModuleContext, classes: Mapping[str, Constructor], functions: Collection[str]
-    ) -> None:
-        imports = module.names.imports
-        self.functions = functions
-        self.classes = classes
-        self.labels = {made.owner: made.labels for made in classes.values()}
-        self.readers = {"len", "sum", *map(imports.get, _READING_FUNCTIONS)}
-        self.makers = set(map(imports.get, _MAKING_FUNCTIONS))
-        self.unchanging = {"ABSENT", "EMPTY_LIST", "NONE"}
-        self.unchanging.update(name for name, made in classes.items() if not made.labels)
-        # A loop over a value of the program's own type hands it to an impl.
-        self.loops_only_read = not (module.has_impl("Iterable") or module.has_impl("Iterator"))
 
 
 class _NotUnderstood(Exception):
@@ -177,7 +149,7 @@ class _Builder:
             case ast.Assign([ast.Name(name)], value):
                 self._assign(name, value)
             case ast.Assign([target], value):
-                self._store(target, self._value(value))
+                self._store(target, self._stored(value))
             case ast.If(test, then, orelse):
                 self._branch(test, lambda: self._block(then), lambda: self._block(orelse))
             case ast.Return(value):
@@ -222,7 +194,7 @@ class _Builder:
                     self._store(part, value and self._take(self._temporary(), (value, str(at))))
             case ast.Subscript(ast.Name(name), key) if name in self._followed:
                 self._give(key)
-                self._add(Change(name, (name,), _key(key), {VALUES: value}, target))
+                self._add(Change(name, (name,), key_of(key), {VALUES: value}, target))
             case _:
                 self._give_parts(target)
 
@@ -309,6 +281,12 @@ class _Builder:
             return None
         return path[0] if _is_temporary(path) else self._take(self._temporary(), path)
 
+    def _stored(self, node: ast.expr) -> str | None:
+        """As `_value`, of what is put into a map. Numbers there would make the maps of a tree shared at paths
+        without end."""
+        value = self._value(node)
+        return self._result(Make(None, {}))[0] if self._known.is_scalar(node) else value
+
     def _into(self, target: str, node: ast.expr) -> None:
         path = self._path(node)
         last = self.flow.steps[-1]
@@ -389,7 +367,7 @@ class _Builder:
         if isinstance(node, ENTRY):
             return self._get(node, node.value, node.slice, ast.Constant(None))
         whole, index = node.value, node.slice if isinstance(node, ast.Subscript) else None
-        is_item = index is not None and _is_of_runtime(whole, "items")
+        is_item = index is not None and is_of_runtime(whole, "items")
         path = self._path(whole.value if is_item else whole)  # type: ignore[attr-defined]
         if isinstance(node, COMPONENT) and isinstance(index, ast.Constant):
             return path and (*path, str(index.value))
@@ -400,7 +378,7 @@ class _Builder:
             if label is not None:
                 return path and (*path, label)
             self._look(path)
-        elif is_item or isinstance(node, BUFFER) or _is_of_runtime(node, *_FACTS):
+        elif is_item or isinstance(node, BUFFER) or is_of_runtime(node, *FACTS):
             self._look(path)
         else:
             self._take(None, path)
@@ -432,7 +410,7 @@ class _Builder:
                 entries = self._value(args[0] if args else ast.Constant(None))
                 return None if entries is None else (entries,)
             case ast.Attribute(ast.Name("List" | "Map" | "Set" as cls), name) if (
-                name in _MAKING_METHODS
+                name in MAKING_METHODS
             ):
                 self._give_parts(node)
                 return self._result(Make(None, {VALUES: None} if cls == "Map" else {}))
@@ -453,16 +431,19 @@ class _Builder:
             return self._get(node, method.value, *args)
         if name == "put":
             path = self._with_arguments(method.value, args[:1])
-            value = self._value(args[1])
+            value = self._stored(args[1])
             # Other keys may differ from themselves.
             key = self._same_key(args[0]) if isinstance(method, KEYED) else None
             return path and self._result(Change(None, path, key, {VALUES: value}, node))
         path = self._with_arguments(method.value, args)
+        if name == "with_values":
+            self._look(path)
+            return self._result(Make(None, {VALUES: None}))
         if path is None:
             return None
         if name in TABLE_CHANGES or name in SEQUENCE_CHANGES or name == "open":
             return self._result(Change(None, path, None, {}, node))
-        if name in _READING_METHODS:
+        if name in READING_METHODS:
             self._look(path)
         elif name in ("pairs", "values"):
             self._look(path)
@@ -478,7 +459,7 @@ class _Builder:
 
     def _same_key(self, node: ast.expr) -> Key | None:
         """A key that has been evaluated, and has to mean the same until now."""
-        key = _key(node)
+        key = key_of(node)
         if key is not None:
             self._give(node)
         return key
@@ -488,40 +469,12 @@ class _Builder:
         parts = {label: value for label, value in values if label is not None}
         read = [
             field.value.id
-            for field in _certain_fields(node)
+            for field in certain_fields(node)
             if field.owner == made.owner and isinstance(field.value, ast.Name)
         ]
         donors = [name for name in read if name in self._followed and made.owner.module]
         return self._result(Make(None, parts, node, max(donors, key=read.count, default=None)))
 
 
-_FACTS = ("__class__", "mesh_tag", "start", "stop")
-
-
-def _is_of_runtime(node: ast.expr, *names: str) -> bool:
-    """Whether it is one of these attributes, and no field of the program's."""
-    return isinstance(node, ast.Attribute) and not isinstance(node, Field) and node.attr in names
-
-
 def _is_temporary(path: Path) -> bool:
     return len(path) == 1 and path[0].isdecimal()
-
-
-def _key(node: ast.expr) -> Key | None:
-    if isinstance(node, Field):
-        whole = _key(node.value)
-        return whole and (*whole, node.attr)
-    if isinstance(node, ast.Constant):
-        return (SHELL, repr(node.value))
-    return (node.id,) if isinstance(node, ast.Name) else None
-
-
-def _certain_fields(node: ast.AST) -> Iterator[Field]:
-    """The fields that are read whenever an expression is evaluated."""
-    if isinstance(node, Field):
-        yield node
-    if isinstance(node, ast.IfExp):
-        yield from _certain_fields(node.test)
-    elif not isinstance(node, ast.BoolOp | ast.Lambda | ast.ListComp):
-        for part in parts_of(node):
-            yield from _certain_fields(part)

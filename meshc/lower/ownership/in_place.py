@@ -20,8 +20,9 @@ from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.loops.overflow_statements import checks_as_statements
 from meshc.lower.loops.own_tables import dict_change
 from meshc.lower.ownership.constructors import Constructor, constructors
-from meshc.lower.ownership.flow import SEQUENCE_CHANGES, TABLE_CHANGES, Vocabulary, flow_of
+from meshc.lower.ownership.flow import flow_of
 from meshc.lower.ownership.sharing import Sites, owned_sites
+from meshc.lower.ownership.vocabulary import SEQUENCE_CHANGES, TABLE_CHANGES, Vocabulary
 from meshc.lower.python.expressions import is_stable, loaded_names
 from meshc.lower.python.nodes import KEY_IN, KEY_NOT_IN, KEYED, KEYED_ENTRY, STORE, Field
 from meshc.lower.python.rewriting import (

@@ -120,7 +120,7 @@ class Liveness:
 
 def _without_key(path: Path, variable: str) -> Path:
     """All values of a map, if the path leaves one out by a key in that variable."""
-    if _BUT in path and path[path.index(_BUT) + 1] == variable:
+    if _BUT in path and variable in path[path.index(_BUT) :]:
         return path[: path.index(_BUT)]
     return path
 

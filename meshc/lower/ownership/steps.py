@@ -20,7 +20,7 @@ SHELL = ""
 """In a path: whatever a value has that is not followed, such as its class, its keys, its numbers."""
 
 Key = tuple[str, ...]
-"""The key of a map, by how it is written: a variable, perhaps with fields behind it."""
+"""The key of a map, by how it is written: variables, perhaps with fields behind them, constants, and brackets."""
 
 
 @dataclass(slots=True, eq=False)

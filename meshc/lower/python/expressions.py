@@ -145,7 +145,8 @@ def is_unnoticed(value: ast.expr) -> bool:
 
 
 _LOOKING = frozenset(
-    {"append", "endswith", "isascii", "isdigit", "lower", "prepend", "startswith", "upper"}
+    {"append", "prepend", "to_python"}
+    | {"endswith", "isascii", "isdigit", "lower", "startswith", "upper"}
 )
 
 _QUIET = (

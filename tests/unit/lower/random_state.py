@@ -15,7 +15,7 @@ from dataclasses import dataclass, replace
 from random import Random
 from string import Template
 
-from tests.unit.lower.state_forms import DEFINITIONS, OF_ALL, OF_KINDS
+from tests.unit.lower.state_forms import DEFINITIONS, KEY_DEFINITIONS, OF_ALL, OF_KINDS
 from tests.unit.lower.state_model import TooLong, output
 
 _MOST_LINES = 110
@@ -24,7 +24,7 @@ _LINE_END = re.compile(
     r"; |(?<=\bdo) |(?<=\belse) | (?=(?:end|else)\b)|(?<=->) (?=let|for|println)"
 )
 _LEAVES_EARLY = re.compile(r"\?|\breturn\b")
-_RESULTS = {"new": "$T", "up": "$T", "loop": "$T", "read": "Int", "test": "Bool", "pair": "(Int, $T)",
+_RESULTS = {"new": "$T", "up": "$T", "loop": "$T", "other": "$T", "read": "Int", "test": "Bool", "pair": "(Int, $T)",
             "option": "Option<$T>", "result": "Result<$T, String>"}  # fmt: skip
 _WRAPPERS = {
     "option": {"Ok": "Some", "Err": "None", "Fail": "None", "M": "Option", "W": "?"},
@@ -96,7 +96,7 @@ class _Type:
 
     def needs_annotation(self) -> bool:
         """Fields do not tell which struct they are of."""
-        return self.kind == "Struct" or any(part.needs_annotation() for part in self.parts)
+        return "Struct" in self.kind or any(part.needs_annotation() for part in self.parts)
 
 
 _INT = _Type("Int", "Int")
@@ -104,6 +104,8 @@ _KEYS = [
     *[_Type("IntKey", "Int")] * 2,
     _Type("String", "String"),
     _Type("PairKey", "(Int, String)"),
+    _Type("StructKey", "Spot"),
+    _Type("VariantKey", "Side"),
 ]
 
 
@@ -137,7 +139,7 @@ class _Program:
         state = self._type(self.random.choice([0, 0, 1] if self.is_tight else [0, 0, 1, 1, 1, 2]))
         role, depth = ("tight", 0) if self.is_tight else ("main", self.random.randint(2, 4))
         main = self._code(_Hole(role, state, "", (), depth, True))
-        definitions = [*self.definitions, f"fn main() do {main} end"]
+        definitions = [*KEY_DEFINITIONS, *self.definitions, f"fn main() do {main} end"]
         for definition in reversed(self.of_types):
             name = re.findall(r"\w+", definition)[1]
             if any(name in other for other in definitions):

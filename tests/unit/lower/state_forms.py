@@ -14,6 +14,7 @@ below it are the definitions that it needs, whose functions all have an Int `n`.
 
 The roles: `new` makes a state and `up` changes it. `pair` changes it and gives `(Int, $T)`. `try` changes it and
 gives an $R; `option` and `result` say which. `read` gives an Int, `test` a Bool, `see` prints.
+`other` makes a key of a key.
 A program begins as `main`, or as `tight`, which is one `loop`.
 """
 
@@ -33,6 +34,21 @@ $s
 "k1"
 [new PairKey]
 (@int % 2, "k${@int % 2}")
+[new StructKey]
+(Spot { x: @int % 2, y: @int % 2 })
+[new VariantKey]
+Left
+(if @int % 2 == 0 do Left else Right end)
+[other IntKey]
+($s + 1)
+[other String]
+"${$s}x"
+[other PairKey]
+(Tuple.first($s) + 1, "k1")
+[other StructKey]
+%{$s | x: $s.x + 1}
+[other VariantKey]
+Right
 
 [new Map]
 Map.new()
@@ -52,6 +68,7 @@ Map.map_values($s, fn 'v -> @up.B('v) end)
 2x let 'k = @new.A(); let 'v = Map.get_or($s, 'k, @new.B()); Map.put($s, 'k, @up.B('v))
 2x let 'k = @new.A(); case Map.find($s, 'k) do Some('v) -> Map.put($s, 'k, @up.B('v)); None -> Map.put($s, 'k, @new.B()) end
 [up! Map]
+let 'k :: $A = @new.A(); let 't = Map.put($s, 'k, @new.B()); Map.put('t, @other.A('k), @new.B())
 let 'v = Map.get_or($s, @new.A(), @new.B()); let 't = @up($s); @see.B('v); 't
 let 'v = Map.get_or($s, @new.A(), @new.B()); Map.put($s, @new.A(), @up.B('v))
 let 'v :: $B = @new.B(); let 't = $s |> Map.put(@new.A(), 'v) |> Map.put(@new.A(), 'v); @up('t)
@@ -83,6 +100,7 @@ Set.add(@up($s), @new.A())
 Set.union($s, @new())
 3x let 'k = @new.A(); if Set.contains($s, 'k) do Set.remove($s, 'k) else Set.add($s, 'k) end
 [up! Set]
+let 'k :: $A = @new.A(); let 't = Set.add($s, 'k); Set.add('t, @other.A('k))
 Iter.reduce($s, $s, fn 't, 'k -> Set.remove(@up('t), 'k) end)
 Set.union(@up($s), $s)
 let 'v = Set.to_list($s); let 't = @up($s); println("${'v}"); 't
@@ -106,6 +124,10 @@ let 'v :: $A = @new.A(); for 'i in 0..3 do 'v end
 List.append(@up($s), @new.A())
 List.reverse($s)
 List.drop($s, 1)
+List.slice($s, @int % 2, @int)
+List.sort_by($s, fn 'v -> @read.A('v) end)
+case List.min_by($s, fn 'v -> @read.A('v) end) do Some('v) -> List.append($s, @up.A('v)); None -> $s end
+Map.get_or(List.group_by($s, fn 'v -> @read.A('v) % 2 end), 1, [])
 (@new.A() :: List.drop($s, 2))
 List.append(List.drop($s, 2), @new.A())
 List.map($s, fn 'v -> @up.A('v) end)
@@ -435,6 +457,8 @@ Result.map_err(@result($s), fn 'e -> 'e <> "!" end)
 """
 
 # What a type of a kind brings with it; each is left out if the program does not name it.
+KEY_DEFINITIONS = ["struct Spot do x :: Int; y :: Int end", "type Side do Left; Right end"]
+
 DEFINITIONS = {
     "Struct": [
         "struct $T do a :: $A; b :: $B; c :: Int end",

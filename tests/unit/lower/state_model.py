@@ -42,8 +42,11 @@ class _Struct:
     name: str
     fields: Scope
 
+    def __hash__(self) -> int:
+        return hash(frozenset(self.fields.items()))
 
-@dataclass
+
+@dataclass(frozen=True)
 class _Variant:
     name: str
     fields: tuple[Any, ...] = ()
@@ -66,6 +69,10 @@ _OPERATORS: dict[str, Callable[[Any, Any], Any]] = {
 
 def _items(source: Any) -> Any:
     return source.items() if type(source) is dict else source
+
+
+def _grouped(values: list[Any], keys: list[Any]) -> dict[Any, list[Any]]:
+    return {key: [v for v, k in zip(values, keys, strict=True) if k == key] for key in keys}
 
 
 # A name without a module is for all that have no entry of their own.
@@ -123,6 +130,10 @@ LIBRARY: dict[str, Callable[..., Any]] = {
     "List.reverse": lambda xs: xs[::-1],
     "List.take": lambda xs, count: xs[:count],
     "List.drop": lambda xs, count: xs[count:],
+    "List.slice": lambda xs, start, stop: xs[start:stop],
+    "List.sort_by": lambda xs, f: sorted(xs, key=f),
+    "List.min_by": lambda xs, f: _SOME(min(xs, key=f)) if xs else _NONE,
+    "List.group_by": lambda xs, f: _grouped(xs, list(map(f, xs))),
     "List.map": lambda xs, f: [f(x) for x in xs],
     "List.filter": lambda xs, f: [x for x in xs if f(x)],
     "List.count": lambda xs, f: sum(map(f, xs)),
