@@ -40,6 +40,9 @@ def start(owner: Process, function: Callable[..., Any]) -> Process:
 def _run(me: Process, cores: Cores, function: Callable[..., Any]) -> Generator[Any, Any, Any]:
     """What a job does whose function travels."""
     known = experience_of(function)
+    if known.is_brief():
+        # That has turned out since the job was started.
+        return (yield from call(me, function))
     asked = known.seconds > LEAST and known.is_worth(cores, cores.jobs)
     if asked:
         outcome = yield from _ask(me, cores, known, function)
@@ -66,10 +69,11 @@ _ONE: Final = Suspending(_run)
 class _Reply:
     """What has become of a piece that a process waits for."""
 
-    __slots__ = ("asker", "has_come", "value")
+    __slots__ = ("asker", "has_come", "known", "value")
 
-    def __init__(self, asker: Process) -> None:
+    def __init__(self, asker: Process, known: Experience) -> None:
         self.asker = asker
+        self.known = known
         self.value: Any = None
         self.has_come = False
 
@@ -77,6 +81,9 @@ class _Reply:
         """The piece is done, or is to be done here."""
         self.value = reply
         self.has_come = True
+        if self.is_outcome:
+            # At once: thousands of such jobs may have their turns before the asker.
+            self.known.learn(reply[0], self.known.sending)
         self.asker.answer(self, None)
 
     @property
@@ -93,7 +100,7 @@ def _ask(
     from meshrt.cores.travelling import Stays, decode, encode
 
     began = thread_time()
-    reply = _Reply(me)
+    reply = _Reply(me, known)
     try:
         written = encode(function), encode([()])
         piece = Piece(new_key(), *written, reply.deliver, brief=known.seconds < BRIEF)
