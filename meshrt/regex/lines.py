@@ -17,7 +17,7 @@ from meshrt.regex.nodes import Alternate, Assertion, Chars, Concat, Group, Node,
 
 __mesh_preemptible__ = True
 
-_LENGTHS: Final = (256, 192, 128, 96, 64, 48, 32)
+_LENGTHS: Final = (1 << 18, 1 << 16, 1 << 14, 1 << 12, 1024, 512, 256, 192, 128, 96, 64, 48, 32)
 
 # Steps for the worst text there is: a few milliseconds.
 _MOST_STEPS: Final = 1_000_000
@@ -86,6 +86,9 @@ def _before(node: Node, rest: _Rest, length: int) -> _Rest:
             return _before(node.body, rest, length)
         case Repeat(body=Chars() as body):
             codes = _codes(body)
+            if not rest.steps:
+                # Nothing can fail behind it, so what it takes is matched, and not looked at again.
+                return _Rest(node.least + 1, codes if node.least else _ANY)
             most = length if node.most is None else min(node.most, length)
             tries = 1 if codes.isdisjoint(rest.first) else max(most - node.least, 0) + 1
             return _Rest(most + tries * rest.steps, codes if node.least else _ANY)

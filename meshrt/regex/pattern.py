@@ -34,9 +34,11 @@ _QUICKLY_COMPILED = 10_000
 # Searches that may look at more positions, at 25 ns each, are made aside.
 _QUICKLY_SEARCHED = 4_000_000
 
-# After so many searches it pays to load `re`, for a pattern of at most so many characters.
+# After so many searches it pays to load `re`, for a pattern of at most so many characters. A long text counts once
+# more for each line that it might have.
 _OFTEN = 500
 _SHORT = 200
+_LINE = 64
 
 
 class RegexTooLarge(ValueError):
@@ -93,16 +95,21 @@ class Regex:
             return TextSubject(forms.machine(), text)
         return BytesSubject(forms, text)
 
+    def _count(self, text: str) -> bool:
+        """Note a search that `re` was not ready for: whether it is now."""
+        before = self._uses
+        self._uses += 1 + len(text) // _LINE
+        if before < _OFTEN <= self._uses and len(self.source) <= _SHORT:
+            from meshrt.regex.lines import for_lines
+
+            if found := for_lines(self._compiled().pattern):
+                self._for_lines, self._longest_line = found
+        return len(text) <= self._longest_line
+
     def _search(self, how: Callable[..., T], text: str, *more: str) -> T:
         """What `how(text, *more)` finds in the text. RE2 takes time in proportion to the text and,
         at the worst, to the size of the pattern too; when both are large that is long."""
         forms = self._compiled()
-        self._uses += 1
-        if self._uses == _OFTEN and len(self.source) <= _SHORT:
-            from meshrt.regex.lines import for_lines
-
-            if found := for_lines(forms.pattern):
-                self._for_lines, self._longest_line = found
         if forms.positions * len(text) <= _QUICKLY_SEARCHED or (
             # The machine can be pre-empted.
             forms.pattern.unicode_boundary and not text.isascii()
@@ -115,20 +122,20 @@ class Regex:
 
     def is_match(self, text: str) -> bool:
         """Whether the pattern matches anywhere in the text."""
-        if len(text) <= self._longest_line and text.isascii():
+        if (len(text) <= self._longest_line or self._count(text)) and text.isascii():
             return self._for_lines.search(text) is not None
         return self._search(self._is_match, text)
 
     def captures(self, text: str) -> list[str] | None:
         """The leftmost match and its groups, empty where a group took no part."""
-        if len(text) <= self._longest_line and text.isascii():
+        if (len(text) <= self._longest_line or self._count(text)) and text.isascii():
             found = self._for_lines.search(text)
             return None if found is None else [found[0], *found.groups("")]
         return self._search(self._captures, text)
 
     def find_all(self, text: str) -> list[str]:
         """Every match."""
-        if len(text) <= self._longest_line and text.isascii():
+        if (len(text) <= self._longest_line or self._count(text)) and text.isascii():
             if not self._for_lines.groups:
                 return self._for_lines.findall(text)
             return [found[0] for found in self._for_lines.finditer(text)]
@@ -141,13 +148,14 @@ class Regex:
     def replace(self, text: str, template: str) -> str:
         """The text with every match replaced by the template's value."""
         is_plain = "$" not in template and "\\" not in template
-        if len(text) <= self._longest_line and text.isascii() and is_plain:
+        is_line = len(text) <= self._longest_line or self._count(text)
+        if is_line and text.isascii() and is_plain:
             return self._for_lines.sub(template, text)
         return self._search(self._replace, text, template)
 
     def split(self, text: str) -> list[str]:
         """The pieces between the matches."""
-        if len(text) <= self._longest_line and text.isascii():
+        if (len(text) <= self._longest_line or self._count(text)) and text.isascii():
             return self._for_lines.split(text)[:: self._for_lines.groups + 1]
         return self._search(self._split, text)
 

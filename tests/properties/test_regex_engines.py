@@ -76,7 +76,9 @@ def test_nothing_backtracks_for_long() -> None:
     def longest(source: str) -> int:
         return (for_lines(parse(source)) or (None, 0))[1]
 
-    assert longest(r"(\d+) (\w+)") == 256
+    assert longest(r"[a-z]+") == 1 << 18
+    assert longest(r"[a-z]+$") == 512
+    assert longest(r"(\d+) (\w+)") == 512
     assert longest(r"\w+\w+!") == 96
     assert not any(
         map(longest, ["(a+)+b", "(a|a)*b", "a*a*a*a*b", "(a|a)" * 20, "a?" * 20 + "a" * 20])
