@@ -18,7 +18,7 @@ from typing import Any, NamedTuple
 
 from meshc.lower.core import Lowerer
 from meshc.lower.python.exports import RUNTIME_NAMES
-from meshc.lower.python.expressions import is_quiet, is_stable
+from meshc.lower.python.expressions import is_quiet, is_stable, is_unnoticed
 from meshc.lower.python.nodes import FLOAT_COMPARISONS, METHOD
 from meshc.lower.python.outcomes import EITHER, OK, SOME
 from meshc.lower.python.rewriting import as_python, is_name, replace, rewritten
@@ -132,6 +132,8 @@ def gone_through(f: Lowerer, items: ast.expr) -> ast.expr:
         start, stop = items.args
         from_zero = isinstance(start, ast.Constant) and start.value == 0
         return f.py.call("range", [stop] if from_zero else [start, stop])
+    if isinstance(items, ast.Name) and f.type_name(items) == "Range":
+        return f.py.call("range", [f.py.attribute(items, end) for end in ("start", "stop")])
     match as_python(items):
         case ast.Call(ast.Name("list"), [ast.Call(ast.Name("range")) as numbers]):
             return numbers
@@ -232,7 +234,7 @@ def _expression(f: Lowerer, body: Body, values: Sequence[ast.expr]) -> ast.expr 
     for own in body.locals:
         given[own] = f.py.name(f.temporary(own))
     first = opened(values[0]) if values and _takes_apart(expression, body) else None
-    if first is not None and all(is_stable(value) or is_quiet(value) for value in values[1:]):
+    if first is not None and all(map(is_unnoticed, values[1:])):
         branches = [
             _placed(f, expression, {**given, body.parameters[0]: variant})
             for variant in (first.then, first.orelse)

@@ -114,6 +114,8 @@ class Calls(Conditions):
             return None
         if name in RESULTS:
             return RESULTS[name]
+        if name == "Range.to_list" and values[0] is not None:
+            return self.items_of(args[0], values[0], ELEMENTS)
         if name in INDEXED:
             self.is_position(args[1], env)
         if name in PARTS:

@@ -81,7 +81,6 @@ SOURCES: dict[str, tuple[int, ...]] = {
     "Queue.push": (0, 1),
     **dict.fromkeys(("Queue.pop", "Queue.try_pop", "Queue.peek"), (0,)),
     "Range.new": (0, 1),
-    "Range.to_list": (0,),
     "Range.filter": (0,),
     "Range.step": (0,),
     **dict.fromkeys(("Option.expect", "Option.unwrap", "Result.expect", "Result.unwrap"), (0,)),

@@ -30,8 +30,7 @@ def at(items: List, index: int) -> Variant:
 
     Example: List.at([7, 8], 2) == None
     """
-    place = items.start + index
-    return Some(items.items[place]) if index >= 0 and place < items.stop else NONE
+    return Some(items.items[items.start + index]) if items.stop - items.start > index >= 0 else NONE
 
 
 @mesh("List.prepend", "(List<T>, T) -> List<T>")

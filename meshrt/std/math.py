@@ -11,7 +11,6 @@ from meshrt.values.decimal import Decimal
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Callable
     from typing import TypeVar
 
     N = TypeVar("N", int, float, Decimal)
@@ -155,11 +154,9 @@ def exponential(number: float) -> float:
         return math.inf
 
 
-def _logarithm(function: Callable[[float], float], number: float) -> float:
+def _no_logarithm(number: float) -> float:
     """Of 0, and of what is negative, where Python raises."""
-    if number > 0.0:
-        return function(number)
-    return math.nan if number else -math.inf
+    return nan if number else -math.inf
 
 
 @mesh("Math.log", "(Float) -> Float")
@@ -168,7 +165,7 @@ def log(number: float) -> float:
 
     Example: Math.log(1.0) == 0.0
     """
-    return _logarithm(math.log, number)
+    return math.log(number) if number > 0.0 else _no_logarithm(number)
 
 
 @mesh("Math.log2", "(Float) -> Float")
@@ -177,7 +174,7 @@ def log2(number: float) -> float:
 
     Example: Math.log2(1024.0) == 10.0
     """
-    return _logarithm(math.log2, number)
+    return math.log2(number) if number > 0.0 else _no_logarithm(number)
 
 
 @mesh("Math.log10", "(Float) -> Float")
@@ -186,7 +183,7 @@ def log10(number: float) -> float:
 
     Example: Math.log10(1000.0) == 3.0
     """
-    return _logarithm(math.log10, number)
+    return math.log10(number) if number > 0.0 else _no_logarithm(number)
 
 
 @mesh("Math.sin", "(Float) -> Float")

@@ -195,6 +195,9 @@ class Variant(_Composite):
         cls.mesh_parts = staticmethod(_parts_getter(slots))
         if slots:
             cls.mesh_display_layout = _display_layout(cls.mesh_name, len(slots))
+            if slots == ("_0",):
+                cls.__eq__ = _has_equal_payload  # type: ignore[method-assign]
+                cls.__hash__ = _hash_of_payload  # type: ignore[method-assign]
         else:
             cls.mesh_display_layout = (cls.mesh_name,)
             only: Any = object.__new__(cls)
@@ -209,6 +212,19 @@ class Variant(_Composite):
         for name in [name for name, known in variants.items() if known.mesh_name == cls.mesh_name]:
             del variants[name]
         variants[wire_name(cls.mesh_name, cls.mesh_shape)] = cls
+
+
+def _has_equal_payload(self: Any, other: Any) -> bool:
+    """`==` of a variant with one part, as most have."""
+    if self.__class__ is not other.__class__:
+        return False
+    part = self._0
+    return bool(part == other._0) if part.__class__ in LEAVES else equal(self, other)
+
+
+def _hash_of_payload(self: Any) -> int:
+    part = self._0
+    return hash((self.__class__, part)) if part.__class__ in LEAVES else structural_hash(self)
 
 
 def update(value: T, **changes: Any) -> T:

@@ -14,8 +14,9 @@ from meshc.lower.core import Lowerer, Statements, value_rule
 from meshc.lower.dictionaries.references import call_function
 from meshc.lower.library_bodies import gone_through_whole
 from meshc.lower.loops.overflow_statements import unchecked
-from meshc.lower.python.expressions import is_quiet, is_stable
+from meshc.lower.python.expressions import is_stable, is_unnoticed
 from meshc.lower.python.rewriting import contains
+from meshc.lower.python.walking import walk
 from meshc.ranges.intervals import (
     FULL,
     INT_MAX,
@@ -36,6 +37,8 @@ ARITHMETIC = frozenset("+-*/%")
 _RING = frozenset("+-*")
 # Numbers of more digits than this take longer than checks would.
 _WIDEST = 2**200
+# Nodes, operators among them.
+_SHORT = 14
 _GENERIC = {"+": "add", "-": "subtract", "*": "multiply", "/": "quotient", "%": "modulo"}
 
 
@@ -124,7 +127,7 @@ def _float(f: Lowerer, link: tree.Binary, left: ast.expr, right: ast.expr) -> as
     op = link.op
     if op == "/" and not (isinstance(link.right, tree.Float) and link.right.value):
         divide = f.runtime("meshrt.values", "float_divide")
-        if not is_stable(left):
+        if not _is_short(left):
             return f.py.call(divide, [left, right])
         first, by = f.named(right, "divisor")
         return f.py.choose(first, f.py.binary(left, op, by), f.py.call(divide, [left, by]))
@@ -151,7 +154,7 @@ def _division(
             negative = py.negative(py.binary(py.negative(left), floor, right))
             is_positive = py.compare(left, ">=", py.constant(0))
             return py.choose(is_positive, py.binary(left, floor, right), negative)
-    if b[1] > 0 and is_stable(right):
+    if b[1] > 0 and _is_short(right):
         # Most are positive, though nobody knows of these.
         checks = [] if b[0] > 0 else [py.compare(right, ">", py.constant(0))]
         if fits(a) and (is_stable(left) or (a[0] >= 0 and _is_short(left))):
@@ -170,7 +173,11 @@ def _division(
 
 def _is_short(value: ast.expr) -> bool:
     """Whether a number may as well be written twice."""
-    return is_quiet(value) and not contains([value], (ast.IfExp, ast.NamedExpr))
+    return is_stable(value) or (
+        is_unnoticed(value)
+        and not contains([value], (ast.IfExp, ast.NamedExpr))
+        and len(walk(value)) <= _SHORT
+    )
 
 
 def is_zero_remainder(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr | None:

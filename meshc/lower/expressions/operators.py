@@ -28,10 +28,13 @@ from meshc.lower.expressions.arithmetic import (
     is_zero_remainder,
 )
 from meshc.lower.expressions.functions import is_same
+from meshc.lower.library_bodies import opened
 from meshc.lower.loops.lent_lists import is_empty_list
 from meshc.lower.loops.overflow_statements import compared
-from meshc.lower.python.expressions import is_quiet, is_stable
-from meshc.lower.python.plain_types import is_plain_type
+from meshc.lower.python.expressions import is_quiet, is_stable, is_unnoticed
+from meshc.lower.python.outcomes import SOME
+from meshc.lower.python.plain_types import is_plain_key, is_plain_type
+from meshc.lower.python.rewriting import as_python
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import tail_callees
 from meshc.types.environment.refs import FunctionRef, VariantRef
@@ -118,7 +121,9 @@ def _concatenation(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
         return f.py.formatted([_text(v) for v in values])
     result = values[0]
     for i, value in enumerate(values[1:], 1):
-        if kind == "List":
+        if kind == "List" and as_python(result) is not result and as_python(value) is not value:
+            result = f.adopted(f.py.binary(as_python(result), "+", as_python(value)))
+        elif kind == "List":
             result = f.py.method(result, "concat", [value])
         elif open_:
             result = generic(f, "concatenate", [result, value])
@@ -153,8 +158,10 @@ def _comparison(
     if op in _EQUALITY:
         if kind == "Float" and op == "!=":
             return py.call(f.runtime("meshrt.values", "not_equal_float"), [left, right])
-        if kind in _PYTHON_EQUAL or is_plain_type(f.type_of(left)):
+        if kind in _PYTHON_EQUAL or is_plain_key(f.type_of(left), f.module.effects.modules):
             return py.compare(left, op, right)
+        if kind in ("Option", "Result"):
+            return _equal_outcomes(f, op, left, right)
         if is_empty_list(f, right) and isinstance(left, ast.Name):
             return py.compare(py.attribute(left, "start"), op, py.attribute(left, "stop"))
         same = py.call(f.runtime("meshrt.values", "equal"), [left, right])
@@ -171,6 +178,27 @@ def _comparison(
         left, right = pair[1], pair[0]
     before = py.call(f.runtime("meshrt.values", "less"), [left, right])
     return before if op in ("<", ">") else py.not_(before)
+
+
+def _equal_outcomes(f: Lowerer, op: str, left: ast.expr, right: ast.expr) -> ast.expr:
+    """Whether two Options or Results are equal. `Some(x)` is not made only to be compared."""
+    py = f.py
+    match right:
+        case ast.Call(ast.Name("Some"), [part]) if is_plain_type(f.type_of(part)) and is_unnoticed(
+            part
+        ):
+            either = opened(left)
+            if either is None:
+                first, left = f.named(left, "option")
+                test, payload = py.class_is(first, "Some"), py.field(left, "_0", SOME)
+            elif either.then.payload is None:
+                test, payload = py.negated(either.test), either.orelse.payload
+            else:
+                test, payload = either.test, either.then.payload
+            assert payload is not None
+            same = py.all_of([test, py.compare(payload, "==", part)])
+            return same if op == "==" else py.not_(same)
+    return py.compare(left, op, right)
 
 
 def _user_comparison(

@@ -7,6 +7,9 @@ import ast
 from meshc.lower.core import Lowerer
 from meshc.lower.python.expressions import is_unnoticed
 from meshc.lower.python.rewriting import as_python
+from meshc.syntax import tree
+from meshc.syntax.walk import children
+from meshc.types.environment.refs import LibraryRef, VariantRef
 from meshc.types.terms.term import TCon
 
 
@@ -27,8 +30,38 @@ def is_only_made(f: Lowerer, value: ast.expr) -> bool:
     match as_python(value):
         case ast.Call(ast.Name("Map" | "Set"), []):
             return True
+        case ast.Call(ast.Name(name), []) if _only_makes(f, name):
+            return True
         case ast.Call(_, parts) if is_struct_literal(f, value):
             return all(is_only_made(f, part) for part in parts)
         case ast.List(parts) | ast.Tuple(parts):
             return all(is_only_made(f, part) for part in parts)
     return is_unnoticed(value)
+
+
+def _only_makes(f: Lowerer, name: str) -> bool:
+    """Whether a global is a function of this module that gives a value which is written out."""
+    for function in f.module.typed.functions:
+        if not function.arity and f.module.own.names["fn", function.name, 0] == name:
+            clause = function.clauses[0].clause
+            return clause.guard is None and _is_literal(f, clause.body)
+    return False
+
+
+def _is_literal(f: Lowerer, node: tree.Node) -> bool:
+    match node:
+        case tree.StructLiteral():
+            return all(_is_literal(f, init.value) for init in node.fields)
+        case tree.Block() | tree.List() | tree.Tuple():
+            return all(_is_literal(f, part) for part in children(node))
+        case tree.Map():
+            return not node.entries
+        case tree.Name():
+            return isinstance(f.ref(node), VariantRef)
+        case tree.Call():
+            ref = f.ref(node.callee)
+            return isinstance(ref, LibraryRef) and ref.function.name in _EMPTY
+    return isinstance(node, tree.Int | tree.Float | tree.String | tree.Bool)
+
+
+_EMPTY = frozenset({"List.new", "Map.new", "Queue.new", "Set.new"})

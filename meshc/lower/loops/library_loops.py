@@ -40,6 +40,7 @@ from meshc.types.terms.term import Type
 _PARAMETERS = {
     **dict.fromkeys(("List.map", "List.filter", "List.flat_map", "Range.map", "Range.filter"), 1),
     **dict.fromkeys(("map", "filter", "List.count", "List.filter_map", "List.find_index"), 1),
+    "List.partition": 1,
     **dict.fromkeys(("List.any", "List.all", "List.find", "Iter.any", "Iter.all", "Iter.find"), 1),
     **dict.fromkeys(("List.reduce", "Iter.reduce", "reduce"), 2),
 }
@@ -94,6 +95,8 @@ def inline_call(
             return _filter(f, items, function, out)
         case "count":
             return f.py.call("len", [as_python(_filter(f, items, function, out))])
+        case "partition":
+            return _partition(f, items, function, out)
         case "filter_map":
             return _filter_map(f, items, function, out)
         case "any" | "all" | "find" | "find_index" as question:
@@ -115,6 +118,9 @@ def _filter_map(f: Lowerer, items: ast.expr, function: Each, out: Statements) ->
             test, success = py.negated(test), other
         assert success.payload is not None
         return _collect(f, scope, source, [], success.payload, out, test)
+    last = assigned(body[-1])
+    if last is not None and last[0] == found and isinstance(last[1], ast.Name):
+        body, found = body[:-1], last[1].id
     there = py.compare(py.name(found), "is not", py.name(f.runtime("meshrt.values", "NONE")))
     return _collect(f, scope, source, body, py.field(py.name(found), "_0", SOME), out, there)
 
@@ -129,7 +135,7 @@ def _map(f: Lowerer, items: ast.expr, function: Each, out: Statements, *, flat: 
     if value is None or (flat and contains_walrus(value)):
         return _collect(f, scope, source, body, f.py.name(item), out, flat=flat)
     if flat:
-        value, inner = f.py.name(item), [(item, as_python(value))]
+        value, inner = f.py.name(item), [(item, gone_through_whole(f, value))]
     else:
         inner = []
     return f.adopted(source.comprehension(f.py, value, scope.names[-1], (), inner))
@@ -163,6 +169,23 @@ def _filter(f: Lowerer, items: ast.expr, function: Each, out: Statements) -> ast
     if condition is None:
         return _collect(f, scope, source, body, item, out, f.py.name(holds))
     return f.adopted(source.comprehension(f.py, item, names, [condition]))
+
+
+def _partition(f: Lowerer, items: ast.expr, function: Each, out: Statements) -> ast.expr:
+    py = f.py
+    source = source_of(f, items, function.patterns[-1], out, in_list=False)
+    scope = Scope(f, function, source)
+    holds = f.temporary("holds")
+    body = scope.body(holds)
+    scope.leave()
+    test = only_value(body, holds)
+    body, test = (body, py.name(holds)) if test is None else ([], test)
+    lists = [f.temporary("chosen"), f.temporary("others")]
+    item = again(f, scope.names[-1])
+    branches = ([py.expression(py.method(py.name(name), "append", [item]))] for name in lists)
+    out += [py.assign(name, py.list_([])) for name in lists]
+    out.append(source.loop(py, scope.names[-1], [*body, py.if_(test, *branches)]))
+    return py.tuple_([f.adopted(py.name(name)) for name in lists])
 
 
 def _update(f: Lowerer, args: Sequence[tree.Expr | ast.expr], out: Statements) -> ast.expr | None:
@@ -358,7 +381,7 @@ def _collect(
         body, item = body[:-1], last[1]
     method = "extend" if flat else "append"
     append: ast.stmt = py.expression(
-        py.method(py.name(items), method, [as_python(item) if flat else item])
+        py.method(py.name(items), method, [gone_through_whole(f, item) if flat else item])
     )
     if condition is not None:
         append = py.if_(condition, [append])
