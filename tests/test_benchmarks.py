@@ -64,7 +64,7 @@ def test_the_tables() -> None:
         "ping-pong",
         "20.0 (10.0–20.0)",
         "1.00 (0.50–1.50)",
-        "≥ 15 Trio, ≥ 0.6 BEAM",
+        "≥ 15 Trio, ≥ 1 BEAM",
     ]
     assert shares[2] == ["idle", "0.50", "–", "≤ 2,500"]
     lines = local.text(shares).splitlines()

@@ -8,14 +8,15 @@ from tests.benchmarks.everyday import __main__ as everyday
 from tests.benchmarks.pairs import Times, compare, load
 
 
-@pytest.mark.parametrize("name", everyday.SIZES)
+@pytest.mark.parametrize("name", everyday.PROGRAMS)
 def test_both_sides_come_to_the_same(name: str) -> None:
-    times = compare(load(everyday.PROGRAMS, name), everyday.SIZES[name][1], 1)
+    program = everyday.PROGRAMS[name]
+    times = compare(load(program.folder, name), program.quick, 1)
     assert min(times.mesh, times.python) > 0
 
 
 def test_every_program_is_compared() -> None:
-    assert {path.stem for path in everyday.PROGRAMS.glob("*.mpl")} == set(everyday.SIZES)
+    assert sorted(path.stem for path in everyday.KNOWN.rglob("*.mpl")) == sorted(everyday.PROGRAMS)
 
 
 def test_the_table() -> None:

@@ -31,15 +31,15 @@ class Workload:
 
 WORKLOADS: Mapping[str, Workload] = {
     "ping-pong": Workload(
-        "round trips/s between two actors", 400_000, goals={"trio": 15, "beam": 0.6}
+        "round trips/s between two actors", 400_000, goals={"trio": 15, "beam": 1.0}
     ),
-    "ring": Workload("hops/s round 1,000 actors", 400, goals={"trio": 15, "beam": 0.6}),
+    "ring": Workload("hops/s round 1,000 actors", 400, goals={"trio": 15, "beam": 1.0}),
     "fan-in": Workload(
-        "messages/s from 100 senders to one", 4_000, goals={"trio": 15, "beam": 0.6}
+        "messages/s from 100 senders to one", 4_000, goals={"trio": 15, "beam": 1.0}
     ),
     "calls": Workload("calls/s of a service", 400_000, goals={"beam": 1.0}),
     "queued-calls": Workload("the same, its handler has a loop", 200_000, goals={"beam": 1.0}),
-    "spawn": Workload("actors/s started, with their exit", 200, goals={"trio": 4, "beam": 0.3}),
+    "spawn": Workload("actors/s started, with their exit", 200, goals={"trio": 4, "beam": 1.0}),
     "idle": Workload("bytes of a waiting actor", 100_000, BYTES, most=2_500),
     "latency": Workload("µs a round trip beside one that computes", 40_000, TIME, most=10),
 }

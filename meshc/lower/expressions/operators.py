@@ -188,6 +188,7 @@ def _equal_outcomes(f: Lowerer, op: str, left: ast.expr, right: ast.expr) -> ast
             part
         ):
             either = opened(left)
+            payload: ast.expr | None
             if either is None:
                 first, left = f.named(left, "option")
                 test, payload = py.class_is(first, "Some"), py.field(left, "_0", SOME)

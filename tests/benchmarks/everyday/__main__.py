@@ -5,6 +5,10 @@
 Each program of this folder is there twice, as people write it who care about clarity. Three things
 are measured, in processor time: calls of `run` that follow others in one process, the first call
 in a fresh process, and the whole command, `meshc run` of a program in the cache beside `python`.
+
+The compiler has been improved with the programs of this folder in view, so they flatter it. Those in `unseen` say
+what to expect of the next program. Who improves the compiler by one of them moves it here, and has it replaced
+by somebody who does not know the compiler.
 """
 
 from __future__ import annotations
@@ -14,52 +18,43 @@ from collections.abc import Iterator, Mapping
 from functools import partial
 from pathlib import Path
 from statistics import median
+from typing import NamedTuple
 
 from tests.benchmarks import command
 from tests.benchmarks.local import markdown, text
 from tests.benchmarks.options import Parser, setting
 from tests.benchmarks.pairs import ROOT, Times, compare, compare_first_calls, load, medians
 
-PROGRAMS = Path(__file__).parent
+KNOWN = Path(__file__).parent
+UNSEEN = KNOWN / "unseen"
 GOAL = 1.0
 LIMIT = 1.5
 """What the median of the ratios should not exceed, and what none of them should."""
 
-SIZES = {
-    "anagrams": (3_000, 50),
-    "bank": (5_000, 2_000),
-    "binary_tree": (1_000, 50),
-    "build_order": (3_000, 50),
-    "calculator": (500, 20),
-    "cipher": (1_000, 20),
-    "coins": (800, 50),
-    "csv_report": (3_000, 50),
-    "customers": (3_000, 50),
-    "edit_distance": (100, 20),
-    "json_orders": (1_000, 20),
-    "justify": (5_000, 100),
-    "knapsack": (1_000, 50),
-    "life": (60, 5),
-    "log_summary": (5_000, 50),
-    "matrix": (40, 5),
-    "primes": (10_000, 200),
-    "queens": (7, 4),
-    "run_length": (1_000, 50),
-    "shapes": (3_000, 50),
-    "shortest_ways": (5_000, 50),
-    "sort_people": (5_000, 50),
-    "stack_machine": (2_000, 20),
-    "word_count": (20_000, 100),
-}
-"""The program's argument, and what it is with `--quick`."""
+
+class Program(NamedTuple):
+    """`size` is its argument, and `quick` what that is with `--quick`."""
+
+    folder: Path
+    size: int
+    quick: int
+
+
+def _listed(folder: Path) -> dict[str, Program]:
+    lines = map(str.split, (folder / "sizes.txt").read_text().splitlines())
+    return {name: Program(folder, int(size), int(quick)) for name, size, quick in lines}
+
+
+PROGRAMS = _listed(KNOWN) | _listed(UNSEEN)
 
 
 def compare_commands(name: str, size: int, rounds: int) -> Times:
     """Run both programs as commands, their start included."""
+    folder = PROGRAMS[name].folder
     # As `scripts/meshc` does it.
     meshc = [sys.executable, "-P", str(ROOT / "meshc" / "__main__.py"), "run"]
-    mesh = [*meshc, str(PROGRAMS / f"{name}.mpl"), "--", str(size)]
-    python = [sys.executable, str(PROGRAMS / f"{name}.py"), str(size)]
+    mesh = [*meshc, str(folder / f"{name}.mpl"), "--", str(size)]
+    python = [sys.executable, str(folder / f"{name}.py"), str(size)]
     command.seconds(mesh)
     return medians([partial(command.seconds, side) for side in (mesh, python)], rounds)
 
@@ -67,7 +62,7 @@ def compare_commands(name: str, size: int, rounds: int) -> Times:
 def measure(name: str, size: int, rounds: int) -> tuple[Times, Times, Times]:
     """Calls in one process, first calls, and whole commands; fewer rounds of those that take a
     process each."""
-    pair = load(PROGRAMS, name)
+    pair = load(PROGRAMS[name].folder, name)
     few = 1 + rounds // 6
     return (
         compare(pair, size, rounds),
@@ -113,17 +108,20 @@ def main(arguments: list[str]) -> int:
         rounds=31,
         few=3,
     )
-    parser.add_argument("programs", nargs="*", metavar="PROGRAM", help=", ".join(SIZES))
+    parser.add_argument("programs", nargs="*", metavar="PROGRAM", help=", ".join(PROGRAMS))
     options = parser.options(arguments)
-    unknown = [name for name in options.programs if name not in SIZES]
+    unknown = [name for name in options.programs if name not in PROGRAMS]
     if unknown:
         parser.error(f"there is no program {unknown[0]}")
-    results = {
-        name: measure(name, SIZES[name][1 if options.quick else 0], options.rounds)
-        for name in options.programs or SIZES
-    }
-    print(f"{setting(options.rounds)}\n")
-    print((markdown if options.markdown else text)(table(results)))
+    print(setting(options.rounds))
+    for title, folder in (("Known to the compiler's authors", KNOWN), ("Unseen", UNSEEN)):
+        results = {
+            name: measure(name, program.quick if options.quick else program.size, options.rounds)
+            for name, program in PROGRAMS.items()
+            if program.folder == folder and name in (options.programs or PROGRAMS)
+        }
+        if results:
+            print(f"\n{title}:\n\n{(markdown if options.markdown else text)(table(results))}")
     return 0
 
 
