@@ -20,7 +20,7 @@ def to_int(number: float) -> int:
 
     Example: Float.to_int(-7.9) == -7
     """
-    return truncate(number)
+    return int(number) if abs(number) < 9e18 else truncate(number)
 
 
 @mesh("Float.from", "(Int) -> Float")

@@ -17,6 +17,9 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
+# Of so many pairs `zip` is quicker than to begin two loops.
+_FEW = 8
+
 
 @mesh("List.frequencies", "(List<T>) -> Map<T, Int>")
 def frequencies(items: List) -> Map:
@@ -159,6 +162,9 @@ def unzip(pairs: List) -> tuple[List, List]:
     Example: List.unzip([(1, "a"), (2, "b")]) == ([1, 2], ["a", "b"])
     """
     both = pairs.to_python()
+    if 0 < len(both) <= _FEW:
+        firsts, seconds = zip(*both)  # noqa: B905 - pairs
+        return List.adopt([*firsts]), List.adopt([*seconds])
     return List.adopt([first for first, _ in both]), List.adopt([second for _, second in both])
 
 

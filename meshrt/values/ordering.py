@@ -13,6 +13,7 @@ from math import isnan
 from meshrt.values.data import Struct, Variant
 from meshrt.values.list import List
 from meshrt.values.pieces import PIECE
+from meshrt.values.plain import is_plain
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -30,6 +31,26 @@ _DEPTH: Final = 4
 
 class _NoKey(Exception):
     """Only `order` can tell."""
+
+
+def in_c_order(values: list[Any]) -> list[Any] | None:
+    """What C code orders as `order` does the values, which are of one static type: they themselves, or
+    a key for each. None if there is no such thing."""
+    if not values:
+        return values
+    first = values[0]
+    # Where there is a NaN, the sum is one.
+    if first.__class__ is float:
+        return None if isnan(sum(values)) and any(map(isnan, values)) else values
+    if first.__class__ is not tuple:
+        return values if first.__class__ in _LEAVES else keys_for(values)
+    for at, part in enumerate(first):
+        if part.__class__ is float:
+            if isnan(sum([value[at] for value in values])):
+                return keys_for(values)
+        elif part.__class__ not in _LEAVES and not is_plain(part):
+            return keys_for(values)
+    return values
 
 
 def keys_for(values: list[Any]) -> list[Any] | None:

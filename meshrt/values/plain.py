@@ -3,8 +3,6 @@ of such. All others may be NaN somewhere, or have an order or equality of the pr
 
 from __future__ import annotations
 
-from math import isnan
-
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -28,17 +26,3 @@ def is_plain(value: Any) -> bool:
 def are_plain(values: Sequence[Any]) -> bool:
     """Whether the values, which are of one static type, are such; not if there are none."""
     return bool(values) and (values[0].__class__ in _LEAVES or is_plain(values[0]))
-
-
-def in_c_order(values: list[Any]) -> list[Any] | None:
-    """What C code orders as `order` does the values, which are of one static type: they themselves, or
-    a key for each. None if there is no such thing."""
-    if not values:
-        return values
-    first = values[0]
-    # Where there is a NaN, the sum is one.
-    if not isnan(sum(values)) if first.__class__ is float else is_plain(first):
-        return values
-    from meshrt.values.ordering import keys_for
-
-    return keys_for(values)

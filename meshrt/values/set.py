@@ -52,9 +52,6 @@ class Set(Table):
         """The elements of this set, then the new ones of `other`."""
         return self.merge(other)
 
-    union_owned = Table.merge_owned
-    """`union`, likewise."""
-
     def intersection(self, other: Set) -> Set:
         """What is in both, in this set's order."""
         if self._compares_quickly(other):

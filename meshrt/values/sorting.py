@@ -5,8 +5,8 @@ from __future__ import annotations
 # `functools` itself takes two milliseconds to load.
 from _functools import cmp_to_key, partial  # type: ignore[import-not-found]
 
+from meshrt.values.ordering import in_c_order
 from meshrt.values.pieces import PIECE, sorted_in_pieces
-from meshrt.values.plain import in_c_order
 from meshrt.values.structure import order
 
 TYPE_CHECKING = False

@@ -389,19 +389,16 @@ class Table:
             merged = merged.put(key, value)
         return merged
 
-    @passing
-    def merge_owned(self, other: Self) -> Self:
-        """`merge`, where the caller gives this version up."""
-        if (
-            references(self) == OWNED
-            and self._history is None
-            and len(other) <= PIECE
-            and self.is_plain()
-            and other.is_plain()
-        ):
-            self.own_entries().update(other.ordered())
+    @interruptible  # As above, and nobody else has this one.
+    def merge_in_place(self, other: Self) -> Self:
+        """`merge`, by the only owner of a table whose plain keys never had other versions."""
+        if len(other) <= PIECE and self.is_plain() and other.is_plain():
+            self.own_entries().update(other.copied())
             return self
-        return self.merge(other)
+        merged = self
+        for key, value in other.pairs():
+            merged = merged.put_in_place(key, value)
+        return merged
 
     def is_plain(self) -> bool:
         """Whether C code finds the keys, and there are neither Floats nor tokens among them."""

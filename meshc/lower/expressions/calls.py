@@ -27,6 +27,7 @@ from meshc.lower.dictionaries.references import (
 from meshc.lower.dictionaries.zeros import by_result_type
 from meshc.lower.expressions.arithmetic import of_numbers
 from meshc.lower.expressions.by_types import simpler_call
+from meshc.lower.expressions.chains import read_first
 from meshc.lower.expressions.entries import entry_of, wire_name
 from meshc.lower.expressions.functions import is_same
 from meshc.lower.expressions.literals import map_of
@@ -281,6 +282,8 @@ def _invoke(
             special = simpler_call(f, ref.function.name, values)
         if special is not None:
             return special
+        if ref.function.name in ("Map.put", "Set.add", "Set.insert"):
+            values = read_first(f, values, out)
         if ref.function.name == "Map.get_or":
             return _or_default(f, *values)
         if ref.function.name == "List.get":

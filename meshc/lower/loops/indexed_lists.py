@@ -47,6 +47,7 @@ def _block(f: Lowerer, get: str, fixed: set[str], bound: set[str], body: Stateme
     bound = set(bound)
     out: Statements = []
     for statement in body:
+        asked: list[str] = []
         if isinstance(statement, ast.For | ast.While):
             asked = sorted(bound.intersection(_asked(get, statement)))
             for name in asked:
@@ -54,7 +55,7 @@ def _block(f: Lowerer, get: str, fixed: set[str], bound: set[str], body: Stateme
                 out.append(before)
         if isinstance(statement, ast.For | ast.While | ast.If):
             inner = {
-                part: _block(f, get, fixed, bound, getattr(statement, part))
+                part: _block(f, get, fixed, bound.difference(asked), getattr(statement, part))
                 for part in ("body", "orelse")
             }
             if inner["body"] != statement.body or inner["orelse"] != statement.orelse:

@@ -13,8 +13,9 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.core import Lowerer, Statements
+from meshc.lower.library_bodies import python_list
 from meshc.lower.loops.lent_lists import LentList, Otherwise, Step
-from meshc.lower.python.rewriting import as_python, mentions
+from meshc.lower.python.rewriting import mentions
 
 
 class Deque(LentList):
@@ -58,5 +59,7 @@ class Deque(LentList):
             out += [self.call("popleft", []) for _ in range(gone)]
         for how, items in steps:
             method = "appendleft" if how == "prepend" else how
-            out.append(self.call(method, [as_python(items) if how == "extend" else items]))
+            out.append(
+                self.call(method, [python_list(self.f, items) if how == "extend" else items])
+            )
         return out

@@ -32,11 +32,9 @@ _OWNED_METHODS = {
     "append": "append_owned",
     "concat": "concat_owned",
     "delete": "delete_owned",
-    "merge": "merge_owned",
     "put": "put_owned",
     "remove": "delete_owned",
     "replaced": "replaced_owned",
-    "union": "union_owned",
 }
 """What is called in place of a method where the value is given up (`meshrt.values.ownership`)."""
 

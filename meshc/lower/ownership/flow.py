@@ -27,6 +27,7 @@ from meshc.lower.ownership.steps import (
 from meshc.lower.ownership.vocabulary import (
     FACTS,
     MAKING_METHODS,
+    MERGES,
     READING_METHODS,
     SEQUENCE_CHANGES,
     TABLE_CHANGES,
@@ -443,6 +444,8 @@ class _Builder:
             return None
         if name in TABLE_CHANGES or name in SEQUENCE_CHANGES or name == "open":
             return self._result(Change(None, path, None, {}, node))
+        if name in MERGES and isinstance(method, KEYED):
+            return self._result(Change(None, path, None, {VALUES: None}, node))
         if name in READING_METHODS:
             self._look(path)
         elif name in ("pairs", "values"):

@@ -22,7 +22,7 @@ from meshc.lower.loops.own_tables import dict_change
 from meshc.lower.ownership.constructors import Constructor, constructors
 from meshc.lower.ownership.flow import flow_of
 from meshc.lower.ownership.sharing import Sites, owned_sites
-from meshc.lower.ownership.vocabulary import SEQUENCE_CHANGES, TABLE_CHANGES, Vocabulary
+from meshc.lower.ownership.vocabulary import MERGES, SEQUENCE_CHANGES, TABLE_CHANGES, Vocabulary
 from meshc.lower.python.expressions import is_stable, loaded_names
 from meshc.lower.python.nodes import KEY_IN, KEY_NOT_IN, KEYED, KEYED_ENTRY, STORE, Field
 from meshc.lower.python.rewriting import (
@@ -228,6 +228,7 @@ _CALLING = (ast.Call, ast.Compare, ast.ListComp, ast.Subscript, ast.UnaryOp)
 
 _IN_PLACE = {
     **{name: f"{name}_in_place" for name in SEQUENCE_CHANGES},
+    **dict.fromkeys(MERGES, "merge_in_place"),
     **dict.fromkeys(("add", "put"), "put_in_place"),
     **dict.fromkeys(("delete", "remove"), "delete_in_place"),
 }

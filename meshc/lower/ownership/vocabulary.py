@@ -13,6 +13,7 @@ from meshc.lower.python.nodes import Field
 from meshc.lower.python.walking import parts_of
 
 TABLE_CHANGES = frozenset({"add", "delete", "put", "remove"})
+MERGES = frozenset({"merge", "union"})
 SEQUENCE_CHANGES = frozenset({"append", "prepend", "push", "replaced", "rest", "tail"})
 """Methods that give another version of a collection, also with `_owned` behind their names."""
 

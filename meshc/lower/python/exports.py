@@ -27,7 +27,7 @@ RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
         "ABSENT", "Atom", "EMPTY_LIST", "EQUAL", "Err", "GREATER", "LESS", "NONE", "Ok", "Panic", "Some",
         "Struct", "Variant", "compare", "display", "divide", "equal", "float_divide",
         "float_remainder", "float_text", "implement", "less", "not_equal_float", "remainder",
-        "wrap",
+        "truncate", "wrap",
     ),
     "meshrt.values.generic": (
         "generic_add", "generic_at_least", "generic_at_most", "generic_concatenate",

@@ -68,6 +68,8 @@ Map.map_values($s, fn 'v -> @up.B('v) end)
 2x let 'k = @new.A(); let 'v = Map.get_or($s, 'k, @new.B()); Map.put($s, 'k, @up.B('v))
 2x let 'k = @new.A(); case Map.find($s, 'k) do Some('v) -> Map.put($s, 'k, @up.B('v)); None -> Map.put($s, 'k, @new.B()) end
 [up! Map]
+Map.put(Map.put($s, @new.A(), @new.B()), @new.A(), Map.get_or($s, @new.A(), @new.B()))
+let 'v :: $T = @new(); let 'u = Map.merge($s, 'v); let 't = @up('u); @see('v); 't
 let 'k :: $A = @new.A(); let 't = Map.put($s, 'k, @new.B()); Map.put('t, @other.A('k), @new.B())
 let 'v = Map.get_or($s, @new.A(), @new.B()); let 't = @up($s); @see.B('v); 't
 let 'v = Map.get_or($s, @new.A(), @new.B()); Map.put($s, @new.A(), @up.B('v))
