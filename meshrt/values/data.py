@@ -171,7 +171,8 @@ class Struct(_Composite):
             cls.mesh_fields = slots
         if cls.mesh_plain:
             compare_plainly(cls, attrgetter(*slots))
-            PLAIN.add(cls)
+            if {"Eq", "Hash"} <= cls.mesh_derives:
+                PLAIN.add(cls)
         cls.mesh_display_layout = _display_layout(cls.mesh_name, len(slots))
         cls.mesh_debug_layout = _debug_layout(cls.mesh_name, cls.mesh_fields)
         earlier: Any = TYPES.get(cls.mesh_type)
@@ -251,14 +252,14 @@ def implement(mesh_type: str, trait: str, methods: dict[str, Callable[..., Any]]
             target.mesh_inspect = staticmethod(methods["inspect"])
         elif trait == "Hash":
             target.mesh_hash = staticmethod(methods["hash"])
-            target.__hash__ = structural_hash
-            OWN_EQUALITY.add(cls)
-            PLAIN.discard(cls)
+            # A plain variant gets an impl only in the REPL, when code and dicts count on the hash that it has.
+            if cls not in PLAIN:
+                target.__hash__ = structural_hash
+                OWN_EQUALITY.add(cls)
         elif trait == "Eq":
             target.mesh_pairs = _pairs_by(methods["eq"])
             target.__eq__ = equal
             OWN_EQUALITY.add(cls)
-            PLAIN.discard(cls)
         elif trait == "Ord":
             target.mesh_order = staticmethod(_order_by(methods))
         elif trait == "Iterable":

@@ -34,8 +34,8 @@ __mesh_preemptible__ = True
 # compares by structure calls the program's code.
 OWN_EQUALITY: set[type] = set()
 
-# Classes whose values are hashed and compared without code of the program: built-in ones, those that
-# are `mesh_plain`, and those from elsewhere that `is_computed` has met.
+# Classes whose values are hashed and compared without code of the program: built-in ones, those of the
+# program that emitted code has for plain keys, and those from elsewhere that `is_computed` has met.
 # Floats are such too, but NaN needs care.
 PLAIN: set[type] = {int, str, bool, bytes, NoneType, Atom}
 

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from meshc.lower.core import ModuleContext, Statements
 from meshc.lower.json.encoders import declaration, struct_encoder, variant_encoder
 from meshc.lower.python.names import slot_name
-from meshc.lower.python.plain_types import has_plain_parts
+from meshc.lower.python.plain_types import has_plain_fields, is_plain_sum
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.terms.print import show_parts
 from meshc.types.terms.term import TVar, Type
@@ -37,7 +37,8 @@ def struct(module: ModuleContext, definition: Struct) -> list[ast.stmt]:
     info = declaration(module, ref.name)
     if isinstance(info, StructInfo):
         facts += _shape(module, info.variables, info.fields)
-        facts += _plain(module, info)
+        if has_plain_fields(info):
+            facts.append(py.assign("mesh_plain", py.constant(True)))
     name = module.own.names[("struct", ref.name)]
     base = module.runtime("meshrt.values", "Struct")
     result = py.class_(
@@ -54,6 +55,7 @@ def sum_type(module: ModuleContext, definition: Sum) -> list[ast.stmt]:
     type_name = definition.definition.name
     info = declaration(module, type_name)
     base = module.runtime("meshrt.values", "Variant")
+    is_plain = isinstance(info, SumInfo) and is_plain_sum(info, module.effects.modules)
     for variant in definition.variants:
         slots = [f"_{i}" for i in range(variant.arity)]
         body: Statements = [
@@ -64,7 +66,7 @@ def sum_type(module: ModuleContext, definition: Sum) -> list[ast.stmt]:
             py.assign("mesh_tag", py.constant(variant.tag)),
             py.assign("mesh_arity", py.constant(variant.arity)),
             *(_payload_shape(module, info, variant.name) if isinstance(info, SumInfo) else ()),
-            *_plain(module, info),
+            *([py.assign("mesh_plain", py.constant(True))] if is_plain else []),
             *_init(module, slots),
             *variant_encoder(module, definition, variant.name),
         ]
@@ -89,11 +91,6 @@ def _derives(module: ModuleContext, derives: frozenset[str]) -> ast.stmt:
     names: list[ast.expr] = [py.constant(name) for name in sorted(derives)]
     value = py.call("frozenset", [py.tuple_(names)] if names else [])
     return py.assign("mesh_derives", value)
-
-
-def _plain(module: ModuleContext, info: object) -> Statements:
-    py = module.python
-    return [py.assign("mesh_plain", py.constant(True))] if has_plain_parts(info) else []
 
 
 def _payload_shape(module: ModuleContext, info: SumInfo, variant: str) -> Statements:

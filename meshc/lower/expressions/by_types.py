@@ -7,6 +7,7 @@ import ast
 from meshc.lower.core import Lowerer
 from meshc.lower.library_bodies import python_list
 from meshc.lower.python.expressions import is_stable, is_unnoticed
+from meshc.lower.python.nodes import METHOD
 from meshc.lower.python.plain_types import is_plain_type
 from meshc.lower.python.rewriting import as_python
 
@@ -34,6 +35,6 @@ def simpler_call(f: Lowerer, name: str, values: list[ast.expr]) -> ast.expr | No
 def _is_split(items: ast.expr) -> bool:
     """Whether a Python list is that of the pieces of a text between separators, which has one at least."""
     match items:
-        case ast.Call(ast.Attribute(_, "split"), [_]):
-            return True
+        case ast.Call(ast.Attribute(_, "split") as method, [_]):
+            return isinstance(method, METHOD)
     return False

@@ -38,6 +38,7 @@ from meshc.lower.python.rewriting import as_python
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import tail_callees
 from meshc.types.environment.refs import FunctionRef, VariantRef
+from meshc.types.terms.term import TCon
 from meshrt.library_types import LIBRARY_TYPES
 
 _EQUALITY = frozenset({"==", "!="})
@@ -160,7 +161,7 @@ def _comparison(
             return py.call(f.runtime("meshrt.values", "not_equal_float"), [left, right])
         if kind in _PYTHON_EQUAL or is_plain_key(f.type_of(left), f.module.effects.modules):
             return py.compare(left, op, right)
-        if kind in ("Option", "Result"):
+        if kind in ("Option", "Result") and _has_plain_payloads(f, left):
             return _equal_outcomes(f, op, left, right)
         if is_empty_list(f, right) and isinstance(left, ast.Name):
             return py.compare(py.attribute(left, "start"), op, py.attribute(left, "stop"))
@@ -180,6 +181,13 @@ def _comparison(
     return before if op in ("<", ">") else py.not_(before)
 
 
+def _has_plain_payloads(f: Lowerer, outcome: ast.expr) -> bool:
+    """Whether nobody can notice when an Option or Result is compared."""
+    type_ = f.type_of(outcome)
+    modules = f.module.effects.modules
+    return isinstance(type_, TCon) and all(is_plain_key(part, modules) for part in type_.args)
+
+
 def _equal_outcomes(f: Lowerer, op: str, left: ast.expr, right: ast.expr) -> ast.expr:
     """Whether two Options or Results are equal. `Some(x)` is not made only to be compared."""
     py = f.py
@@ -189,7 +197,8 @@ def _equal_outcomes(f: Lowerer, op: str, left: ast.expr, right: ast.expr) -> ast
         ):
             either = opened(left)
             payload: ast.expr | None
-            if either is None:
+            # Other tests need not give a Bool.
+            if either is None or not isinstance(either.test, ast.Compare):
                 first, left = f.named(left, "option")
                 test, payload = py.class_is(first, "Some"), py.field(left, "_0", SOME)
             elif either.then.payload is None:

@@ -20,20 +20,35 @@ def is_plain_type(type_: Type | None, *, ordered: bool = False) -> bool:
     return type_.name in _ORDERED or (type_.name == "Atom" and not ordered)
 
 
-def has_plain_parts(info: object) -> bool:
-    """Whether a declaration is that of a struct with such fields, or of a sum type without payloads."""
-    if isinstance(info, SumInfo):
-        return info.python is None and not any(each.payload for each in info.variants.values())
-    fields = info.fields.values() if isinstance(info, StructInfo) else ()
-    return bool(fields) and all(map(is_plain_type, fields))
+def has_plain_fields(info: StructInfo) -> bool:
+    """Whether a struct is compared as a tuple that C code compares, unless the program says otherwise."""
+    return bool(info.fields) and all(map(is_plain_type, info.fields.values()))
+
+
+def is_plain_sum(info: SumInfo, modules: Mapping[str, TypedModule]) -> bool:
+    """Whether the values of a sum type are equal to themselves alone, and hashed so."""
+    return (
+        info.python is None
+        and "Eq" in info.derives
+        and not any(variant.payload for variant in info.variants.values())
+        and not any(
+            impl.trait == "Hash" and impl.target.name == info.name
+            for module in modules.values()
+            for impl in module.impls
+        )
+    )
 
 
 def is_plain_key(type_: Type | None, modules: Mapping[str, TypedModule]) -> bool:
-    """Whether values of a type are themselves the keys of a table's dict (`meshrt.values.table`)."""
+    """Whether values of a type are themselves the keys of a table's dict (`meshrt.values.table`). No impl that
+    comes later, in the REPL, can take the place of what is derived."""
     if isinstance(type_, TTuple):
         return bool(type_.items) and all(is_plain_key(item, modules) for item in type_.items)
     if not isinstance(type_, TCon) or type_.module is None or type_.module not in modules:
         return is_plain_type(type_)
-    return has_plain_parts(modules[type_.module].interface.types.get(type_.name)) and not any(
-        impl.trait in ("Eq", "Hash") for module in modules.values() for impl in module.impls
+    info = modules[type_.module].interface.types.get(type_.name)
+    if isinstance(info, SumInfo):
+        return is_plain_sum(info, modules)
+    return (
+        isinstance(info, StructInfo) and has_plain_fields(info) and {"Eq", "Hash"} <= info.derives
     )

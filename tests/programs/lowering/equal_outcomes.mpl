@@ -29,6 +29,7 @@ fn main() do
   end
   println("${found}")
   println("${"7".to_int() == Some(7)} ${"x".to_int() != Some(7)} ${[1].at(0) != Some(1)}")
+  println("${[[1].drop(1).max() == Some(1), [1].max() == Some(1)]}")
   let odd = Some(nan)
   println("${odd == odd} ${odd != odd} ${Some([nan]) == Some([nan])} ${Some(0.0) == Some(-0.0)}")
   let failed :: Int ! Int = Err(1)

@@ -316,3 +316,20 @@ def test_reloading_while_processes_run(tmp_path: Path) -> None:
         assert ask("gross(4)") == "12 :: Int\n"
         session.stdin.close()
         assert session.wait(30) == 0
+
+
+def test_earlier_functions_find_keys_whose_type_gets_impls(tmp_path: Path) -> None:
+    inputs = [
+        "struct P do x :: Int end deriving(Debug)",
+        "type Side do\nLeft\nRight\nend",
+        "fn has(m :: Map<P, Int>, p :: P) = Map.has_key(m, p)",
+        "fn sees(s :: Set<Side>) = Set.contains(s, Left)",
+        "let sides = Set.from_list([Left])",
+        "impl Eq for P do fn eq(self, other) = self.x == other.x end",
+        "impl Hash for P do fn hash(self) = self.x end",
+        "impl Hash for Side do fn hash(self) = 1 end",
+        "(has(%{P { x: 1 } => 5}, P { x: 1 }), sees(sides), sees(Set.new().add(Left)))",
+    ]
+    done = repl("\n".join(inputs) + "\n", tmp_path)
+    assert done.stderr == ""
+    assert done.stdout.endswith("(true, true, true) :: (Bool, Bool, Bool)\n")
