@@ -378,8 +378,7 @@ class Table:
         if not size:
             return other
         if 4 * len(other) > size and self.is_plain() and other.is_plain():
-            both = size + len(other)
-            if both > 2 * PIECE:
+            if (both := size + len(other)) > 2 * PIECE:
                 return self.__class__(mapped(chain(self.pairs(), other.pairs()), both))
             entries = self.ordered().copy()
             entries.update(other.ordered())
@@ -394,11 +393,10 @@ class Table:
         """`merge`, by the only owner of a table whose plain keys never had other versions."""
         if len(other) <= PIECE and self.is_plain() and other.is_plain():
             self.own_entries().update(other.copied())
-            return self
-        merged = self
-        for key, value in other.pairs():
-            merged = merged.put_in_place(key, value)
-        return merged
+        else:
+            for key, value in other.pairs():
+                self.put_in_place(key, value)
+        return self
 
     def is_plain(self) -> bool:
         """Whether C code finds the keys, and there are neither Floats nor tokens among them."""

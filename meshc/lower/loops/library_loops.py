@@ -104,13 +104,22 @@ def inline_call(
     return _map(f, items, function, out, flat=name == "List.flat_map")
 
 
+def _rounds(
+    f: Lowerer, items: ast.expr, function: Each, hint: str, out: Statements, *, in_list: bool
+) -> tuple[Source, Scope, str, Statements]:
+    """What a loop goes through, the names of an element there, and a variable with the statements that give it the
+    value of the function. `in_list`: see `sources.source`."""
+    source = source_of(f, items, function.patterns[-1], out, in_list=in_list)
+    scope = Scope(f, function, source)
+    name = f.temporary(hint)
+    body = scope.body(name)
+    scope.leave()
+    return source, scope, name, body
+
+
 def _filter_map(f: Lowerer, items: ast.expr, function: Each, out: Statements) -> ast.expr:
     py = f.py
-    source = source_of(f, items, function.patterns[-1], out, in_list=False)
-    scope = Scope(f, function, source)
-    found = f.temporary("found")
-    body = scope.body(found)
-    scope.leave()
+    source, scope, found, body = _rounds(f, items, function, "found", out, in_list=False)
     value = only_value(body, found)
     if value is not None and (either := opened(value)):
         test, success, other = either
@@ -126,16 +135,14 @@ def _filter_map(f: Lowerer, items: ast.expr, function: Each, out: Statements) ->
 
 
 def _map(f: Lowerer, items: ast.expr, function: Each, out: Statements, *, flat: bool) -> ast.expr:
-    source = source_of(f, items, function.patterns[-1], out, in_list=True)
-    scope = Scope(f, function, source)
-    item = f.temporary("item")
-    body = scope.body(item)
-    scope.leave()
+    source, scope, item, body = _rounds(f, items, function, "item", out, in_list=True)
     value = only_value(body, item)
+    if flat and value is not None:
+        value = gone_through_whole(f, value)
     if value is None or (flat and contains_walrus(value)):
         return _collect(f, scope, source, body, f.py.name(item), out, flat=flat)
     if flat:
-        value, inner = f.py.name(item), [(item, gone_through_whole(f, value))]
+        value, inner = f.py.name(item), [(item, value)]
     else:
         inner = []
     return f.adopted(source.comprehension(f.py, value, scope.names[-1], (), inner))
@@ -158,12 +165,8 @@ def _map_values(
 
 
 def _filter(f: Lowerer, items: ast.expr, function: Each, out: Statements) -> ast.expr:
-    source = source_of(f, items, function.patterns[-1], out, in_list=True)
-    scope = Scope(f, function, source)
+    source, scope, holds, body = _rounds(f, items, function, "holds", out, in_list=True)
     names = scope.names[-1]
-    holds = f.temporary("holds")
-    body = scope.body(holds)
-    scope.leave()
     item = again(f, names)
     condition = only_value(body, holds)
     if condition is None:
@@ -173,11 +176,7 @@ def _filter(f: Lowerer, items: ast.expr, function: Each, out: Statements) -> ast
 
 def _partition(f: Lowerer, items: ast.expr, function: Each, out: Statements) -> ast.expr:
     py = f.py
-    source = source_of(f, items, function.patterns[-1], out, in_list=False)
-    scope = Scope(f, function, source)
-    holds = f.temporary("holds")
-    body = scope.body(holds)
-    scope.leave()
+    source, scope, holds, body = _rounds(f, items, function, "holds", out, in_list=False)
     test = only_value(body, holds)
     body, test = (body, py.name(holds)) if test is None else ([], test)
     lists = [f.temporary("chosen"), f.temporary("others")]
