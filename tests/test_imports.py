@@ -152,7 +152,7 @@ FLOORS = {
             "dictionaries",
             "matching",
         ),
-        *("loops", "ownership"),
+        *("loops", "ownership", "unboxing"),
         *("expressions", "definitions", "module"),
     ),
     "meshc.bindings": (

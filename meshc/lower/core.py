@@ -24,7 +24,7 @@ from meshc.effects import Effects, Unit
 from meshc.lower.python.exports import Exports, Key, plan
 from meshc.lower.python.expressions import all_names, is_stable
 from meshc.lower.python.names import Globals, Locals
-from meshc.lower.python.nodes import KEY_IN, KEYED, KEYED_ENTRY, Python
+from meshc.lower.python.nodes import INSPECTING, KEY_IN, KEYED, KEYED_ENTRY, Python
 from meshc.lower.python.plain_types import is_plain_key
 from meshc.lower.python.rewriting import replace
 from meshc.modules.naming import python_name
@@ -92,14 +92,18 @@ class ModuleContext:
     library_calls: dict[ast.expr, tuple[LibraryFunction, list[ast.expr]]] = field(
         default_factory=dict
     )
-    """Calls of functions that only make a list of something: who goes through it may
+    """What stands for calls of functions that only make a list of something: who goes through it may
     go through that (`meshc.lower.library_bodies`)."""
     value_types: dict[ast.expr, Type | None] = field(default_factory=dict)
     """The types of expressions that have been lowered."""
     positions: dict[ast.expr, Interval] = field(default_factory=dict)
     """Between which bounds the indices of lists lie."""
+    plain_makers: set[ast.expr] = field(default_factory=set)
+    """What is called to make a map or set whose keys are plain."""
     standing_in: list[tree.Block] = field(default_factory=list)
     """The bodies of named functions that are just being lowered as those of loops."""
+    stood_in: set[str] = field(default_factory=set)
+    """The Python names of functions whose bodies stand in loops."""
     unheard: dict[tree.Node, Ending] = field(default_factory=dict)
     """Closures that are processes or tests, so that nobody gets what they give."""
     travelling: list[ast.AST] = field(default_factory=list)
@@ -391,6 +395,12 @@ class Lowerer:
                 return KEYED_ENTRY(**vars(value))
         return value
 
+    def noted(self, value: ast.expr, node: tree.Node) -> ast.expr:
+        """The value of a node, among the `plain_makers` if it is a call of one."""
+        if isinstance(value, ast.Call) and self.is_keyed(node):
+            self.module.plain_makers.add(value.func)
+        return value
+
     def passed(self, node: tree.Node) -> Sequence[Passed | None]:
         """What `node` passes for the dictionary parameters of the function that it means."""
         return self.module.typed.dictionaries.get(node, ())
@@ -402,6 +412,13 @@ class Lowerer:
 
     def runtime(self, module: str, name: str) -> str:
         return self.module.runtime(module, name)
+
+    def inspected(self, function: str, values: list[ast.expr], kind: str | None) -> ast.expr:
+        """A call of `display`, `equal` or `less` with values whose type is called `kind`."""
+        name = self.py.name(self.runtime("meshrt.values", function))
+        return self.py.call(
+            INSPECTING(**vars(name)) if kind in ("List", "Map", "Set") else name, values
+        )
 
     def adopted(self, items: ast.expr) -> ast.expr:
         """The Mesh list that takes a Python list over."""

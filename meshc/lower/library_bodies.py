@@ -27,7 +27,22 @@ from meshc.ranges.intervals import FULL
 from meshrt.library import LibraryFunction
 
 _BUILTINS = frozenset(
-    {"abs", "bool", "enumerate", "float", "int", "len", "list", "max", "range", "str", "zip"}
+    {
+        "abs",
+        "bool",
+        "chr",
+        "enumerate",
+        "float",
+        "int",
+        "len",
+        "list",
+        "map",
+        "max",
+        "ord",
+        "range",
+        "str",
+        "zip",
+    }
 )
 
 _EXPRESSIONS = (
@@ -98,12 +113,15 @@ def written_out(
 ) -> ast.expr | None:
     """The value of calling a library function; None where it has to be called."""
     body = _body_of(function, values)
-    if body is None or _source(body) is not None:
+    if body is None:
         return None
     try:
-        return _marked(f, _expression(f, body, values))
+        value = _marked(f, _expression(f, body, values))
     except _OutOfReach:
         return None
+    if value is not None and _source(body) is not None:
+        f.module.library_calls[value] = (function, [*values])
+    return value
 
 
 def _marked(f: Lowerer, value: ast.expr | None) -> ast.expr | None:
@@ -117,12 +135,6 @@ def _marked(f: Lowerer, value: ast.expr | None) -> ast.expr | None:
         ) if isinstance(payload, METHOD):
             return replace(value, body=f.py.field(whole, "_0", OK if name == "Ok" else SOME))
     return value
-
-
-def only_lists(function: LibraryFunction, values: Sequence[ast.expr]) -> bool:
-    """Whether a call, if it remains one, is of interest to `gone_through`."""
-    body = _body_of(function, values)
-    return body is not None and _source(body) is not None
 
 
 def gone_through(f: Lowerer, items: ast.expr) -> ast.expr:
@@ -161,20 +173,8 @@ def gone_through_whole(f: Lowerer, items: ast.expr) -> ast.expr:
 
 def python_list(f: Lowerer, items: ast.expr) -> ast.expr:
     """A new Python list of the items of a Mesh list, which is not made if that can be helped."""
-    own = as_python(_made_list(f, items) or items)
+    own = as_python(items)
     return f.py.method(items, "to_python", []) if own is items else own
-
-
-def _made_list(f: Lowerer, items: ast.expr) -> ast.expr | None:
-    """How a library function makes a list, if it only does that: `List.adopt(list(text))` for `String.chars(text)`."""
-    call = f.module.library_calls.get(items)
-    body = _body_of(*call) if call is not None else None
-    if call is None or body is None or _source(body) is None:
-        return None
-    try:
-        return _expression(f, body, call[1])
-    except _OutOfReach:
-        return None
 
 
 def _source(body: Body) -> ast.expr | None:
@@ -332,7 +332,7 @@ def _placed(f: Lowerer, node: Any, given: Given) -> Any:
     function = fields.get("func")
     if kind is ast.Call and isinstance(function, METHOD) and function.attr == "to_python":
         # A list that has just been made of a Python list.
-        items = as_python(_made_list(f, function.value) or function.value)
+        items = as_python(function.value)
         if items is not function.value:
             return items
     if isinstance(node, ast.expr):

@@ -26,11 +26,14 @@ from meshc.lower.expressions.functions import actor, function
 from meshc.lower.json.decoders import derived_functions
 from meshc.lower.loops.buffers import slice_buffers
 from meshc.lower.loops.cycles import cycle_name, cycles, joined
+from meshc.lower.loops.direct_items import ask_directly
 from meshc.lower.ownership.in_place import change_in_place
 from meshc.lower.python.exports import bound_names, plan
+from meshc.lower.python.expressions import loaded_names
 from meshc.lower.python.names import Locals
 from meshc.lower.python.nodes import Python
 from meshc.lower.python.walking import parts_of, walk
+from meshc.lower.unboxing.writer import unbox
 from meshc.modules.naming import python_name
 from meshc.ranges.analysis import ranges
 from meshc.syntax import tree
@@ -122,7 +125,10 @@ def _module(typed: TypedModule, effects: Effects, *, measured: bool, inlining: b
     if typed.name == "Main":
         body += _start(module)
     constants = [python.assign(alias, value) for alias, value in module.constants.values()]
+    body = _without_unused(module, body)
     change_in_place(module, [*constants, *body])
+    unbox(module, [*constants, *body])
+    ask_directly(module, body)
     return_bare(module, [*constants, *body])
     slice_buffers(python, body)
     head: Statements = [python.assign("__mesh__", python.constant(typed.name))]
@@ -131,6 +137,20 @@ def _module(typed: TypedModule, effects: Effects, *, measured: bool, inlining: b
     if travelling:
         head.append(python.assign("__mesh_travelling__", python.constant(travelling)))
     return ast.Module([*head, *constants, *body], [])
+
+
+def _without_unused(module: ModuleContext, body: Statements) -> Statements:
+    """The statements without the private functions that only stand in loops."""
+    unused = module.stood_in.intersection(module.private_functions())
+    if not unused:
+        return body
+    functions = {node.name: node for node in body if isinstance(node, ast.FunctionDef)}
+    used = [node for node in body if getattr(node, "name", None) not in unused]
+    for node in used:
+        for name in sorted(unused & loaded_names(node)):
+            unused.remove(name)
+            used.append(functions[name])
+    return [node for node in body if getattr(node, "name", None) not in unused]
 
 
 def _imports(module: ModuleContext, body: Statements) -> Statements:

@@ -9,6 +9,8 @@ from meshrt.values.text import WHITE_SPACE
 __mesh_preemptible__ = True
 
 _DIGITS = "0123456789abcdefghijklmnopqrstuvwxyz"
+_FORMATS = {2: "b", 8: "o", 10: "d", 16: "x"}
+_DIGITS_OF = {base: _DIGITS[:base] + _DIGITS[10:base].upper() for base in _FORMATS}
 _BITS = 64
 
 
@@ -67,6 +69,8 @@ def to_base(number: int, base: int) -> str:
 
     Example: Int.to_base(-255, 16) == "-ff"
     """
+    if base in _FORMATS:
+        return format(number, _FORMATS[base])
     _check_base(base, "to_base")
     if number < 0:
         return "-" + to_base(-number, base)
@@ -84,6 +88,8 @@ def from_base(text: str, base: int) -> Variant:
 
     Example: Int.from_base("1011", 2) == Some(11)
     """
+    if 0 < len(text) < 16 and base in _FORMATS and not text.strip(_DIGITS_OF[base]):
+        return Some(int(text, base))
     _check_base(base, "from_base")
     text = text.strip(WHITE_SPACE)
     digits = text[1:] if text[:1] in ("+", "-") else text

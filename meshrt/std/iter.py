@@ -8,12 +8,10 @@ enough pulls no more.
 
 from __future__ import annotations
 
-import sys
-
 from meshrt.library import mesh
 from meshrt.values import NONE, List, Panic, Some, Variant, wrap
 from meshrt.values.iter import Iter, cursor_of, depth_of
-from meshrt.values.pieces import PIECE
+from meshrt.values.unboxed import float_sum
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -21,9 +19,6 @@ if TYPE_CHECKING:
     from typing import Any
 
 __mesh_preemptible__ = True
-
-# Later, Python's `sum` corrects what is lost by rounding.
-_ADDS_IN_ORDER = sys.version_info < (3, 12)
 
 
 @mesh("Iter.from", "(C) -> Iter<T> where C: Iterable<T>")
@@ -175,9 +170,7 @@ def total(source: Any) -> Any:
 
 def total_float(source: Any) -> Any:
     """`Iter.sum` where the elements are known to be Floats: 0.0 if there are none."""
-    if source.__class__ is List and _ADDS_IN_ORDER and len(source) <= PIECE:
-        return sum(source.to_python(), 0.0)
-    return _sum(source, 0.0)
+    return float_sum(source.to_python()) if source.__class__ is List else _sum(source, 0.0)
 
 
 def total_of(source: Any, zero: Any) -> Any:

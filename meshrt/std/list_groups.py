@@ -29,14 +29,19 @@ def frequencies(items: List) -> Map:
     """
     values = items.to_python()
     if are_plain(values):
-        counts: dict[Any, int] = {}
-        for piece in (values,) if len(values) <= PIECE else _pieces(values, PIECE):
-            _count_elements(counts, piece)
-        return Map(counts)
+        return Map(frequencies_of(values))
     result = Map()
     for item in values:
         result = result.put_owned(item, result.get(item, 0) + 1)
     return result
+
+
+def frequencies_of(values: list[Any]) -> dict[Any, int]:
+    """How often each of some plain keys occurs."""
+    counts: dict[Any, int] = {}
+    for piece in (values,) if len(values) <= PIECE else _pieces(values, PIECE):
+        _count_elements(counts, piece)
+    return counts
 
 
 @mesh("List.group_by", "(List<T>, (T) -> K) -> Map<K, List<T>>")

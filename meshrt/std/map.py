@@ -174,8 +174,9 @@ def merge_with(entries: Map, others: Map, function: Callable[[Any, Any], Any]) -
     """
     merged = entries
     for key, value in others.pairs():
-        before = entries.get(key, ABSENT)
-        merged = merged.put(key, value if before is ABSENT else function(before, value))
+        before = merged.get(key, ABSENT)
+        both = value if before is ABSENT else function(before, value)
+        merged = merged.put_owned(key, both)
     return merged
 
 

@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 import math
+from math import cos as math_cos
+from math import log as math_log
 from math import nan, sqrt
+from math import sin as math_sin
 
 from meshrt.library import mesh, mesh_value
 from meshrt.values import INT_MIN, Panic, display, truncate
@@ -154,7 +157,7 @@ def exponential(number: float) -> float:
         return math.inf
 
 
-def _no_logarithm(number: float) -> float:
+def no_logarithm(number: float) -> float:
     """Of 0, and of what is negative, where Python raises."""
     return nan if number else -math.inf
 
@@ -165,7 +168,7 @@ def log(number: float) -> float:
 
     Example: Math.log(1.0) == 0.0
     """
-    return math.log(number) if number > 0.0 else _no_logarithm(number)
+    return math_log(number) if number > 0.0 else no_logarithm(number)
 
 
 @mesh("Math.log2", "(Float) -> Float")
@@ -174,7 +177,7 @@ def log2(number: float) -> float:
 
     Example: Math.log2(1024.0) == 10.0
     """
-    return math.log2(number) if number > 0.0 else _no_logarithm(number)
+    return math.log2(number) if number > 0.0 else no_logarithm(number)
 
 
 @mesh("Math.log10", "(Float) -> Float")
@@ -183,7 +186,7 @@ def log10(number: float) -> float:
 
     Example: Math.log10(1000.0) == 3.0
     """
-    return math.log10(number) if number > 0.0 else _no_logarithm(number)
+    return math.log10(number) if number > 0.0 else no_logarithm(number)
 
 
 @mesh("Math.sin", "(Float) -> Float")
@@ -192,7 +195,7 @@ def sin(angle: float) -> float:
 
     Example: Math.sin(Math.pi / 2.0) == 1.0
     """
-    return math.sin(angle) if math.isfinite(angle) else math.nan
+    return math_sin(angle) if angle - angle == 0.0 else nan
 
 
 @mesh("Math.cos", "(Float) -> Float")
@@ -201,7 +204,7 @@ def cos(angle: float) -> float:
 
     Example: Math.cos(Math.pi) == -1.0
     """
-    return math.cos(angle) if math.isfinite(angle) else math.nan
+    return math_cos(angle) if angle - angle == 0.0 else nan
 
 
 @mesh("Math.tan", "(Float) -> Float")

@@ -170,7 +170,7 @@ class Struct(_Composite):
         if "mesh_fields" not in cls.__dict__:
             cls.mesh_fields = slots
         if cls.mesh_plain:
-            compare_plainly(cls, attrgetter(*slots))
+            compare_plainly(cls, slots)
             if {"Eq", "Hash"} <= cls.mesh_derives:
                 PLAIN.add(cls)
         cls.mesh_display_layout = _display_layout(cls.mesh_name, len(slots))

@@ -93,6 +93,8 @@ def _key(value: Any, depth: int) -> Any:
         first = parts[0].__class__ if parts else int
         if first in _LEAVES or (first is float and not isnan(sum(parts))):
             return parts
+        if first is tuple and is_plain(parts[0]):
+            return parts
         if depth < _DEPTH:
             raise _NoKey
     elif issubclass(cls, Struct) and cls.mesh_order is None:

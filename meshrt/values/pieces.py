@@ -34,9 +34,13 @@ def listed(items: Iterable[Any], length: int) -> list[Any]:
 
 def mapped(pairs: Iterable[tuple[Any, Any]], length: int) -> dict[Any, Any]:
     """`dict(pairs)`; there are `length` of them."""
-    if length <= 2 * PIECE:
-        return dict(pairs)
-    result: dict[Any, Any] = {}
+    return dict(pairs) if length <= 2 * PIECE else updated({}, pairs, length)
+
+
+def updated(
+    result: dict[Any, Any], pairs: Iterable[tuple[Any, Any]], length: int
+) -> dict[Any, Any]:
+    """`result` after `result.update(pairs)`; there are `length` of them."""
     left = iter(pairs)
     for _ in range(0, length, PIECE):
         result.update(islice(left, PIECE))

@@ -3,13 +3,39 @@ this code runs: so this module does not allow pre-emption."""
 
 from __future__ import annotations
 
+from _operator import attrgetter
+
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Callable
     from typing import Any
 
 
-def compare_plainly(cls: Any, fields: Callable[[Any], object]) -> None:
-    """Let the values of a class be equal, and hashed, by what `fields` gives."""
-    cls.__eq__ = lambda self, other: other.__class__ is cls and fields(self) == fields(other)
-    cls.__hash__ = lambda self: hash(fields(self))
+def compare_plainly(cls: Any, slots: tuple[str, ...]) -> None:
+    """Let the values of a class be equal, and hashed, by what is in some slots."""
+    if len(slots) not in (2, 3):
+        fields = attrgetter(*slots)
+        cls.__eq__ = lambda self, other: other.__class__ is cls and fields(self) == fields(other)
+        cls.__hash__ = lambda self: hash(fields(self))
+        return
+    # Most such keys are places. To name the slots takes half the time of `attrgetter`; and to rename them in code
+    # that is there, a hundredth of the time of compiling.
+    names = dict(zip("abc", slots, strict=False))
+    cls.__eq__, cls.__hash__ = methods = _of_two(cls) if len(slots) == 2 else _of_three(cls)
+    for method in methods:
+        code = method.__code__
+        method.__code__ = code.replace(co_names=tuple(names.get(n, n) for n in code.co_names))
+
+
+def _of_two(cls: Any) -> tuple[Any, Any]:
+    def equal(self: Any, other: Any) -> Any:
+        return other.__class__ is cls and self.a == other.a and self.b == other.b
+
+    return equal, lambda self: hash((self.a, self.b))
+
+
+def _of_three(cls: Any) -> tuple[Any, Any]:
+    def equal(self: Any, other: Any) -> Any:
+        is_same_class = other.__class__ is cls
+        return is_same_class and self.a == other.a and self.b == other.b and self.c == other.c
+
+    return equal, lambda self: hash((self.a, self.b, self.c))

@@ -47,12 +47,13 @@ def by_plain_keys(values: list[Any], keys: list[Any]) -> list[Any]:
 def place_of(choose: Callable[[Any], Any], values: list[Any]) -> int:
     """Where the first of the least values is if `choose` is `min`, of the greatest if it is `max`. There are
     values; NaN is passed over."""
+    if values[0].__class__ is float:
+        # Python passes over a NaN too, unless that comes first.
+        numbers = values if values[0] == values[0] else [n for n in values if n == n]
+        return values.index(choose(numbers)) if numbers else 0
     keys = in_c_order(values)
     if keys is not None:
         return keys.index(choose(keys))
-    if values[0].__class__ is float:
-        numbers = [value for value in values if value == value]
-        return values.index(choose(numbers)) if numbers else 0
     sign = -1 if choose is min else 1
     best = 0
     for place, value in enumerate(values):

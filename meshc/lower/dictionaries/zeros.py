@@ -8,6 +8,7 @@ import ast
 
 from meshc.lower.core import Lowerer
 from meshc.lower.dictionaries.parameters import zero
+from meshc.lower.library_bodies import python_list
 from meshc.syntax import tree
 from meshc.types.constraints.columns import ANY, shape
 from meshc.types.constraints.traits import GIVING_ZERO
@@ -30,7 +31,9 @@ def by_result_value(f: Lowerer, name: str, node: tree.Expr) -> ast.expr | None:
     if name not in GIVING_ZERO or not isinstance(type_, TFun):
         return None
     names = [f.names.claim(f"arg{at + 1}") for at in range(len(type_.params))]
-    made = by_result_type(f, name, [f.py.name(each) for each in names], type_.result)
+    values = [f.py.name(each) for each in names]
+    f.module.value_types.update(zip(values, type_.params, strict=True))
+    made = by_result_type(f, name, values, type_.result)
     return f.py.lambda_(f.py.arguments(names), made) if made is not None else None
 
 
@@ -63,5 +66,9 @@ def _sum(f: Lowerer, values: list[ast.expr], type_: Type | None) -> ast.expr | N
         return f.py.call(total, [*values, start])
     if start is None or not isinstance(start.value, float):  # type: ignore[attr-defined]
         return None
+    if f.type_name(values[0]) == "List":
+        return f.py.call(
+            f.runtime("meshrt.values.unboxed", "float_sum"), [python_list(f, values[0])]
+        )
     total = f.module.names.import_name("meshrt.std.iter", "total_float", "Iter_sum_float")
     return f.py.call(total, values)

@@ -34,7 +34,7 @@ from meshc.lower.expressions.literals import map_of
 from meshc.lower.foreign.names import runtime
 from meshc.lower.json.decoders import static_call
 from meshc.lower.json.encoders import ENCODING, encoding_call
-from meshc.lower.library_bodies import only_lists, written_out
+from meshc.lower.library_bodies import written_out
 from meshc.lower.loops.fresh_values import is_only_made
 from meshc.lower.loops.items import item_at
 from meshc.lower.loops.library_loops import inline_call
@@ -75,7 +75,7 @@ def call(f: Lowerer, node: tree.Call, out: Statements) -> ast.expr:
     route = f.module.typed.clustered_routes.get(node)
     if route is not None:
         return _clustered_route(f, node, route, out)
-    return _invoke(f, node, node.callee, list(node.args), node.keywords, out)
+    return f.noted(_invoke(f, node, node.callee, list(node.args), node.keywords, out), node)
 
 
 @into_rule(tree.Call)
@@ -97,7 +97,7 @@ def pipe(f: Lowerer, node: tree.Pipe, out: Statements) -> ast.expr:
     for i, stage in enumerate(reversed(stages), 1):
         before = f.py.at(stage.op_span)
         callee, args, keywords = _piped(f, stage, value, out)
-        value = _invoke(f, stage, callee, args, keywords, out)
+        value = f.noted(_invoke(f, stage, callee, args, keywords, out), stage)
         if stage is not node and stage in f.module.typed.bodies:
             value = f.py.attribute(value, "body")
         else:
@@ -298,10 +298,7 @@ def _invoke(
             return distinct(f, written, f.type_of(node))
     values += dictionaries_of(f, callee)
     colour = suspends(f, ref)
-    result = apply(f, target(f, ref), values, colour, takes_me=colour or isinstance(ref, ActorRef))
-    if isinstance(ref, LibraryRef) and only_lists(ref.function, values):
-        f.module.library_calls[result] = (ref.function, values)
-    return result
+    return apply(f, target(f, ref), values, colour, takes_me=colour or isinstance(ref, ActorRef))
 
 
 def _item_of_literal(

@@ -22,6 +22,7 @@ from meshc.lower.matching.decision_tree import Arm
 from meshc.lower.matching.one_by_one import take_apart
 from meshc.lower.python.expressions import contains_walrus, contains_yield
 from meshc.lower.python.outcomes import ERR, NONE, OK, SOME
+from meshc.lower.python.rewriting import assigned
 from meshc.syntax import tree
 from meshc.syntax.walk import below, children
 from meshc.types.terms.term import UNIT, TVar
@@ -198,8 +199,9 @@ def for_(f: Lowerer, node: tree.For, dest: Destination, out: Statements) -> None
         item = f.temporary("item")
         inner = f.block_statements(node.body, Assign(item))
         append = f.py.attribute(f.py.name(acc), "append")
-        if len(inner) == 1 and isinstance(inner[0], ast.Assign):
-            inner = [f.py.expression(f.py.call(append, [inner[0].value]))]
+        last = assigned(inner[-1]) if inner else None
+        if last is not None and last[0] == item:
+            inner[-1] = f.py.expression(f.py.call(append, [last[1]]))
         elif not inner or not isinstance(inner[-1], ast.Break | ast.Continue | ast.Return):
             inner.append(f.py.expression(f.py.call(append, [f.py.name(item)])))
     body = [*body, f.py.if_(skip, inner)] if skip is not None else [*body, *inner]

@@ -27,12 +27,10 @@ from meshc.lower.dictionaries.references import suspending
 from meshc.lower.expressions.control import is_plain
 from meshc.lower.expressions.parameter_names import parameter_name
 from meshc.lower.loops.cycles import cycle_name, cycles, joined
-from meshc.lower.loops.direct_items import with_direct_items
-from meshc.lower.loops.indexed_lists import with_buffers
+from meshc.lower.loops.extensions import with_extensions
 from meshc.lower.loops.overflow_statements import checks_as_statements
 from meshc.lower.loops.own_structs import structs_of
 from meshc.lower.loops.own_tables import plain_tables
-from meshc.lower.loops.plain_lists import lists_as_python
 from meshc.lower.loops.repeated_checks import repeated_checks_once
 from meshc.lower.loops.tail_calls import as_loop
 from meshc.lower.matching.choices import choose
@@ -394,8 +392,7 @@ def _define(
         if not isinstance(body[-1], ast.Return | ast.Continue | ast.Raise | ast.If):
             body.append(py.return_(None))
         body = checks_as_statements(py, as_loop(f, body))
-    body = with_buffers(f, params, lists_as_python(f, body))
-    body = prologue + with_direct_items(f, body)
+    body = prologue + with_extensions(py, body)
     if f.suspends:
         body = as_generator(py, body)
     leading = ["me"] if f.has_me else []

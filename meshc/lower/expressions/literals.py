@@ -74,8 +74,9 @@ def text(f: Lowerer, value: ast.expr, kind: str | None) -> ast.expr:
         return value
     if kind == "Bool":
         return py.choose(value, py.constant("true"), py.constant("false"))
-    helper = "float_text" if kind == "Float" else "display"
-    return py.call(f.runtime("meshrt.values", helper), [value])
+    if kind == "Float":
+        return py.call(f.runtime("meshrt.values", "float_text"), [value])
+    return f.inspected("display", [value], kind)
 
 
 @value_rule(tree.Tuple)
@@ -97,7 +98,7 @@ def map_(f: Lowerer, node: tree.Map, out: Statements) -> ast.expr:
     if flat and f.is_keyed(node):
         entries = ast.Dict([*flat[::2]], flat[1::2], **f.py.place)
         return f.py.call(f.runtime("meshrt.values.map", "Map"), [entries])
-    return map_of(f, list(zip(flat[::2], flat[1::2], strict=True)))
+    return f.noted(map_of(f, list(zip(flat[::2], flat[1::2], strict=True))), node)
 
 
 def map_of(f: Lowerer, pairs: list[tuple[ast.expr, ast.expr]]) -> ast.expr:

@@ -33,7 +33,7 @@ from meshc.lower.loops.lent_lists import is_empty_list
 from meshc.lower.loops.overflow_statements import compared
 from meshc.lower.python.expressions import is_quiet, is_stable, is_unnoticed
 from meshc.lower.python.outcomes import SOME
-from meshc.lower.python.plain_types import is_plain_key, is_plain_type
+from meshc.lower.python.plain_types import has_python_equality, is_plain_key, is_plain_type
 from meshc.lower.python.rewriting import as_python
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import tail_callees
@@ -159,13 +159,13 @@ def _comparison(
     if op in _EQUALITY:
         if kind == "Float" and op == "!=":
             return py.call(f.runtime("meshrt.values", "not_equal_float"), [left, right])
-        if kind in _PYTHON_EQUAL or is_plain_key(f.type_of(left), f.module.effects.modules):
+        if is_empty_list(f, right) and isinstance(left, ast.Name):
+            return py.compare(py.attribute(left, "start"), op, py.attribute(left, "stop"))
+        if kind in _PYTHON_EQUAL or has_python_equality(f.type_of(left), f.module.effects.modules):
             return py.compare(left, op, right)
         if kind in ("Option", "Result") and _has_plain_payloads(f, left):
             return _equal_outcomes(f, op, left, right)
-        if is_empty_list(f, right) and isinstance(left, ast.Name):
-            return py.compare(py.attribute(left, "start"), op, py.attribute(left, "stop"))
-        same = py.call(f.runtime("meshrt.values", "equal"), [left, right])
+        same = f.inspected("equal", [left, right], kind)
         return same if op == "==" else py.not_(same)
     if kind == "Float":
         return py.compare_floats(left, op, right)
@@ -177,7 +177,7 @@ def _comparison(
         pair = [left, right]
         f.save(pair, out)
         left, right = pair[1], pair[0]
-    before = py.call(f.runtime("meshrt.values", "less"), [left, right])
+    before = f.inspected("less", [left, right], kind)
     return before if op in ("<", ">") else py.not_(before)
 
 

@@ -122,7 +122,7 @@ def _select(
     tests, bodies = _tests(f, node.arms, message, arm, dest)
     none = py.constant(None)
     first = py.assign(passed, py.call(_me(f, "pass_over"), [py.name(message)]))
-    another = py.expression(py.method(py.name(passed), "append", [py.name(message)]))
+    another = py.change(py.name(passed), "append", [py.name(message)])
     out.append(py.assign(passed, none))
     loop: Statements = [
         py.if_(_me(f, "mailbox"), take, [_waiting(f), *wait]),

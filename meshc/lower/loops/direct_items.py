@@ -10,14 +10,28 @@ from __future__ import annotations
 import ast
 from collections.abc import Callable
 
-from meshc.lower.core import Lowerer
+from meshc.lower.core import Lowerer, ModuleContext
+from meshc.lower.loops.indexed_lists import with_buffers
 from meshc.lower.loops.items import item_at
-from meshc.lower.python.expressions import is_stable, is_unnoticed
+from meshc.lower.python.expressions import all_names, is_stable, is_unnoticed
 from meshc.lower.python.rewriting import Statements, all_rewritten, is_name, replace, rewritten
+from meshc.lower.python.walking import walk
 
 
-def with_direct_items(f: Lowerer, body: Statements) -> Statements:
-    """The statements of a function with such lists. It comes last, since others look for the calls."""
+def ask_directly(module: ModuleContext, body: Statements) -> None:
+    """Give the functions among the statements of a module such bodies. It comes late, since others look for the
+    calls."""
+    askers = {module.names.imports.get(("meshrt.std.list", n)) for n in ("head", "last", "get")}
+    for outer in body:
+        if isinstance(outer, ast.FunctionDef) and not askers.isdisjoint(all_names(outer)):
+            f = module.reopened(outer)
+            for node in walk(outer):
+                if isinstance(node, ast.FunctionDef):
+                    params = [arg.arg for arg in node.args.args]
+                    node.body = _with_direct_items(f, with_buffers(f, params, node.body))
+
+
+def _with_direct_items(f: Lowerer, body: Statements) -> Statements:
     imports = f.module.names.imports
     head, last, get = (imports.get(("meshrt.std.list", n)) for n in ("head", "last", "get"))
 
@@ -38,6 +52,12 @@ def with_direct_items(f: Lowerer, body: Statements) -> Statements:
         return ast.IfExp(**{**vars(node), **parts})
 
     def ends(node: ast.AST) -> ast.AST | None:
+        if isinstance(node, ast.FunctionDef):
+            return node
+        if isinstance(node, ast.Lambda):
+            # It stays the same node, by which it is known whether it travels.
+            node.body = rewritten(node.body, ends)
+            return node
         for name in (head, last):
             known = unless_missing(node, name, ends)
             if known is not None:

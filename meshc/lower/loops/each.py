@@ -1,5 +1,5 @@
 """Which functions a loop can do with each element without a call of a function value: closures that are
-written out, functions of the library of one expression, and the program's own. Short ones of these stand in
+written out or in a variable, functions of the library of one expression, and the program's own. Short ones of these stand in
 the loop with their bodies."""
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from meshc.lower.python.nodes import Names
 from meshc.lower.python.rewriting import is_name
 from meshc.syntax import tree
 from meshc.syntax.walk import below, children
-from meshc.types.environment.refs import FunctionRef, LibraryRef, TraitRef
+from meshc.types.environment.refs import FunctionRef, LibraryRef, LocalRef, TraitRef
 
 # So many closures and loops may be one inside another in what stands in a loop, and so many named functions.
 _DEEPEST = 5
@@ -71,8 +71,13 @@ def each(f: Lowerer, function: tree.Expr | ast.expr, count: int) -> Each | None:
         clause = _short(f, ref)
         written = _written(f, clause, count) if clause is not None else None
         if written is not None:
+            f.module.stood_in.add(f.module.own.names["fn", ref.name, ref.arity])
             return written._replace(named=True)
         return Each(patterns, lambda values: f.py.call(target(f, ref), values))
+    if isinstance(ref, LocalRef) and not f.passed(function):
+        value = f.value(function, [])
+        if isinstance(value, ast.Name):
+            return Each(patterns, lambda values: f.py.call(value, values))
     return None
 
 

@@ -17,7 +17,6 @@ from collections.abc import Collection, Iterator
 
 from meshc.lower.core import Lowerer
 from meshc.lower.loops.items import item_at
-from meshc.lower.python.nodes import BUFFER, LOAD
 from meshc.lower.python.rewriting import Statements, replace, rewritten, stored_names
 from meshc.lower.python.walking import parts_of, walk
 
@@ -117,7 +116,7 @@ def _with_buffer(
     before = py.beside(loop)
     given = py.name(name)
     begin, stop = py.attribute(given, "start"), py.attribute(given, "stop")
-    parts = [BUFFER(given, "items", LOAD, **py.place), begin, py.binary(stop, "-", begin)]
+    parts = [py.attribute(given, "items"), begin, py.binary(stop, "-", begin)]
     made = py.assign_many([items, start, size], parts)
     py.back(before)
     return made, rewritten(loop, rule)

@@ -14,6 +14,7 @@ from collections.abc import Callable
 
 from meshc.lower.core import Lowerer
 from meshc.lower.loops.overflow_statements import unchecked
+from meshc.lower.python.expressions import is_stable
 from meshc.ranges.intervals import FULL
 
 
@@ -34,7 +35,7 @@ def item_at(
     exact = unchecked(index)
     if exact is not index:
         low, high = FULL
-    if low == high >= 0:
+    if low == high >= 0 and is_stable(index):
         return py.choose(py.compare(size, ">", index), item(index), otherwise(index))
     tests = [(">=", py.constant(0))] if low < 0 else []
     if not (isinstance(size, ast.Constant) and isinstance(size.value, int) and high < size.value):

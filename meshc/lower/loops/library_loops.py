@@ -13,11 +13,11 @@ from collections.abc import Sequence
 from functools import partial
 
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.library_bodies import gone_through, gone_through_whole, opened
+from meshc.lower.library_bodies import gone_through, gone_through_whole, opened, python_list
 from meshc.lower.loops.each import Each, Scope, again, each, only_value
 from meshc.lower.loops.fresh_values import is_only_made, is_struct_literal
 from meshc.lower.loops.library_keys import WITH_KEYS, with_keys
-from meshc.lower.loops.library_outcomes import CHAINED, chained, extreme, search
+from meshc.lower.loops.library_outcomes import CHAINED, chained, extreme, first_found, search
 from meshc.lower.loops.own_lists import own_list
 from meshc.lower.loops.own_structs import (
     Apart,
@@ -40,7 +40,7 @@ from meshc.types.terms.term import Type
 _PARAMETERS = {
     **dict.fromkeys(("List.map", "List.filter", "List.flat_map", "Range.map", "Range.filter"), 1),
     **dict.fromkeys(("map", "filter", "List.count", "List.filter_map", "List.find_index"), 1),
-    "List.partition": 1,
+    **dict.fromkeys(("List.partition", "List.find_map"), 1),
     **dict.fromkeys(("List.any", "List.all", "List.find", "Iter.any", "Iter.all", "Iter.find"), 1),
     **dict.fromkeys(("List.reduce", "Iter.reduce", "reduce"), 2),
 }
@@ -73,6 +73,8 @@ def inline_call(
         and f.type_name(args[0]) == "Range"
     ):
         return f.adopted(f.py.call("list", [gone_through(f, f.value(args[0], out))]))
+    if name in ("List.flatten", "List.unzip") and f.module.inlining:
+        return (_flatten if name == "List.flatten" else _unzip)(f, f.value(args[0], out), out)
     if name == "Map.update" and len(args) == 4:
         return _update(f, args, out)
     if name == "Map.filter" and len(args) == 2:
@@ -99,6 +101,8 @@ def inline_call(
             return _partition(f, items, function, out)
         case "filter_map":
             return _filter_map(f, items, function, out)
+        case "find_map":
+            return first_found(f, items, function, out)
         case "any" | "all" | "find" | "find_index" as question:
             return search(f, question, items, function, type_, out)
     return _map(f, items, function, out, flat=name == "List.flat_map")
@@ -148,6 +152,24 @@ def _map(f: Lowerer, items: ast.expr, function: Each, out: Statements, *, flat: 
     return f.adopted(source.comprehension(f.py, value, scope.names[-1], (), inner))
 
 
+def _flatten(f: Lowerer, lists: ast.expr, out: Statements) -> ast.expr:
+    py = f.py
+    source = source_of(f, lists, tree.PWildcard(tree.Span(0, 0)), out, in_list=False)
+    flat = f.temporary("items")
+    inner = source.made or source.item or py.name(f.temporary("item"))
+    names = inner.id if isinstance(inner, ast.Name) else ""
+    extend = py.change(py.name(flat), "extend", [python_list(f, inner)])
+    out += [py.assign(flat, py.list_([])), source._replace(made=None).loop(py, names, [extend])]
+    return f.adopted(py.name(flat))
+
+
+def _unzip(f: Lowerer, pairs: ast.expr, out: Statements) -> ast.expr:
+    py = f.py
+    both, pair = f.saved(python_list(f, pairs), out, "pairs"), f.temporary("pair")
+    halves = (py.comprehension(py.component(py.name(pair), at), pair, both, []) for at in (0, 1))
+    return py.tuple_([*map(f.adopted, halves)])
+
+
 def _mapped(f: Lowerer, out: Statements, items: ast.expr, function: Each) -> ast.expr:
     """The Python list of what a function makes of the items of another."""
     return as_python(_map(f, f.adopted(items), function, out, flat=False))
@@ -181,7 +203,7 @@ def _partition(f: Lowerer, items: ast.expr, function: Each, out: Statements) -> 
     body, test = (body, py.name(holds)) if test is None else ([], test)
     lists = [f.temporary("chosen"), f.temporary("others")]
     item = again(f, scope.names[-1])
-    branches = ([py.expression(py.method(py.name(name), "append", [item]))] for name in lists)
+    branches = ([py.change(py.name(name), "append", [item])] for name in lists)
     out += [py.assign(name, py.list_([])) for name in lists]
     out.append(source.loop(py, scope.names[-1], [*body, py.if_(test, *branches)]))
     return py.tuple_([f.adopted(py.name(name)) for name in lists])
@@ -379,9 +401,7 @@ def _collect(
     if last is not None and is_name(item, last[0]):
         body, item = body[:-1], last[1]
     method = "extend" if flat else "append"
-    append: ast.stmt = py.expression(
-        py.method(py.name(items), method, [gone_through_whole(f, item) if flat else item])
-    )
+    append = py.change(py.name(items), method, [gone_through_whole(f, item) if flat else item])
     if condition is not None:
         append = py.if_(condition, [append])
     body = [*body, append]

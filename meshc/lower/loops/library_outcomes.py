@@ -81,14 +81,32 @@ def search(
     return py.name(found)
 
 
+def first_found(f: Lowerer, items: ast.expr, function: Each, out: Statements) -> ast.expr:
+    """`find_map`: a loop that ends when the function gives something."""
+    py = f.py
+    items = gone_through(f, items)
+    scope = Scope(f, function, Source())
+    found = f.temporary("found")
+    body = scope.body(found)
+    scope.leave()
+    nothing = made(f, _NOTHING)
+    body.append(py.if_(py.compare(py.name(found), "is not", nothing), [py.break_()]))
+    out += [py.assign(found, nothing), py.for_(scope.names[0], items, body)]
+    return py.name(found)
+
+
 def extreme(
     f: Lowerer, which: str, operand: tree.Expr | ast.expr, type_: Type | None, out: Statements
-) -> ast.expr | None:
-    """`min` or `max` of a list, if Python's own will do."""
-    if not (isinstance(type_, TCon) and type_.args and is_plain_type(type_.args[0], ordered=True)):
-        return None
+) -> ast.expr:
+    """`min` or `max` of a list."""
+    py = f.py
     first, named = f.named(python_list(f, f.value(operand, out)), "items")
-    found = made(f, Variant("Some", f.py.call(which, [named])))
+    if isinstance(type_, TCon) and type_.args and is_plain_type(type_.args[0], ordered=True):
+        best = py.call(which, [named])
+    else:
+        place = py.call(f.runtime("meshrt.values.sorting", "place_of"), [py.name(which), named])
+        best = py.subscript(named, place)
+    found = made(f, Variant("Some", best))
     return distinct(f, EITHER(first, found, made(f, _NOTHING), **f.py.place), type_)
 
 

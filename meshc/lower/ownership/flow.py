@@ -37,7 +37,7 @@ from meshc.lower.ownership.vocabulary import (
     key_of,
 )
 from meshc.lower.python.expressions import loaded_names
-from meshc.lower.python.nodes import BUFFER, COMPONENT, ENTRY, KEYED, METHOD, Field
+from meshc.lower.python.nodes import COMPONENT, ENTRY, KEYED, METHOD, Field
 from meshc.lower.python.outcomes import succeeds, tested
 from meshc.lower.python.rewriting import is_name, stored_names
 from meshc.lower.python.walking import parts_of, walk
@@ -379,7 +379,7 @@ class _Builder:
             if label is not None:
                 return path and (*path, label)
             self._look(path)
-        elif is_item or isinstance(node, BUFFER) or is_of_runtime(node, *FACTS):
+        elif is_item or is_of_runtime(node, *FACTS):
             self._look(path)
         else:
             self._take(None, path)

@@ -213,9 +213,12 @@ class _Writer:
             if _slot(self._copies.get(getattr(value, "id", ""), value), donor) != slot
         ]
         while changes and not any(_reads(value, donor, changes[0][0]) for _, value in changes[1:]):
-            out += self._checked(py.assign_attribute(own, *changes.pop(0)))
+            slot, value = changes.pop(0)
+            out += self._checked(
+                ast.Assign([py.field(own, slot, made.owner, STORE)], value, **py.place)
+            )
         if changes:
-            slots: list[ast.expr] = [ast.Attribute(own, s, STORE, **py.place) for s, _ in changes]
+            slots = [py.field(own, slot, made.owner, STORE) for slot, _ in changes]
             together = py.tuple_([value for _, value in changes])
             out.append(ast.Assign([ast.Tuple(slots, STORE, **py.place)], together, **py.place))
         return own

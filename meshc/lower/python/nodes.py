@@ -52,12 +52,12 @@ KEY_NOT_IN: type[ast.NotIn] = type("NotIn", (ast.NotIn,), {})
 MATCHED: type[ast.Attribute] = type("Attribute", (METHOD,), {})
 """`tail` or `drop` of a list that is known to be long enough."""
 
-BUFFER: type[ast.Attribute] = type("Attribute", (ast.Attribute,), {})
-"""The `items` of a list, for code that mentions the list itself wherever it reads them."""
-
 ENTRY: type[ast.Subscript] = type("Subscript", (ast.Subscript,), {})
 KEYED_ENTRY: type[ast.Subscript] = type("Subscript", (ENTRY,), {})
 """The value of a map under a key; under one that C code compares."""
+
+INSPECTING: type[ast.Name] = type("Name", (ast.Name,), {})
+"""A function that shows or compares all kinds of values, called with lists, maps or sets."""
 
 COMPONENT: type[ast.Subscript] = type("Subscript", (ast.Subscript,), {})
 """A part of a tuple."""
@@ -137,8 +137,10 @@ class Python:
     def attribute(self, value: ast.expr, name: str) -> ast.expr:
         return ast.Attribute(value, name, LOAD, **self.place)
 
-    def field(self, value: ast.expr, slot: str, owner: Owner | None) -> ast.expr:
-        return _field_of(owner)(value, slot, LOAD, **self.place)
+    def field(
+        self, value: ast.expr, slot: str, owner: Owner | None, ctx: ast.expr_context = LOAD
+    ) -> ast.expr:
+        return _field_of(owner)(value, slot, ctx, **self.place)
 
     def rest(self, items: ast.expr, gone: int) -> ast.expr:
         """A list without its first items, which a pattern has found there."""

@@ -52,3 +52,16 @@ def is_plain_key(type_: Type | None, modules: Mapping[str, TypedModule]) -> bool
     return (
         isinstance(info, StructInfo) and has_plain_fields(info) and {"Eq", "Hash"} <= info.derives
     )
+
+
+def has_python_equality(type_: Type | None, modules: Mapping[str, TypedModule]) -> bool:
+    """Whether Python's `==` is right for a type, also where its collections are Python's own."""
+    match type_:
+        case TTuple(items) if items:
+            return all(has_python_equality(item, modules) for item in items)
+        case TCon("List", [item], None):
+            return has_python_equality(item, modules)
+        case TCon("Map" | "Set", [key, *values], None):
+            are_equal = all(has_python_equality(value, modules) for value in values)
+            return are_equal and is_plain_key(key, modules)
+    return is_plain_key(type_, modules)

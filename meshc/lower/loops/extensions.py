@@ -1,0 +1,48 @@
+"""A loop that only adds to a list or queue of Python's is one call:
+
+for node in fresh:              queue.extend(fresh)
+    queue.append(node)
+"""
+
+from __future__ import annotations
+
+import ast
+
+from meshc.lower.python.nodes import CHANGING, Python
+from meshc.lower.python.rewriting import Statements, as_python, is_name, mentions, replace
+
+
+def with_extensions(py: Python, body: Statements) -> Statements:
+    """The statements with such calls."""
+    out: Statements = []
+    for statement in body:
+        if isinstance(statement, ast.If | ast.For | ast.While):
+            inner = {
+                name: with_extensions(py, getattr(statement, name)) for name in ("body", "orelse")
+            }
+            if inner["body"] != statement.body or inner["orelse"] != statement.orelse:
+                statement = replace(statement, **inner)
+            if isinstance(statement, ast.For):
+                statement = _extension(py, statement) or statement
+        out.append(statement)
+    return out
+
+
+def _extension(py: Python, loop: ast.For) -> ast.stmt | None:
+    [first, *others] = loop.body
+    call = first.value if isinstance(first, ast.Expr) else None
+    if others or loop.orelse or not isinstance(call, ast.Call):
+        return None
+    function, target = call.func, loop.target
+    if not (isinstance(function, CHANGING) and function.attr == "append"):
+        return None
+    if not (
+        isinstance(target, ast.Name) and len(call.args) == 1 and is_name(call.args[0], target.id)
+    ):
+        return None
+    if not isinstance(function.value, ast.Name) or mentions(loop.iter, function.value.id):
+        return None
+    before = py.beside(loop)
+    made = py.change(function.value, "extend", [as_python(loop.iter)])
+    py.back(before)
+    return made
