@@ -11,8 +11,9 @@ from __future__ import annotations
 import ast
 import linecache
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from functools import cache
+from operator import eq, gt, lt
 from types import FunctionType
 from typing import Any, NamedTuple
 
@@ -61,6 +62,8 @@ _LONGEST = 26
 _ORDERS = {type_: FLOAT_COMPARISONS[op] for op, type_ in (
     ("<", ast.Lt), ("<=", ast.LtE), (">", ast.Gt), (">=", ast.GtE)
 )}  # fmt: skip
+
+_DECIDED: dict[type, Callable[[int, int], bool]] = {ast.Eq: eq, ast.Gt: gt, ast.Lt: lt}
 
 
 class _OutOfReach(Exception):
@@ -348,11 +351,11 @@ def _known(test: ast.AST, given: Given) -> bool | None:
     if isinstance(test, ast.Name):
         argument = given.get(test.id)
         return bool(argument.value) if isinstance(argument, ast.Constant) else None
-    if isinstance(test, ast.Compare) and isinstance(test.ops[0], ast.Gt | ast.Eq):
+    if isinstance(test, ast.Compare) and len(test.ops) == 1 and type(test.ops[0]) in _DECIDED:
         left, right = _number(test.left, given), _number(test.comparators[0], given)
         if left is None or right is None:
             return None
-        return left > right if isinstance(test.ops[0], ast.Gt) else left == right
+        return _DECIDED[type(test.ops[0])](left, right)
     if not (isinstance(test, ast.Compare) and isinstance(test.left, ast.Attribute)):
         return None
     owner, cls = test.left.value, test.comparators[0]

@@ -124,10 +124,10 @@ def _module(typed: TypedModule, effects: Effects, *, measured: bool, inlining: b
         body += _registration(module) + _declared_works(module)
     if typed.name == "Main":
         body += _start(module)
-    constants = [python.assign(alias, value) for alias, value in module.constants.values()]
     body = _without_unused(module, body)
-    change_in_place(module, [*constants, *body])
-    unbox(module, [*constants, *body])
+    change_in_place(module, [*_constants(module), *body])
+    unbox(module, [*_constants(module), *body])
+    constants = _constants(module)
     ask_directly(module, body)
     return_bare(module, [*constants, *body])
     slice_buffers(python, body)
@@ -137,6 +137,11 @@ def _module(typed: TypedModule, effects: Effects, *, measured: bool, inlining: b
     if travelling:
         head.append(python.assign("__mesh_travelling__", python.constant(travelling)))
     return ast.Module([*head, *constants, *body], [])
+
+
+def _constants(module: ModuleContext) -> Statements:
+    module.python.place = {"lineno": 1, "col_offset": 0}
+    return [module.python.assign(alias, value) for alias, value in module.constants.values()]
 
 
 def _without_unused(module: ModuleContext, body: Statements) -> Statements:

@@ -114,7 +114,8 @@ class Calls(Conditions):
             return None
         if name in RESULTS:
             return RESULTS[name]
-        if name == "Range.to_list" and values[0] is not None:
+        is_range = name == "Range.to_list" or (name == "List.collect" and _is_span(args[0]))
+        if is_range and values[0] is not None:
             return self.items_of(args[0], values[0], ELEMENTS)
         if name in INDEXED:
             self.is_position(args[1], env)
@@ -150,7 +151,7 @@ class Calls(Conditions):
             return None
         takes = TAKES[name]
         # The results of `map` are as many as the items.
-        most = ELEMENTS if name.endswith("map") and not name.endswith("flat_map") else EVENTS
+        most = ELEMENTS if name.rpartition(".")[2] == "map" else EVENTS
         items = self.items_of(args[0], values[0], most) if values[0] is not None else ANYTHING
         if takes.gives == "accumulator":
             start = contents(values[1]) if values[1] is not None else ANYTHING
@@ -269,6 +270,16 @@ def applied_function(node: tree.Call | tree.Pipe, refs: dict[tree.Node, Ref]) ->
     if isinstance(ref, LibraryRef) and ref.function.name in TAKES:
         return args[-1] if len(args) == TAKES[ref.function.name].arity else None
     return None
+
+
+def _is_span(node: tree.Expr) -> bool:
+    return isinstance(node, tree.Binary) and node.op == ".."
+
+
+def is_numbered(node: tree.Expr, refs: dict[tree.Node, Ref]) -> bool:
+    """Whether it is a list of pairs that begin with their places."""
+    ref = application(node, refs)[0] if isinstance(node, tree.Call | tree.Pipe) else None
+    return isinstance(ref, LibraryRef) and ref.function.name == "List.enumerate"
 
 
 def is_built_in(ref: object) -> bool:

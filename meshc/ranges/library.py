@@ -154,7 +154,10 @@ class Takes(NamedTuple):
 
 
 TAKES: dict[str, Takes] = {
-    **dict.fromkeys(("List.map", "map", "List.flat_map"), Takes(2, 1, "results")),
+    **dict.fromkeys(
+        ("List.map", "map", "List.flat_map", "List.filter_map", "List.find_map"),
+        Takes(2, 1, "results"),
+    ),
     **dict.fromkeys(
         (
             *("List.filter", "filter", "List.find", "List.sort_by", "List.max_by", "List.min_by"),

@@ -10,9 +10,10 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from meshc.ranges.calls import Calls, is_built_in
+from meshc.ranges.calls import Calls, is_built_in, is_numbered
 from meshc.ranges.conditions import Env, forget, is_divisible
 from meshc.ranges.full_lists import full_lists
+from meshc.ranges.intervals import SIZE
 from meshc.ranges.unknowns import ELEMENTS, EVENTS
 from meshc.ranges.values import (
     ANYTHING,
@@ -348,6 +349,8 @@ class Walk(Calls):
             inside[name] = of
         if node.pattern is not None:
             self.bind(node.pattern, of, inside)
+            if isinstance(node.pattern, tree.PTuple) and is_numbered(source, self.refs):
+                self.bind(node.pattern.items[0], Known(*SIZE), inside)
         if of.low <= of.high or not self.is_list_of_ints(source):
             runs = True
             if node.guard is not None:

@@ -153,8 +153,7 @@ def shift_left(number: int, count: int) -> int:
 
     Example: Int.shift_left(3, 4) == 48
     """
-    _check_shift(count, "shift_left")
-    return wrap(number << count) if count < _BITS else 0
+    return _no_shift(count, "left") if count < 0 else wrap(number << count) if count < 64 else 0
 
 
 @mesh("Int.shift_right", "(Int, Int) -> Int")
@@ -163,10 +162,8 @@ def shift_right(number: int, count: int) -> int:
 
     Example: Int.shift_right(-48, 4) == -3
     """
-    _check_shift(count, "shift_right")
-    return number >> count
+    return _no_shift(count, "right") if count < 0 else number >> count
 
 
-def _check_shift(count: int, function: str) -> None:
-    if count < 0:
-        raise Panic(f"Int.{function}: negative count {count}")
+def _no_shift(count: int, way: str) -> int:
+    raise Panic(f"Int.shift_{way}: negative count {count}")

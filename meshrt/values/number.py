@@ -50,6 +50,18 @@ def float_divide(a: float, b: float) -> float:
     return math.copysign(math.inf, math.copysign(1.0, a) * math.copysign(1.0, b))
 
 
+class ZeroDivisor:
+    """Stands for a Float that is zero, by which Python does not divide: `a / (b or ZeroDivisor(b))`."""
+
+    __slots__ = ("_zero",)
+
+    def __init__(self, zero: float) -> None:
+        self._zero = zero
+
+    def __rtruediv__(self, number: float) -> float:
+        return float_divide(number, self._zero)
+
+
 def float_remainder(a: float, b: float) -> float:
     """Float `a % b`, C's fmod: NaN for an infinite `a` or a zero `b`."""
     try:

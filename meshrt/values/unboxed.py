@@ -60,6 +60,12 @@ def item_appended(items: list[Any], item: Any) -> list[Any]:
     return items
 
 
+def items_appended(items: list[Any], others: list[Any]) -> list[Any]:
+    """`List.concat`, in place."""
+    items += others
+    return items
+
+
 def float_sum(numbers: list[float]) -> float:
     """`List.sum` of Floats, which are added in their order. From Python 3.12 on `sum` is more exact than that."""
     if _ADDS_IN_ORDER and len(numbers) <= PIECE:

@@ -126,11 +126,9 @@ def _link(
 def _float(f: Lowerer, link: tree.Binary, left: ast.expr, right: ast.expr) -> ast.expr:
     op = link.op
     if op == "/" and not (isinstance(link.right, tree.Float) and link.right.value):
-        divide = f.runtime("meshrt.values", "float_divide")
-        if not _is_short(left):
-            return f.py.call(divide, [left, right])
         first, by = f.named(right, "divisor")
-        return f.py.choose(first, f.py.binary(left, op, by), f.py.call(divide, [left, by]))
+        zero = f.py.call(f.runtime("meshrt.values.number", "ZeroDivisor"), [by])
+        return f.py.binary(left, op, f.py.any_of([first, zero]))
     if op == "%":
         return f.py.call(f.runtime("meshrt.values", "float_remainder"), [left, right])
     return f.py.binary(left, op, right)

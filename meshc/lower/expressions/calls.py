@@ -31,6 +31,7 @@ from meshc.lower.expressions.chains import read_first
 from meshc.lower.expressions.entries import entry_of, wire_name
 from meshc.lower.expressions.functions import is_same
 from meshc.lower.expressions.literals import map_of
+from meshc.lower.expressions.tiny_functions import body_in_place
 from meshc.lower.foreign.names import runtime
 from meshc.lower.json.decoders import static_call
 from meshc.lower.json.encoders import ENCODING, encoding_call
@@ -296,8 +297,10 @@ def _invoke(
         written = written_out(f, ref.function, values)
         if written is not None:
             return distinct(f, written, f.type_of(node))
-    values += dictionaries_of(f, callee)
     colour = suspends(f, ref)
+    if isinstance(ref, FunctionRef) and not colour and (body := body_in_place(f, ref, values)):
+        return body
+    values += dictionaries_of(f, callee)
     return apply(f, target(f, ref), values, colour, takes_me=colour or isinstance(ref, ActorRef))
 
 

@@ -282,6 +282,13 @@ class _Builder:
             return None
         return path[0] if _is_temporary(path) else self._take(self._temporary(), path)
 
+    def _values(self, nodes: Sequence[ast.expr]) -> list[str | None]:
+        """The parts of a new value. Variables may as well be read last: then others may look at them first."""
+        values: list[str | None] = [None] * len(nodes)
+        for at in sorted(range(len(nodes)), key=lambda at: isinstance(nodes[at], ast.Name)):
+            values[at] = self._value(nodes[at])
+        return values
+
     def _stored(self, node: ast.expr) -> str | None:
         """As `_value`, of what is put into a map. Numbers there would make the maps of a tree shared at paths
         without end."""
@@ -321,7 +328,7 @@ class _Builder:
                 self._assign(name, value)
                 return self._name(name)
             case ast.Tuple(items):
-                parts = {str(at): self._value(item) for at, item in enumerate(items)}
+                parts = {str(at): value for at, value in enumerate(self._values(items))}
                 return self._result(Make(None, parts))
             case ast.Dict(keys, values):
                 for pair in zip(keys, values, strict=True):
@@ -442,7 +449,8 @@ class _Builder:
             return self._result(Make(None, {VALUES: None}))
         if path is None:
             return None
-        if name in TABLE_CHANGES or name in SEQUENCE_CHANGES or name == "open":
+        # Of `concat` the longer list may as well be the second, unless the first is made longer again and again.
+        if name in TABLE_CHANGES | SEQUENCE_CHANGES or method.attr in ("concat_owned", "open"):
             return self._result(Change(None, path, None, {}, node))
         if name in MERGES and isinstance(method, KEYED):
             return self._result(Change(None, path, None, {VALUES: None}, node))
@@ -468,7 +476,7 @@ class _Builder:
         return key
 
     def _construct(self, node: ast.Call, made: Constructor) -> Path:
-        values = zip(made.labels.values(), map(self._value, node.args), strict=True)
+        values = zip(made.labels.values(), self._values(node.args), strict=True)
         parts = {label: value for label, value in values if label is not None}
         read = [
             field.value.id

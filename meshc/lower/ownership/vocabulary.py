@@ -14,7 +14,9 @@ from meshc.lower.python.walking import parts_of
 
 TABLE_CHANGES = frozenset({"add", "delete", "put", "remove"})
 MERGES = frozenset({"merge", "union"})
-SEQUENCE_CHANGES = frozenset({"append", "prepend", "push", "replaced", "rest", "tail"})
+SEQUENCE_CHANGES = frozenset(
+    {"append", "drop", "extended", "prepend", "push", "replaced", "rest", "tail"}
+)
 """Methods that give another version of a collection, also with `_owned` behind their names."""
 
 # What keeps nothing of a collection but keys, or items of a list. `pop` is that of a loop's own dict.

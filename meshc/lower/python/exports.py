@@ -25,7 +25,7 @@ name)`, `("init", service)`, `("messages", service)`, `("handler", service, clie
 RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
     "meshrt.values": (
         "ABSENT", "Atom", "EMPTY_LIST", "EQUAL", "Err", "GREATER", "LESS", "NONE", "Ok", "Panic", "Some",
-        "Struct", "Variant", "compare", "display", "divide", "equal", "float_divide",
+        "Struct", "Variant", "compare", "display", "divide", "equal",
         "float_remainder", "float_text", "implement", "less", "not_equal_float", "remainder",
         "truncate", "wrap",
     ),
@@ -37,9 +37,10 @@ RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
     "meshrt.values.list": ("List", "view"),
     "meshrt.values.unboxed": (
         "entries_merged", "entry_deleted", "entry_put", "float_sum", "groups_of", "item_appended", "item_of",
-        "item_set", "items_between", "keys_in", "keys_not_in", "new_deque", "no_item", "with_item",
+        "item_set", "items_appended", "items_between", "keys_in", "keys_not_in", "new_deque", "no_item", "with_item",
     ),
     "meshrt.values.builtin": ("as_option", "as_result"),
+    "meshrt.values.number": ("ZeroDivisor",),
     "meshrt.values.map": ("Map",),
     "meshrt.values.range": ("Range",),
     "meshrt.values.set": ("Set",),

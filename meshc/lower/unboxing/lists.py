@@ -8,10 +8,10 @@ from collections.abc import Sequence
 from meshc.lower.core import Lowerer, Statements
 from meshc.lower.library_bodies import python_list
 from meshc.lower.loops.items import item_at
-from meshc.lower.python.expressions import is_stable, loaded_names
+from meshc.lower.python.expressions import is_stable, is_unnoticed, loaded_names
 from meshc.lower.python.nodes import MATCHED, METHOD
 from meshc.lower.python.rewriting import as_python, contains, is_name, mentions, replace
-from meshc.lower.unboxing.operations import SHARING, plain_name
+from meshc.lower.unboxing.operations import IN_PLACE, SHARING, plain_name
 from meshc.lower.unboxing.shapes import LIST, Shape, Site, Sites, bare_kind, is_changed, size_of
 from meshc.ranges.intervals import FULL
 
@@ -133,6 +133,8 @@ class Lists:
                 return self._sliced(own, first, last)
             case "drop", [count] if _is_count(count):
                 return self._sliced(own, count, None)
+            case "drop", [count] if is_stable(own):
+                return self._sliced(own, count, py.call("len", [own]))
             case "tail", _ if isinstance(method, MATCHED):
                 return self._sliced(own, py.constant(1), None)
         # These leave the buffer as it is.
@@ -170,10 +172,8 @@ class Lists:
                 return self._reversed(own)
             case "whole_deque":
                 return self.helped("new_deque", [own])
-            case "append_in_place":
-                return self.helped("item_appended", [own, *values])
-            case "replaced_in_place":
-                return self.helped("item_set", [own, *values])
+            case _ if name in IN_PLACE:
+                return self.helped(IN_PLACE[name], [own, *values])
             case "replaced":
                 made = self.helped("with_item", [own, *values])
             case "take":
@@ -187,23 +187,30 @@ class Lists:
         """What becomes of the value of a statement; `out` gets the change in place that it is."""
         site = self.sites.get(node)
         match node:
-            case ast.Call(ast.Attribute(whole, "append_in_place" | "replaced_in_place"), args) if (
-                site is not None and bare_kind(site.result) and is_stable(whole)
+            case ast.Call(ast.Attribute(whole, name), [*index, item]) if (
+                name in IN_PLACE
+                and site is not None
+                and bare_kind(site.result)
+                and is_stable(whole)
             ):
-                *index, item = args
                 if isinstance(whole, ast.Name) or not contains([item], (ast.Call,)):
-                    change = self._change(whole, index, item)
+                    change = self._change(name, whole, index, item)
                     if change is not None:
                         out.append(change)
                         return whole
         return self.expression(node)
 
-    def _change(self, own: ast.expr, index: list[ast.expr], item: ast.expr) -> ast.stmt | None:
+    def _change(
+        self, name: str, own: ast.expr, index: list[ast.expr], item: ast.expr
+    ) -> ast.stmt | None:
         py = self.py
         if not index:
-            return py.change(own, "append", [self.expression(item)])
+            method = "append" if name == "append_in_place" else "extend"
+            return py.change(own, method, [self.expression(item)])
         # Python computes what it assigns before the index.
-        if not isinstance(index[0], ast.Name | ast.Constant):
+        if not is_stable(index[0]) or (
+            isinstance(index[0], ast.Attribute) and not is_unnoticed(item)
+        ):
             return None
         place = item_at(
             self.f,

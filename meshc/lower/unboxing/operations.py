@@ -42,6 +42,14 @@ ASKERS = ("List.get", "List.head", "List.last")
 SHARING = frozenset({"append", "between", "concat", "drop", "prepend", "tail"})
 """Methods of a list whose result shares its buffer, also with `_owned` or `_in_place` behind their names."""
 
+IN_PLACE = {
+    "append_in_place": "item_appended",
+    "concat_in_place": "items_appended",
+    "extended_in_place": "items_appended",
+    "replaced_in_place": "item_set",
+}
+"""Methods that change a list, and what does that to one of Python's."""
+
 _TABLES = {"Map": MAP, "Set": SET}
 
 
@@ -271,6 +279,8 @@ class Operations:
         own, *args = operands
         if name == "concat":
             unite(own, *args)
+        elif name == "extended":
+            unite(part(own, EACH), part(args[0], EACH))
         elif name in ("append", "prepend", "replaced"):
             lose(*args[:-1])
             unite(part(own, EACH), args[-1])
@@ -279,7 +289,9 @@ class Operations:
 
     def _of_list(self, name: str, operands: list[Shape | None]) -> Shape | None:
         own = operands[0]
-        if name in ("append_in_place", "replaced_in_place"):
+        if name == "extended_in_place":
+            note(operands[1], CHANGED)
+        if name in IN_PLACE:
             self._put_into(plain_name(name), operands)
             note(own, CHANGED)
             return own

@@ -39,7 +39,7 @@ _COPYING = frozenset(
     }
 )  # fmt: skip
 """Functions that keep nothing of the collections that are their arguments but the items, so that a box may be put
-around those for the call; and whose result, if that is a collection, is a new one, whose box may be dropped."""
+around those for the call; and whose result, if that is a collection, is a new one that fills its buffer, so that the box may be dropped."""
 
 _MOVING = frozenset(
     {

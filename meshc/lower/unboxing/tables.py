@@ -56,6 +56,18 @@ class Tables(Lists):
                 return ast.DictComp(key, value, loops, **py.place)
         return py.call("dict", [items])
 
+    def common(self, node: ast.expr) -> ast.expr | None:
+        """What has the elements of an intersection in any order, if a node is one."""
+        match node:
+            case ast.Call(ast.Attribute(one, "intersection"), [other]) if (
+                node in self.sites
+                and bare_kind(self.sites[node].operands[0])
+                and not self.f.module.effects.uses_processes
+            ):
+                left, right = (self.py.method(self.expression(s), "keys", []) for s in (one, other))
+                return ast.BinOp(left, ast.BitAnd(), right, **self.py.place)
+        return None
+
     def of_table(self, name: str, whole: ast.expr, args: list[ast.expr], site: Site) -> ast.expr:
         py = self.py
         own, values = self.expression(whole), [*map(self.expression, args)]

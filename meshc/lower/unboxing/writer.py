@@ -5,16 +5,22 @@ from __future__ import annotations
 import ast
 from collections import Counter
 
-from meshc.lower.core import ModuleContext, Statements
+from meshc.lower.constants import module_constant
+from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.python.rewriting import N, is_name, replace, with_parts
-from meshc.lower.python.walking import walk
+from meshc.lower.python.walking import parts_of, walk
 from meshc.lower.unboxing.inference import infer_shapes
 from meshc.lower.unboxing.operations import is_of_python
-from meshc.lower.unboxing.shapes import LIST, MAP, WALKED, Site, bare_kind, has
+from meshc.lower.unboxing.shapes import LIST, MAP, WALKED, Site, Sites, bare_kind, has, is_changed
 from meshc.lower.unboxing.tables import Tables
 
 # Functions and methods that go through their only argument at once, and call no code of the program.
 _CONSUMERS = frozenset({"extend", "fromkeys", "join", "max", "min", "sorted", "sum"})
+
+# So many items are put together as quickly as a constant is read.
+_FEW = 3
+# Not lists: those in it might be changed.
+_LITERAL = (ast.Constant, ast.Tuple, ast.UnaryOp, ast.USub)
 
 
 def unbox(module: ModuleContext, body: Statements) -> None:
@@ -22,7 +28,7 @@ def unbox(module: ModuleContext, body: Statements) -> None:
     sites = infer_shapes(module, body)
     for node in body:
         if isinstance(node, ast.FunctionDef):
-            written = _Writer(module.reopened(node), sites).block(node.body)
+            written = _Writer(module.reopened(node), sites, node.name).block(node.body)
             if written != node.body:
                 node.body = written
                 _drop_names(node)
@@ -43,6 +49,10 @@ def _drop_names(function: ast.FunctionDef) -> None:
 class _Writer(Tables):
     """Rewrites one function."""
 
+    def __init__(self, f: Lowerer, sites: Sites, name: str) -> None:
+        super().__init__(f, sites)
+        self._name = name
+
     def block(self, body: Statements) -> Statements:
         out: Statements = []
         for node in body:
@@ -56,12 +66,14 @@ class _Writer(Tables):
     def _statement(self, node: ast.stmt, out: Statements) -> None:
         match node:
             case ast.Assign([target], value):
-                value = self.hoisted(value, out)
+                value = self._once(value, self.hoisted(value, out), getattr(target, "id", "items"))
                 target = self.expression(target)
                 if not _is_same(target, value):
                     out.append(replace(node, targets=[target], value=value))
             case ast.Return(ast.expr() as value):
-                out.append(replace(node, value=self.hoisted(value, out)))
+                out.append(
+                    replace(node, value=self._once(value, self.hoisted(value, out), self._name))
+                )
             case ast.If(test, then, orelse):
                 out.append(self.py.if_(self.test(test), self.block(then), self.block(orelse)))
             case ast.For(_, items, body, _):
@@ -128,23 +140,27 @@ class _Writer(Tables):
                 return self.asked(node, site) or self._of_library(node, site)
         return None
 
+    def _once(self, node: ast.expr, made: ast.expr, wanted: str) -> ast.expr:
+        """What has been made of a node; a constant of the module, if that is a collection which is the same each
+        time, and stays so."""
+        site = self.sites.get(node)
+        if site is None or is_changed(site.result) or not _is_long_literal(made):
+            return made
+        return module_constant(self.f, f"{self._name} {ast.dump(made)}", wanted.upper(), made)
+
     def _of_library(self, node: ast.Call, site: Site) -> ast.expr:
         """A call with boxes around its arguments, and without one around its result."""
         pairs = zip(node.args, site.operands, strict=True)
         call = replace(node, args=[self._boxed(each, bare_kind(shape)) for each, shape in pairs])
         kind = bare_kind(site.result)
-        if kind == LIST:
-            return self.py.method(call, "to_python", [])
-        return self.py.attribute(call, "entries") if kind else call
+        return self.py.attribute(call, "items" if kind == LIST else "entries") if kind else call
 
     def _boxed(self, node: ast.expr, kind: int) -> ast.expr:
         value = self.expression(node)
         if not kind:
             return value
         match node, value:
-            case ast.Call(ast.Name()), ast.Call(ast.Attribute(made, "to_python")) if (
-                node in self.sites
-            ):
+            case ast.Call(ast.Name()), ast.Attribute(ast.Call() as made) if node in self.sites:
                 return made
         return self.f.adopted(value) if kind == LIST else self.table_of(value, is_map=kind == MAP)
 
@@ -175,6 +191,8 @@ class _Writer(Tables):
                 return replace(
                     node, left=self.expression(item), comparators=[self.gone_through(items)]
                 )
+            case ast.Call(ast.Name("len"), [items]) if (common := self.common(items)) is not None:
+                return replace(node, args=[common])
             case ast.Compare() if (asked := self.emptiness(node)) is not None:
                 return asked
             case ast.BoolOp(ast.Or(), [ast.Attribute(table, "entries") as entries, _]) if bare_kind(
@@ -198,6 +216,23 @@ class _Writer(Tables):
     def test(self, node: ast.expr) -> ast.expr:
         """An expression of which only its truth matters."""
         return _truth(self.expression(node))
+
+
+def _is_long_literal(value: ast.expr) -> bool:
+    match value:
+        case ast.List(parts) | ast.Dict(_, parts):
+            return len(parts) > _FEW and all(
+                isinstance(n, _LITERAL) for part in parts_of(value) for n in walk(part)
+            )
+        case ast.Call(
+            ast.Name("list" | "split_at_blanks" | "split_at_lines"), [ast.Constant(str())]
+        ):
+            return True
+        case ast.Call(ast.Attribute(ast.Constant(str()), "split"), [ast.Constant()]):
+            return True
+        case ast.Call(ast.Attribute(ast.Name("dict"), "fromkeys"), [items]):
+            return _is_long_literal(items) or isinstance(items, ast.Constant)
+    return False
 
 
 def _truth(node: ast.expr) -> ast.expr:
