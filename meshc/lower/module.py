@@ -28,6 +28,7 @@ from meshc.lower.loops.buffers import slice_buffers
 from meshc.lower.loops.cycles import cycle_name, cycles, joined
 from meshc.lower.loops.direct_items import ask_directly
 from meshc.lower.ownership.in_place import change_in_place
+from meshc.lower.python.aliases import merge_aliases
 from meshc.lower.python.exports import bound_names, plan
 from meshc.lower.python.expressions import loaded_names
 from meshc.lower.python.names import Locals
@@ -131,6 +132,9 @@ def _module(typed: TypedModule, effects: Effects, *, measured: bool, inlining: b
     ask_directly(module, body)
     return_bare(module, [*constants, *body])
     slice_buffers(python, body)
+    for node in body:
+        if isinstance(node, ast.FunctionDef):
+            merge_aliases(node, module.names.used)
     head: Statements = [python.assign("__mesh__", python.constant(typed.name))]
     head += _imports(module, [*constants, *body])
     travelling = _travelling(module, body)

@@ -29,6 +29,7 @@ from meshc.ranges.unknowns import Unknowns
 from meshc.ranges.values import ANYTHING, Known, Value, contents
 from meshc.syntax import tree
 from meshc.syntax.walk import children
+from meshc.types.declarations.declarations import pattern_names
 from meshc.types.environment.refs import FunctionRef, MethodRef, Ref
 from meshc.types.typed import TypedModule
 
@@ -135,7 +136,7 @@ class _Analysis(Walk):
         for definition in self._definitions():
             found.append(lambda of=definition.clause: self.inner(of, {}))  # type: ignore[misc]
         for let in self.module.globals:
-            found.append(lambda value=let.value: self.value(value, {}))  # type: ignore[misc]
+            found.append(lambda let=let: self._run_let(let))  # type: ignore[misc]
         for service in self.module.services:
             messages = service.definition.messages
             if messages is not None:
@@ -228,6 +229,13 @@ class _Analysis(Walk):
         self._bind(unit.result, result)
         return result
 
+    def _run_let(self, let: tree.Let) -> Value:
+        value = self.value(let.value, {})
+        if value is not None:
+            for name in pattern_names(let.pattern):
+                self._bind(self._unknowns.number(name), Known(*value.interval))
+        return value
+
     def _result(self) -> Ranges:
         intervals: dict[tree.Node, Interval] = {}
         inexact: set[tree.Node] = set()
@@ -254,6 +262,10 @@ class _Analysis(Walk):
     def _bind(self, unknown: int, value: Value) -> None:
         if value is not None:
             self._bound.setdefault(unknown, []).append(value)
+
+    def top_level(self, name: str) -> Value:
+        found = self._unknowns.read(self._unknowns.number(name), None, self._current)
+        return found and Known(*found.interval)
 
     def returned(self, value: Value) -> None:
         if self._current.key is not None:

@@ -56,6 +56,10 @@ class Calls(Conditions):
         """A call of a function passes `values`: what it returns."""
         raise NotImplementedError
 
+    def top_level(self, name: str) -> Value:
+        """The value of a top-level `let` of this module."""
+        raise NotImplementedError
+
     def returned(self, value: Value) -> None:
         """The current function returns `value` early."""
         raise NotImplementedError

@@ -28,6 +28,7 @@ from meshc.ranges.values import (
 )
 from meshc.syntax import tree
 from meshc.syntax.walk import children
+from meshc.types.environment.refs import GlobalRef
 from meshc.types.terms.term import TCon
 from meshc.types.typed import TypedModule
 
@@ -112,7 +113,10 @@ class Walk(Calls):
         known = env.get(node.name)
         if known is not None:
             return known  # type: ignore[no-any-return]
-        return NOTHING if is_built_in(self.refs.get(node)) else ANYTHING
+        ref = self.refs.get(node)
+        if isinstance(ref, GlobalRef) and ref.module == self.module.name:
+            return self.top_level(ref.name)
+        return NOTHING if is_built_in(ref) else ANYTHING
 
     def _unary(self, node: tree.Unary, env: Env) -> Value:
         operand = self.value(node.operand, env)

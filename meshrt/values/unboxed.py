@@ -37,6 +37,23 @@ def items_between(items: list[Any], first: int, last: int) -> list[Any]:
     return items[first if first > 0 else 0 : last if last > 0 else 0]
 
 
+def items_behind(items: list[Any], count: int) -> list[Any]:
+    """`List.drop`."""
+    return items[count if count > 0 else 0 :]
+
+
+def without_head(items: list[Any]) -> list[Any]:
+    """`List.tail`."""
+    if not items:
+        raise Panic("List.tail: empty list")
+    return items[1:]
+
+
+def item_prepended(items: list[Any], item: Any) -> list[Any]:
+    """`List.prepend`, in a copy."""
+    return [item, *items]
+
+
 def with_item(items: list[Any], index: int, item: Any) -> list[Any]:
     """`List.set`, in a copy."""
     if not 0 <= index < len(items):

@@ -20,7 +20,9 @@ if __name__ == "__main__":
     if sys.argv[2:] == ["mesh"]:
         set_collector()
     install(marshal.load(sys.stdin.buffer))
-    run = __import__("mesh.main", fromlist=["run"]).run
+    module = __import__("mesh.main", fromlist=["run"])
+    getattr(module, "__mesh_init__", lambda: None)()
+    run = module.run
     start = process_time()
     run(size)
     print(process_time() - start)

@@ -53,6 +53,8 @@ def functions(codes: Codes) -> list[Run]:
     """`run`, and `run_wrapping` if there is one."""
     install(codes)
     module = __import__("mesh.main", fromlist=["run"])
+    # Top-level `let`s get their values when a program starts, as Python's constants do.
+    getattr(module, "__mesh_init__", lambda: None)()
     return [found for name in ("run", "run_wrapping") if (found := getattr(module, name, None))]
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+from collections.abc import Sequence
 
 from meshc.lower.core import (
     DISCARD,
@@ -20,7 +21,9 @@ from meshc.lower.library_bodies import Opened, gone_through, gone_through_whole,
 from meshc.lower.matching.choices import choose
 from meshc.lower.matching.decision_tree import Arm
 from meshc.lower.matching.one_by_one import take_apart
+from meshc.lower.matching.unpacking import binds_only, declared
 from meshc.lower.python.expressions import contains_walrus, contains_yield
+from meshc.lower.python.nodes import Names
 from meshc.lower.python.outcomes import ERR, NONE, OK, SOME
 from meshc.lower.python.rewriting import assigned
 from meshc.syntax import tree
@@ -186,7 +189,7 @@ def for_(f: Lowerer, node: tree.For, dest: Destination, out: Statements) -> None
     iterable = _iterable(f, node, out)
     saved_env = f.env
     f.env = dict(saved_env)
-    targets = [f.declare(name) for name in node.names]
+    targets: Sequence[Names] = [f.declare(name) for name in node.names]
     saved = _enter_loop(f)
     acc = None if dest is DISCARD else f.temporary("items")
     body: Statements = []
@@ -219,16 +222,11 @@ def for_(f: Lowerer, node: tree.For, dest: Destination, out: Statements) -> None
     f.finish(f.adopted(f.py.name(acc)), dest, out)
 
 
-def _targets(f: Lowerer, pattern: tree.Pattern, body: Statements) -> list[str]:
+def _targets(f: Lowerer, pattern: tree.Pattern, body: Statements) -> Sequence[Names]:
     """The names that a loop gives to the parts of an item: those of the pattern where Python can
     take it apart itself. Otherwise `body` begins with that."""
-    if isinstance(pattern, tree.PTuple) and len(pattern.items) > 1:
-        items = pattern.items
-        if all(isinstance(i, tree.PName | tree.PWildcard) and f.ref(i) is None for i in items):
-            return [
-                f.declare(i.name) if isinstance(i, tree.PName) else f.temporary("unused")
-                for i in items
-            ]
+    if isinstance(pattern, tree.PTuple) and len(pattern.items) > 1 and binds_only(f, pattern, []):
+        return [declared(f, part, "unused") for part in pattern.items]
     name = f.temporary("item")
     take_apart(f, pattern, f.py.name(name), body)
     return [name]
@@ -253,7 +251,7 @@ def _iterable(f: Lowerer, node: tree.For, out: Statements) -> ast.expr:
 
 
 def _comprehension(
-    f: Lowerer, acc: str, targets: list[str], iterable: ast.expr, body: Statements
+    f: Lowerer, acc: str, targets: Sequence[Names], iterable: ast.expr, body: Statements
 ) -> ast.expr | None:
     """The loop as a list comprehension, when all that it does is to append one value."""
     if len(body) != 1 or contains_walrus(iterable):

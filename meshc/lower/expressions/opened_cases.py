@@ -25,15 +25,15 @@ def opened_case(
 ) -> bool:
     """Lower a `case` in this way, if that is possible."""
     found = opened(subject)
-    if found is None or any(arm.guard is not None for arm in node.arms):
+    if found is None:
         return False
-    then, orelse = _arm(f, node, found.then), _arm(f, node, found.orelse)
-    if then is None or orelse is None or then is orelse:
+    then, orelse = _arms(f, node, found.then), _arms(f, node, found.orelse)
+    if not then or not orelse or then[-1] is orelse[-1]:
         return False
     first = _body(f, then, found.then, dest)
     second = _body(f, orelse, found.orelse, dest)
     test = found.test
-    if node.arms.index(then) > node.arms.index(orelse):
+    if node.arms.index(then[0]) > node.arms.index(orelse[0]):
         first, second, test = second, first, f.py.negated(test)
     if dest is RETURN and leaves(first):
         out.append(f.py.if_(test, first))
@@ -43,19 +43,28 @@ def opened_case(
     return True
 
 
-def _arm(f: Lowerer, node: tree.Case, variant: Variant) -> tree.Arm | None:
-    """The arm for a variant; None if it depends on the payload."""
+def _arms(f: Lowerer, node: tree.Case, variant: Variant) -> list[tree.Arm]:
+    """The arms for a variant, of which all but the last have guards; none if they depend on the payload."""
+    arms: list[tree.Arm] = []
     for arm in node.arms:
         pattern = arm.pattern
-        if isinstance(pattern, tree.PWildcard):
-            return arm
         ref = f.ref(pattern)
+        if isinstance(pattern, tree.PWildcard) and arm.guard is None:
+            return [*arms, arm]
         if not isinstance(ref, VariantRef):
-            return None
-        if ref.name.upper() == variant.name.upper():
-            args = (pattern.args or ()) if isinstance(pattern, tree.PConstructor) else ()
-            return arm if all(can_unpack(f, part) or _is_simple(f, part) for part in args) else None
-    return None
+            return []
+        if ref.name.upper() != variant.name.upper():
+            continue
+        args = (pattern.args or ()) if isinstance(pattern, tree.PConstructor) else ()
+        if not all(can_unpack(f, part) or _is_simple(f, part) for part in args):
+            return []
+        arms.append(arm)
+        if arm.guard is None:
+            return arms
+        # Each arm would compute it anew.
+        if not (variant.payload is None or isinstance(variant.payload, ast.Name)):
+            return []
+    return []
 
 
 def _is_simple(f: Lowerer, pattern: tree.Pattern) -> bool:
@@ -75,8 +84,9 @@ def _unpacked(f: Lowerer, names: Names, value: ast.expr) -> Statements:
     return [f.py.unpack(names, value)]
 
 
-def _body(f: Lowerer, arm: tree.Arm, variant: Variant, dest: Destination) -> Statements:
-    """The body of an arm, with its names bound to the payload."""
+def _body(f: Lowerer, arms: list[tree.Arm], variant: Variant, dest: Destination) -> Statements:
+    """The body of the first arm whose guard holds, with its names bound to the payload."""
+    arm, *others = arms
     out: Statements = []
     saved = f.env
     f.env = dict(saved)
@@ -92,6 +102,11 @@ def _body(f: Lowerer, arm: tree.Arm, variant: Variant, dest: Destination) -> Sta
             out += _unpacked(f, declared(f, part), variant.payload)
         elif has_effects(variant.payload):
             out.append(f.py.expression(variant.payload))
-    f.block(arm.body, dest, out)
-    f.env = saved
+    if arm.guard is None:
+        f.block(arm.body, dest, out)
+        f.env = saved
+    else:
+        holds, body = f.value(arm.guard, out), f.block_statements(arm.body, dest)
+        f.env = saved
+        out.append(f.py.either(holds, body, _body(f, others, variant, dest)))
     return out

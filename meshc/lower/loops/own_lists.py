@@ -29,18 +29,18 @@ def own_list(f: Lowerer, name: str, start: ast.expr, body: Statements) -> InPlac
     ways = growth(name, body)
     if not ways:
         return None
-    is_empty = is_empty_list(f, start)
+    is_empty, is_new = is_empty_list(f, start), as_python(start) is not start
     stack = Stack(f, name)
     if ways <= {"prepend", "concat"} and (changed := stack.loop(body)) is not None:
-        way = "whole_stack" if _is_used_up(name, changed) else "stack"
+        way = "whole_stack" if is_new or _is_used_up(name, changed) else "stack"
         opened = f.py.list_([]) if is_empty else f.py.method(start, way, [])
         return InPlace(opened, changed, stack.closed())
     deque = Deque(f, name, "Queue" if "push" in ways else "List")
     changed = deque.loop(body)
-    if changed is None or not (deque.is_taken_from or is_empty or as_python(start) is not start):
+    if changed is None or not (deque.is_taken_from or is_empty or is_new):
         return None
     if deque.is_taken_from:
-        way = "whole_deque" if _is_used_up(name, changed) else "deque"
+        way = "whole_deque" if is_new or _is_used_up(name, changed) else "deque"
         return InPlace(f.py.method(start, way, []), changed, deque.closed())
     cls = f.py.name(f.runtime("meshrt.values.list", "List"))
     opened = f.py.list_([]) if is_empty else as_python(start)

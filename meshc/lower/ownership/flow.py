@@ -444,7 +444,9 @@ class _Builder:
             key = self._same_key(args[0]) if isinstance(method, KEYED) else None
             return path and self._result(Change(None, path, key, {VALUES: value}, node))
         path = self._with_arguments(method.value, args)
-        if name == "with_values":
+        if name == "with_values" or (
+            name in ("difference", "intersection") and isinstance(method, KEYED)
+        ):
             self._look(path)
             return self._result(Make(None, {VALUES: None}))
         if path is None:

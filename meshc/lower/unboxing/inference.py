@@ -31,6 +31,7 @@ from meshc.lower.unboxing.shapes import (
     unite,
 )
 from meshc.lower.unboxing.signatures import RESULT, argument
+from meshc.modules.naming import ENTRY
 
 
 def infer_shapes(module: ModuleContext, body: Statements) -> Sites:
@@ -38,21 +39,25 @@ def infer_shapes(module: ModuleContext, body: Statements) -> Sites:
     followed = {*module.private_functions(), *(cycle.name for cycle in module.cycles)}
     # Of one that nobody calls nothing would be known.
     followed &= {name for node in body for name in loaded_names(node) - {getattr(node, "name", "")}}
+    # Nobody imports that module, so its top-level `let`s are its own.
+    if module.typed.name == ENTRY:
+        followed |= {name for key, name in module.own.names.items() if key[0] == "let"}
     inference = _Inference(module, {name: Shape() for name in followed})
     for node in body:
         if isinstance(node, ast.FunctionDef):
             inference.top_level(node)
         else:
-            lose(*map(inference.functions.get, loaded_names(node)))
+            lose(*map(inference.followed.get, loaded_names(node)))
     return inference.settled()
 
 
 class _Inference(Operations):
     """The variables of a function, and of all inside it, are told apart by their names alone."""
 
-    def __init__(self, module: ModuleContext, functions: dict[str, Shape]) -> None:
+    def __init__(self, module: ModuleContext, followed: dict[str, Shape]) -> None:
         super().__init__(module)
-        self.functions = functions
+        self.followed = followed
+        self._lets = {name for key, name in module.own.names.items() if key[0] == "let"}
         self._classes = constructors(module)
         self._empty = {"ABSENT", "NONE", *(n for n, c in self._classes.items() if not c.labels)}
         self._globals = module.names.used
@@ -70,12 +75,14 @@ class _Inference(Operations):
                 self._declare(node.id)
             elif isinstance(node, ast.FunctionDef) and node is not function:
                 self._declare(node.name)
-        unite(self.functions.get(function.name, UNKNOWN), self._function(function))
+        unite(self.followed.get(function.name, UNKNOWN), self._function(function))
 
     def _declare(self, name: str) -> None:
-        # A top-level `let`, or a name that means something else in another part of the function.
-        if name in self._globals:
-            self._variables[name] = lose(self.functions.get(name))
+        if name in self._lets:
+            self._variables[name] = self.followed.get(name, UNKNOWN)
+        elif name in self._globals:
+            # It may mean something else in another part of the function.
+            self._variables[name] = lose(self.followed.get(name))
         elif name not in self._variables:
             self._variables[name] = Shape()
 
@@ -243,7 +250,7 @@ class _Inference(Operations):
         return self._unknown(node)
 
     def _name(self, name: str) -> Shape | None:
-        found = self._variables.get(name) or self.functions.get(name)
+        found = self._variables.get(name) or self.followed.get(name)
         return found or (None if name in self._empty else UNKNOWN)
 
     def _attribute(self, node: ast.Attribute) -> Shape | None:
@@ -292,7 +299,7 @@ class _Inference(Operations):
             if made is not None:
                 labels = [(made.owner, slot) for slot in made.labels]
                 return made_of(dict(zip(labels, map(self.value, node.args), strict=True)))
-            if function.id not in self.functions:
+            if function.id not in self.followed:
                 return self.function(node, function.id)
         called = self.value(function)
         for at, given in enumerate(node.args):

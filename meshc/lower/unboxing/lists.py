@@ -9,9 +9,9 @@ from meshc.lower.core import Lowerer, Statements
 from meshc.lower.library_bodies import python_list
 from meshc.lower.loops.items import item_at
 from meshc.lower.python.expressions import is_stable, is_unnoticed, loaded_names
-from meshc.lower.python.nodes import MATCHED, METHOD
+from meshc.lower.python.nodes import METHOD
 from meshc.lower.python.rewriting import as_python, contains, is_name, mentions, replace
-from meshc.lower.unboxing.operations import IN_PLACE, SHARING, plain_name
+from meshc.lower.unboxing.operations import CONSUMING, IN_PLACE, SHARING, plain_name
 from meshc.lower.unboxing.shapes import LIST, Shape, Site, Sites, bare_kind, is_changed, size_of
 from meshc.ranges.intervals import FULL
 
@@ -133,12 +133,11 @@ class Lists:
                 return self._sliced(own, first, last)
             case "drop", [count] if _is_count(count):
                 return self._sliced(own, count, None)
-            case "drop", [count] if is_stable(own):
-                return self._sliced(own, count, py.call("len", [own]))
-            case "tail", _ if isinstance(method, MATCHED):
-                return self._sliced(own, py.constant(1), None)
-        # These leave the buffer as it is.
-        return py.method(py.method(self.f.adopted(own), name, values), "to_python", [])
+            case "drop", _:
+                return self.helped("items_behind", [own, *values])
+            case "tail", _:
+                return self.helped("without_head", [own])
+        return self.helped("item_prepended", [own, *values])
 
     # ------------------------------------------------------------ methods
 
@@ -174,6 +173,14 @@ class Lists:
                 return self.helped("new_deque", [own])
             case _ if name in IN_PLACE:
                 return self.helped(IN_PLACE[name], [own, *values])
+            case _ if name in CONSUMING and not bare_kind(site.result):
+                return self.py.method(self.f.adopted(own), name, values)
+            case "prepend_in_place":
+                made = self.helped("item_prepended", [own, *values])
+            case "tail_in_place":
+                made = self.helped("without_head", [own])
+            case "drop_in_place":
+                made = self.helped("items_behind", [own, *values])
             case "replaced":
                 made = self.helped("with_item", [own, *values])
             case "take":

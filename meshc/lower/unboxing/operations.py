@@ -50,6 +50,9 @@ IN_PLACE = {
 }
 """Methods that change a list, and what does that to one of Python's."""
 
+CONSUMING = frozenset({"drop_in_place", "prepend_in_place", "tail_in_place"})
+"""Methods that change the front of a list, which takes one of Python's as long as a copy."""
+
 _TABLES = {"Map": MAP, "Set": SET}
 
 
@@ -77,9 +80,9 @@ class Operations:
         """Unless the first is bare, the second is boxed."""
         self._extended: list[tuple[Shape | None, Shape]] = []
         """Both are boxed, unless the first is always empty."""
-        self._grown: list[tuple[Shape | None, Shape]] = []
-        """The second is the first with more behind it. A box shares the items with one such list, and copies them for
-        all others; so to copy them each time is as good, unless the first is made of the second again."""
+        self._copied: list[tuple[Shape | None, Shape]] = []
+        """The second is another version of the first, of which a box would make no more than one without a copy: the
+        first is used up, or grows at its end. So to copy is as good, unless the first is made of the second again."""
         self._lent: list[tuple[Shape | None, Shape]] = []
         """If the first may be what a box has lent, the second is boxed."""
 
@@ -100,7 +103,7 @@ class Operations:
 
     def settled(self) -> Sites:
         """The sites, once all shapes have been united."""
-        for shape in on_cycles(self._grown):
+        for shape in on_cycles(self._copied):
             note(shape, BOXED)
         while True:
             boxed = [made for of, made in self._following if not bare_kind(of)]
@@ -214,7 +217,7 @@ class Operations:
         if name == "append" or (name == "concat" and as_python(args[0]) is not args[0]):
             item = operands[1] if name == "append" else part(operands[1], EACH)
             made = sequence(unite(part(own, EACH), item), LIST)
-            self._grown.append((own, made))
+            self._copied.append((own, made))
             return self.site(node, operands, made)
         for rules in (self._of_list, self._of_table):
             result = rules(name, operands)
@@ -295,6 +298,13 @@ class Operations:
             self._put_into(plain_name(name), operands)
             note(own, CHANGED)
             return own
+        if name in CONSUMING:
+            self._put_into(plain_name(name), operands)
+            note(own, CHANGED)
+            made = sequence(part(own, EACH), LIST)
+            self._following.append((own, made))
+            self._copied.append((own, made))
+            return made
         if plain_name(name) in SHARING or name == "replaced_owned":
             self._put_into(plain_name(name), operands)
             note(own, BOXED)

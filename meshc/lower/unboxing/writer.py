@@ -144,7 +144,8 @@ class _Writer(Tables):
         """What has been made of a node; a constant of the module, if that is a collection which is the same each
         time, and stays so."""
         site = self.sites.get(node)
-        if site is None or is_changed(site.result) or not _is_long_literal(made):
+        is_once = self._name == "__mesh_init__"
+        if is_once or site is None or is_changed(site.result) or not _is_long_literal(made):
             return made
         return module_constant(self.f, f"{self._name} {ast.dump(made)}", wanted.upper(), made)
 
