@@ -27,7 +27,7 @@ def first(me: Process, pool: Pool, statement: Text, missing: str) -> Running:
     result = yield from rows(me, pool, statement)
     if result.__class__ is Err:
         return result
-    return Ok(result._0.head()) if result._0 else Err(missing)
+    return Ok(result._0[0]) if result._0 else Err(missing)
 
 
 def scalar(me: Process, pool: Pool, statement: Text, missing: str) -> Running:

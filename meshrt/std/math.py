@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import math
+from math import ceil as math_ceil
 from math import cos as math_cos
+from math import floor as math_floor
 from math import log as math_log
 from math import nan, sqrt
 from math import sin as math_sin
@@ -118,7 +120,7 @@ def floor(number: float) -> int:
 
     Example: Math.floor(-1.5) == -2
     """
-    return math.floor(number) if -_WHOLE < number < _WHOLE else truncate(number)
+    return math_floor(number) if abs(number) < 9e18 else truncate(number)
 
 
 @mesh("Math.ceil", "(Float) -> Int")
@@ -127,7 +129,7 @@ def ceil(number: float) -> int:
 
     Example: Math.ceil(1.2) == 2
     """
-    return math.ceil(number) if -_WHOLE < number < _WHOLE else truncate(number)
+    return math_ceil(number) if abs(number) < 9e18 else truncate(number)
 
 
 @mesh("Math.round", "(Float) -> Int")

@@ -403,4 +403,4 @@ def update_changeset(me: Process, pool: Pool, table: str, id: str, changeset: Ch
         return Err(changeset.refused(result._0, table))
     if not result._0:
         return Err(changeset.with_error("_base", "not found"))
-    return Ok(result._0.head())
+    return Ok(result._0[0])

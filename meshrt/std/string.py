@@ -194,14 +194,19 @@ def to_float(text: str) -> Variant:
 
     Example: String.to_float("-.5e1") == Some(-5.0)
     """
+    return NONE if (number := parsed_float(text)) is None else Some(number)
+
+
+def parsed_float(text: str) -> float | None:
+    """As `to_float`, without the Option."""
     trimmed = text.strip(WHITE_SPACE)
     # What is left that `float` takes and Mesh does not.
     if not (trimmed.isascii() and trimmed.isprintable()) or "_" in trimmed:
-        return NONE
+        return None
     try:
-        return Some(float(trimmed))
+        return float(trimmed)
     except ValueError:
-        return NONE
+        return None
 
 
 @mesh("String.from", "(T) -> String where T: Display")
@@ -336,9 +341,9 @@ def split_once(text: str, separator: str) -> Variant:
     Example: String.split_once("k=v=w", "=") == Some(("k", "v=w"))
     """
     return (
-        Some((text[:at], text[at + len(separator) :]))
-        if (at := text.find(separator)) >= 0
-        else NONE
+        (Some((parts[0], parts[2])) if (parts := text.partition(separator))[1] else NONE)
+        if separator
+        else Some(("", text))
     )
 
 

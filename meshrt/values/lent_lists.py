@@ -29,7 +29,7 @@ class LentStack:
     def __getitem__(self, index: int) -> Any:
         """The item at `index`, which is negative."""
         beyond = -index - len(self._top)
-        return self._top[index] if beyond <= 0 else self._below.at(beyond - 1)
+        return self._top[index] if beyond <= 0 else self._below[beyond - 1]
 
     def __delitem__(self, index: int | slice) -> None:
         """Take the last item off, or those from a negative index on."""

@@ -67,7 +67,7 @@ class ListVersions(RuleBasedStateMachine):
     def tail(self, position: int) -> None:
         items, model = self.pick(position)
         if model:
-            assert items.head() == model[0]
+            assert items[0] == model[0]
             self.versions.append((items.tail(), model[1:]))
 
     @rule(position=at, popped=st.integers(1, 4), pushed=st.lists(keys, min_size=1, max_size=4))

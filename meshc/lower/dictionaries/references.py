@@ -10,6 +10,7 @@ from meshc.lower.dictionaries.parameters import is_default, of_type
 from meshc.lower.dictionaries.zeros import by_result_value
 from meshc.lower.json.decoders import static_value
 from meshc.lower.json.encoders import ENCODING, encoding_function
+from meshc.lower.python.names import mangle
 from meshc.syntax import tree
 from meshc.types.environment.refs import (
     ActorRef,
@@ -252,7 +253,7 @@ def struct_class(f: Lowerer, ref: StructRef) -> str:
 
 def library_name(f: Lowerer, function: LibraryFunction) -> str:
     """The global under which a library function is imported."""
-    wanted = function.name.replace(".", "_").replace("/", "_")
+    wanted = mangle(function.name.replace("/", "_"))
     name = function.python_name
     if function.alone is not None and not f.module.effects.uses_processes:
         name = function.alone.__name__

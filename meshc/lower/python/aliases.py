@@ -36,6 +36,10 @@ def merge_aliases(function: ast.FunctionDef, globals_: Collection[str]) -> None:
 
     for node in _own_statements(function.body):
         match assigned(node):
+            case new, ast.Name(old) if stores[new] == 1 and old == new.upper() and not stores[old]:
+                # The constant of the module that has been made for it.
+                if new not in globals_:
+                    renamed[new] = old
             case new, ast.Name(old) if stores[new] == stores[old] == 1:
                 if new in globals_ or old in globals_ or final(new) == final(old):
                     continue

@@ -139,7 +139,7 @@ def test_transactions_that_read_before_they_write(in_process: InProcess, tmp_pat
     def add_one(me: Any, boss: Any, pool: Pool) -> Any:
         def body(me: Any, connection: Any) -> Any:
             rows: Any = yield from connection.query(me, "SELECT n FROM t", [])
-            n = int(rows._0.head().get("n"))
+            n = int(rows._0[0].get("n"))
             yield from me.sleep(1)
             return (yield from connection.execute(me, "UPDATE t SET n = $1", [str(n + 1)]))
 

@@ -254,7 +254,7 @@ def test_a_connection_that_is_lost(in_process: InProcess, postgres: str) -> None
     def main(me: Any) -> Any:
         db, other = (yield from opened(me, postgres)), (yield from opened(me, postgres))
         rows: Any = yield from db.query(me, "SELECT pg_backend_pid() AS pid", [])
-        pid = rows._0.at(0).get("pid")
+        pid = rows._0[0].get("pid")
 
         def kill(me: Any) -> Any:
             yield from running(me, db)

@@ -94,7 +94,7 @@ def test_long_stacks_are_not_copied(step: Any) -> None:
     finally:
         tracemalloc.stop()
     assert memory < 1_000_000
-    assert [items.head() for items in versions] == list(range(1_000))
+    assert [items[0] for items in versions] == list(range(1_000))
 
 
 def test_many_lists_share_a_long_tail() -> None:
@@ -176,7 +176,7 @@ def test_iterating_does_not_see_what_is_appended_meanwhile() -> None:
 
 def test_list_reading() -> None:
     items = List.of("a", "b", "c")
-    assert (items.head(), items[2], items.at(1)) == ("a", "c", "b")
+    assert (items[0], items[2], items[1]) == ("a", "c", "b")
     assert list(items.take(2)) == ["a", "b"]
     assert list(items.take(-1)) == []
     assert items.take(9) is items
