@@ -1,4 +1,4 @@
-"""What emitted code does with lists, maps and sets that are Python's own lists and dicts (`meshc.lower.unboxing`), where
+"""What emitted code does with lists, queues, maps and sets that are Python's own lists, deques and dicts (`meshc.lower.unboxing`), where
 an expression will not do. The keys of the dicts are plain, and who changes one is its only owner."""
 
 from __future__ import annotations
@@ -71,9 +71,15 @@ def item_set(items: list[Any], index: int, item: Any) -> list[Any]:
     return items
 
 
-def item_appended(items: list[Any], item: Any) -> list[Any]:
-    """`List.append`, in place."""
+def item_appended(items: Any, item: Any) -> Any:
+    """`List.append` and `Queue.push`, in place."""
     items.append(item)
+    return items
+
+
+def front_dropped(items: deque[Any]) -> deque[Any]:
+    """All but the front of a queue that is not empty, in place."""
+    items.popleft()
     return items
 
 

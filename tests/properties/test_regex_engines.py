@@ -62,7 +62,7 @@ def test_the_machine_agrees_with_re2(source: str, text: str) -> None:
 @settings(max_examples=500, deadline=None)
 def test_a_pattern_that_is_used_often_finds_the_same(source: str, text: str, flags: str) -> None:
     def found(regex: Regex) -> list[object]:
-        ways = (regex.is_match, regex.captures, regex.find_all, regex.split)
+        ways = (regex.is_match, regex.captures, regex.find_all, regex.split, regex.parts)
         return [*(way(text) for way in ways), regex.replace(text, "-")]
 
     before = found(Regex(source, flags))

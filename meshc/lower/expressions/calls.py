@@ -283,7 +283,7 @@ def _invoke(
             special = simpler_call(f, ref.function.name, values)
         if special is not None:
             return special
-        if ref.function.name in ("Map.put", "Set.add", "Set.insert"):
+        if ref.function.name in ("List.set", "Map.put", "Set.add", "Set.insert"):
             values = read_first(f, values, out)
         if ref.function.name == "Map.get_or":
             return _or_default(f, *values)

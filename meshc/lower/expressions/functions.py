@@ -27,7 +27,6 @@ from meshc.lower.dictionaries.references import suspending
 from meshc.lower.expressions.control import is_plain
 from meshc.lower.expressions.parameter_names import parameter_name
 from meshc.lower.loops.cycles import cycle_name, cycles, joined
-from meshc.lower.loops.extensions import with_extensions
 from meshc.lower.loops.overflow_statements import checks_as_statements
 from meshc.lower.loops.own_structs import structs_of
 from meshc.lower.loops.own_tables import plain_tables
@@ -392,7 +391,7 @@ def _define(
         if not isinstance(body[-1], ast.Return | ast.Continue | ast.Raise | ast.If):
             body.append(py.return_(None))
         body = checks_as_statements(py, as_loop(f, body))
-    body = prologue + with_extensions(py, body)
+    body = prologue + body
     if f.suspends:
         body = as_generator(py, body)
     leading = ["me"] if f.has_me else []

@@ -9,26 +9,11 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.python.nodes import CHANGING, Python
-from meshc.lower.python.rewriting import Statements, as_python, is_name, mentions, replace
+from meshc.lower.python.rewriting import as_python, is_name, mentions
 
 
-def with_extensions(py: Python, body: Statements) -> Statements:
-    """The statements with such calls."""
-    out: Statements = []
-    for statement in body:
-        if isinstance(statement, ast.If | ast.For | ast.While):
-            inner = {
-                name: with_extensions(py, getattr(statement, name)) for name in ("body", "orelse")
-            }
-            if inner["body"] != statement.body or inner["orelse"] != statement.orelse:
-                statement = replace(statement, **inner)
-            if isinstance(statement, ast.For):
-                statement = _extension(py, statement) or statement
-        out.append(statement)
-    return out
-
-
-def _extension(py: Python, loop: ast.For) -> ast.stmt | None:
+def as_extension(py: Python, loop: ast.For) -> ast.stmt | None:
+    """That call; None for another loop."""
     [first, *others] = loop.body
     call = first.value if isinstance(first, ast.Expr) else None
     if others or loop.orelse or not isinstance(call, ast.Call):

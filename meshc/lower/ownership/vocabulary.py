@@ -46,7 +46,7 @@ class Vocabulary:
         self.functions = functions
         self.classes = classes
         self.labels = {made.owner: made.labels for made in classes.values()}
-        self.readers = {"len", "sum", *map(imports.get, _READING_FUNCTIONS)}
+        self.readers = {"len", "no_item", "sum", *map(imports.get, _READING_FUNCTIONS)}
         self.makers = set(map(imports.get, _MAKING_FUNCTIONS))
         self.unchanging = {"ABSENT", "EMPTY_LIST", "NONE"}
         self.unchanging.update(name for name, made in classes.items() if not made.labels)

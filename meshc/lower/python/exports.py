@@ -36,7 +36,7 @@ RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
     ),
     "meshrt.values.list": ("List", "view"),
     "meshrt.values.unboxed": (
-        "entries_merged", "entry_deleted", "entry_put", "float_sum", "groups_of", "item_appended", "item_of",
+        "entries_merged", "entry_deleted", "entry_put", "float_sum", "front_dropped", "groups_of", "item_appended", "item_of",
         "item_set", "items_appended", "item_prepended", "items_behind", "without_head", "items_between", "keys_in", "keys_not_in", "new_deque", "no_item", "with_item",
     ),
     "meshrt.values.builtin": ("as_option", "as_result"),

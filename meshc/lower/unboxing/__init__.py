@@ -1,5 +1,5 @@
-"""Lists, maps and sets that need no versions are Python's own lists and dicts, in whichever private functions, tuples,
-structs and other collections of a module they get:
+"""Lists, queues, maps and sets that need no versions are Python's own lists, deques and dicts, in whichever private
+functions, tuples, structs and other collections of a module they get:
 
     fn transpose(board) do                              def transpose(board):
       for x in 0..4 do                                      return [[row[x] if x < len(row) else item_of(row, x)

@@ -1,4 +1,4 @@
-"""What emitted code does with a `List`, done with one of Python's."""
+"""What emitted code does with a `List`, done with one of Python's; and with a `Queue`, done with a deque."""
 
 from __future__ import annotations
 
@@ -167,6 +167,8 @@ class Lists:
                 is_kept = is_changed(site.operands[0]) or is_changed(site.result)
                 is_new = isinstance(own, ast.List | ast.ListComp)
                 return self.py.method(own, "copy", []) if is_kept and not is_new else own
+            case "front":
+                return self.py.subscript(own, self.py.constant(0))
             case "whole_stack":
                 return self._reversed(own)
             case "whole_deque":
@@ -190,10 +192,25 @@ class Lists:
                 made = values[0] if name == "extended" else self._reversed(values[0])
         return made if bare_kind(site.result) else self.f.adopted(made)
 
+    def popped(self, pair: ast.Tuple) -> ast.expr | None:
+        """The front of a queue and its rest, if a tuple is that."""
+        match pair.elts:
+            case [
+                ast.Call(ast.Attribute(ast.Name(name), "front")),
+                ast.Call(ast.Attribute(queue, "rest_in_place")) as rest,
+            ] if is_name(queue, name) and rest in self.sites and bare_kind(self.sites[rest].result):
+                return replace(pair, elts=[self.py.method(queue, "popleft", []), queue])
+        return None
+
     def hoisted(self, node: ast.expr, out: Statements) -> ast.expr:
         """What becomes of the value of a statement; `out` gets the change in place that it is."""
         site = self.sites.get(node)
         match node:
+            case ast.Call(ast.Attribute(whole, "rest_in_place")) if (
+                site is not None and bare_kind(site.result) and is_stable(whole)
+            ):
+                out.append(self.py.change(whole, "popleft", []))
+                return whole
             case ast.Call(ast.Attribute(whole, name), [*index, item]) if (
                 name in IN_PLACE
                 and site is not None
@@ -212,7 +229,7 @@ class Lists:
     ) -> ast.stmt | None:
         py = self.py
         if not index:
-            method = "append" if name == "append_in_place" else "extend"
+            method = "append" if IN_PLACE[name] == "item_appended" else "extend"
             return py.change(own, method, [self.expression(item)])
         # Python computes what it assigns before the index.
         if not is_stable(index[0]) or (

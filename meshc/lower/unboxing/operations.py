@@ -16,6 +16,7 @@ from meshc.lower.unboxing.shapes import (
     EACH,
     LIST,
     MAP,
+    QUEUE,
     SEEN,
     SET,
     UNKNOWN,
@@ -46,9 +47,11 @@ IN_PLACE = {
     "append_in_place": "item_appended",
     "concat_in_place": "items_appended",
     "extended_in_place": "items_appended",
+    "push_in_place": "item_appended",
     "replaced_in_place": "item_set",
+    "rest_in_place": "front_dropped",
 }
-"""Methods that change a list, and what does that to one of Python's."""
+"""Methods that change a list or a queue, and what does that to a list or a deque of Python's."""
 
 CONSUMING = frozenset({"drop_in_place", "prepend_in_place", "tail_in_place"})
 """Methods that change the front of a list, which takes one of Python's as long as a copy."""
@@ -128,8 +131,9 @@ class Operations:
     def function(self, node: ast.Call, name: str) -> Shape | None:
         """A call of a global that is neither a private function nor a constructor."""
         match name, node.args:
-            case "len", [whole]:
+            case (("len" | "no_item"), [whole, *index]):
                 self.value(whole)
+                lose(*map(self.value, index))
                 return None
             case "panic", [text]:
                 lose(self.value(text))
@@ -173,6 +177,8 @@ class Operations:
         if function is not None and function.name in ASKERS:
             lose(*operands[1:])
             return self.site(node, operands, part(operands[0], AT))
+        if function is not None and function.name == "Queue.new":
+            return self.site(node, [], sequence(None, QUEUE))
         if isinstance(node.func, INSPECTING):
             for operand in operands:
                 note(operand, SEEN)
@@ -284,7 +290,7 @@ class Operations:
             unite(own, *args)
         elif name == "extended":
             unite(part(own, EACH), part(args[0], EACH))
-        elif name in ("append", "prepend", "replaced"):
+        elif name in ("append", "prepend", "push", "replaced"):
             lose(*args[:-1])
             unite(part(own, EACH), args[-1])
         else:
@@ -305,7 +311,9 @@ class Operations:
             self._following.append((own, made))
             self._copied.append((own, made))
             return made
-        if plain_name(name) in SHARING or name == "replaced_owned":
+        if name == "front":
+            return part(own, EACH)
+        if plain_name(name) in SHARING or name in ("push", "replaced_owned", "rest"):
             self._put_into(plain_name(name), operands)
             note(own, BOXED)
             return own

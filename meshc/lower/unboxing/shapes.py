@@ -11,7 +11,7 @@ from typing import Final, NamedTuple
 
 from meshc.types.declarations.call_graph import groups
 
-LIST, MAP, SET = 1, 2, 4
+LIST, MAP, SET, QUEUE = 1, 2, 4, 256
 """Facts: some are Mesh's collections of that kind."""
 TABLE = MAP | SET
 
@@ -151,10 +151,10 @@ def on_cycles(edges: Sequence[tuple[Shape | None, Shape]]) -> list[Shape]:
 
 
 def bare_kind(shape: Shape | None) -> int:
-    """`LIST`, `MAP` or `SET`, if the values of a shape are such and have no box; else 0."""
+    """`LIST`, `MAP`, `SET` or `QUEUE`, if the values of a shape are such and have no box; else 0."""
     facts = 0 if shape is None else shape.found().facts
-    kind = facts & (LIST | TABLE)
-    if facts & BOXED or kind not in (LIST, MAP, SET):
+    kind = facts & (LIST | TABLE | QUEUE)
+    if facts & BOXED or kind not in (LIST, MAP, SET, QUEUE):
         return 0
     # Python's lists take a NaN for itself.
     return 0 if kind == LIST and facts & SEARCHED else kind

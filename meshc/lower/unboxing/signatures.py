@@ -73,7 +73,9 @@ def argument(at: int) -> Hashable:
 def library_functions(module: ModuleContext) -> dict[str, LibraryFunction]:
     """Those of which something is known here, by their names in a module."""
     imports = module.names.imports
-    functions = (library()[name] for name in (*_FOLLOWED, "List.get", "List.head", "List.last"))
+    functions = (
+        library()[name] for name in (*_FOLLOWED, "List.get", "List.head", "List.last", "Queue.new")
+    )
     return {
         imports[key]: function
         for function in functions

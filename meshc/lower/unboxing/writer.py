@@ -7,11 +7,23 @@ from collections import Counter
 
 from meshc.lower.constants import module_constant
 from meshc.lower.core import Lowerer, ModuleContext, Statements
+from meshc.lower.loops.extensions import as_extension
 from meshc.lower.python.rewriting import N, is_name, replace, with_parts
 from meshc.lower.python.walking import parts_of, walk
 from meshc.lower.unboxing.inference import infer_shapes
 from meshc.lower.unboxing.operations import is_of_python
-from meshc.lower.unboxing.shapes import LIST, MAP, WALKED, Site, Sites, bare_kind, has, is_changed
+from meshc.lower.unboxing.shapes import (
+    LIST,
+    MAP,
+    QUEUE,
+    TABLE,
+    WALKED,
+    Site,
+    Sites,
+    bare_kind,
+    has,
+    is_changed,
+)
 from meshc.lower.unboxing.tables import Tables
 
 # Functions and methods that go through their only argument at once, and call no code of the program.
@@ -77,9 +89,8 @@ class _Writer(Tables):
             case ast.If(test, then, orelse):
                 out.append(self.py.if_(self.test(test), self.block(then), self.block(orelse)))
             case ast.For(_, items, body, _):
-                out.append(
-                    replace(node, iter=self.gone_through(items, body), body=self.block(body))
-                )
+                loop = replace(node, iter=self.gone_through(items, body), body=self.block(body))
+                out.append(as_extension(self.py, loop) or loop)
             case ast.FunctionDef():
                 # It stays the same node, by which it is known whether it travels.
                 node.body = self.block(node.body)
@@ -134,8 +145,10 @@ class _Writer(Tables):
             case ast.Call(ast.Attribute(whole, "append" | "concat" as name), [more]):
                 return self.grown(name, whole, more, site)
             case ast.Call(ast.Attribute(whole, name)) if own:
-                rule = self.of_list if own == LIST else self.of_table
+                rule = self.of_table if own & TABLE else self.of_list
                 return rule(name, whole, node.args, site)
+            case ast.Call(ast.Name(), []) if bare_kind(site.result) == QUEUE:
+                return self.helped("new_deque", [])
             case ast.Call(ast.Name()):
                 return self.asked(node, site) or self._of_library(node, site)
         return None
@@ -176,6 +189,8 @@ class _Writer(Tables):
                 return _with(node, test=parts[0], body=parts[1], orelse=parts[2])
             case ast.UnaryOp(ast.Not(), operand):
                 return _with(node, operand=self.test(operand))
+            case ast.Tuple() if (taken := self.popped(node)) is not None:
+                return taken
             case ast.ListComp():
                 return self._comprehension(node)
             case ast.Call(ast.Attribute(items, "to_python"), []) if part := self.version(items):
