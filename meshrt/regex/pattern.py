@@ -143,9 +143,15 @@ class Regex:
 
     def parts(self, text: str) -> tuple[list[str], list[list[str]]]:
         """What stands before, between and behind the matches, and every match with its groups."""
-        if (len(text) <= self._longest_line or self._count(text)) and text.isascii():
-            found = [[each[0], *each.groups("")] for each in self._for_lines.finditer(text)]
-            return self._for_lines.split(text)[:: self._for_lines.groups + 1], found
+        # In a longer text it is the search that takes the time, not the calls.
+        is_short = len(text) <= _LINE
+        if is_short and (len(text) <= self._longest_line or self._count(text)) and text.isascii():
+            between, found, last = [], [], 0
+            for each in self._for_lines.finditer(text):
+                between.append(text[last : each.start()])
+                found.append([each[0], *each.groups("")])
+                last = each.end()
+            return [*between, text[last:]], found
         return self._search(self._parts, text)
 
     def replace(self, text: str, template: str) -> str:
