@@ -143,9 +143,10 @@ class Regex:
 
     def parts(self, text: str) -> tuple[list[str], list[list[str]]]:
         """What stands before, between and behind the matches, and every match with its groups."""
-        # In a longer text it is the search that takes the time, not the calls.
-        is_short = len(text) <= _LINE
-        if is_short and (len(text) <= self._longest_line or self._count(text)) and text.isascii():
+        if len(text) > self._longest_line:
+            self._count(text)
+        # Nearer to that length `re` may backtrack for longer than the calls of RE2 take.
+        if 4 * len(text) <= self._longest_line and text.isascii():
             between, found, last = [], [], 0
             for each in self._for_lines.finditer(text):
                 between.append(text[last : each.start()])
