@@ -126,7 +126,7 @@ class Scheduler:
         self.pool: list[Seat] = []
         self.idle: list[greenlet] = []
         # The parts that use Trio put themselves here when a program starts.
-        self.admit: Callable[[Process], None] = _no_program
+        self.admit: Callable[[Process], Any] = _no_program
         self.rouse: Callable[[Any], None] = _no_program
         self.in_turn: Callable[..., None] = _no_program
         self.stop: Callable[[BaseException], None] = _no_program

@@ -196,7 +196,15 @@ def park(seat: Seat) -> Any:
     return wait_task_rescheduled(seat.abort).send(None)
 
 
-def admit(process: Process) -> None:
-    """Give a new process a task of its own."""
+@transparent
+def admit(process: Process) -> Any:
+    """The first step of a process: it gets a task. Not before, or a burst of short processes would need
+    one each, where one does for all of them."""
+    if scheduler.pool:
+        seat = process.seat = scheduler.pool.pop()
+        seat.process = process
+        process.step = seat.step
+        return seat.step(None)
     scheduler.starting += 1
     scheduler.nursery.start_soon(Seat(process).main, name="process")
+    return None

@@ -63,17 +63,11 @@ def spawn(entry: Callable[..., Any], *arguments: Any) -> Process:
         STARTED[scheduler.running].append(process)
     if scheduler.ending:
         process.pending = PROGRAM_END
-    pool = scheduler.pool
-    if pool:
-        seat = pool.pop()
-        seat.process = process
-        process.seat = seat
-        process.step = seat.step
-        ready(process)
-        if scheduler.parked is not None:
-            scheduler.wake()
-    else:
-        scheduler.admit(process)
+    process.step = scheduler.admit
+    process.out = process
+    ready(process)
+    if scheduler.parked is not None:
+        scheduler.wake()
     return process
 
 

@@ -397,6 +397,22 @@ def main(me):
     assert ran.log[0] < 5
 
 
+def test_a_burst_of_short_processes_needs_no_task_for_each(program: Program) -> None:
+    ran = program("""
+def tiny(me, parent):
+    parent.send(len(scheduler.nursery.child_tasks))
+
+def main(me):
+    spawn(tiny, me)
+    yield from receive(me)
+    for _ in range(200):
+        spawn(tiny, me)
+    for _ in range(200):
+        log.append((yield from receive(me)))
+""")
+    assert max(ran.log) < 50
+
+
 @pytest.mark.parametrize("count", [100_000])
 def test_a_hundred_thousand_actors(program: Program, count: int) -> None:
     ran = program(
