@@ -85,6 +85,14 @@ PEERS: Mapping[str, Peer] = {
             {"latency": "has one thread, in which a handler is over before the next begins"},
         ),
         Peer("xoscar", "xoscar", "xoscar_actors", "xoscar", 0.03, {"idle": 0.1}),
+        Peer(
+            "floor",
+            "bare generators",
+            "bare_generators",
+            None,
+            1.0,
+            cannot={"latency": "leaves the processor to an actor that computes"},
+        ),
         Peer("beam", "BEAM", "beam", None, 4.0, {"idle": 1.0, "latency": 0.1}),
     )
 }
