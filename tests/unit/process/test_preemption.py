@@ -272,6 +272,30 @@ def main(me):
     assert tries < 5000
 
 
+def test_who_had_to_be_forced_gets_no_second_tick_in_the_next_turn(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Or one that starts others without end would have twice their time, and they would pile up."""
+    timers: list[float] = []
+    monkeypatch.setattr(signal, "setitimer", lambda _which, seconds, *_: timers.append(seconds))
+    ran = program(
+        """
+import sys
+
+def main(me):
+    spawn(lambda other: signal_in_library())
+    signal_in_library()
+    log.append(timers.count(preemption._RETRY))
+    preemption._on_tick(0, sys._getframe())
+    signal_in_library()
+    log.append(timers.count(preemption._RETRY))
+""",
+        signal_in_library=lambda: preemption._on_tick(0, None),
+        timers=timers,
+    )
+    assert (ran.log, ran.error) == ([0, 1], "")
+
+
 def test_those_that_compute_share_the_processor(program: Program) -> None:
     ran = program("""
 turns = [0, 0, 0]
