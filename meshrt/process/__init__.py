@@ -3,7 +3,8 @@
 docs/architecture.md, "Emitted code" and "The process core", is the contract. Importing this
 package does not import Trio; running a program does.
 
-    process, mailbox, pid       an actor: its state, its messages, what others may ask of it
+    process, pid                an actor: its state, what others may ask of it
+    receiver, mailbox           its messages
     links, monitors, reason     who is to hear of its end, and why it ended
     exit_signals                telling them
     scheduler, dispatcher       whose turn it is, and how long it lasts
@@ -33,12 +34,12 @@ from meshrt.process.pid import Pid
 from meshrt.process.process import (
     NULL_PID,
     PROCESSES,
-    TIMEOUT,
     Process,
     current,
     local,
 )
 from meshrt.process.reason import ExitSignal, Reason
+from meshrt.process.receiver import TIMEOUT
 from meshrt.process.scheduler import scheduler
 from meshrt.process.spawning import (
     FUNCTIONS,

@@ -70,7 +70,7 @@ def install() -> None:
     limit = os.environ.get("MESH_MAILBOX_WARN", "")
     _most = int(limit) if limit.isdecimal() and int(limit) > 0 else None
     if _most is not None or os.environ.get("MESH_CRASH") == "full":
-        Process.send = _send  # type: ignore[method-assign]
+        Process.send = _send  # type: ignore[assignment, method-assign]
         DIRECT.clear()
 
 

@@ -1,4 +1,4 @@
-"""A local process: its mailbox, its links and monitors, and how it waits and is interrupted.
+"""A local process: its links and monitors, and how it waits and is interrupted.
 
 A process is always in one of these states, and an exit signal finds it in any of them:
 
@@ -13,14 +13,11 @@ A process is always in one of these states, and an exit signal finds it in any o
 
 "Thrown" means raised at the `yield` that waits, or, where the process sits in a greenlet of
 its own (pre-empted, or plain code that blocks), at the point where the greenlet was left.
-
-A message for a process in `receive` is the value of its `yield`: it never enters the mailbox.
 """
 
 from __future__ import annotations
 
-from collections import deque
-from collections.abc import Callable, Generator, Sequence
+from collections.abc import Callable, Generator
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
@@ -33,6 +30,7 @@ from meshrt.process.monitors import Monitors
 from meshrt.process.names import NAMES
 from meshrt.process.pid import Pid
 from meshrt.process.reason import NOPROC, ExitSignal, Reason
+from meshrt.process.receiver import LONGEST, Receiver
 from meshrt.process.scheduler import BLOCKED, BUDGET, Posted, ready, scheduler
 from meshrt.process.switching import may_switch
 from meshrt.process.timers import Timer
@@ -55,9 +53,6 @@ DIRECT: Final[list[None]] = [None]
 # How many greenlets are kept for the next process that is pre-empted or blocks.
 _IDLE_GREENLETS: Final = 64
 
-# A longer wait than this many milliseconds (300 years) is as good as for ever.
-_LONGEST: Final = 10**13
-
 _CALLED_IN_PLACE: Final = (
     "a function that waits was called by Python code that runs `:here`; declare that without it"
 )
@@ -70,19 +65,7 @@ class Role(Protocol):
         """The message that an exit signal becomes when the process traps exits."""
 
 
-class _Timeout:
-    """The type of `TIMEOUT`."""
-
-    __slots__ = ()
-
-    def __repr__(self) -> str:
-        return "TIMEOUT"
-
-
-TIMEOUT: Final = _Timeout()
-
-
-class Process(Pid):
+class Process(Receiver):
     """A process of this node; also the pid by which others know it, and a dead one's pid.
 
     Emitted code and library functions call the methods of the process that is running. Made
@@ -94,17 +77,12 @@ class Process(Pid):
         "_greenlet",
         "_links",
         "_monitors",
-        "_timer",
         "awaiting",
-        "budget",
         "exit_reason",
-        "mailbox",
         "nested",
         "number",
         "on_terminate",
         "operation",
-        "out",
-        "passed",
         "pending",
         "request",
         "role",
@@ -112,12 +90,8 @@ class Process(Pid):
         "start",
         "step",
         "trap_exit",
-        "waiting",
     )
 
-    mailbox: Any
-    # What a selective `receive` that is under way has looked at.
-    passed: Sequence[object]
     seat: Seat
     step: Callable[[Any], Any]
     start: tuple[Callable[..., Any], tuple[Any, ...]] | None
@@ -127,7 +101,6 @@ class Process(Pid):
     on_terminate: Callable[[], Any] | None
     role: Role | None
     _greenlet: greenlet | None
-    _timer: Timer | None
     _links: set[Pid] | None
     _monitors: Monitors | None
     _callbacks: list[Callable[[Process], object]] | None
@@ -141,7 +114,7 @@ class Process(Pid):
         self.passed = ()
         self.waiting = False
         self.budget = BUDGET
-        self.out: Any = None
+        self.out = None
         self.awaiting: Any = None
         self.operation = None
         self.nested = 0
@@ -178,96 +151,7 @@ class Process(Pid):
     def maybe_alive(self) -> bool:
         return self.mailbox is not CLOSED
 
-    # Messages. `receive` is emitted inline; docs/architecture.md shows its shape.
-
-    def send(self, message: object) -> None:
-        if self.waiting:
-            self.waiting = False
-            self.out = message
-            ready(self)
-        else:
-            try:
-                self.mailbox.append(message)
-            except AttributeError:
-                self.mailbox = deque((message,))
-
-    def send_all(self, messages: tuple[Any, ...]) -> None:
-        """`send` each of them."""
-        if self.waiting and messages:
-            self.send(messages[0])
-            messages = messages[1:]
-        try:
-            self.mailbox.extend(messages)
-        except AttributeError:
-            if messages:
-                self.mailbox = deque(messages)
-
-    def breathe(self) -> bool:
-        """`yield` the result to let all others go on first: the budget is used up."""
-        self.budget = BUDGET
-        return True
-
-    def pass_over(self, message: object) -> list[object]:
-        """The first message that a selective `receive` does not want: the list for those that
-        follow."""
-        self.passed = passed = [message]
-        return passed
-
-    def put_back(self, passed: list[object]) -> None:
-        """That `receive` is over: the messages wait again, before those that came since."""
-        self.passed = ()
-        if self.mailbox is EMPTY:
-            self.mailbox = deque(passed)
-        else:
-            self.mailbox.extendleft(reversed(passed))
-
-    @property
-    def unread(self) -> int:
-        """How many messages wait."""
-        return len(self.mailbox) + len(self.passed)
-
-    def start_timer(self, ms: int) -> None:
-        """Let the `receive` that is under way end with `TIMEOUT` after `ms` milliseconds; 0:
-        after everything that is runnable now; negative: never. The first call counts."""
-        if self._timer is not None or ms < 0:
-            return
-        if ms:
-            due = monotonic() + min(ms, _LONGEST) / 1000
-            self._timer = scheduler.timers.start(due, self._expire, awaited=True)
-        else:
-            self._timer = poll = Timer(0.0, None)
-            ready(Posted(lambda: self._expire(poll)))
-
-    def stop_timer(self) -> None:
-        """The `receive` is over."""
-        if self._timer is not None:
-            scheduler.timers.cancel(self._timer)
-            self._timer = None
-
-    def _expire(self, timer: Timer) -> None:
-        if self._timer is not timer:
-            return
-        if self.waiting:
-            self.waiting = False
-            self._timer = None
-            self.out = TIMEOUT
-            ready(self)
-        else:
-            # It has a message to look at first; if that does not match, it waits again.
-            ready(Posted(lambda: self._expire(timer)))
-
-    def receive(self) -> Generator[Any, Any, Any]:
-        """The next message, for a process of the runtime."""
-        if not self.mailbox:
-            self.waiting = True
-            return (yield)
-        if self.budget:
-            self.budget -= 1
-        else:
-            yield self.breathe()
-        return self.mailbox.popleft()
-
-    # Other ways to wait.
+    # Ways to wait for something else than a message.
 
     def answer(self, token: object, value: object) -> None:
         """End the wait of a process that has set `awaiting` to `token`: its `yield` has
@@ -282,7 +166,7 @@ class Process(Pid):
     def sleep(self, ms: int) -> Generator[Any, Any, None]:
         """Wait `ms` milliseconds, at least; the mailbox is left alone."""
         timers = scheduler.timers
-        due = monotonic() + min(ms, _LONGEST) / 1000
+        due = monotonic() + min(ms, LONGEST) / 1000
         timer = self.awaiting = timers.start(due, self._awake, awaited=True)
         try:
             yield

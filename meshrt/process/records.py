@@ -30,8 +30,8 @@ def listen(process: Process, hear: Callable[[object], object]) -> None:
     """From now on, call `hear` with each message that `process` is sent, before it gets it."""
     if not _listeners:
         _plain.update(send=Process.send, send_all=Process.send_all, direct=list(DIRECT))
-        Process.send = _send  # type: ignore[method-assign]
-        Process.send_all = _send_all  # type: ignore[method-assign]
+        Process.send = _send  # type: ignore[assignment, method-assign]
+        Process.send_all = _send_all  # type: ignore[assignment, method-assign]
         DIRECT.clear()
     _listeners.setdefault(process, []).append(hear)
 

@@ -77,12 +77,21 @@ class Clock:
 
 def tickers(ticks: int) -> list[int]:
     """Tickers, for hours and days of a mock clock: the blocks of memory in use, at intervals."""
-    from meshrt.process import dispatcher, job, patience, process, seat, service, supervisor
+    from meshrt.process import (
+        dispatcher,
+        job,
+        patience,
+        process,
+        receiver,
+        seat,
+        service,
+        supervisor,
+    )
     from meshrt.std import timer
 
     clock = Clock()
     # All that start timers: a time of another clock would be due at once, or never.
-    clock.govern(dispatcher, job, patience, process, seat, service, supervisor, timer)
+    clock.govern(dispatcher, job, patience, process, receiver, seat, service, supervisor, timer)
     _program("tickers", str(ticks))
     flat(clock.blocks)
     return clock.blocks
