@@ -211,8 +211,8 @@ class _Writer(Tables):
                 return replace(node, args=[common])
             case ast.Compare() if (asked := self.emptiness(node)) is not None:
                 return asked
-            case ast.BoolOp(ast.Or(), [ast.Attribute(table, "entries") as entries, _]) if bare_kind(
-                self.sites[entries].result
+            case ast.BoolOp(ast.Or(), [ast.Attribute(table, "entries") as entries, _]) if (
+                entries in self.sites and bare_kind(self.sites[entries].result)
             ):
                 return self.expression(table)
         made = with_parts(node, self._other)
