@@ -215,6 +215,11 @@ class _Writer(Tables):
                 entries in self.sites and bare_kind(self.sites[entries].result)
             ):
                 return self.expression(table)
+            case ast.Subscript(items) if (
+                items not in self.sites or bare_kind(self.sites[items].result) != LIST
+            ):
+                # To a dict, -1 is a key like any other.
+                return with_parts(node, self._other)
         made = with_parts(node, self._other)
         return made if made is node else self.simplified(made)
 
