@@ -37,6 +37,11 @@ def items_between(items: list[Any], first: int, last: int) -> list[Any]:
     return items[first if first > 0 else 0 : last if last > 0 else 0]
 
 
+def first_items(items: list[Any], count: int) -> list[Any]:
+    """`List.take`, which gives the list itself if that is not longer."""
+    return items if count >= len(items) else items[: count if count > 0 else 0]
+
+
 def items_behind(items: list[Any], count: int) -> list[Any]:
     """`List.drop`."""
     return items[count if count > 0 else 0 :]

@@ -36,6 +36,7 @@ RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
     ),
     "meshrt.values.list": ("List", "view"),
     "meshrt.values.unboxed": (
+        "first_items",
         "entries_merged", "entry_deleted", "entry_put", "float_sum", "front_dropped", "groups_of", "item_appended", "item_of",
         "item_set", "items_appended", "item_prepended", "items_behind", "without_head", "items_between", "keys_in", "keys_not_in", "new_deque", "no_item", "with_item",
     ),

@@ -11,7 +11,7 @@ from meshc.lower.loops.items import item_at
 from meshc.lower.python.expressions import is_stable, is_unnoticed, loaded_names
 from meshc.lower.python.nodes import METHOD
 from meshc.lower.python.rewriting import as_python, contains, is_name, mentions, replace
-from meshc.lower.unboxing.operations import CONSUMING, IN_PLACE, SHARING, plain_name
+from meshc.lower.unboxing.operations import CONSUMING, IN_PLACE, SHARING, is_few, plain_name
 from meshc.lower.unboxing.shapes import LIST, Shape, Site, Sites, bare_kind, is_changed, size_of
 from meshc.ranges.intervals import FULL
 
@@ -185,8 +185,10 @@ class Lists:
                 made = self.helped("items_behind", [own, *values])
             case "replaced":
                 made = self.helped("with_item", [own, *values])
-            case "take":
+            case "take" if is_few(args[0]):
                 made = self._sliced(own, None, values[0])
+            case "take":
+                made = self.helped("first_items", [own, *values])
             case _:
                 # It is empty, and a variable.
                 made = values[0] if name == "extended" else self._reversed(values[0])

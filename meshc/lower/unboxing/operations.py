@@ -63,6 +63,11 @@ def plain_name(method: str) -> str:
     return method.removesuffix("_owned").removesuffix("_in_place")
 
 
+def is_few(count: ast.expr) -> bool:
+    """Whether so many items are copied in about the time of a call."""
+    return isinstance(count, ast.Constant) and isinstance(count.value, int) and count.value <= 32
+
+
 def is_of_python(method: ast.expr) -> bool:
     """Whether it is a method of something that is Python's in any case."""
     return isinstance(method, ast.Attribute) and (
@@ -225,6 +230,10 @@ class Operations:
             made = sequence(unite(part(own, EACH), item), LIST)
             self._copied.append((own, made))
             return self.site(node, operands, made)
+        if name == "take" and len(args) == 1 and not is_few(args[0]):
+            # It may give the list itself, which takes no time however long that is.
+            lose(operands[1])
+            return self.site(node, operands, unite(own, sequence(None, LIST)))
         for rules in (self._of_list, self._of_table):
             result = rules(name, operands)
             if result is not None:
