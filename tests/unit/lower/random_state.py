@@ -2,7 +2,7 @@
 
 They are for the passes that change values in place. A third are linear: nobody looks at a version of the
 state after it has been changed. The others have one or two *hazards*, where somebody does. `state_forms` has
-the pieces, and `state_model` says what is printed.
+the pieces, and `state_model` says what is printed. Those of odd seeds are *blind*: see `blind_forms`.
 """
 
 from __future__ import annotations
@@ -15,6 +15,7 @@ from dataclasses import dataclass, replace
 from random import Random
 from string import Template
 
+from tests.unit.lower.blind_forms import OF_BLIND
 from tests.unit.lower.state_forms import DEFINITIONS, KEY_DEFINITIONS, OF_ALL, OF_KINDS
 from tests.unit.lower.state_model import TooLong, output
 
@@ -24,8 +25,11 @@ _LINE_END = re.compile(
     r"; |(?<=\bdo) |(?<=\belse) | (?=(?:end|else)\b)|(?<=->) (?=let|for|println)"
 )
 _LEAVES_EARLY = re.compile(r"\?|\breturn\b")
+# The Ints of forms are called i, j, m and n.
+_SHOWS_WHOLE = re.compile(r"""println\(".*\$\{(\$s|old|'[^ijmn])""")
+_SHARES_BUFFER = re.compile(r"(\)|_|'v|x) :: ('r|rest|\$s)|\+\+ \$s|List\.(drop|slice)")
 _RESULTS = {"new": "$T", "up": "$T", "loop": "$T", "other": "$T", "read": "Int", "test": "Bool", "pair": "(Int, $T)",
-            "option": "Option<$T>", "result": "Result<$T, String>"}  # fmt: skip
+            "option": "Option<$T>", "result": "Result<$T, String>", "digest": "Int"}  # fmt: skip
 _WRAPPERS = {
     "option": {"Ok": "Some", "Err": "None", "Fail": "None", "M": "Option", "W": "?"},
     "result": {"Ok": "Ok", "Err": "Err(_)", "Fail": 'Err("e${@int}")', "M": "Result", "W": "!String"},
@@ -36,18 +40,18 @@ def random_state(seed: int) -> tuple[str, str]:
     """The text of a program with `seed % 3` hazards, and its output."""
     random = Random(seed)
     while True:
-        text = _with_hazards(random, seed % 3)
+        text = _with_hazards(random, seed % 3, is_blind=seed % 2 == 1)
         if text is not None and text.count("\n") <= _MOST_LINES:
             with contextlib.suppress(TooLong, RecursionError):
                 return text, output(text)
 
 
-def _with_hazards(random: Random, count: int) -> str | None:
+def _with_hazards(random: Random, count: int, *, is_blind: bool) -> str | None:
     """A program is made again for each hazard, and is the same up to there. None if there is no room."""
     seed = random.getrandbits(64)
     hazards: list[int] = []
     while True:
-        program = _Program(seed, hazards)
+        program = _Program(seed, hazards, is_blind=is_blind)
         text = program.text()
         if len(hazards) == count:
             return text
@@ -71,7 +75,15 @@ def _forms(grammar: str) -> dict[str, list[str]]:
     return forms
 
 
+def _without(forms: dict[str, list[str]], unwanted: re.Pattern[str]) -> dict[str, list[str]]:
+    kept = {heading: [f for f in some if not unwanted.search(f)] for heading, some in forms.items()}
+    return defaultdict(list, kept)
+
+
 _FORMS = _forms(OF_KINDS + OF_ALL)
+_BLIND_FORMS = _without(_forms(OF_KINDS + OF_ALL + OF_BLIND), _SHOWS_WHOLE)
+# One such form anywhere is enough for all lists that it may get to have boxes.
+_UNSHARED_FORMS = _without(_BLIND_FORMS, _SHARES_BUFFER)
 
 
 def _laid_out(definition: str) -> str:
@@ -122,8 +134,12 @@ class _Hole:
 
 
 class _Program:
-    def __init__(self, seed: int, hazards: list[int]) -> None:
+    def __init__(self, seed: int, hazards: list[int], *, is_blind: bool) -> None:
         self.random = Random(seed)
+        self.is_blind = is_blind
+        self.forms = _FORMS
+        if is_blind:
+            self.forms = _UNSHARED_FORMS if self.random.random() < 0.75 else _BLIND_FORMS
         self.numbers = itertools.count(1)
         self.is_tight = self.random.random() < 0.3
         """Whether it is one loop with the changes written out in it, as the passes for loops want it."""
@@ -136,7 +152,8 @@ class _Program:
 
     def text(self) -> str:
         """The whole program."""
-        state = self._type(self.random.choice([0, 0, 1] if self.is_tight else [0, 0, 1, 1, 1, 2]))
+        depths = [0, 0, 1] if self.is_tight else [0, 0, 1, 1, 1, 2]
+        state = self._type(self.random.choice(depths[1:] + depths[2:] if self.is_blind else depths))
         role, depth = ("tight", 0) if self.is_tight else ("main", self.random.randint(2, 4))
         main = self._code(_Hole(role, state, "", (), depth, True))
         definitions = [*KEY_DEFINITIONS, *self.definitions, f"fn main() do {main} end"]
@@ -149,12 +166,17 @@ class _Program:
     def _type(self, depth: int) -> _Type:
         kinds = ["Map", "Map", "Map", "List", "List", "Tree"]
         kinds += [*["Struct"] * 5, "Tuple", "Option"] if depth else ["Set", "Set", "List", "Queue"]
+        keys = _KEYS
+        if self.forms is _UNSHARED_FORMS:
+            # What is in a queue has a box, and so has a table whose keys are variants.
+            kinds = [kind for kind in kinds if kind != "Queue"] + ["List", "Map"] * 3
+            keys = _KEYS[:-1]
         kind = self.random.choice(kinds)
         parts = [self._type(depth - 1) if depth else _INT]
         if kind == "Set":
-            parts = [self.random.choice(_KEYS)]
+            parts = [self.random.choice(keys)]
         elif kind == "Map":
-            parts.insert(0, self.random.choice(_KEYS))
+            parts.insert(0, self.random.choice(keys))
         elif kind in ("Struct", "Tuple"):
             parts.append(self.random.choice([parts[0], self._type(0), _INT]))
         listed = ", ".join(part.text for part in parts)
@@ -175,13 +197,13 @@ class _Program:
         """One with a hazard if this is its place; one of the type's kind where the depth is used up."""
         role, kind = "try" if hole.role in _WRAPPERS else hole.role, hole.type.kind
         place = next(self.numbers)
-        if hole.type.parts and _FORMS[f"{role}!"]:
+        if hole.type.parts and self.forms[f"{role}!"]:
             self.places += [place] * (1 if role in ("new", "read") else 6)
             if place in self.hazards:
-                own = _FORMS[f"{role}! {kind}"]
-                return self.random.choice(self.random.choice([own, []]) or _FORMS[f"{role}!"])
-        own = _FORMS[f"{role} {kind}"]
-        general = _FORMS[role] + (_FORMS[hole.role] if role == "try" else [])
+                own = self.forms[f"{role}! {kind}"]
+                return self.random.choice(self.random.choice([own, []]) or self.forms[f"{role}!"])
+        own = self.forms[f"{role} {kind}"]
+        general = self.forms[role] + (self.forms[hole.role] if role == "try" else [])
         if role in ("new", "read", "up"):
             chance = 0.75 if role == "up" else 0.15
             goes_on = hole.type.parts and hole.depth > 0 and self.random.random() < chance

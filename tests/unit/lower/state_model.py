@@ -75,6 +75,10 @@ def _grouped(values: list[Any], keys: list[Any]) -> dict[Any, list[Any]]:
     return {key: [v for v, k in zip(values, keys, strict=True) if k == key] for key in keys}
 
 
+def _parted(groups: dict[Any, list[Any]]) -> tuple[list[Any], list[Any]]:
+    return groups.get(True, []), groups.get(False, [])
+
+
 # A name without a module is for all that have no entry of their own.
 LIBRARY: dict[str, Callable[..., Any]] = {
     "size": len,
@@ -105,6 +109,7 @@ LIBRARY: dict[str, Callable[..., Any]] = {
     "Map.update": lambda m, k, first, f: {**m, k: f(m[k]) if k in m else first},
     "Map.delete": lambda m, key: {k: v for k, v in m.items() if k != key},
     "Map.merge": operator.or_,
+    "Map.merge_with": lambda m, o, f: m | {k: f(m[k], v) if k in m else v for k, v in o.items()},
     "Map.map_values": lambda m, f: {k: f(v) for k, v in m.items()},
     "Map.filter": lambda m, f: {k: v for k, v in m.items() if f(k, v)},
     "Map.get_or": dict.get,
@@ -117,6 +122,9 @@ LIBRARY: dict[str, Callable[..., Any]] = {
     "Set.add": lambda s, x: _Set.fromkeys([*s, x]),
     "Set.remove": lambda s, x: _Set.fromkeys(y for y in s if y != x),
     "Set.union": lambda s, t: _Set.fromkeys([*s, *t]),
+    "Set.intersection": lambda s, t: _Set.fromkeys(x for x in s if x in t),
+    "Set.difference": lambda s, t: _Set.fromkeys(x for x in s if x not in t),
+    "Set.is_subset": lambda s, t: all(x in t for x in s),
     "Queue.new": _Queue,
     "Queue.push": lambda q, x: _Queue([*q, x]),
     "Queue.peek": lambda q: q[0],
@@ -126,6 +134,19 @@ LIBRARY: dict[str, Callable[..., Any]] = {
     "List.set": lambda xs, at, x: [*xs[:at], x, *xs[at + 1 :]],
     "List.at": lambda xs, at: _SOME(xs[at]) if at < len(xs) else _NONE,
     "List.head": lambda xs: xs[0],
+    "List.last": lambda xs: xs[-1],
+    "List.zip": lambda xs, ys: list(zip(xs, ys, strict=False)),
+    "List.enumerate": lambda xs: list(enumerate(xs)),
+    "List.unzip": lambda pairs: ([x for x, _ in pairs], [y for _, y in pairs]),
+    "List.chunk": lambda xs, size: [xs[at : at + size] for at in range(0, len(xs), size)],
+    "List.flatten": lambda lists: [x for xs in lists for x in xs],
+    "List.flat_map": lambda xs, f: [y for x in xs for y in f(x)],
+    "List.partition": lambda xs, f: _parted(_grouped(xs, list(map(f, xs)))),
+    "List.sort": sorted,
+    "List.uniq": lambda xs: list(dict.fromkeys(xs)),
+    "List.frequencies": lambda xs: {x: xs.count(x) for x in xs},
+    "List.min": lambda xs: _SOME(min(xs)) if xs else _NONE,
+    "List.max": lambda xs: _SOME(max(xs)) if xs else _NONE,
     "List.repeat": lambda x, count: [x] * count,
     "List.reverse": lambda xs: xs[::-1],
     "List.take": lambda xs, count: xs[:count],
