@@ -282,7 +282,7 @@ class _Inference(Operations):
                 note(operands[1], SEARCHED)
             case [ast.Eq() | ast.NotEq()]:
                 # It stands only where Python's own equality is right, with boxes or without.
-                unite(*operands)
+                self._compared.append(unite(*operands))
             case [ast.Is() | ast.IsNot()]:
                 pass
             case _:

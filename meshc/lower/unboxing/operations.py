@@ -35,6 +35,7 @@ from meshc.lower.unboxing.shapes import (
     size_of,
     table,
     unite,
+    with_all_parts,
 )
 from meshc.lower.unboxing.signatures import library_call, library_functions
 
@@ -93,6 +94,8 @@ class Operations:
         first is used up, or grows at its end. So to copy is as good, unless the first is made of the second again."""
         self._lent: list[tuple[Shape | None, Shape]] = []
         """If the first may be what a box has lent, the second is boxed."""
+        self._compared: list[Shape | None] = []
+        """Python's `==` goes through these, and through all that is in them."""
 
     def value(self, node: ast.expr) -> Shape | None:
         """The shape of what an expression gives."""
@@ -111,6 +114,8 @@ class Operations:
 
     def settled(self) -> Sites:
         """The sites, once all shapes have been united."""
+        for shape in with_all_parts(self._compared):
+            note(shape, WALKED)
         for shape in on_cycles(self._copied):
             note(shape, BOXED)
         while True:

@@ -150,6 +150,17 @@ def on_cycles(edges: Sequence[tuple[Shape | None, Shape]]) -> list[Shape]:
     return [shapes[at] for group in cycles for at in group]
 
 
+def with_all_parts(shapes: Sequence[Shape | None]) -> set[Shape]:
+    """These shapes, and those of whatever is in their values."""
+    found: set[Shape] = set()
+    left = [shape for shape in shapes if shape is not None]
+    while left:
+        if (shape := left.pop().found()) not in found:
+            found.add(shape)
+            left += shape.parts.values()
+    return found
+
+
 def bare_kind(shape: Shape | None) -> int:
     """`LIST`, `MAP`, `SET` or `QUEUE`, if the values of a shape are such and have no box; else 0."""
     facts = 0 if shape is None else shape.found().facts
