@@ -168,8 +168,8 @@ class _Program:
         kinds += [*["Struct"] * 5, "Tuple", "Option"] if depth else ["Set", "Set", "List", "Queue"]
         keys = _KEYS
         if self.forms is _UNSHARED_FORMS:
-            # What is in a queue has a box, and so has a table whose keys are variants.
-            kinds = [kind for kind in kinds if kind != "Queue"] + ["List", "Map"] * 3
+            kinds += ["List", "Map"] * 3
+            # A table whose keys are variants has a box.
             keys = _KEYS[:-1]
         kind = self.random.choice(kinds)
         parts = [self._type(depth - 1) if depth else _INT]
