@@ -48,7 +48,9 @@ def _with_names(f: Lowerer, table: ast.expr, first: ast.expr, out: Statements) -
     method = replace(method, value=_with_names(f, method.value, first, out))
     changed = replace(table, func=method, args=[f.saved(value, out) for value in table.args])
     if method.attr == "replaced":
+        before = f.py.beside(table)
         out.append(_checked(f, first, changed.args[0]))
+        f.py.back(before)
     f.module.value_types[changed] = f.type_of(table)
     return changed
 
