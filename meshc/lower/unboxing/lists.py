@@ -208,6 +208,9 @@ class Lists:
         """What becomes of the value of a statement; `out` gets the change in place that it is."""
         site = self.sites.get(node)
         match node:
+            case ast.Call(ast.Attribute(ast.Name("EMPTY_LIST"))):
+                # That is no variable: it becomes a new list wherever it stands.
+                pass
             case ast.Call(ast.Attribute(whole, "rest_in_place")) if (
                 site is not None and bare_kind(site.result) and is_stable(whole)
             ):

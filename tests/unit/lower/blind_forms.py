@@ -107,6 +107,7 @@ List.reduce(Set.to_list($s), 1, fn 'm, 'k -> ('m * 31 + @digest.A('k)) % 9973 en
 [@fixed.A(), @fixed.A(), @fixed.A(), @fixed.A()]
 [new List]
 2x @fixed()
+List.append([], @new.A())
 [up List]
 9x List.append($s, @new.A())
 4x if List.is_empty($s) do $s else List.set($s, List.length($s) - 1, @new.A()) end
