@@ -203,8 +203,9 @@ def admit(process: Process) -> Any:
     if scheduler.pool:
         seat = process.seat = scheduler.pool.pop()
         seat.process = process
-        process.step = seat.step
-        return seat.step(None)
+        step: Any = seat.step
+        process.step = step
+        return step(None)
     scheduler.starting += 1
     scheduler.nursery.start_soon(Seat(process).main, name="process")
     return None

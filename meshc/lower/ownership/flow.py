@@ -39,7 +39,7 @@ from meshc.lower.ownership.vocabulary import (
 from meshc.lower.python.expressions import loaded_names
 from meshc.lower.python.nodes import COMPONENT, ENTRY, KEYED, METHOD, Field
 from meshc.lower.python.outcomes import succeeds, tested
-from meshc.lower.python.rewriting import is_name, stored_names
+from meshc.lower.python.rewriting import as_python, is_name, stored_names
 from meshc.lower.python.walking import parts_of, walk
 
 # The time for a function grows with the square of its steps.
@@ -451,8 +451,9 @@ class _Builder:
             return self._result(Make(None, {VALUES: None}))
         if path is None:
             return None
-        # Of `concat` the longer list may as well be the second, unless the first is made longer again and again.
-        if name in TABLE_CHANGES | SEQUENCE_CHANGES or method.attr in ("concat_owned", "open"):
+        # The second list of `concat` is copied in place, which is no loss if it has just been made.
+        is_added = method.attr == "concat_owned" and as_python(args[0]) is not args[0]
+        if name in TABLE_CHANGES or name in SEQUENCE_CHANGES or name == "open" or is_added:
             return self._result(Change(None, path, None, {}, node))
         if name in MERGES and isinstance(method, KEYED):
             return self._result(Change(None, path, None, {VALUES: None}, node))

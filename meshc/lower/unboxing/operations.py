@@ -230,7 +230,7 @@ class Operations:
         if is_of_python(method):
             return self.site(node, [own], self._of_python(own, name, args))
         operands = [own, *map(self.value, args)]
-        if name == "append" or (name == "concat" and as_python(args[0]) is not args[0]):
+        if name == "append" or (name == "concat" and isinstance(as_python(args[0]), ast.List)):
             item = operands[1] if name == "append" else part(operands[1], EACH)
             made = sequence(unite(part(own, EACH), item), LIST)
             self._copied.append((own, made))
