@@ -1,0 +1,54 @@
+"""A program prints the same, and panics in the same line, as if all collections had boxes and none changed in place.
+
+`MESH_SEEDS=0:5000` gives this test other seeds.
+"""
+
+from __future__ import annotations
+
+import ast
+import io
+import os
+import traceback
+from contextlib import redirect_stdout
+from typing import Any
+
+import pytest
+
+from meshrt.values import Panic
+from tests.unit.lower.random_collections import random_collections
+from tests.unit.lower.test_emitted_code import emitted_module
+
+SEEDS = range(*map(int, os.environ.get("MESH_SEEDS", "0:200").split(":")))
+
+
+def outcome(module: ast.Module) -> tuple[str, str, int | None]:
+    """What a program prints, and its panic with the line."""
+    names: dict[str, Any] = {"__name__": "mesh.main"}
+    exec(compile(module, "test.mpl", "exec"), names)
+    with redirect_stdout(io.StringIO()) as printed:
+        try:
+            names["__mesh_main__"]()
+        except Panic as panic:
+            frames = traceback.extract_tb(panic.__traceback__)
+            lines = [frame.lineno for frame in frames if frame.filename == "test.mpl"]
+            return printed.getvalue(), panic.message, lines[-1]
+    return printed.getvalue(), "", None
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_boxes_make_no_difference(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    text = random_collections(seed)
+    bare = emitted_module(text)
+    for name in ("change_in_place", "unbox"):
+        monkeypatch.setattr(f"meshc.lower.module.{name}", lambda *_: None)
+    assert outcome(bare) == outcome(emitted_module(text)), text
+
+
+def test_most_programs_lose_boxes(monkeypatch: pytest.MonkeyPatch) -> None:
+    def boxes() -> list[int]:
+        modules = [emitted_module(random_collections(seed)) for seed in range(20)]
+        return [ast.unparse(module).count("List.adopt") for module in modules]
+
+    few = boxes()
+    monkeypatch.setattr("meshc.lower.module.unbox", lambda *_: None)
+    assert sum(left < before for left, before in zip(few, boxes(), strict=True)) > 10
