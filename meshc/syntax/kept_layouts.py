@@ -56,7 +56,9 @@ class Reuse:
         read = bisect_left(old.ends, same) - _AHEAD
         found = [p for p in self._known.places if p.read <= read and p.written <= blamed]
         end = found[-1].read + _AHEAD if found else 0
-        return found if old.kinds[:end] == new.kinds[:end] else []
+        # Where a text without its closing quote ends depends on what comes behind it.
+        is_same = old.kinds[:end] == new.kinds[:end] and old.ends[:end] == new.ends[:end]
+        return found if is_same else []
 
     def before(self) -> tuple[list[str], list[int], list[int], list[tuple[int, int]], list[int]]:
         """The tokens, items and depths before `begin`."""

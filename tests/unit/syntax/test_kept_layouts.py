@@ -72,6 +72,16 @@ def test_random_changes(seed: int) -> None:
             text = chance.choice([text, changed])
 
 
+def test_an_open_text_before_a_change_may_end_elsewhere() -> None:
+    start = 'fn f(2) =nty"\nfn g(_ other"\n\nfn main() do\n'
+    known: KnownLayouts = {}
+    for rest in (
+        '  println("${f(end\n x, ${f(1)}")\nend\n',
+        '  println("${f(2)}, ${f(1)}")\nend\n',
+    ):
+        assert laid_out(start + rest, None, known) == laid_out(start + rest, None)
+
+
 def test_only_items_around_a_change_are_read(monkeypatch: pytest.MonkeyPatch) -> None:
     text = "".join(f"# {at}\nfn f{at}() do\n  {at}\nend\n\n" for at in range(100))
     known: KnownLayouts = {}
