@@ -236,7 +236,8 @@ class _Writer(Tables):
 
     def test(self, node: ast.expr) -> ast.expr:
         """An expression of which only its truth matters."""
-        return _truth(self.expression(node))
+        made = self.expression(node)
+        return made if made is node else _truth(made)
 
 
 def _is_long_literal(value: ast.expr) -> bool:
