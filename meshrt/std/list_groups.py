@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from _collections import _count_elements, defaultdict  # type: ignore[import-not-found]
+from _collections import _count_elements  # type: ignore[import-not-found]
 
 from meshrt.library import mesh
 from meshrt.values import List, Map, Panic, Set, equal
 from meshrt.values.list import view
 from meshrt.values.pieces import PIECE, keyed
 from meshrt.values.plain import are_plain
+from meshrt.values.unboxed import groups_of
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -56,14 +57,10 @@ def group_by(items: List, key: Callable[[Any], Any]) -> Map:
 
 def grouped(values: list[Any], keys: list[Any]) -> Map:
     """The lists of the values that have equal keys, under these."""
-    pairs = zip(keys, values, strict=True)
     if are_plain(keys):
-        groups: defaultdict[Any, list[Any]] = defaultdict(list)
-        for own, item in pairs:
-            groups[own].append(item)
-        return Map({own: List.adopt(group) for own, group in groups.items()})
+        return Map({own: List.adopt(group) for own, group in groups_of(values, keys).items()})
     found = Map()
-    for own, item in pairs:
+    for own, item in zip(keys, values, strict=True):
         group = found.get(own, None)
         if group is None:
             found = found.put_owned(own, [item])

@@ -41,7 +41,7 @@ def infer_shapes(module: ModuleContext, body: Statements) -> Sites:
     followed &= {name for node in body for name in loaded_names(node) - {getattr(node, "name", "")}}
     # Nobody imports that module, so its top-level `let`s are its own.
     if module.typed.name == ENTRY:
-        followed |= {name for key, name in module.own.names.items() if key[0] == "let"}
+        followed |= _lets(module)
     inference = _Inference(module, {name: Shape() for name in followed})
     for node in body:
         if isinstance(node, ast.FunctionDef):
@@ -51,13 +51,17 @@ def infer_shapes(module: ModuleContext, body: Statements) -> Sites:
     return inference.settled()
 
 
+def _lets(module: ModuleContext) -> set[str]:
+    return {name for key, name in module.own.names.items() if key[0] == "let"}
+
+
 class _Inference(Operations):
     """The variables of a function, and of all inside it, are told apart by their names alone."""
 
     def __init__(self, module: ModuleContext, followed: dict[str, Shape]) -> None:
         super().__init__(module)
         self.followed = followed
-        self._lets = {name for key, name in module.own.names.items() if key[0] == "let"}
+        self._lets = _lets(module)
         self._classes = constructors(module)
         self._empty = {"ABSENT", "NONE", *(n for n, c in self._classes.items() if not c.labels)}
         self._globals = module.names.used
