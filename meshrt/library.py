@@ -23,6 +23,9 @@ its whole stack then (`meshrt.process.parking`), says `parks=True`. It calls no 
 One of those that only looks at the world outside, or only takes its time, says `reads=True` besides: a
 guard may call it.
 
+A function that gives a value for all arguments, and does nothing else, may say `total=True`: loops that call it can
+take turns with others (`meshc.lower.loops.fusion`). One that is written out in emitted code need not.
+
 Parameters with a default are behind those that programs write. The compiler passes what bounds of the
 types ask for: `encode` for `T: ToJson`, `decode` for `T: FromJson` (docs/architecture.md, "JSON").
 
@@ -64,6 +67,7 @@ class LibraryFunction:
         "reads",
         "signature",
         "suspends",
+        "total",
         "value",
     )
 
@@ -83,7 +87,9 @@ class LibraryFunction:
         parks: bool = False,
         literals: tuple[LiteralCheck, ...] = (),
         reads: bool = False,
+        total: bool = False,
     ) -> None:
+        self.total = total
         self.reads = reads
         self.parks = parks
         self.literals = literals
@@ -179,6 +185,7 @@ def mesh(
     parks: bool = False,
     literals: tuple[LiteralCheck, ...] = (),
     reads: bool = False,
+    total: bool = False,
 ) -> Callable[[F], F]:
     """Register a function of the Mesh library under `name` with its Mesh `signature`."""
 
@@ -198,6 +205,7 @@ def mesh(
             parks,
             literals,
             reads,
+            total,
         )
         if parks:
             PARKS.add(function.__code__)

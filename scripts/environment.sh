@@ -60,12 +60,19 @@ make_environment() {
         say "meshc: first run, making a private environment in .venv (about half a minute) ..."
         create_and_install "$@"
     fi
+    compile_sources
     printf '%s\n' "$root" > "$root/.venv/.mesh-root"
     for extra in package "$@"; do
         cp "$root/pyproject.toml" "$root/.venv/.mesh-$extra"
     done
     rm -f "$log"
     drop_lock
+}
+
+# What an ordinary installation does. Where PYTHONDONTWRITEBYTECODE is set, as in many containers,
+# every start would compile them anew.
+compile_sources() {
+    "$root/.venv/bin/python" -m compileall -q "$root/meshc" "$root/meshrt" > /dev/null 2>&1 || true
 }
 
 reusable_environment() {

@@ -146,6 +146,7 @@ FLOORS = {
             "python",
             "core",
             "constants",
+            "constructors",
             "foreign",
             "library_bodies",
             "json",
@@ -409,6 +410,7 @@ def test_a_warm_start_of_a_plain_program_loads_next_to_nothing(tmp_path: Path) -
     )
     assert not any(name.startswith(("meshrt.process", "meshrt.node")) for name in loaded)
     assert "meshrt.values.map" in loaded
+    assert loaded & {"collections", "meshrt.values.queue", "meshrt.values.hashing"} == set()
     assert "meshrt.values.computed_keys" not in loaded
 
 

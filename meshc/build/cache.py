@@ -1,11 +1,12 @@
 """Compiled programs kept between runs.
 
 An entry is one file in `$XDG_CACHE_HOME/mesh-py` (or `~/.cache/mesh-py`). Its name is the
-hash of everything that its content depends on: all source files with their paths, the
-manifest, the path under which the project was named (it is in the code objects and the
-warnings), the sources of the compiler and the runtime, and the Python version. So an entry
-is right or not found; none is ever updated. Entries are written to a temporary file that is
-then renamed, which is atomic; the oldest ones are dropped when there are many.
+hash of what was compiled: all source files with their paths, the manifest, the path under which
+the project was named (it is in the code objects and the warnings), the place of the compiler, and
+the Python version. In it are the files of the compiler and the runtime that had been loaded then, with
+their sizes and times of modification, and it counts only while these are the same: to look at all of their
+files would be a third of the start. Entries are written to a temporary file that is then renamed,
+which is atomic; the oldest ones are dropped when there are many.
 
 The content is a digest and marshalled data. The digest guards `marshal` against damaged
 files. A cache that cannot be read or written is as good as none.
@@ -16,6 +17,7 @@ from __future__ import annotations
 import marshal
 import os
 import sys
+import time
 
 from meshc.build.program import Program
 from meshc.discovery import Inputs
@@ -25,12 +27,14 @@ try:  # The extension module alone loads in a tenth of the time of hashlib.
 except ImportError:
     from hashlib import blake2b
 
-MAGIC = b"mesh-py 1\n"
+MAGIC = b"mesh-py 2\n"
 DIGEST_BYTES = 20
 ENTRIES_KEPT = 256
 NO_CODE = "__pycache__", "templates"
 COMPILER = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 """The folder of the compiler."""
+
+_STARTED = time.time_ns()
 
 
 def key_of(inputs: Inputs, package: str = "") -> str:
@@ -43,7 +47,7 @@ def key_of(inputs: Inputs, package: str = "") -> str:
         digest.update(data)
 
     add(sys.version.encode())
-    add(_compiler_fingerprint())
+    add(os.fsencode(COMPILER))
     add(os.fsencode(inputs.root))
     add(package.encode())
     add(b"file" if inputs.single else b"directory")
@@ -56,12 +60,18 @@ def key_of(inputs: Inputs, package: str = "") -> str:
     return digest.hexdigest()
 
 
-def _compiler_fingerprint() -> bytes:
-    """Changes when any file of the compiler or the runtime does: names, sizes and times of
-    modification, since reading them all would take longer than the rest of the start."""
-    import meshrt
+def _loaded_files() -> list[str]:
+    """Those of the compiler and the runtime that this process has read."""
+    modules = [
+        m for name, m in list(sys.modules.items()) if name.partition(".")[0] in ("meshc", "meshrt")
+    ]
+    paths = [path for module in modules if (path := getattr(module, "__file__", None))]
+    return [*paths, os.path.join(COMPILER, "syntax", "grammar.peg")]
 
-    return sources_fingerprint(COMPILER, *meshrt.__path__)
+
+def _stamps(paths: list[str]) -> list[tuple[int, int]]:
+    """The sizes of files, with the times at which they were changed. Raises OSError."""
+    return [(status.st_size, status.st_mtime_ns) for status in map(os.stat, paths)]
 
 
 def sources_fingerprint(*folders: str) -> bytes:
@@ -106,8 +116,11 @@ def fetch(key: str) -> Program | None:
     content = data[start:]
     if data[:start] != MAGIC + blake2b(content, digest_size=DIGEST_BYTES).digest():
         return None
-    codes, uses_processes, warnings = marshal.loads(content)
-    return Program(codes, uses_processes, warnings)
+    paths, stamps, *parts = marshal.loads(content)
+    try:
+        return Program(*parts) if _stamps(paths) == stamps else None
+    except OSError:
+        return None
 
 
 def store(key: str, program: Program) -> None:
@@ -115,9 +128,17 @@ def store(key: str, program: Program) -> None:
     folder = directory()
     if folder is None:
         return
-    content = marshal.dumps((program.codes, program.uses_processes, program.warnings))
     temporary = os.path.join(folder, f".{key}.{os.getpid()}")
     try:
+        paths = _loaded_files()
+        stamps = _stamps(paths)
+        now = time.time_ns()
+        if any(_STARTED < changed <= now for _, changed in stamps):
+            # It may have been loaded before that.
+            return
+        content = marshal.dumps(
+            (paths, stamps, program.codes, program.uses_processes, program.warnings)
+        )
         os.makedirs(folder, mode=0o700, exist_ok=True)
         with open(temporary, "wb") as file:
             file.write(MAGIC + blake2b(content, digest_size=DIGEST_BYTES).digest() + content)

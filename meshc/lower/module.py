@@ -27,6 +27,9 @@ from meshc.lower.json.decoders import derived_functions
 from meshc.lower.loops.buffers import slice_buffers
 from meshc.lower.loops.cycles import cycle_name, cycles, joined
 from meshc.lower.loops.direct_items import ask_directly
+from meshc.lower.loops.fusion import fuse_loops
+from meshc.lower.loops.long_texts import cut_in_passing
+from meshc.lower.loops.unfolding import unfold_comprehensions
 from meshc.lower.ownership.in_place import change_in_place
 from meshc.lower.python.aliases import merge_aliases
 from meshc.lower.python.exports import bound_names, plan
@@ -126,12 +129,15 @@ def _module(typed: TypedModule, effects: Effects, *, measured: bool, inlining: b
     if typed.name == "Main":
         body += _start(module)
     body = _without_unused(module, body)
+    fuse_loops(module, body)
     change_in_place(module, [*_constants(module), *body])
     unbox(module, [*_constants(module), *body])
     constants = _constants(module)
     ask_directly(module, body)
     return_bare(module, [*constants, *body])
     slice_buffers(python, body)
+    cut_in_passing(module, body)
+    unfold_comprehensions(module, body)
     for node in body:
         if isinstance(node, ast.FunctionDef):
             merge_aliases(node, module.names.used)

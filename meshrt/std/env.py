@@ -10,7 +10,7 @@ import sys
 
 from meshrt.library import mesh
 from meshrt.std.string import parse_int
-from meshrt.values import NONE, Err, List, Map, Ok, Some, Variant
+from meshrt.values import NONE, Err, List, Ok, Some, Variant
 
 __mesh_preemptible__ = True
 
@@ -100,6 +100,8 @@ def options(arguments: List, known: List) -> Variant:
                 return Err(f"option {dashes}{name} needs a value")
             value = left.pop()
         found[name] = value
+    from meshrt.values.map import Map  # Few programs that read their arguments have options.
+
     return Ok((Map.from_pairs(found.items()), List.adopt(others)))
 
 

@@ -3,6 +3,7 @@ the system."""
 
 from __future__ import annotations
 
+import codecs
 import os
 from errno import EXDEV
 
@@ -13,6 +14,10 @@ from meshrt.values import Err, List, Variant
 from meshrt.values.iter import Iter
 
 __mesh_preemptible__ = True
+
+# A file of more bytes is decoded in so many parts.
+_LARGE = 1 << 22
+_PARTS = 64
 
 
 # ---------------------------------------------------------------- what is in files
@@ -33,8 +38,6 @@ def read_encoded(path: str, encoding: str) -> Variant:
 
     Example: File.read("/nonexistent", "morse") == Err("unknown encoding morse")
     """
-    import codecs
-
     try:
         known = codecs.lookup(encoding)._is_text_encoding
     except (LookupError, ValueError):
@@ -43,15 +46,30 @@ def read_encoded(path: str, encoding: str) -> Variant:
 
 
 def _read(path: str, encoding: str) -> str:
-    data = _read_bytes(path)
     try:
-        text = data.decode(encoding)
-        if encoding != "utf-8":
-            # Some encodings have forms for what is no scalar value.
-            text.encode()
+        if encoding == "utf-8":
+            return _read_utf8(path)
+        text = _read_bytes(path).decode(encoding)
+        # Some encodings have forms for what is no scalar value.
+        text.encode()
     except UnicodeError:
         raise ValueError(f"stream did not contain valid {encoding.upper()}") from None
     return text
+
+
+def _read_utf8(path: str) -> str:
+    """The bytes of a large file are never all there beside its text, which CPython extends in place. Where it does not,
+    as under a debugger, the text is copied for each part, and so there are not many."""
+    with open(path, "rb") as file:
+        size = os.fstat(file.fileno()).st_size
+        if size <= _LARGE:
+            return file.read().decode()
+        text, decoder = "", codecs.getincrementaldecoder("utf-8")()
+        while True:
+            data = file.read(size // _PARTS)
+            text += decoder.decode(data, not data)
+            if not data:
+                return text
 
 
 @mesh("File.lines", "(String) -> Result<Iter<String>, String>", parks=True)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from _collections import _count_elements  # type: ignore[import-not-found]
+from itertools import islice
 
 from meshrt.library import mesh
 from meshrt.values import List, Map, Panic, Set, equal
@@ -37,10 +38,14 @@ def frequencies(items: List) -> Map:
     return result
 
 
-def frequencies_of(values: list[Any]) -> dict[Any, int]:
+def frequencies_of(values: Iterable[Any]) -> dict[Any, int]:
     """How often each of some plain keys occurs."""
     counts: dict[Any, int] = {}
-    for piece in (values,) if len(values) <= PIECE else _pieces(values, PIECE):
+    if values.__class__ is list and len(values) <= PIECE:
+        _count_elements(counts, values)
+        return counts
+    left = iter(values)
+    while piece := list(islice(left, PIECE)):
         _count_elements(counts, piece)
     return counts
 

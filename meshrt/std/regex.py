@@ -27,7 +27,7 @@ def compile_regex(pattern: str) -> Variant:
         return Err(str(error))
 
 
-@mesh("Regex.is_match", "(Regex, String) -> Bool", parks=True, reads=True)
+@mesh("Regex.is_match", "(Regex, String) -> Bool", parks=True, reads=True, total=True)
 def is_match(regex: Regex, text: str) -> bool:
     """Whether the pattern matches anywhere in the text.
 
@@ -36,7 +36,9 @@ def is_match(regex: Regex, text: str) -> bool:
     return regex.is_match(text)
 
 
-@mesh("Regex.captures", "(Regex, String) -> Option<List<String>>", parks=True, reads=True)
+@mesh(
+    "Regex.captures", "(Regex, String) -> Option<List<String>>", parks=True, reads=True, total=True
+)
 def captures(regex: Regex, text: str) -> Variant:
     """The leftmost match, followed by its groups; empty where a group took no part.
 
@@ -46,7 +48,7 @@ def captures(regex: Regex, text: str) -> Variant:
     return NONE if found is None else Some(List.adopt(found))
 
 
-@mesh("Regex.find_all", "(Regex, String) -> List<String>", parks=True, reads=True)
+@mesh("Regex.find_all", "(Regex, String) -> List<String>", parks=True, reads=True, total=True)
 def find_all(regex: Regex, text: str) -> List:
     """Every match, from left to right.
 
@@ -55,7 +57,13 @@ def find_all(regex: Regex, text: str) -> List:
     return List.adopt(regex.find_all(text))
 
 
-@mesh("Regex.captures_all", "(Regex, String) -> List<List<String>>", parks=True, reads=True)
+@mesh(
+    "Regex.captures_all",
+    "(Regex, String) -> List<List<String>>",
+    parks=True,
+    reads=True,
+    total=True,
+)
 def captures_all(regex: Regex, text: str) -> List:
     """Every match as `Regex.captures` gives it.
 
@@ -74,7 +82,7 @@ def replace(regex: Regex, text: str, template: str) -> str:
     return regex.replace(text, template)
 
 
-@mesh("Regex.split", "(Regex, String) -> List<String>", parks=True, reads=True)
+@mesh("Regex.split", "(Regex, String) -> List<String>", parks=True, reads=True, total=True)
 def split(regex: Regex, text: str) -> List:
     """The pieces between the matches, empty ones included.
 

@@ -20,6 +20,8 @@ __mesh_preemptible__ = True
 _BLANKS = dict.fromkeys(map(ord, WHITE_SPACE), " ")
 # More digits than any Int has, without leading zeros.
 _INT_DIGITS = 19
+# Those of up to four digits that have been read, 11,110 at most: to find one takes half as long as to read it.
+_SHORT_NUMBERS: dict[str, int] = {}
 
 
 @mesh("String.length", "(String) -> Int")
@@ -122,7 +124,7 @@ def to_lower(text: str) -> str:
     return text.lower()
 
 
-@mesh("String.replace", "(String, String, String) -> String")
+@mesh("String.replace", "(String, String, String) -> String", total=True)
 def replace(text: str, old: str, new: str) -> str:
     """Every occurrence of `old` replaced, from left to right. An empty `old` occurs before
     every scalar and at the end.
@@ -132,7 +134,7 @@ def replace(text: str, old: str, new: str) -> str:
     return text.replace(old, new)
 
 
-@mesh("String.split", "(String, String) -> List<String>")
+@mesh("String.split", "(String, String) -> List<String>", total=True)
 def split(text: str, separator: str) -> List:
     """The pieces between the occurrences of `separator`, empty ones included. An empty
     separator stands before every scalar and at the end.
@@ -166,7 +168,12 @@ def to_int(text: str) -> Variant:
 
 def parsed_int(text: str) -> int | None:
     """`parse_int` with white space around it allowed."""
-    if len(text) < 19 and text.isascii() and text.isdigit():
+    if len(text) < 5:
+        if text in _SHORT_NUMBERS:
+            return _SHORT_NUMBERS[text]
+        if text.isascii() and text.isdigit():
+            return _SHORT_NUMBERS.setdefault(text, int(text))
+    elif len(text) < 19 and text.isascii() and text.isdigit():
         return int(text)
     # Most texts that are no numbers begin with a letter.
     return None if ":" <= text < "\x85" else parse_int(text.strip(WHITE_SPACE))
@@ -271,7 +278,7 @@ def split_at_blanks(text: str) -> list[str]:
     return text.split()
 
 
-@mesh("String.chars", "(String) -> List<String>")
+@mesh("String.chars", "(String) -> List<String>", total=True)
 def chars(text: str) -> List:
     """Each Unicode scalar value as a text of its own.
 
@@ -334,7 +341,7 @@ def repeat(text: str, times: int) -> str:
     return text * times
 
 
-@mesh("String.split_once", "(String, String) -> Option<(String, String)>")
+@mesh("String.split_once", "(String, String) -> Option<(String, String)>", total=True)
 def split_once(text: str, separator: str) -> Variant:
     """What stands before and behind the first `separator`; None if there is none.
 
@@ -347,7 +354,7 @@ def split_once(text: str, separator: str) -> Variant:
     )
 
 
-@mesh("String.index_of", "(String, String) -> Option<Int>")
+@mesh("String.index_of", "(String, String) -> Option<Int>", total=True)
 def index_of(text: str, part: str) -> Variant:
     """Where `part` first occurs, counted in Unicode scalar values.
 
@@ -365,7 +372,7 @@ def scalar_at(text: str, index: int) -> Variant:
     return Some(text[index]) if 0 <= index < len(text) else NONE
 
 
-@mesh("String.count", "(String, String) -> Int")
+@mesh("String.count", "(String, String) -> Int", total=True)
 def count(text: str, part: str) -> int:
     """How often `part` occurs, without overlaps. The empty text occurs before every scalar and at the
     end.
@@ -426,7 +433,13 @@ def from_codes(numbers: List) -> str:
 
     Example: String.from_codes([65, 241]) == "Añ"
     """
-    codes = numbers.to_python()
+    codes = numbers.items[numbers.start : numbers.stop]
+    # A failure would take as long as the whole of a short text.
+    if codes and 0 <= codes[0] < 256:
+        try:
+            return bytes(codes).decode("latin-1")
+        except ValueError:
+            pass
     try:
         text = "".join(map(chr, codes))
         if not text.isascii():

@@ -16,10 +16,8 @@ from meshrt.values.builtin import (
     compare,
 )
 from meshrt.values.data import TYPES, Struct, Variant, implement, update
-from meshrt.values.hashing import hash_value
 from meshrt.values.history import ABSENT
 from meshrt.values.list import EMPTY_LIST, List
-from meshrt.values.map import Map
 from meshrt.values.number import (
     INT_MAX,
     INT_MIN,
@@ -32,11 +30,28 @@ from meshrt.values.number import (
     wrap,
 )
 from meshrt.values.panic import Panic
-from meshrt.values.queue import Queue
-from meshrt.values.range import Range
-from meshrt.values.set import Set
 from meshrt.values.structure import equal, less, order
 from meshrt.values.text import display, float_text, inspect
+
+# Many programs do without these, so their modules are loaded when they are first asked for.
+_LATER = {"hash_value": "hashing", "Map": "map", "Queue": "queue", "Range": "range", "Set": "set"}
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from meshrt.values.hashing import hash_value
+    from meshrt.values.map import Map
+    from meshrt.values.queue import Queue
+    from meshrt.values.range import Range
+    from meshrt.values.set import Set
+else:
+
+    def __getattr__(name):
+        if name not in _LATER:
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        module = __import__(f"{__name__}.{_LATER[name]}", fromlist=[name])
+        found = globals()[name] = getattr(module, name)
+        return found
+
 
 __all__ = [
     "ABSENT",

@@ -11,19 +11,20 @@ exception, for it has keys, values and pairs: `cursor_of` gives its pairs.
 
 from __future__ import annotations
 
-from meshrt.values.map import Map
 from meshrt.values.panic import Panic
-from meshrt.values.set import Set
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Callable, Iterator
     from typing import Any
 
 __mesh_preemptible__ = True
 
 # A pull goes through every adapter on the interpreter's C stack (on Python 3.11).
 _DEEPEST = 5000
+
+CURSORS: dict[type, Callable[[Any], Iterator[Any]]] = {}
+"""What gives the cursor where `iter` does not. Maps and sets enter theirs, so that only those load them who have one."""
 
 
 class Iter:
@@ -52,11 +53,7 @@ def cursor_of(value: Any) -> Iterator[Any]:
     if cls is Iter:
         cursor: Iterator[Any] = value.cursor
         return cursor
-    if cls is Map:
-        return value.items()  # type: ignore[no-any-return]
-    if cls is Set:
-        return value.cursor()  # type: ignore[no-any-return]
-    new: Iterator[Any] = iter(value)
+    new: Iterator[Any] = CURSORS.get(cls, iter)(value)
     return new
 
 

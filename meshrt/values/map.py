@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from meshrt.values.history import ABSENT
 from meshrt.values.interruption import interruptible, transparent
+from meshrt.values.iter import CURSORS
 from meshrt.values.list import List
 from meshrt.values.ownership import OWNED, references
 from meshrt.values.panic import Panic
@@ -136,3 +137,6 @@ class Map(Table):
             return ["%{}"]
         tokens[-1] = "}"
         return tokens
+
+
+CURSORS[Map] = Map.items

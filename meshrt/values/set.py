@@ -6,6 +6,7 @@ interrupted.
 
 from __future__ import annotations
 
+from meshrt.values.iter import CURSORS
 from meshrt.values.list import List
 from meshrt.values.pieces import PIECE, keyed
 from meshrt.values.plain import are_plain
@@ -108,3 +109,6 @@ class Set(Table):
 
     def mesh_tokens(self) -> list[Any]:
         return separated("#{", self.to_python(), "}")
+
+
+CURSORS[Set] = Set.cursor

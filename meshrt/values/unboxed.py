@@ -4,14 +4,16 @@ an expression will not do. The keys of the dicts are plain, and who changes one 
 from __future__ import annotations
 
 import sys
-from collections import defaultdict, deque
 
 from meshrt.values.panic import Panic
 from meshrt.values.pieces import PIECE, updated
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
+    from collections import defaultdict, deque
     from typing import Any, NoReturn
+else:
+    from _collections import defaultdict, deque
 
 __mesh_preemptible__ = True
 

@@ -13,6 +13,11 @@ ROOT = Path(__file__).parents[2]
 def seconds(command: list[str]) -> float:
     """Run a command, which must succeed: its processor time, user and system together. A
     command that does nothing but compute takes as long on a machine that is otherwise idle."""
+    return usage(command)[0]
+
+
+def usage(command: list[str]) -> tuple[float, int]:
+    """As `seconds`, with the most bytes of memory that it has had."""
     process = subprocess.Popen(
         command, cwd=ROOT, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL
     )
@@ -20,4 +25,4 @@ def seconds(command: list[str]) -> float:
     process.returncode = os.waitstatus_to_exitcode(status)
     if process.returncode != 0:
         sys.exit(f"{' '.join(command)} ended with status {process.returncode}")
-    return used.ru_utime + used.ru_stime
+    return used.ru_utime + used.ru_stime, used.ru_maxrss * (1 if sys.platform == "darwin" else 1024)

@@ -68,15 +68,20 @@ class Source(NamedTuple):
             body = [py.unpack(names, self.made), *body]
         elif self.iterable is not None:
             return py.for_(names, self.iterable, body)
-        first, *others = self.loops
-        for loop in [*reversed(others), first]:
-            if loop.ifs:
-                body = [py.if_(py.all_of(loop.ifs), body)]
-            if loop is not first and isinstance(loop.iter, ast.List) and len(loop.iter.elts) == 1:
-                body = [ast.Assign([loop.target], loop.iter.elts[0], **py.place), *body]
-            else:
-                body = [ast.For(loop.target, loop.iter, body or [py.pass_()], [], None, **py.place)]
-        return body[0]
+        return as_loops(py, self.loops, body)
+
+
+def as_loops(py: Python, loops: Sequence[ast.comprehension], body: Statements) -> ast.For:
+    """The loops of a comprehension as statements, around `body`."""
+    for loop in reversed(loops):
+        if loop.ifs:
+            body = [py.if_(py.all_of(loop.ifs), body)]
+        if loop is not loops[0] and isinstance(loop.iter, ast.List) and len(loop.iter.elts) == 1:
+            body = [ast.Assign([loop.target], loop.iter.elts[0], **py.place), *body]
+        else:
+            body = [ast.For(loop.target, loop.iter, body or [py.pass_()], [], None, **py.place)]
+    assert isinstance(body[0], ast.For)
+    return body[0]
 
 
 def _merged(py: Python, value: ast.expr, names: Names, items: ast.expr) -> ast.expr | None:

@@ -12,7 +12,6 @@ shared is copied as ever. It is done on the emitted functions of a module; whate
 shares all that it touches.
 
     steps           the few things that can happen to a value
-    constructors    the classes of structs and variants, and which of their fields are followed
     vocabulary      what the names and forms of emitted code mean
     flow            a function as a graph of steps
     liveness        backwards: what will be read again, here or by a caller

@@ -6,8 +6,8 @@ import ast
 from collections.abc import Callable, Sequence
 from itertools import count, permutations
 
+from meshc.lower.constructors import Constructor
 from meshc.lower.core import Statements
-from meshc.lower.ownership.constructors import Constructor
 from meshc.lower.ownership.steps import (
     VALUES,
     Call,

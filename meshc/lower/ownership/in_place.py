@@ -16,10 +16,10 @@ from __future__ import annotations
 import ast
 from collections.abc import Mapping, Sequence
 
+from meshc.lower.constructors import Constructor, constructors
 from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.loops.overflow_statements import checks_as_statements
 from meshc.lower.loops.own_tables import dict_change
-from meshc.lower.ownership.constructors import Constructor, constructors
 from meshc.lower.ownership.flow import flow_of
 from meshc.lower.ownership.sharing import Sites, owned_sites
 from meshc.lower.ownership.vocabulary import MERGES, SEQUENCE_CHANGES, TABLE_CHANGES, Vocabulary

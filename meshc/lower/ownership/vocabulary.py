@@ -6,8 +6,8 @@ import ast
 from collections.abc import Collection, Iterator, Mapping
 from itertools import chain
 
+from meshc.lower.constructors import Constructor, has_parts
 from meshc.lower.core import ModuleContext
-from meshc.lower.ownership.constructors import Constructor, has_parts
 from meshc.lower.ownership.steps import Key
 from meshc.lower.python.nodes import Field
 from meshc.lower.python.walking import parts_of

@@ -21,6 +21,11 @@ from meshc.lower.python.walking import walk
 _MADE_UP = re.compile(r"(found|items?|pairs|part|result|subject|table|value)(_\d+)?")
 
 
+def is_made_up(name: str) -> bool:
+    """Whether a variable is called as the compiler calls its own."""
+    return _MADE_UP.fullmatch(name) is not None
+
+
 def merge_aliases(function: ast.FunctionDef, globals_: Collection[str]) -> None:
     """Change a function, and those inside it, so. Both variables get a value in one place only."""
     nodes = walk(function)
@@ -44,9 +49,9 @@ def merge_aliases(function: ast.FunctionDef, globals_: Collection[str]) -> None:
                 if new in globals_ or old in globals_ or final(new) == final(old):
                     continue
                 new, old = final(new), final(old)
-                if _MADE_UP.fullmatch(new):
+                if is_made_up(new):
                     renamed[new] = old
-                elif _MADE_UP.fullmatch(old) and old not in parameters:
+                elif is_made_up(old) and old not in parameters:
                     renamed[old] = new
     if renamed:
         _rename(function, {name: final(name) for name in renamed})

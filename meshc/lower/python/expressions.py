@@ -97,7 +97,7 @@ def _operands(node: ast.AST) -> Iterable[ast.AST]:
     """What is below a node, without what cannot fail with an Int: a shift or a division by a positive constant, and
     the count of its bits."""
     if isinstance(node, ast.BinOp) and isinstance(node.op, ast.RShift | ast.FloorDiv | ast.Mod):
-        return [node.left] if _is_positive(node.right) else [node.op]
+        return [node.left] if is_positive(node.right) else [node.op]
     if isinstance(node, ast.Compare) and (number := measured(node.left)) is not None:
         return [number]
     return parts_of(node)
@@ -113,7 +113,8 @@ def measured(value: ast.AST) -> ast.expr | None:
     return None
 
 
-def _is_positive(node: ast.expr) -> bool:
+def is_positive(node: ast.expr) -> bool:
+    """Whether it is an Int above 0 that is written out."""
     return isinstance(node, ast.Constant) and isinstance(node.value, int) and node.value > 0
 
 
@@ -121,7 +122,7 @@ def _called(call: ast.Call) -> str | None:
     """The name of the function that a call calls, if it cannot fail with Ints; `len` is one."""
     name = call.func.id if isinstance(call.func, ast.Name) else None
     if name in ("divide", "remainder"):
-        return name if _is_positive(call.args[1]) else None
+        return name if is_positive(call.args[1]) else None
     return name if name in ("len", "wrap") else None
 
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import ast
 from collections.abc import Hashable, Iterable
 
+from meshc.lower.constructors import constructors
 from meshc.lower.core import ModuleContext, Statements
-from meshc.lower.ownership.constructors import constructors
 from meshc.lower.python.expressions import loaded_names
 from meshc.lower.python.nodes import Field
 from meshc.lower.python.outcomes import ERR, tested

@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 import os
+import sys
+import time
 from pathlib import Path
+from types import ModuleType
 
 import pytest
 
@@ -32,6 +35,43 @@ def test_round_trip() -> None:
     assert found.warnings == ("w\n", "W\n")
 
 
+@pytest.fixture
+def part(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """The file of a module of the compiler that has been loaded."""
+    path = tmp_path / "part.py"
+    path.write_text("x = 1")
+    os.utime(path, ns=(5, 5))
+    module = ModuleType("meshc.part")
+    module.__file__ = str(path)
+    monkeypatch.setitem(sys.modules, module.__name__, module)
+    return path
+
+
+@pytest.mark.parametrize("change", ["time", "size", "gone"])
+def test_an_entry_is_void_once_its_compiler_has_changed(part: Path, change: str) -> None:
+    cache.store("k", program())
+    assert cache.fetch("k") is not None
+    if change == "gone":
+        part.unlink()
+    else:
+        part.write_text("x = 2" if change == "time" else "x = 22")
+        os.utime(part, ns=(5, 6 if change == "time" else 5))
+    assert cache.fetch("k") is None
+
+
+def test_nothing_is_kept_of_a_compiler_that_changed_while_it_ran(
+    part: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(cache, "_STARTED", time.time_ns() - 2 * 10**9)
+    os.utime(part, (time.time() - 1,) * 2)
+    cache.store("k", program())
+    assert cache.fetch("k") is None
+    # A clock that was ahead is no reason.
+    os.utime(part, (time.time() + 3600,) * 2)
+    cache.store("k", program())
+    assert cache.fetch("k") is not None
+
+
 def test_damaged_entries_are_ignored(folder: Path) -> None:
     cache.store("k", program())
     whole = (folder / "k").read_bytes()
@@ -58,7 +98,7 @@ def test_key_depends_on_every_file_and_name(
     keys.add(key(project / "main.mpl"))
     monkeypatch.chdir(tmp_path)
     keys.add(cache.key_of(discover("p")))
-    monkeypatch.setattr(cache, "_compiler_fingerprint", lambda: b"another compiler")
+    monkeypatch.setattr(cache, "COMPILER", "/another/compiler")
     keys.add(key(project))
     assert len(keys) == 8
     assert key(project) == key(project)

@@ -14,6 +14,7 @@ from typing import Any
 
 import pytest
 
+from meshrt.panics import message_of
 from meshrt.values import Panic
 from tests.unit.lower.random_collections import random_collections
 from tests.unit.lower.test_emitted_code import emitted_module
@@ -28,10 +29,10 @@ def outcome(module: ast.Module) -> tuple[str, str, int | None]:
     with redirect_stdout(io.StringIO()) as printed:
         try:
             names["__mesh_main__"]()
-        except Panic as panic:
+        except (Panic, ZeroDivisionError, KeyError) as panic:
             frames = traceback.extract_tb(panic.__traceback__)
             lines = [frame.lineno for frame in frames if frame.filename == "test.mpl"]
-            return printed.getvalue(), panic.message, lines[-1]
+            return printed.getvalue(), message_of(panic), lines[-1]
     return printed.getvalue(), "", None
 
 
@@ -39,7 +40,7 @@ def outcome(module: ast.Module) -> tuple[str, str, int | None]:
 def test_boxes_make_no_difference(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
     text = random_collections(seed)
     bare = emitted_module(text)
-    for name in ("change_in_place", "unbox"):
+    for name in ("fuse_loops", "change_in_place", "unbox", "unfold_comprehensions"):
         monkeypatch.setattr(f"meshc.lower.module.{name}", lambda *_: None)
     assert outcome(bare) == outcome(emitted_module(text)), text
 

@@ -1,0 +1,62 @@
+"""The pieces of a text are the same whether they are made at once or part by part, and so is the text of a file."""
+
+from __future__ import annotations
+
+import random
+import tracemalloc
+from pathlib import Path
+
+import pytest
+
+from meshrt.std import file, long_texts
+from meshrt.std.string import split_at_blanks, split_at_lines
+from meshrt.values import Err, Ok, Panic
+
+
+@pytest.mark.parametrize("part", [1, 2, 3, 7, 20])
+def test_parts_may_end_anywhere(part: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(long_texts, "PART", part)
+    choose = random.Random(part)
+    for _ in range(400):
+        letters = choose.choice(["a\n", "ab \n\n\r\t", "aaaaaaaaaaaé\n \x1c"])
+        text = "".join(choose.choices(letters, k=choose.randrange(60)))
+        assert list(long_texts.each_line(text)) == split_at_lines(text)
+        assert list(long_texts.each_word(text)) == split_at_blanks(text)
+        for separator in ("\n", "\n\n", "\r\n", "a\na"):
+            assert list(long_texts.each_piece(text, separator)) == text.split(separator)
+
+
+def test_pieces_that_are_passed_over() -> None:
+    assert list(long_texts.each_behind(iter("abc"), 2)) == ["c"]
+    assert list(long_texts.each_but_first(["a", "b"])) == ["b"]
+    with pytest.raises(Panic, match="empty list"):
+        long_texts.each_but_first([])
+
+
+def test_the_pieces_of_a_long_text_are_never_all_there() -> None:
+    text = "a few words\n" * 200_000
+    tracemalloc.start()
+    try:
+        counts = [
+            sum(1 for _ in pieces)
+            for pieces in (long_texts.each_line(text), long_texts.each_piece(text, "\n"))
+        ]
+        most = tracemalloc.get_traced_memory()[1]
+    finally:
+        tracemalloc.stop()
+    assert counts == [200_000, 200_001]
+    assert most < len(text) / 2
+
+
+@pytest.mark.parametrize("parts", [7, 64, 200])
+def test_a_large_file_is_decoded_in_parts(
+    parts: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(file, "_LARGE", 200)
+    monkeypatch.setattr(file, "_PARTS", parts)
+    text, path = "plain " * 30 + "añ€👍" * 30, tmp_path / "text"
+    path.write_bytes(text.encode())
+    assert file.read(str(path)) == Ok(text)
+    for broken in (text.encode()[:-1], b"a" * 300 + b"\xff" + b"a" * 300):
+        path.write_bytes(broken)
+        assert file.read(str(path)) == Err("stream did not contain valid UTF-8")
