@@ -27,6 +27,7 @@ from meshc.lower.json.decoders import derived_functions
 from meshc.lower.loops.buffers import slice_buffers
 from meshc.lower.loops.cycles import cycle_name, cycles, joined
 from meshc.lower.loops.direct_items import ask_directly
+from meshc.lower.loops.floods import append_to_mailboxes
 from meshc.lower.loops.fusion import fuse_loops
 from meshc.lower.loops.long_texts import cut_in_passing
 from meshc.lower.loops.unfolding import unfold_comprehensions
@@ -138,6 +139,7 @@ def _module(typed: TypedModule, effects: Effects, *, measured: bool, inlining: b
     slice_buffers(python, body)
     cut_in_passing(module, body)
     unfold_comprehensions(module, body)
+    append_to_mailboxes(module, body)
     for node in body:
         if isinstance(node, ast.FunctionDef):
             merge_aliases(node, module.names.used)

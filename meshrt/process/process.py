@@ -48,7 +48,7 @@ if TYPE_CHECKING:
 PROCESSES: Final[dict[int, Process]] = {}
 
 DIRECT: Final[list[None]] = [None]
-"""Has an item as long as a message for a process that waits may be handed to it without `send`."""
+"""Has an item as long as a process may be given a message without `send`."""
 
 # How many greenlets are kept for the next process that is pre-empted or blocks.
 _IDLE_GREENLETS: Final = 64

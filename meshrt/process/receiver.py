@@ -37,7 +37,6 @@ class Receiver(Pid):
 
     __slots__ = ("_timer", "budget", "mailbox", "out", "passed", "waiting")
 
-    mailbox: Any
     # What a selective `receive` that is under way has looked at.
     passed: Sequence[object]
     waiting: bool

@@ -99,8 +99,7 @@ def send_every(pid: Pid, ms: int, message: object) -> int:
 def _end_with(me: Process, pid: Pid, number: int) -> Generator[Any, Any, None]:
     """Cancel the timer when `pid`, a process of another node, has ended."""
     me.watch(pid)
-    me.waiting = True
-    yield
+    yield from me.receive()
     del _watchers[number]
     cancel(number)
 

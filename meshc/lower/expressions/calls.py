@@ -42,6 +42,7 @@ from meshc.lower.loops.library_loops import inline_call
 from meshc.lower.loops.library_outcomes import distinct
 from meshc.lower.loops.updates import update
 from meshc.lower.python.expressions import is_stable
+from meshc.lower.python.nodes import LOAD, SENDING
 from meshc.lower.python.rewriting import as_python
 from meshc.syntax import tree
 from meshc.types.environment.declarations import ClusteredRoute
@@ -397,12 +398,20 @@ def self_value(f: Lowerer, node: tree.SelfValue, out: Statements) -> ast.expr:
 def send(f: Lowerer, node: tree.Send, out: Statements) -> ast.expr:
     pid, message = f.values(node.args, out)
     if node in f.module.typed.open_sends:
-        message = f.py.call(f.runtime("meshrt.process.sendable", "sendable"), [message])
+        checked = f.py.call(f.runtime("meshrt.process.sendable", "sendable"), [message])
+        if isinstance(message, ast.Name):
+            # What has no parts saves the call.
+            leaves = f.py.name(f.runtime("meshrt.values.structure", "LEAVES"))
+            is_leaf = ast.Compare(
+                f.py.attribute(message, "__class__"), [ast.In()], [leaves], **f.py.place
+            )
+            checked = f.py.choose(is_leaf, message, checked)
+        message = checked
     kind = f.module.typed.near_sends.get(node)
     if kind is not None:
         near = runtime(f, "meshrt.process.sendable", "near")
         pid = f.py.call(near, [pid, f.py.constant(kind)])
-    return f.py.method(pid, "send", [message])
+    return f.py.call(SENDING(pid, "send", LOAD, **f.py.place), [message])
 
 
 @value_rule(tree.Link)

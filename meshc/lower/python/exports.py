@@ -71,6 +71,8 @@ RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
         "Suspending", "TIMEOUT", "current", "register_functions", "spawn", "spawn_link",
         "spawn_value", "spawn_value_link", "terminating",
     ),
+    "meshrt.process.process": ("DIRECT",),
+    "meshrt.values.structure": ("LEAVES",),
     "meshrt.process.declared_work": ("declare_works",),
     "meshrt.process.service": ("Service", "call_within"),
     "meshrt.process.listening": ("ListeningService",),

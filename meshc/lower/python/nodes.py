@@ -52,6 +52,9 @@ KEY_NOT_IN: type[ast.NotIn] = type("NotIn", (ast.NotIn,), {})
 MATCHED: type[ast.Attribute] = type("Attribute", (METHOD,), {})
 """`tail` or `drop` of a list that is known to be long enough."""
 
+SENDING: type[ast.Attribute] = type("Attribute", (METHOD,), {})
+"""The `send` of a pid."""
+
 ENTRY: type[ast.Subscript] = type("Subscript", (ast.Subscript,), {})
 KEYED_ENTRY: type[ast.Subscript] = type("Subscript", (ENTRY,), {})
 """The value of a map under a key; under one that C code compares."""
