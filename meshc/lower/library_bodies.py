@@ -217,7 +217,7 @@ def _variant(value: ast.expr) -> Variant | None:
 
 
 def _body_of(function: LibraryFunction, values: Sequence[ast.expr]) -> Body | None:
-    if function.suspends or function.process or function.parks:
+    if function.suspends or function.process or (function.parks and not function.total):
         return None
     body = _body(function.function)
     return None if body is None or len(body.parameters) != len(values) else body

@@ -1,7 +1,7 @@
 """Simple patterns on short lines of ASCII, searched by Python's `re`.
 
 To call RE2 takes 2 µs for each match, which is ten times what `re` needs for a word. But `re` backtracks. So it gets
-only patterns that repeat nothing but single characters, for which the most steps can be counted, and only texts
+only patterns that repeat nothing but single characters (any part may be optional), for which the most steps can be counted, and only texts
 for which these are few.
 """
 
@@ -48,7 +48,8 @@ def for_lines(pattern: Pattern) -> tuple[re.Pattern[str], int] | None:
     # The two differ in which empty matches count.
     if not _may_be_empty(pattern.root):
         for length in _LENGTHS:
-            if length * _before(pattern.root, _Rest(0), length).steps <= _MOST_STEPS:
+            steps = _before(pattern.root, _Rest(0), length).steps
+            if (length + steps if _is_anchored(pattern.root) else length * steps) <= _MOST_STEPS:
                 return re.compile(text, re.ASCII), length
     return None
 
@@ -66,6 +67,8 @@ def _written(node: Node) -> str:
         case Repeat(body=Chars()):
             most = "" if node.most is None else node.most
             return f"{_written(node.body)}{{{node.least},{most}}}{'' if node.greedy else '?'}"
+        case Repeat(least=0, most=1) if not _may_be_empty(node.body):
+            return f"(?:{_written(node.body)}){'?' if node.greedy else '??'}"
         case Assertion() if node.kind in _ASSERTIONS:
             return _ASSERTIONS[node.kind]
     raise _NotSimple
@@ -92,7 +95,17 @@ def _before(node: Node, rest: _Rest, length: int) -> _Rest:
             most = length if node.most is None else min(node.most, length)
             tries = 1 if codes.isdisjoint(rest.first) else max(most - node.least, 0) + 1
             return _Rest(most + tries * rest.steps, codes if node.least else _ANY)
+        case Repeat():
+            return _Rest(1 + _before(node.body, rest, length).steps + rest.steps)
     return _Rest(1 + rest.steps)
+
+
+def _is_anchored(node: Node) -> bool:
+    """Whether it fails at once anywhere but at the start of a text."""
+    match node:
+        case Concat(parts=[first, *_]) | Group(body=first):
+            return _is_anchored(first)
+    return isinstance(node, Assertion) and node.kind == "start"
 
 
 def _may_be_empty(node: Node) -> bool:

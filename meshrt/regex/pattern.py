@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from meshrt.aside import ASIDE
+from meshrt.library import parks
 from meshrt.regex.emit import TooLarge, emit, numbering
 from meshrt.regex.engine import EngineError, compile_pattern, search
 from meshrt.regex.syntax import parse
@@ -95,6 +96,7 @@ class Regex:
             return TextSubject(forms.machine(), text)
         return BytesSubject(forms, text)
 
+    @parks
     def _count(self, text: str) -> bool:
         """Note a search that `re` was not ready for: whether it is now."""
         before = self._uses
@@ -106,6 +108,7 @@ class Regex:
                 self._for_lines, self._longest_line = found
         return len(text) <= self._longest_line
 
+    @parks
     def _search(self, how: Callable[..., T], text: str, *more: str) -> T:
         """What `how(text, *more)` finds in the text. RE2 takes time in proportion to the text and,
         at the worst, to the size of the pattern too; when both are large that is long."""

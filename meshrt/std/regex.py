@@ -44,8 +44,7 @@ def captures(regex: Regex, text: str) -> Variant:
 
     Example: Regex.captures(~r/(a)|(b)/, "b") == Some(["b", "", "b"])
     """
-    found = regex.captures(text)
-    return NONE if found is None else Some(List.adopt(found))
+    return NONE if (groups := regex.captures(text)) is None else Some(List.adopt(groups))
 
 
 @mesh("Regex.find_all", "(Regex, String) -> List<String>", parks=True, reads=True, total=True)
@@ -82,7 +81,7 @@ def replace(regex: Regex, text: str, template: str) -> str:
     return regex.replace(text, template)
 
 
-@mesh("Regex.split", "(Regex, String) -> List<String>", parks=True, reads=True, total=True)
+@mesh("Regex.split", "(Regex, String) -> List<String>", parks=True, reads=True)
 def split(regex: Regex, text: str) -> List:
     """The pieces between the matches, empty ones included.
 

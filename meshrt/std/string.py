@@ -206,12 +206,13 @@ def to_float(text: str) -> Variant:
 
 def parsed_float(text: str) -> float | None:
     """As `to_float`, without the Option."""
-    trimmed = text.strip(WHITE_SPACE)
-    # What is left that `float` takes and Mesh does not.
-    if not (trimmed.isascii() and trimmed.isprintable()) or "_" in trimmed:
-        return None
+    # `float` takes more than Mesh: foreign digits, underscores, and control characters as blanks.
+    if not (text.isascii() and text.isprintable()):
+        text = text.strip(WHITE_SPACE)
+        if not (text.isascii() and text.isprintable()):
+            return None
     try:
-        return float(trimmed)
+        return None if "_" in text else float(text)
     except ValueError:
         return None
 

@@ -47,6 +47,9 @@ class LentStack:
         else:
             self._top.append(items)
 
+    def pop(self) -> None:
+        del self[-1]
+
     def append(self, item: Any) -> None:
         self._top.append(item)
 

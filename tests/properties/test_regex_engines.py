@@ -80,8 +80,20 @@ def test_nothing_backtracks_for_long() -> None:
     assert longest(r"[a-z]+$") == 512
     assert longest(r"(\d+) (\w+)") == 512
     assert longest(r"\w+\w+!") == 96
+    assert longest(r"^(\d+) (\w+)") == 1 << 18
+    assert longest(r"^\w+ \(.*\) \d+ms( late)?") == 512
     assert not any(
-        map(longest, ["(a+)+b", "(a|a)*b", "a*a*a*a*b", "(a|a)" * 20, "a?" * 20 + "a" * 20])
+        map(
+            longest,
+            [
+                "(ab)?" * 20 + "ab" * 20,
+                "(a+)+b",
+                "(a|a)*b",
+                "a*a*a*a*b",
+                "(a|a)" * 20,
+                "a?" * 20 + "a" * 20,
+            ],
+        )
     )
 
 

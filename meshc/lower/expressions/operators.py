@@ -28,7 +28,7 @@ from meshc.lower.expressions.arithmetic import (
     is_zero_remainder,
 )
 from meshc.lower.expressions.functions import is_same
-from meshc.lower.library_bodies import opened
+from meshc.lower.library_bodies import opened, python_list
 from meshc.lower.loops.lent_lists import is_empty_list
 from meshc.lower.loops.overflow_statements import compared
 from meshc.lower.python.expressions import is_quiet, is_stable, is_unnoticed
@@ -173,6 +173,9 @@ def _comparison(
         return compared(py, left, op, right)
     if kind in _PYTHON_ORDER or is_plain_type(f.type_of(left), ordered=True):
         return py.compare(left, op, right)
+    match f.type_of(left):
+        case TCon("List", [item], None) if is_plain_type(item, ordered=True):
+            return py.compare(python_list(f, left), op, python_list(f, right))
     if op in (">", "<="):
         pair = [left, right]
         f.save(pair, out)

@@ -96,12 +96,12 @@ def _from_json(module: ModuleContext, info: StructInfo | SumInfo) -> ast.stmt:
     assert info.definition is not None
     params = encoder_parameters(info.variables, parameter_names(info.definition), "decode")
     members = py.name("members")
-    body: Statements = [
-        py.assign("members", py.call(_runtime(module, "json_members"), [py.name("tree")]))
-    ]
+    tree = py.name("tree")
+    checked = py.call(_runtime(module, "json_members"), [tree])
+    body: Statements = [py.assign("members", py.choose(py.class_is(tree, "dict"), tree, checked))]
     if isinstance(info, StructInfo):
         if not info.fields:
-            body = [py.expression(py.call(_runtime(module, "json_members"), [py.name("tree")]))]
+            body = [py.expression(checked)]
         values = [_field(module, name, type_, params) for name, type_ in info.fields.items()]
         body.append(py.return_(py.call(module.own.names[("struct", info.name)], values)))
     else:

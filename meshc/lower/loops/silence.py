@@ -26,7 +26,7 @@ _METHODS = frozenset(
     {"adopt", "append", "between", "closed", "concat", "drop", "extend", "keys", "pairs", "prepend", "take"}
     | {"to_python", "values", "count", "endswith", "find", "isalpha", "isascii", "isdigit", "join", "ljust"}
     | {"lower", "lstrip", "partition", "removeprefix", "removesuffix", "replace", "rjust", "rstrip", "split"}
-    | {"startswith", "strip", "upper"}
+    | {"startswith", "strip", "upper", "captures", "find_all", "is_match"}
 )  # fmt: skip
 
 # These are silent unless the program has its own impls of `_ASKED`.

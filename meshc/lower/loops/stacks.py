@@ -4,7 +4,7 @@ last:
     case stack do                                   if len(stack) >= 2:
       b :: a :: rest -> run(a + b :: rest)              b = stack[-1]
       …                                                 a = stack[-2]
-                                                        del stack[-1]
+                                                        stack.pop()
                                                         stack[-1] = a + b
 """
 
@@ -33,8 +33,9 @@ class Stack(LentList):
         match steps:
             case [("precede", first)] if not mentions(first, self.name):
                 own = as_python(first)
-                turned = py.call(
-                    "reversed", [py.method(first, "to_python", []) if own is first else own]
+                backwards = ast.Slice(None, None, py.constant(-1), **py.place)
+                turned = py.subscript(
+                    py.method(first, "to_python", []) if own is first else own, backwards
                 )
                 return [*self.exchange(gone, []), self.call("extend", [turned])]
         if any(how != "prepend" for how, _ in steps):
@@ -54,8 +55,11 @@ class Stack(LentList):
 
     def _delete(self, count: int) -> ast.stmt:
         py = self.f.py
-        index = py.constant(-1) if count == 1 else self._last(count)
-        return ast.Delete([ast.Subscript(self.own(), index, ast.Del(), **py.place)], **py.place)
+        if count == 1:
+            return self.call("pop", [])
+        return ast.Delete(
+            [ast.Subscript(self.own(), self._last(count), ast.Del(), **py.place)], **py.place
+        )
 
     def _last(self, count: int) -> ast.expr:
         return ast.Slice(self.f.py.constant(-count), None, None, **self.f.py.place)

@@ -40,7 +40,7 @@ _DEEPEST = 6
 
 _COMPREHENSIONS = (ast.ListComp, ast.DictComp)
 _HEADS: dict[type[ast.stmt], str] = {
-    **dict.fromkeys((ast.Assign, ast.Expr, ast.Return), "value"),
+    **dict.fromkeys((ast.Assign, ast.AugAssign, ast.Expr, ast.Return), "value"),
     ast.For: "iter",
     ast.If: "test",
 }
@@ -131,7 +131,7 @@ class _Writer:
             whole = _taker(path) or made
             name, start, step = self._builder(made, whole, node if whole is value else None)
             out += [] if start is None else [py.assign(name, start)]
-            out += self.block([as_loops(py, made.generators, [step])], depth, is_repeated=True)
+            out += self.block([as_loops(py, made.generators, step)], depth, is_repeated=True)
             if start is None or (whole is value and (assigned(node) or [""])[0] == name):
                 return
             node = replace(node, **{head: _with_part(value, whole, py.name(name))})
@@ -144,9 +144,6 @@ class _Writer:
             return False
         if not is_repeated and not contains(_rounds(made), _COMPREHENSIONS):
             return False
-        # A statement computes the value before the key.
-        if isinstance(made, ast.DictComp) and not _commute(made.key, made.value):
-            return False
         # Its variables become those of the function.
         own = Counter(node.id for node in walk(made) if isinstance(node, ast.Name))
         names = {name for loop in made.generators for name in stored_names(loop.target)}
@@ -154,7 +151,7 @@ class _Writer:
 
     def _builder(
         self, made: ast.ListComp | ast.DictComp, whole: ast.expr, statement: ast.stmt | None
-    ) -> tuple[str, ast.expr | None, ast.stmt]:
+    ) -> tuple[str, ast.expr | None, Statements]:
         """The variable for the value of `whole`, which is that of the `statement`, if there is one; what it begins with,
         unless it has been there; and what each round does."""
         py = self._py
@@ -164,22 +161,30 @@ class _Writer:
             return self._f.temporary(hint) if pair is None or mentions(made, pair[0]) else pair[0]
 
         if isinstance(made, ast.DictComp):
-            name = variable("table")
-            return name, py.dict_(), py.assign_item(py.name(name), made.key, made.value)
+            name, key = variable("table"), made.key
+            steps: Statements = []
+            # A statement computes the value before the key.
+            if contains_walrus(key) or not (is_unnoticed(key) or is_unnoticed(made.value)):
+                key = self._f.saved(key, steps, "key")
+            return name, py.dict_(), [*steps, py.assign_item(py.name(name), key, made.value)]
         match whole:
             case ast.Call(ast.Name("len")):
                 name = variable("count")
-                return name, py.constant(0), py.augment(name, "+", py.constant(1))
+                return name, py.constant(0), [py.augment(name, "+", py.constant(1))]
             case ast.Call(ast.Name("sum")):
                 name = variable("total")
-                return name, py.constant(0), py.augment(name, "+", made.elt)
+                return name, py.constant(0), [py.augment(name, "+", made.elt)]
             case ast.Call(ast.Attribute(_, "fromkeys")):
                 name = variable("table")
-                return name, py.dict_(), py.assign_item(py.name(name), made.elt, py.constant(None))
+                return (
+                    name,
+                    py.dict_(),
+                    [py.assign_item(py.name(name), made.elt, py.constant(None))],
+                )
             case ast.Call(ast.Attribute(ast.Name(name) as items, "extend")):
-                return name, None, py.change(items, "append", [made.elt])
+                return name, None, [py.change(items, "append", [made.elt])]
         name = variable("items")
-        return name, py.list_([]), py.change(py.name(name), "append", [made.elt])
+        return name, py.list_([]), [py.change(py.name(name), "append", [made.elt])]
 
 
 def _path_to_first(value: ast.AST, earlier: list[ast.AST]) -> list[ast.expr]:
@@ -228,10 +233,6 @@ def _taker(path: list[ast.expr]) -> ast.expr | None:
         ]:
             return call if isinstance(method, CHANGING) and not mentions(made, name) else None
     return None
-
-
-def _commute(one: ast.expr, other: ast.expr) -> bool:
-    return not contains_walrus(one) and (is_unnoticed(one) or is_unnoticed(other))
 
 
 def _with_part(value: ast.expr, old: ast.expr, new: ast.expr) -> ast.expr:
