@@ -79,7 +79,7 @@ RUNTIME = {
     "web": {"log", "json", "sockets", "process", "values", "output", "panics"},
     "json": {"values"},
     "log": {"json", "output"},
-    "regex": {"aside"},
+    "regex": {"aside", "library"},
     "row": {"values", "std"},
     "continuity": {"process", "node", "web", "values"},
     "python": {"process", "values", "panics", "json"},

@@ -195,13 +195,14 @@ class Tail:
     """The function whose self tail calls are jumps: who is called, and its parameters.
     `observed` says that other code reads them at any time (a `terminate` clause). `plain_tables` are the
     maps and sets among them whose keys are plain, each with the name of its type, and `structs` those that
-    are such."""
+    are such. `front` is the variable for what it puts before its own result (`meshc.lower.loops.fronts`)."""
 
     ref: FunctionRef | ActorRef | tree.FunctionDef
     params: list[str]
     observed: bool = False
     plain_tables: dict[str, str] = field(default_factory=dict)
     structs: dict[str, StructRef] = field(default_factory=dict)
+    front: str | None = None
 
 
 class Told(NamedTuple):

@@ -169,9 +169,24 @@ def gone_through_whole(f: Lowerer, items: ast.expr) -> ast.expr:
     match source:
         case ast.Call(ast.Name("enumerate"), [numbered]):
             return replace(source, args=[gone_through_whole(f, numbered)])
+        case ast.Call(ast.Name("zip"), [first, second] as lists) if _is_behind(second, first):
+            # Neighbours: neither list is much longer than the loop.
+            return replace(source, args=[f.py.method(each, "to_python", []) for each in lists])
     if source is items and f.type_name(items) == "List":
         return f.py.method(items, "to_python", [])
     return source
+
+
+def _is_behind(rest: ast.expr, items: ast.expr) -> bool:
+    """Whether a list is another without so many items as are written out."""
+    match rest:
+        case ast.Call(ast.Attribute(whole, "tail" | "drop") as method, [] | [ast.Constant()]):
+            return (
+                isinstance(method, METHOD)
+                and is_stable(items)
+                and ast.dump(whole) == ast.dump(items)
+            )
+    return False
 
 
 def python_list(f: Lowerer, items: ast.expr) -> ast.expr:

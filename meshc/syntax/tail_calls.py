@@ -8,14 +8,17 @@ do not count (they would have to leave the loop), nor do those inside closures.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from meshc.syntax import tree
 from meshc.syntax.walk import children
 
 
-def tail_callees(body: tree.Block) -> Iterator[tree.Expr]:
-    """What the calls and pipes in tail position of `body` call, as it is written."""
+def tail_callees(
+    body: tree.Block, behind: Callable[[tree.Binary], bool] | None = None
+) -> Iterator[tree.Expr]:
+    """What the calls and pipes in tail position of `body` call, as it is written. `behind` tells further operations
+    whose right operands count as such."""
     # (node, in tail position, inside a loop)
     stack: list[tuple[tree.Node, bool, bool]] = [(body, True, False)]
     while stack:
@@ -42,7 +45,7 @@ def tail_callees(body: tree.Block) -> Iterator[tree.Expr]:
             case tree.Return():
                 if node.value is not None:
                     stack.append((node.value, not looped, looped))
-            case tree.Binary(op="and" | "or"):
+            case tree.Binary() if node.op in ("and", "or") or (tail and behind and behind(node)):
                 stack.append((node.left, False, looped))
                 stack.append((node.right, tail, looped))
             case tree.While() | tree.For():

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from _collections import _count_elements  # type: ignore[import-not-found]
-from itertools import islice
+from itertools import groupby, islice
 
 from meshrt.library import mesh
 from meshrt.values import List, Map, Panic, Set, equal
@@ -120,8 +120,11 @@ def dedup(items: List) -> List:
 
     Example: List.dedup([1, 1, 2, 1]) == [1, 2, 1]
     """
+    values = items.to_python()
+    if are_plain(values):
+        return List.adopt([item for item, _ in groupby(values)])
     result: list[Any] = []
-    for item in items.to_python():
+    for item in values:
         if not result or not equal(result[-1], item):
             result.append(item)
     return List.adopt(result)

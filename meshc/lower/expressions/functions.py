@@ -8,7 +8,8 @@ keeps the value it saw: there closures take what they capture as keyword-only de
 from __future__ import annotations
 
 import ast
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from functools import partial
 
 from meshc.effects import Unit
 from meshc.lower.core import (
@@ -27,6 +28,7 @@ from meshc.lower.dictionaries.references import suspending
 from meshc.lower.expressions.control import is_plain
 from meshc.lower.expressions.parameter_names import parameter_name
 from meshc.lower.loops.cycles import cycle_name, cycles, joined
+from meshc.lower.loops.fronts import behind_front, is_front
 from meshc.lower.loops.overflow_statements import checks_as_statements
 from meshc.lower.loops.own_structs import structs_of
 from meshc.lower.loops.own_tables import plain_tables
@@ -358,16 +360,9 @@ def _define(
     """The Python function for some clauses, in the scope of `f`."""
     py = f.py
     params = _name_params(f, clauses)
-    if ref is not None and any(is_same(f, t, ref) for c in clauses for t in tail_callees(c.body)):
-        types = [f.type_of(param.pattern) for param in clauses[0].params]
-        f.tail = Tail(
-            ref,
-            params,
-            terminate is not None,
-            plain_tables(f, dict(zip(params, types, strict=True))),
-            structs_of(f, dict(zip(params, types, strict=True))),
-        )
-        f.rebinds = True
+    if ref is not None:
+        f.tail = _tail(f, clauses, ref, params, observed=terminate is not None)
+        f.rebinds |= f.tail is not None
     body: Statements = []
     prologue: Statements = []
     if terminate is not None:
@@ -385,6 +380,9 @@ def _define(
         f.block(clauses[0].body, RETURN, body)
     else:
         _clauses(f, clauses, params, title, body)
+    if f.tail is not None and f.tail.front is not None:
+        prologue.append(py.assign(f.tail.front, py.list_([])))
+        body = behind_front(f, f.tail.front, body)
     if terminate is None:
         body = checks_as_statements(py, repeated_checks_once(py, body))
     if f.tail is not None:
@@ -403,6 +401,32 @@ def _define(
         terminating = f.runtime("meshrt.process", "terminating")
         function.decorator_list.append(py.name(terminating))
     return function
+
+
+def _tail(
+    f: Lowerer,
+    clauses: Sequence[tree.Clause],
+    ref: FunctionRef | ActorRef | tree.FunctionDef,
+    params: list[str],
+    *,
+    observed: bool,
+) -> Tail | None:
+    """What is needed to make a loop of a function; None if it does not go on as itself."""
+
+    def jumps(behind: Callable[[tree.Binary], bool] | None) -> int:
+        return sum(is_same(f, t, ref) for c in clauses for t in tail_callees(c.body, behind))
+
+    plain = jumps(None)
+    # Who is a part of a cycle goes on as another, who knows nothing of what has been collected.
+    is_alone = not f.rebinds and not isinstance(ref, ActorRef)
+    has_front = is_alone and jumps(partial(is_front, f)) > plain
+    if not (plain or has_front):
+        return None
+    types = dict(
+        zip(params, [f.type_of(param.pattern) for param in clauses[0].params], strict=True)
+    )
+    front = f.temporary("front") if has_front else None
+    return Tail(ref, params, observed, plain_tables(f, types), structs_of(f, types), front)
 
 
 def _clauses(

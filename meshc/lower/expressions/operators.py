@@ -8,6 +8,7 @@ long chain is cut by temporaries.
 from __future__ import annotations
 
 import ast
+from functools import partial
 
 from meshc.lower.core import (
     RETURN,
@@ -29,6 +30,7 @@ from meshc.lower.expressions.arithmetic import (
 )
 from meshc.lower.expressions.functions import is_same
 from meshc.lower.library_bodies import opened, python_list
+from meshc.lower.loops.fronts import add_front, is_front
 from meshc.lower.loops.lent_lists import is_empty_list
 from meshc.lower.loops.overflow_statements import compared
 from meshc.lower.python.expressions import is_quiet, is_stable, is_unnoticed
@@ -90,6 +92,15 @@ def binary_into(f: Lowerer, node: tree.Binary, dest: Destination, out: Statement
         f.finish(f.py.constant(node.op == "or"), dest, decided)
         out.append(f.py.if_(f.py.negated(left) if node.op == "and" else left, decided))
         f.into(node.right, dest, out)
+    elif (
+        dest is RETURN
+        and f.tail
+        and f.tail.front
+        and is_front(f, node)
+        and _ends_in_jump(f, node.right)
+    ):
+        add_front(f, node, f.tail.front, out)
+        f.into(node.right, dest, out)
     else:
         f.finish(binary(f, node, out), dest, out)
 
@@ -98,7 +109,8 @@ def _ends_in_jump(f: Lowerer, node: tree.Expr) -> bool:
     """Whether a function goes on as itself, or another one of its cycle, in tail position of `node`."""
     if f.in_python_loop:
         return False
-    for callee in tail_callees(tree.Block(node.span, (node,))):
+    behind = partial(is_front, f) if f.tail and f.tail.front else None
+    for callee in tail_callees(tree.Block(node.span, (node,)), behind):
         if f.module.in_cycle(f.ref(callee)) or (f.tail and is_same(f, callee, f.tail.ref)):
             return True
     return False

@@ -34,12 +34,13 @@ from meshc.lower.ownership.vocabulary import (
     Vocabulary,
     certain_fields,
     is_of_runtime,
+    is_worth_adding,
     key_of,
 )
 from meshc.lower.python.expressions import loaded_names
 from meshc.lower.python.nodes import COMPONENT, ENTRY, KEYED, METHOD, Field
 from meshc.lower.python.outcomes import succeeds, tested
-from meshc.lower.python.rewriting import as_python, is_name, stored_names
+from meshc.lower.python.rewriting import is_name, stored_names
 from meshc.lower.python.walking import parts_of, walk
 
 # The time for a function grows with the square of its steps.
@@ -451,8 +452,7 @@ class _Builder:
             return self._result(Make(None, {VALUES: None}))
         if path is None:
             return None
-        # The second list of `concat` is copied in place, which is no loss if it has just been made.
-        is_added = method.attr == "concat_owned" and as_python(args[0]) is not args[0]
+        is_added = name == "concat" and is_worth_adding(method.attr, args[0])
         if name in TABLE_CHANGES or name in SEQUENCE_CHANGES or name == "open" or is_added:
             return self._result(Change(None, path, None, {}, node))
         if name in MERGES and isinstance(method, KEYED):

@@ -10,6 +10,7 @@ from meshc.lower.constructors import Constructor, has_parts
 from meshc.lower.core import ModuleContext
 from meshc.lower.ownership.steps import Key
 from meshc.lower.python.nodes import Field
+from meshc.lower.python.rewriting import as_python
 from meshc.lower.python.walking import parts_of
 
 TABLE_CHANGES = frozenset({"add", "delete", "put", "remove"})
@@ -66,6 +67,13 @@ FACTS = ("__class__", "mesh_tag", "start", "stop")
 def is_of_runtime(node: ast.expr, *names: str) -> bool:
     """Whether it is one of these attributes, and no field of the program's."""
     return isinstance(node, ast.Attribute) and not isinstance(node, Field) and node.attr in names
+
+
+def is_worth_adding(method: str, more: ast.expr) -> bool:
+    """Whether the second list of `concat` may be copied to the end of the first: that is no loss if it has just been made.
+    With items that are written out, the two may each do without a box, unless the result is to be the first."""
+    items = as_python(more)
+    return items is not more and (method == "concat_owned" or not isinstance(items, ast.List))
 
 
 def key_of(node: ast.expr) -> Key | None:
