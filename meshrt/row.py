@@ -6,7 +6,7 @@ Row, a function from a row to the struct that is made of the functions here.
 
 from __future__ import annotations
 
-from meshrt.std.string import to_float, to_int
+from meshrt.std.string import parsed_float, parsed_int
 from meshrt.values import NONE, Err, List, Map, Ok, Panic, Some, Variant
 
 TYPE_CHECKING = False
@@ -81,17 +81,26 @@ def row_string(text: str) -> str:
 
 
 def row_int(text: str) -> int:
-    return _parsed(text, to_int(text), "Int")  # type: ignore[no-any-return]
+    number = parsed_int(text)
+    if number is None:
+        raise _unparsed(text, "Int")
+    return number
 
 
 def row_float(text: str) -> float:
-    return _parsed(text, to_float(text), "Float")  # type: ignore[no-any-return]
+    number = parsed_float(text)
+    if number is None:
+        raise _unparsed(text, "Float")
+    return number
 
 
 def row_decimal(text: str) -> Any:
     from meshrt.std.decimal import from_text
 
-    return _parsed(text, from_text(text), "Decimal")
+    found = from_text(text)
+    if not isinstance(found, Some):
+        raise _unparsed(text, "Decimal")
+    return found._0
 
 
 def row_bool(text: str) -> bool:
@@ -99,13 +108,6 @@ def row_bool(text: str) -> bool:
     if value is None:
         raise _unparsed(text, "Bool")
     return value
-
-
-def _parsed(text: str, found: Variant, kind: str) -> Any:
-    if found.__class__ is not Some:
-        raise _unparsed(text, kind)
-    assert isinstance(found, Some)
-    return found._0
 
 
 def _unparsed(text: str, kind: str) -> RowMismatch:

@@ -39,19 +39,75 @@ class _Rest(NamedTuple):
     first: frozenset[int] = _ANY
 
 
-def for_lines(pattern: Pattern) -> tuple[re.Pattern[str], int] | None:
-    """What finds the same in texts of ASCII, and how long these may be; None if there is nothing."""
+class Simple(NamedTuple):
+    """`compiled` finds the same as a pattern in texts of ASCII, and is quick for all that are not longer than `longest`.
+    With `brackets`, the opening and closing characters of its choices like `<[^>]*>`, it is for those up to
+    `longest_closed` in which few of these stay open."""
+
+    compiled: re.Pattern[str]
+    longest: int
+    longest_closed: int
+    brackets: list[tuple[str, str]]
+
+    def is_quick_for(self, text: str) -> bool:
+        """Whether that is so for a text that is longer than `longest`. A bracket that is closed is matched, and not looked
+        at again; for each of the others the rest of the text is."""
+        if len(text) > self.longest_closed:
+            return False
+        open_ = sum([text.count(first, max(text.rfind(last), 0)) for first, last in self.brackets])
+        return open_ * len(text) <= _MOST_STEPS
+
+
+def for_lines(pattern: Pattern) -> Simple | None:
+    """What finds the same in texts of ASCII; None if there is nothing."""
+    root = pattern.root
     try:
-        text = _written(pattern.root)
+        text = _written(root)
     except _NotSimple:
         return None
     # The two differ in which empty matches count.
-    if not _may_be_empty(pattern.root):
-        for length in _LENGTHS:
-            steps = _before(pattern.root, _Rest(0), length).steps
-            if (length + steps if _is_anchored(pattern.root) else length * steps) <= _MOST_STEPS:
-                return re.compile(text, re.ASCII), length
+    longest = 0 if _may_be_empty(root) else _longest(root)
+    if not longest:
+        return None
+    choices = root.choices if isinstance(root, Alternate) else [root]
+    found = [_brackets(choice) for choice in choices]
+    others = [choice for choice, pair in zip(choices, found, strict=True) if pair is None]
+    brackets = [pair for pair in found if pair is not None]
+    closed = _longest(Alternate(others)) if brackets else 0
+    return Simple(re.compile(text, re.ASCII), longest, closed, brackets)
+
+
+def _longest(node: Node) -> int:
+    """How long a text may be, whatever is in it."""
+    for length in _LENGTHS:
+        steps = _before(node, _Rest(0), length).steps
+        if (length + steps if _is_anchored(node) else length * steps) <= _MOST_STEPS:
+            return length
+    return 0
+
+
+def _brackets(node: Node) -> tuple[str, str] | None:
+    """The characters that a node begins and ends with, if between them may be anything but the last."""
+    match _without_groups(node):
+        case [
+            Chars() as first,
+            Repeat(body=Chars() as inside, least=0 | 1, most=None),
+            Chars() as last,
+        ]:
+            opening, closing = _codes(first), _codes(last)
+            if len(opening) == len(closing) == 1 and _codes(inside) == _ANY - closing:
+                return chr(*opening), chr(*closing)
     return None
+
+
+def _without_groups(node: Node) -> list[Node]:
+    """The parts of a node, one after another."""
+    match node:
+        case Concat():
+            return [inner for part in node.parts for inner in _without_groups(part)]
+        case Group():
+            return _without_groups(node.body)
+    return [node]
 
 
 def _written(node: Node) -> str:

@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from typing import Any, TypeVar
 
     from meshrt.regex.engine import Compiled, Span
+    from meshrt.regex.lines import Simple
     from meshrt.regex.machine import Machine
     from meshrt.regex.nodes import Pattern
 
@@ -56,7 +57,7 @@ class Regex:
     compiled when it is first used: its methods raise RegexSyntaxError or RegexTooLarge unless
     `check` has found it valid."""
 
-    __slots__ = ("_for_lines", "_forms", "_longest_line", "_uses", "flags", "source")
+    __slots__ = ("_for_lines", "_forms", "_longest_line", "_simple", "_uses", "flags", "source")
 
     _for_lines: re.Pattern[str]
 
@@ -64,6 +65,7 @@ class Regex:
         self.source = source
         self.flags = flags
         self._forms: _Forms | None = None
+        self._simple: Simple | None = None
         self._longest_line = -1
         self._uses = 0
 
@@ -98,15 +100,21 @@ class Regex:
 
     @parks
     def _count(self, text: str) -> bool:
-        """Note a search that `re` was not ready for: whether it is now."""
+        """Note a search that `re` was not ready for: whether it is now, for this text."""
         before = self._uses
         self._uses += 1 + len(text) // _LINE
         if before < _OFTEN <= self._uses and len(self.source) <= _SHORT:
             from meshrt.regex.lines import for_lines
 
-            if found := for_lines(self._compiled().pattern):
-                self._for_lines, self._longest_line = found
-        return len(text) <= self._longest_line
+            if simple := for_lines(self._compiled().pattern):
+                self._simple, self._for_lines, self._longest_line = (
+                    simple,
+                    simple.compiled,
+                    simple.longest,
+                )
+        return len(text) <= self._longest_line or (
+            self._simple is not None and self._simple.is_quick_for(text)
+        )
 
     @parks
     def _search(self, how: Callable[..., T], text: str, *more: str) -> T:

@@ -74,6 +74,11 @@ def step(numbers: Range, by: int) -> List:
 
     Example: Range.step(0..10, 3) == [0, 3, 6, 9]
     """
+    return List.adopt(listed(stepped(numbers, by), numbers.size() // abs(by)))
+
+
+def stepped(numbers: Range, by: int) -> range:
+    """`Range.step` for a loop, which may end early."""
     if not by:
         raise Panic("Range.step: step 0")
-    return List.adopt(listed(range(numbers.start, numbers.stop)[::by], numbers.size() // abs(by)))
+    return range(numbers.start, numbers.stop)[::by]

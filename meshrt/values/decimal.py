@@ -45,7 +45,7 @@ def _loaded() -> _Exact:
 
 def decimal_of(digits: str | int) -> Decimal:
     """The number that is written in plain digits, perhaps with a sign and a point."""
-    return Decimal(_loaded().number(digits))
+    return Decimal((_exact or _loaded()).number(digits))
 
 
 def is_decimal(text: str) -> bool:
@@ -62,6 +62,14 @@ def _possible(places: int, magnitude: int) -> int:
     return min(max(places, min(-magnitude - 2, 0)), _MOST_PLACES)
 
 
+def _whole_at_least(number: decimal.Decimal, places: int) -> Decimal:
+    """A number that has so many decimal places, with zeros in place of an exponent."""
+    if places < 0:
+        exact = _loaded()
+        number = exact.context.quantize(number, exact.number(1))
+    return Decimal(number)
+
+
 class Decimal:
     """A number; it remembers how many decimal places it was given, which only its text shows."""
 
@@ -73,16 +81,16 @@ class Decimal:
     # ------------------------------------------------------------------ arithmetic
 
     def __add__(self, other: Decimal) -> Decimal:
-        return Decimal(_loaded().context.add(self.number, other.number))
+        return Decimal((_exact or _loaded()).context.add(self.number, other.number))
 
     def __sub__(self, other: Decimal) -> Decimal:
-        return Decimal(_loaded().context.subtract(self.number, other.number))
+        return Decimal((_exact or _loaded()).context.subtract(self.number, other.number))
 
     def __mul__(self, other: Decimal) -> Decimal:
-        return Decimal(_loaded().context.multiply(self.number, other.number))
+        return Decimal((_exact or _loaded()).context.multiply(self.number, other.number))
 
     def __neg__(self) -> Decimal:
-        return Decimal(_loaded().context.minus(self.number))
+        return Decimal((_exact or _loaded()).context.minus(self.number))
 
     def __abs__(self) -> Decimal:
         return Decimal(self.number.copy_abs())
@@ -98,21 +106,15 @@ class Decimal:
         if context.add(rest, rest).copy_abs() >= other.number.copy_abs():
             away = -1 if self.number.is_signed() != other.number.is_signed() else 1
             quotient = context.add(quotient, away)
-        return Decimal(context.scaleb(quotient, -places))._without_exponent()
+        return _whole_at_least(context.scaleb(quotient, -places), places)
 
     def rounded(self, places: int) -> Decimal:
         """With so many decimal places, halves away from zero; negative places are tens, hundreds and so
         on."""
         exact = _loaded()
-        unit = exact.number((0, (1,), -_possible(places, self.number.adjusted())))
-        return Decimal(exact.context.quantize(self.number, unit))._without_exponent()
-
-    def _without_exponent(self) -> Decimal:
-        exact = _loaded()
-        exponent = self.number.as_tuple().exponent
-        if isinstance(exponent, int) and exponent > 0:
-            return Decimal(exact.context.quantize(self.number, exact.number(1)))
-        return self
+        places = _possible(places, self.number.adjusted())
+        unit = exact.number((0, (1,), -places))
+        return _whole_at_least(exact.context.quantize(self.number, unit), places)
 
     # ------------------------------------------------------------------ comparison
 

@@ -74,7 +74,7 @@ def test_a_pattern_that_is_used_often_finds_the_same(source: str, text: str, fla
 
 def test_nothing_backtracks_for_long() -> None:
     def longest(source: str) -> int:
-        return (for_lines(parse(source)) or (None, 0))[1]
+        return simple.longest if (simple := for_lines(parse(source))) else 0
 
     assert longest(r"[a-z]+") == 1 << 18
     assert longest(r"[a-z]+$") == 512
@@ -95,6 +95,18 @@ def test_nothing_backtracks_for_long() -> None:
             ],
         )
     )
+
+
+def test_brackets_that_are_closed_take_no_time() -> None:
+    tags = for_lines(parse(r'<[^>]*>|"([^"]*)"|\w+'))
+    assert tags is not None
+    assert tags.longest < 1024
+    assert tags.is_quick_for('<a> b "c" ' * 5000 + "<")
+    assert not tags.is_quick_for("<a>" + "<" * 5000)
+    for source in (r"<[^>]*>!|\w+", r"<[a-z]*>|\w+", r"<[^>]*>|\w+!"):
+        other = for_lines(parse(source))
+        assert other is not None
+        assert not other.is_quick_for("<a> " * 5000)
 
 
 def repeats_the_empty(source: str) -> bool:

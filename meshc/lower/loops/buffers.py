@@ -2,6 +2,11 @@
 
     for line in lines.to_python():              for line in lines.items[lines.start:lines.stop]:
 
+And a list that has one owner loses the items that a pattern has found without a call:
+
+    rest = tokens.tail_in_place()               tokens.start += 1
+                                                rest = tokens
+
 To begin a loop by a call takes as long as five rounds of a short one. This comes last: the other passes know a
 list by its methods.
 """
@@ -11,7 +16,8 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.core import Statements
-from meshc.lower.python.nodes import METHOD, Python
+from meshc.lower.python.nodes import MATCHED, METHOD, STORE, Python
+from meshc.lower.python.rewriting import replace
 from meshc.lower.python.walking import walk
 
 
@@ -21,6 +27,24 @@ def slice_buffers(py: Python, body: Statements) -> None:
         for node in walk(statement):
             if isinstance(node, ast.For | ast.comprehension):
                 node.iter = _sliced(py, node.iter)
+            if isinstance(node, ast.FunctionDef | ast.If | ast.For | ast.While):
+                for block in (node.body, getattr(node, "orelse", [])):
+                    block[:] = [made for inner in block for made in _moved_on(py, inner)]
+
+
+def _moved_on(py: Python, statement: ast.stmt) -> Statements:
+    match statement:
+        case ast.Assign(
+            [ast.Name()], ast.Call(ast.Attribute(ast.Name() as items, name) as method, count)
+        ) if isinstance(method, MATCHED) and name.endswith("_in_place"):
+            before = py.beside(statement)
+            start = ast.Attribute(items, "start", STORE, **py.place)
+            moved = ast.AugAssign(
+                start, ast.Add(), count[0] if count else py.constant(1), **py.place
+            )
+            py.back(before)
+            return [moved, replace(statement, value=items)]
+    return [statement]
 
 
 def _sliced(py: Python, items: ast.expr) -> ast.expr:

@@ -2,7 +2,7 @@
 
     List_head(coins)            coins.items[coins.start] if coins.start != coins.stop else List_head(coins)
 
-`List.get` is written out in loops only, where it pays to read more.
+`List.get` is written out only in loops and the functions that these call, where it pays to read more.
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ from collections.abc import Callable
 from meshc.lower.core import Lowerer, ModuleContext
 from meshc.lower.loops.indexed_lists import with_buffers
 from meshc.lower.loops.items import item_at
+from meshc.lower.loops.repetition import repeated_functions
 from meshc.lower.python.expressions import all_names, is_stable, is_unnoticed
 from meshc.lower.python.rewriting import Statements, all_rewritten, is_name, replace, rewritten
 from meshc.lower.python.walking import walk
@@ -22,16 +23,20 @@ def ask_directly(module: ModuleContext, body: Statements) -> None:
     """Give the functions among the statements of a module such bodies. It comes late, since others look for the
     calls."""
     askers = {module.names.imports.get(("meshrt.std.list", n)) for n in ("head", "last", "get")}
+    repeated = repeated_functions(body) if askers != {None} else set()
     for outer in body:
         if isinstance(outer, ast.FunctionDef) and not askers.isdisjoint(all_names(outer)):
             f = module.reopened(outer)
             for node in walk(outer):
                 if isinstance(node, ast.FunctionDef):
                     params = [arg.arg for arg in node.args.args]
-                    node.body = _with_direct_items(f, with_buffers(f, params, node.body))
+                    statements = with_buffers(f, params, node.body)
+                    node.body = _with_direct_items(
+                        f, statements, is_repeated=outer.name in repeated
+                    )
 
 
-def _with_direct_items(f: Lowerer, body: Statements) -> Statements:
+def _with_direct_items(f: Lowerer, body: Statements, *, is_repeated: bool) -> Statements:
     imports = f.module.names.imports
     head, last, get = (imports.get(("meshrt.std.list", n)) for n in ("head", "last", "get"))
 
@@ -88,7 +93,7 @@ def _with_direct_items(f: Lowerer, body: Statements) -> Statements:
 
     if head or last:
         body = all_rewritten(body, ends)
-    return body if get is None else all_rewritten(body, loops)
+    return body if get is None else all_rewritten(body, items if is_repeated else loops)
 
 
 def _end(f: Lowerer, call: ast.Call, *, is_head: bool) -> ast.expr:

@@ -16,6 +16,7 @@ from meshc.lower.core import Lowerer, Statements
 from meshc.lower.library_bodies import gone_through, gone_through_whole, opened, python_list
 from meshc.lower.loops.each import Each, Scope, again, each, only_value
 from meshc.lower.loops.fresh_values import is_only_made, is_struct_literal
+from meshc.lower.loops.library_entries import merged_with, updated
 from meshc.lower.loops.library_keys import WITH_KEYS, with_keys
 from meshc.lower.loops.library_outcomes import CHAINED, chained, extreme, first_found, search
 from meshc.lower.loops.own_lists import own_list
@@ -76,7 +77,9 @@ def inline_call(
     if name in ("List.flatten", "List.unzip") and f.module.inlining:
         return (_flatten if name == "List.flatten" else _unzip)(f, f.value(args[0], out), out)
     if name == "Map.update" and len(args) == 4:
-        return _update(f, args, out)
+        return updated(f, args, out)
+    if name == "Map.merge_with" and len(args) == 3:
+        return merged_with(f, args, out)
     if name == "Map.filter" and len(args) == 2:
         return _filter_entries(f, args, out)
     if name in _PARTS and len(args) == 1:
@@ -207,33 +210,6 @@ def _partition(f: Lowerer, items: ast.expr, function: Each, out: Statements) -> 
     out += [py.assign(name, py.list_([])) for name in lists]
     out.append(source.loop(py, scope.names[-1], [*body, py.if_(test, *branches)]))
     return py.tuple_([f.adopted(py.name(name)) for name in lists])
-
-
-def _update(f: Lowerer, args: Sequence[tree.Expr | ast.expr], out: Statements) -> ast.expr | None:
-    """`Map.update`: the map with what the function makes of the value that is there."""
-    function = each(f, args[-1], 1)
-    if function is None or not isinstance(function.patterns[0], tree.PName | tree.PWildcard):
-        return None
-    table, key, initial = f.values(args[:-1], out)
-    table, key = f.saved(table, out, "table"), f.saved(key, out, "key")
-    if not is_only_made(f, initial):
-        initial = f.saved(initial, out)
-    scope = Scope(f, function, Source())
-    (before,) = scope.names
-    assert isinstance(before, str)
-    value = f.temporary("value")
-    body = scope.body(value)
-    scope.leave()
-    absent = f.py.name(f.runtime("meshrt.values", "ABSENT"))
-    found = f.keyed(f.py.method(table, "get", [key, absent]))
-    changed = only_value(body, value)
-    if changed is not None:
-        there = f.py.compare(f.py.walrus(before, found), "is not", absent)
-        return f.keyed(f.py.method(table, "put", [key, f.py.choose(there, changed, initial)]))
-    out.append(f.py.assign(before, found))
-    there = f.py.compare(f.py.name(before), "is not", absent)
-    out.append(f.py.if_(there, body, [f.py.assign(value, initial)]))
-    return f.keyed(f.py.method(table, "put", [key, f.py.name(value)]))
 
 
 def _filter_entries(

@@ -89,7 +89,13 @@ class Silence:
                 return all(map(self.is_collection, lists))
             case ast.Call(
                 ast.Name(
-                    "list" | "listed" | "range" | "sorted" | "split_at_blanks" | "split_at_lines"
+                    "list"
+                    | "listed"
+                    | "range"
+                    | "stepped"
+                    | "sorted"
+                    | "split_at_blanks"
+                    | "split_at_lines"
                 )
             ):
                 return True

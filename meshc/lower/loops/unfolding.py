@@ -15,12 +15,12 @@ from __future__ import annotations
 import ast
 import sys
 from collections import Counter
-from collections.abc import Iterator
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.loops.fusion import outlives_failures
+from meshc.lower.loops.repetition import repeated_functions, rounds
 from meshc.lower.loops.sources import as_loops
-from meshc.lower.python.expressions import contains_walrus, is_unnoticed, loaded_names
+from meshc.lower.python.expressions import contains_walrus, is_unnoticed
 from meshc.lower.python.nodes import CHANGING, METHOD
 from meshc.lower.python.rewriting import (
     assigned,
@@ -51,7 +51,7 @@ def unfold_comprehensions(module: ModuleContext, body: Statements) -> None:
     if not ARE_CALLED or not module.inlining or module.entries:
         return
     functions = {node.name: node for node in body if isinstance(node, ast.FunctionDef)}
-    repeated = _repeated(functions)
+    repeated = repeated_functions(body)
     for name, function in functions.items():
         nodes = walk(function)
         if any(isinstance(n, _COMPREHENSIONS) for n in nodes) and not any(
@@ -59,41 +59,6 @@ def unfold_comprehensions(module: ModuleContext, body: Statements) -> None:
         ):
             writer = _Writer(module.reopened(function), nodes)
             function.body = writer.block(function.body, 0, is_repeated=name in repeated)
-
-
-def _repeated(functions: dict[str, ast.FunctionDef]) -> set[str]:
-    """The functions that a loop or a closure calls, or that call themselves, and all that they call."""
-    named = {
-        name: loaded_names(function) & functions.keys() for name, function in functions.items()
-    }
-    found = {name for name in functions if name in named[name]}
-    for function in functions.values():
-        for part in _rounds(function):
-            found |= loaded_names(part) & functions.keys()
-    waiting = list(found)
-    for name in waiting:
-        waiting += named[name] - found
-        found |= named[name]
-    return found
-
-
-def _rounds(whole: ast.AST) -> Iterator[ast.AST]:
-    """The parts of some code that may run many times when it runs once."""
-    left = [whole]
-    while left:
-        match node := left.pop():
-            case ast.For(_, items, body):
-                left.append(items)
-                yield from body
-            case ast.ListComp() | ast.DictComp():
-                first, *others = node.generators
-                left.append(first.iter)
-                yield from (*first.ifs, *others)
-                yield from (part for part in parts_of(node) if isinstance(part, ast.expr))
-            case ast.While() | ast.Lambda():
-                yield node
-            case _:
-                left += parts_of(node)
 
 
 class _Writer:
@@ -142,7 +107,7 @@ class _Writer:
         assert isinstance(made, _COMPREHENSIONS)
         if depth + len(made.generators) > _DEEPEST:
             return False
-        if not is_repeated and not contains(_rounds(made), _COMPREHENSIONS):
+        if not is_repeated and not contains(rounds(made), _COMPREHENSIONS):
             return False
         # Its variables become those of the function.
         own = Counter(node.id for node in walk(made) if isinstance(node, ast.Name))

@@ -143,8 +143,8 @@ class _Writer:
                     return py.subscript(self._entries(table, is_owned), key)
             case ast.Call(ast.Attribute(table)) if change == "open":
                 return py.attribute(table, "entries")
-            case ast.Call(ast.Attribute(items), args) if change in _IN_PLACE:
-                return py.method(items, _IN_PLACE[change], args)
+            case ast.Call(ast.Attribute()) if change in _IN_PLACE:
+                return replace(node, func=replace(node.func, attr=_IN_PLACE[change]))
         return node
 
     def _entries(self, table: ast.expr, is_owned: bool) -> ast.expr:

@@ -47,6 +47,7 @@ RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
     "meshrt.values.set": ("Set",),
     "meshrt.std.list_groups": ("frequencies_of", "grouped", "unique"),
     "meshrt.std.string": ("parsed_float", "parsed_int", "split_at_blanks", "split_at_lines"),
+    "meshrt.std.range": ("stepped",),
     "meshrt.std.long_texts": ("each_behind", "each_but_first", "each_line", "each_piece", "each_word"),
     "meshrt.values.text": ("WHITE_SPACE",),
     "meshrt.std.prelude": ("panic",),

@@ -46,7 +46,7 @@ _NAMED: dict[type, str] = {ast.Name: "id", ast.arg: "arg", ast.FunctionDef: "nam
 
 def loaded_names(node: ast.AST) -> set[str]:
     """The names that a piece of code reads, without those that lambdas and comprehensions in it
-    bind for themselves."""
+    bind for themselves, and the parameters of methods."""
     found: set[str] = set()
     stack: list[tuple[ast.AST, frozenset[str]]] = [(node, frozenset())]
     while stack:
@@ -59,6 +59,10 @@ def loaded_names(node: ast.AST) -> set[str]:
             defaults = (*at.args.defaults, *at.args.kw_defaults)
             stack.extend((default, bound) for default in defaults if default is not None)
             stack.append((at.body, bound.union(argument.arg for argument in arguments)))
+        elif isinstance(at, ast.ClassDef):
+            for part in parts_of(at):
+                arguments = (*part.args.args,) if isinstance(part, ast.FunctionDef) else ()
+                stack.append((part, bound.union(argument.arg for argument in arguments)))
         elif isinstance(at, _COMPREHENSIONS):
             first = at.generators[0].iter
             stack.append((first, bound))

@@ -1,0 +1,30 @@
+# `Map.merge_with` of a closure: both maps stay as they were, and the closure gets the values in their order.
+struct Tally do
+  sums :: Map<String, Int>
+end
+
+fn sums(tally :: Tally, more :: Map<String, Int>) -> Tally do
+  %{tally | sums: tally.sums.merge_with(more, Math.max)}
+end
+
+fn main() do
+  let one = %{"a" => 1, "b" => 2}
+  let other = %{"c" => 30, "b" => 20, "a" => 10}
+  let both = one.merge_with(other, fn a, b ->
+    println("${a} ${b}")
+    a - b
+  end)
+  println("${both} ${one} ${other}")
+  println("${one.merge_with(one, fn a, b -> a + b end)} ${one.merge_with(%{}, fn _, _ -> 0 end)}")
+  println("${%{[1] => "x"}.merge_with(%{[1] => "y", [] => "z"}, fn a, _ -> a <> a end)}")
+  let empty = Tally { sums: %{} }
+  println("${[one, other].reduce(empty, sums).sums} ${empty.sums} ${one}")
+  # It ends before all of these could be made.
+  let first = for n in (0..4_000_000_000_000).step(-7) do
+    if n < 3_999_999_999_980 do
+      break
+    end
+    n % 100
+  end
+  println("${first}")
+end
