@@ -24,7 +24,7 @@ One of those that only looks at the world outside, or only takes its time, says 
 guard may call it.
 
 A function that gives a value for all arguments, and does nothing else, may say `total=True`: loops that call it can
-take turns with others (`meshc.lower.loops.fusion`). One that is written out in emitted code need not, unless it
+take turns with others (`meshc.lower.refining.fusion`). One that is written out in emitted code need not, unless it
 parks: then it is written out only so, and what it calls has to say `parks` itself.
 
 Parameters with a default are behind those that programs write. The compiler passes what bounds of the

@@ -153,7 +153,7 @@ FLOORS = {
             "dictionaries",
             "matching",
         ),
-        *("loops", "ownership", "unboxing"),
+        *("loops", "refining", "ownership", "unboxing"),
         *("expressions", "definitions", "module"),
     ),
     "meshc.bindings": (

@@ -24,13 +24,7 @@ from meshc.lower.expressions.blocks import let
 from meshc.lower.expressions.entries import entry_of, wire_name
 from meshc.lower.expressions.functions import actor, function
 from meshc.lower.json.decoders import derived_functions
-from meshc.lower.loops.buffers import slice_buffers
 from meshc.lower.loops.cycles import cycle_name, cycles, joined
-from meshc.lower.loops.direct_items import ask_directly
-from meshc.lower.loops.floods import append_to_mailboxes
-from meshc.lower.loops.fusion import fuse_loops
-from meshc.lower.loops.long_texts import cut_in_passing
-from meshc.lower.loops.unfolding import unfold_comprehensions
 from meshc.lower.ownership.in_place import change_in_place
 from meshc.lower.python.aliases import merge_aliases
 from meshc.lower.python.exports import bound_names, plan
@@ -38,6 +32,12 @@ from meshc.lower.python.expressions import loaded_names
 from meshc.lower.python.names import Locals
 from meshc.lower.python.nodes import Python
 from meshc.lower.python.walking import parts_of, walk
+from meshc.lower.refining.buffers import slice_buffers
+from meshc.lower.refining.direct_items import ask_directly
+from meshc.lower.refining.floods import append_to_mailboxes
+from meshc.lower.refining.fusion import fuse_loops
+from meshc.lower.refining.long_texts import cut_in_passing
+from meshc.lower.refining.unfolding import unfold_comprehensions
 from meshc.lower.unboxing.writer import unbox
 from meshc.modules.naming import python_name
 from meshc.ranges.analysis import ranges

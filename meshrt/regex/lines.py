@@ -9,11 +9,14 @@ from __future__ import annotations
 
 import re
 from functools import lru_cache
-from typing import Final, NamedTuple
 
 from meshrt.regex.emit import emit
 from meshrt.regex.engine import compile_pattern, search
 from meshrt.regex.nodes import Alternate, Assertion, Chars, Concat, Group, Node, Pattern, Repeat
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Final
 
 __mesh_preemptible__ = True
 
@@ -31,23 +34,31 @@ class _NotSimple(Exception):
     """It is left to RE2."""
 
 
-class _Rest(NamedTuple):
+class _Rest:
     """What remains to be matched: the most `steps` that it takes, and the characters at which it does not fail
     at once."""
 
-    steps: int
-    first: frozenset[int] = _ANY
+    def __init__(self, steps: int, first: frozenset[int] = _ANY) -> None:
+        self.steps = steps
+        self.first = first
 
 
-class Simple(NamedTuple):
+class Simple:
     """`compiled` finds the same as a pattern in texts of ASCII, and is quick for all that are not longer than `longest`.
     With `brackets`, the opening and closing characters of its choices like `<[^>]*>`, it is for those up to
     `longest_closed` in which few of these stay open."""
 
-    compiled: re.Pattern[str]
-    longest: int
-    longest_closed: int
-    brackets: list[tuple[str, str]]
+    def __init__(
+        self,
+        compiled: re.Pattern[str],
+        longest: int,
+        longest_closed: int,
+        brackets: list[tuple[str, str]],
+    ) -> None:
+        self.compiled = compiled
+        self.longest = longest
+        self.longest_closed = longest_closed
+        self.brackets = brackets
 
     def is_quick_for(self, text: str) -> bool:
         """Whether that is so for a text that is longer than `longest`. A bracket that is closed is matched, and not looked
@@ -113,7 +124,13 @@ def _without_groups(node: Node) -> list[Node]:
 def _written(node: Node) -> str:
     match node:
         case Chars() if codes := _codes(node):
-            return "[" + "".join([f"\\x{code:02x}" for code in sorted(codes)]) + "]"
+            firsts = sorted([code for code in codes if code - 1 not in codes])
+            lasts = sorted([code for code in codes if code + 1 not in codes])
+            runs = [
+                f"\\x{a:02x}" + f"-\\x{b:02x}" * (a != b)
+                for a, b in zip(firsts, lasts, strict=True)
+            ]
+            return f"[{''.join(runs)}]"
         case Concat():
             return "".join([_written(part) for part in node.parts])
         case Alternate():
@@ -177,12 +194,15 @@ def _may_be_empty(node: Node) -> bool:
     return not isinstance(node, Chars)
 
 
+@lru_cache(1_000)
 def _codes(node: Chars) -> frozenset[int]:
     """The characters of ASCII that a node matches. RE2 is asked, so that the two agree."""
-    return _matched(emit(Pattern(node, 0, {}, False), unicode=False))
-
-
-@lru_cache(1_000)
-def _matched(text: str) -> frozenset[int]:
-    compiled = compile_pattern(text)
-    return frozenset([code for code in _ANY if search(compiled, bytes([code]), 0)])
+    compiled = compile_pattern(
+        emit(Pattern(Repeat(node, 1, None, True), 0, {}, False), unicode=False)
+    )
+    codes: list[int] = []
+    stop = 0
+    while spans := search(compiled, bytes(range(128)), stop):
+        start, stop = spans[0]
+        codes += range(start, stop)
+    return frozenset(codes)

@@ -1,4 +1,4 @@
-"""The lines, words and other pieces of a text, for a loop that goes through them once (`meshc.lower.loops.long_texts`).
+"""The lines, words and other pieces of a text, for a loop that goes through them once (`meshc.lower.refining.long_texts`).
 
 Those of a long text are cut off part by part: all at once they take three to ten times its memory, and hold up other
 processes. A short text gives a list.

@@ -297,6 +297,8 @@ def _advice(cx: Context, type_: Type, trait: str) -> list[str]:
         return ["strings are joined with `<>`"]
     if trait == "Div" and name == "Decimal":
         return ["`Decimal.div(a, b, places)` divides, and rounds to so many decimal places"]
+    if trait == "Ord" and name == "Bool":
+        return ["to sort by a flag, make a number of it: `if flag do 1 else 0 end`"]
     if trait == "Number":
         return ["numbers are of type Int, Float or Decimal"]
     if trait == "Concat":

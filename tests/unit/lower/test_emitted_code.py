@@ -17,7 +17,7 @@ import pytest
 
 from meshc.effects import analyse
 from meshc.lower import lower
-from meshc.lower.loops import unfolding
+from meshc.lower.refining import unfolding
 from meshc.modules.scope import ModuleScope
 from meshc.source import Source
 from meshc.syntax import parse

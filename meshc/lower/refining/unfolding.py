@@ -17,8 +17,6 @@ import sys
 from collections import Counter
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements
-from meshc.lower.loops.fusion import outlives_failures
-from meshc.lower.loops.repetition import repeated_functions, rounds
 from meshc.lower.loops.sources import as_loops
 from meshc.lower.python.expressions import contains_walrus, is_unnoticed
 from meshc.lower.python.nodes import CHANGING, METHOD
@@ -31,6 +29,8 @@ from meshc.lower.python.rewriting import (
     stored_names,
 )
 from meshc.lower.python.walking import parts_of, walk
+from meshc.lower.refining.fusion import outlives_failures
+from meshc.lower.refining.repetition import repeated_functions, rounds
 
 ARE_CALLED = sys.version_info < (3, 12)
 """Whether comprehensions are functions."""

@@ -6,7 +6,7 @@
         total += price(row)
 
 This is loop fusion (Allen and Cocke, 1972), of a *producer* and a *consumer*. They take turns then, so one of the two
-has to be silent (`meshc.lower.loops.silence`), and neither may change a variable that the other has. It is done before
+has to be silent (`meshc.lower.refining.silence`), and neither may change a variable that the other has. It is done before
 anything is changed in place from function to function, so that all changes are to be seen in the loops themselves.
 """
 
@@ -18,7 +18,6 @@ from collections.abc import Iterable, Sequence
 from typing import Any, NamedTuple
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements
-from meshc.lower.loops.silence import Silence
 from meshc.lower.loops.sources import as_loops
 from meshc.lower.python.aliases import is_made_up
 from meshc.lower.python.expressions import all_names, contains_walrus
@@ -35,6 +34,7 @@ from meshc.lower.python.rewriting import (
     with_parts,
 )
 from meshc.lower.python.walking import walk
+from meshc.lower.refining.silence import Silence
 
 # Nodes of a producer: beyond that a loop is no longer easy to read, and a long pipe would take quadratic time.
 _LARGEST = 600

@@ -11,12 +11,12 @@ import ast
 from collections.abc import Callable
 
 from meshc.lower.core import Lowerer, ModuleContext
-from meshc.lower.loops.indexed_lists import with_buffers
 from meshc.lower.loops.items import item_at
-from meshc.lower.loops.repetition import repeated_functions
 from meshc.lower.python.expressions import all_names, is_stable, is_unnoticed
 from meshc.lower.python.rewriting import Statements, all_rewritten, is_name, replace, rewritten
 from meshc.lower.python.walking import walk
+from meshc.lower.refining.indexed_lists import with_buffers
+from meshc.lower.refining.repetition import repeated_functions
 
 
 def ask_directly(module: ModuleContext, body: Statements) -> None:
