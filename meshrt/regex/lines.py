@@ -25,6 +25,9 @@ _LENGTHS: Final = (1 << 18, 1 << 16, 1 << 14, 1 << 12, 1024, 512, 256, 192, 128,
 # Steps for the worst text there is: a few milliseconds.
 _MOST_STEPS: Final = 1_000_000
 
+# Those for a pattern that is tried at the start only. A line that it does not match may well take them all.
+_MOST_AT_START: Final = 50_000
+
 _ASSERTIONS: Final = {"start": r"\A", "end": r"\Z", "word": r"\b", "ascii word": r"\b"}
 
 _ANY: Final = frozenset(range(128))
@@ -77,7 +80,7 @@ def for_lines(pattern: Pattern) -> Simple | None:
     except _NotSimple:
         return None
     # The two differ in which empty matches count.
-    longest = 0 if _may_be_empty(root) else _longest(root)
+    longest = 0 if _may_be_empty(root) or _begins_optional(root) else _longest(root)
     if not longest:
         return None
     choices = root.choices if isinstance(root, Alternate) else [root]
@@ -92,9 +95,18 @@ def _longest(node: Node) -> int:
     """How long a text may be, whatever is in it."""
     for length in _LENGTHS:
         steps = _before(node, _Rest(0), length).steps
-        if (length + steps if _is_anchored(node) else length * steps) <= _MOST_STEPS:
+        if length * steps <= _MOST_STEPS or (_is_anchored(node) and steps <= _MOST_AT_START):
             return length
     return 0
+
+
+def _begins_optional(node: Node) -> bool:
+    """Whether it begins with an optional group, which `re` would enter at each character."""
+    if isinstance(node, Alternate):
+        return any(map(_begins_optional, node.choices))
+    return any(
+        isinstance(p, Repeat) and not isinstance(p.body, Chars) for p in _without_groups(node)[:1]
+    )
 
 
 def _brackets(node: Node) -> tuple[str, str] | None:

@@ -80,8 +80,10 @@ def test_nothing_backtracks_for_long() -> None:
     assert longest(r"[a-z]+$") == 512
     assert longest(r"(\d+) (\w+)") == 512
     assert longest(r"\w+\w+!") == 96
-    assert longest(r"^(\d+) (\w+)") == 1 << 18
-    assert longest(r"^\w+ \(.*\) \d+ms( late)?") == 512
+    assert longest(r"^(\d+) (\w+)") == 1 << 14
+    assert longest(r"^\w+ \(.*\) \d+ms( late)?") == 192
+    assert longest(r"^(.*) (.*);$") == 96
+    assert not longest(r"(https?:)?//\w+")
     assert not any(
         map(
             longest,

@@ -28,7 +28,7 @@ from meshc.lower.dictionaries.references import suspending
 from meshc.lower.expressions.control import is_plain
 from meshc.lower.expressions.parameter_names import parameter_name
 from meshc.lower.loops.cycles import cycle_name, cycles, joined
-from meshc.lower.loops.fronts import behind_front, is_front
+from meshc.lower.loops.fronts import behind_front, is_abandoned, is_front
 from meshc.lower.loops.overflow_statements import checks_as_statements
 from meshc.lower.loops.own_structs import structs_of
 from meshc.lower.loops.own_tables import plain_tables
@@ -420,6 +420,7 @@ def _tail(
     # Who is a part of a cycle goes on as another, who knows nothing of what has been collected.
     is_alone = not f.rebinds and not isinstance(ref, ActorRef)
     has_front = is_alone and jumps(partial(is_front, f)) > plain
+    has_front = has_front and not any(is_abandoned(clause.body) for clause in clauses)
     if not (plain or has_front):
         return None
     types = dict(

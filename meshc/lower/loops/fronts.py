@@ -19,6 +19,7 @@ from meshc.lower.loops.lent_lists import is_empty_list
 from meshc.lower.loops.updates import only_item
 from meshc.lower.python.rewriting import as_python, is_name, rewritten
 from meshc.syntax import tree
+from meshc.syntax.walk import children
 from meshc.types.environment.refs import LibraryRef, MethodRef
 
 _MAKING = ("List.map", "List.filter", "List.filter_map", "List.flat_map", "Range.map")
@@ -34,6 +35,19 @@ def is_front(f: Lowerer, node: tree.Binary) -> bool:
         ref = ref.target if isinstance(ref, MethodRef) else ref
         return isinstance(ref, LibraryRef) and ref.function.name in _MAKING
     return isinstance(node.left, tree.List | tree.For)
+
+
+def is_abandoned(body: tree.Block) -> bool:
+    """Whether a `return` stands in an operand, so that what was to be put before the result may be dropped."""
+    left: list[tuple[tree.Node, bool]] = [(body, False)]
+    while left:
+        node, is_operand = left.pop()
+        if is_operand and isinstance(node, tree.Return):
+            return True
+        if not isinstance(node, tree.Closure | tree.FunctionDef):
+            is_operand = is_operand or (isinstance(node, tree.Binary) and node.op in ("::", "<>"))
+            left += [(child, is_operand) for child in children(node)]
+    return False
 
 
 def add_front(f: Lowerer, node: tree.Binary, front: str, out: Statements) -> None:

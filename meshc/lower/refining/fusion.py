@@ -17,6 +17,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
 from typing import Any, NamedTuple
 
+from meshc.lower.constructors import has_parts
 from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.loops.sources import as_loops
 from meshc.lower.python.aliases import is_made_up
@@ -180,16 +181,15 @@ class _Fusion:
         is_simple = found.made is not None and len(found.made.generators) == 1
         if jumps(consumer.body) and not (is_simple and self._is_silent(loop.iter, making)):
             return None
-        # What has another name by then would have two owners in the loop.
-        if not self._silence.holds(found.between) or self._locals([loop]) & self._locals(
-            found.between
-        ):
+        if jumps(found.between) or not self._silence.holds(found.between):
             return None
-        return (
-            found
-            if self._take_turns(loop.iter, making, [consumer.target, *consumer.body])
-            else None
-        )
+        # What has another name by then would have two owners in the loop.
+        if self._locals([loop]) & self._locals(found.between):
+            return None
+        using = [consumer.target, *consumer.body]
+        if self._may_disturb(making, using) or self._may_disturb(using, making):
+            return None
+        return found if self._take_turns(loop.iter, making, using) else None
 
     def _maker(self, items: ast.expr, out: Statements, end: int) -> _Producer | None:
         """What makes a list that nobody else asks for but the statement at `end`."""
@@ -239,6 +239,19 @@ class _Fusion:
         ):
             return False
         return self._is_silent(source, making) or self._silence.holds(using)
+
+    def _may_disturb(self, changing: Sequence[ast.AST], reading: Sequence[ast.AST]) -> bool:
+        """Whether one round may make new versions of a collection of which the other reads an old one, under whatever
+        name: each would have to undo the changes of the other, or copy what could have been changed in place."""
+        own = _changed(reading)
+        types = self._f.module.value_types
+        nodes = [node for part in reading for node in walk(part) if isinstance(node, ast.Name)]
+        outer = {node.id for node in nodes if self._stores[node.id] and node.id not in own}
+        plain = {node.id for node in nodes if (type_ := types.get(node)) and not has_parts(type_)}
+        if outer <= plain:
+            return False
+        calls = [node for part in changing for node in walk(part) if isinstance(node, ast.Call)]
+        return any(map(self._silence.may_make_versions, calls))
 
     def _is_silent(self, source: ast.expr, making: Sequence[ast.AST]) -> bool:
         return self._silence.is_collection(source) and self._silence.holds(making)

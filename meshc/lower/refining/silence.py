@@ -1,5 +1,6 @@
 """Which emitted code is *silent*: it cannot panic, and does nothing but compute values and change variables of its
-function. Nobody can tell when such code runs. Whatever is not known here is not silent."""
+function. Nobody can tell when such code runs. Whatever is not known here is not silent; that memory or the stack may
+run out does not count."""
 
 from __future__ import annotations
 
@@ -9,7 +10,7 @@ from collections.abc import Iterable
 from meshc.lower.constructors import constructors
 from meshc.lower.core import ModuleContext, Statements
 from meshc.lower.python.expressions import is_positive, measured
-from meshc.lower.python.nodes import ENTRY, KEY_IN, KEY_NOT_IN, KEYED, METHOD
+from meshc.lower.python.nodes import CHANGING, ENTRY, KEY_IN, KEY_NOT_IN, KEYED, METHOD
 from meshc.lower.python.walking import parts_of
 from meshc.types.constraints.library import library
 from meshc.types.terms.term import TCon
@@ -30,10 +31,15 @@ _METHODS = frozenset(
 )  # fmt: skip
 
 # These are silent unless the program has its own impls of `_ASKED`.
-_ASKING = frozenset(
-    {"add", "delete", "get", "pop", "put", "remove", "compare", "display", "equal", "less"}
-)
+_ASKING_METHODS = frozenset({"add", "delete", "get", "pop", "put", "remove"})
+_ASKING_FUNCTIONS = frozenset({"compare", "display", "equal", "less"})
 _ASKED = ("Display", "Debug", "Eq", "Hash", "Ord")
+
+_VERSIONS = frozenset(
+    {"add", "append", "concat", "delete", "merge", "prepend", "push", "put", "remove", "replaced", "union"}
+)  # fmt: skip
+
+_HARMLESS = _GOING_THROUGH | _ASKING_FUNCTIONS | {"divide", "panic", "println", "remainder"}
 
 _FORMS = (
     *(ast.Name, ast.Constant, ast.Attribute, ast.Subscript, ast.Slice, ast.Tuple, ast.List, ast.Dict),
@@ -106,6 +112,15 @@ class Silence:
         type_ = self._module.value_types.get(items)
         return isinstance(type_, TCon) and type_.module is None and type_.name in _COLLECTIONS
 
+    def may_make_versions(self, call: ast.Call) -> bool:
+        """Whether a call may give another version of a collection."""
+        match call.func:
+            case ast.Name(name):
+                return name not in self._silent and name not in _HARMLESS
+            case ast.Attribute(_, name) as method if isinstance(method, METHOD):
+                return not isinstance(method, CHANGING) and name.removesuffix("_owned") in _VERSIONS
+        return measured(call) is None
+
     def _called(self, code: Iterable[ast.AST], *, may_return: bool) -> set[str] | None:
         """The functions of the module that some code calls, if it is silent otherwise."""
         called: set[str] = set()
@@ -147,11 +162,11 @@ class Silence:
             case ast.Name(name), lists if name in _GOING_THROUGH:
                 return all(map(self.is_collection, lists))
             case ast.Name(name), _:
-                return name in self._silent or (self._may_ask and name in _ASKING)
+                return name in self._silent or (self._may_ask and name in _ASKING_FUNCTIONS)
             case ast.Attribute(_, "extend" | "join") as method, [items]:
                 return isinstance(method, METHOD) and self.is_collection(items)
             case ast.Attribute(_, name) as method, _ if isinstance(method, METHOD):
                 name = name.removesuffix("_owned")
                 may_ask = self._may_ask or isinstance(method, KEYED)
-                return name in _METHODS or (may_ask and name in _ASKING)
+                return name in _METHODS or (may_ask and name in _ASKING_METHODS)
         return measured(call) is not None

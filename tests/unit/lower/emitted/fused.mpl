@@ -36,3 +36,8 @@ pub fn mean_length(text :: String) -> Int do
   let words = text.words()
   words.map(String.length).sum() / words.length()
 end
+
+# The first loop reads the set that the second makes new versions of.
+pub fn reached(seen :: Set<Int>, last :: List<Int>) -> Set<Int> do
+  last.map(fn n -> n / 2 end).filter(fn n -> not seen.contains(n) end).reduce(seen, Set.add)
+end
