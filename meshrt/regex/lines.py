@@ -25,8 +25,8 @@ _LENGTHS: Final = (1 << 18, 1 << 16, 1 << 14, 1 << 12, 1024, 512, 256, 192, 128,
 # Steps for the worst text there is: a few milliseconds.
 _MOST_STEPS: Final = 1_000_000
 
-# Those for a pattern that is tried at the start only. A line that it does not match may well take them all.
-_MOST_AT_START: Final = 50_000
+# Those that an ordinary text may well take: for a pattern that is tried at the start only, and for brackets that stay open.
+_MOST_IN_VAIN: Final = 50_000
 
 _ASSERTIONS: Final = {"start": r"\A", "end": r"\Z", "word": r"\b", "ascii word": r"\b"}
 
@@ -68,8 +68,11 @@ class Simple:
         at again; for each of the others the rest of the text is."""
         if len(text) > self.longest_closed:
             return False
-        open_ = sum([text.count(first, max(text.rfind(last), 0)) for first, last in self.brackets])
-        return open_ * len(text) <= _MOST_STEPS
+        steps = 0
+        for first, last in self.brackets:
+            closed = max(text.rfind(last), 0)
+            steps += text.count(first, closed) * (len(text) - closed)
+        return steps <= _MOST_IN_VAIN
 
 
 def for_lines(pattern: Pattern) -> Simple | None:
@@ -95,7 +98,7 @@ def _longest(node: Node) -> int:
     """How long a text may be, whatever is in it."""
     for length in _LENGTHS:
         steps = _before(node, _Rest(0), length).steps
-        if length * steps <= _MOST_STEPS or (_is_anchored(node) and steps <= _MOST_AT_START):
+        if length * steps <= _MOST_STEPS or (_is_anchored(node) and steps <= _MOST_IN_VAIN):
             return length
     return 0
 

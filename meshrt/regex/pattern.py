@@ -99,8 +99,9 @@ class Regex:
         return BytesSubject(forms, text)
 
     @parks
-    def _count(self, text: str) -> bool:
-        """Note a search that `re` was not ready for: whether it is now, for this text."""
+    def _count(self, text: str, *, for_all: bool = False) -> bool:
+        """Note a search that `re` was not ready for: whether it is now, for this text. One `for_all` matches saves
+        a call of RE2 for each, and so is worth a look at the text."""
         before = self._uses
         self._uses += 1 + len(text) // _LINE
         if before < _OFTEN <= self._uses and len(self.source) <= _SHORT:
@@ -112,9 +113,9 @@ class Regex:
                     simple.compiled,
                     simple.longest,
                 )
-        return len(text) <= self._longest_line or (
-            self._simple is not None and self._simple.is_quick_for(text)
-        )
+        if len(text) <= self._longest_line:
+            return True
+        return for_all and self._simple is not None and self._simple.is_quick_for(text)
 
     @parks
     def _search(self, how: Callable[..., T], text: str, *more: str) -> T:
@@ -146,7 +147,7 @@ class Regex:
 
     def find_all(self, text: str) -> list[str]:
         """Every match."""
-        if (len(text) <= self._longest_line or self._count(text)) and text.isascii():
+        if (len(text) <= self._longest_line or self._count(text, for_all=True)) and text.isascii():
             if not self._for_lines.groups:
                 return self._for_lines.findall(text)
             return [found[0] for found in self._for_lines.finditer(text)]
@@ -169,14 +170,14 @@ class Regex:
     def replace(self, text: str, template: str) -> str:
         """The text with every match replaced by the template's value."""
         is_plain = "$" not in template and "\\" not in template
-        is_line = len(text) <= self._longest_line or self._count(text)
+        is_line = len(text) <= self._longest_line or self._count(text, for_all=True)
         if is_line and text.isascii() and is_plain:
             return self._for_lines.sub(template, text)
         return self._search(self._replace, text, template)
 
     def split(self, text: str) -> list[str]:
         """The pieces between the matches."""
-        if (len(text) <= self._longest_line or self._count(text)) and text.isascii():
+        if (len(text) <= self._longest_line or self._count(text, for_all=True)) and text.isascii():
             return self._for_lines.split(text)[:: self._for_lines.groups + 1]
         return self._search(self._split, text)
 

@@ -104,7 +104,7 @@ def test_brackets_that_are_closed_take_no_time() -> None:
     assert tags is not None
     assert tags.longest < 1024
     assert tags.is_quick_for('<a> b "c" ' * 5000 + "<")
-    assert not tags.is_quick_for("<a>" + "<" * 5000)
+    assert not tags.is_quick_for("<a>" + "a < b " * 400)
     for source in (r"<[^>]*>!|\w+", r"<[a-z]*>|\w+", r"<[^>]*>|\w+!"):
         other = for_lines(parse(source))
         assert other is not None
