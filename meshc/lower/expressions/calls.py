@@ -40,7 +40,7 @@ from meshc.lower.loops.fresh_values import is_only_made
 from meshc.lower.loops.items import item_at
 from meshc.lower.loops.library_loops import inline_call
 from meshc.lower.loops.library_outcomes import distinct
-from meshc.lower.loops.updates import update
+from meshc.lower.loops.updates import update, without_early_growth
 from meshc.lower.python.expressions import is_stable
 from meshc.lower.python.nodes import LOAD, SENDING
 from meshc.lower.python.rewriting import as_python
@@ -179,7 +179,9 @@ def _jump(
 ) -> None:
     assert f.tail is not None
     operands = _with_receiver(f, callee, args)
-    values = _arguments(f, operands, keywords, out)
+    before: Statements = []
+    values = _arguments(f, operands, keywords, before)
+    out += without_early_growth(before, values)
     nodes = [*operands, None] if keywords else operands
     ref = f.ref(callee)
     method = ref.target if isinstance(ref, MethodRef) else ref

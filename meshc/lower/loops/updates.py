@@ -12,9 +12,16 @@ import ast
 from collections.abc import Collection, Sequence
 
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.python.expressions import is_quiet, is_unnoticed, loaded_names
+from meshc.lower.python.expressions import is_quiet, is_stable, is_unnoticed, loaded_names
 from meshc.lower.python.nodes import KEYED, MATCHED, METHOD
-from meshc.lower.python.rewriting import is_name, replace, rewritten
+from meshc.lower.python.rewriting import (
+    assigned,
+    is_name,
+    occurrences,
+    replace,
+    rewritten,
+    stored_names,
+)
 from meshc.lower.python.walking import walk
 from meshc.syntax import tree
 
@@ -78,6 +85,26 @@ def update(
             out.append(f.py.assign_many([m[0] for m in group], [m[1] for m in group]))
         start = stop
     return out
+
+
+def without_early_growth(before: Statements, values: list[ast.expr]) -> Statements:
+    """The statements that compute the arguments of a tail call, but for those that only keep a longer list in a variable
+    because a later argument needs statements. That goes back into `values`, where it shows how the parameter grows:
+    nobody can notice when `fresh ++ rest` is made."""
+    kept: Statements = []
+    for place, statement in enumerate(before):
+        match assigned(statement):
+            case name, ast.Call(
+                ast.Attribute(whole, "concat" | "prepend") as method, [more]
+            ) as value if isinstance(method, METHOD) and is_stable(whole) and is_stable(more):
+                places = [at for at, each in enumerate(values) if is_name(each, name)]
+                later = before[place + 1 :]
+                is_only_there = len(places) == 1 and occurrences([*before, *values], [name]) == 2
+                if is_only_there and not any(stored_names(s) & loaded_names(value) for s in later):
+                    values[places[0]] = value
+                    continue
+        kept.append(statement)
+    return kept
 
 
 _Move = tuple[str, ast.expr, object]

@@ -30,3 +30,13 @@ fn main() do
   println("${reached(%{1 => [2], 2 => [1]}, Queue.new() |> Queue.push(1), Set.new())}")
   println("${reduce_all([1, 2, 3], "swap")} ${without_repetitions([1, 1, 2])}")
 end
+
+# The last argument needs a loop, which runs first.
+pub fn reach(links :: Map<Int, List<Int>>, pending :: List<Int>, seen :: Set<Int>) -> Set<Int> do
+  case pending do
+    [] -> seen
+    here :: rest ->
+      let fresh = links.get(here).filter(fn next -> not seen.contains(next) end)
+      reach(links, fresh ++ rest, fresh.reduce(seen, Set.add))
+  end
+end
