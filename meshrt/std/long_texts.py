@@ -17,27 +17,30 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
+LONG = 1 << 20
+"""Up to so many characters a text is cut at once, which takes a few per cent less time."""
+
 PART = 1 << 16
-"""Characters whose pieces are made together."""
+"""Characters of a longer one whose pieces are made together."""
 
 
 def each_piece(text: str, separator: str) -> Iterable[str]:
     """`String.split`; the separator is not empty."""
-    if len(text) <= PART:
+    if len(text) <= LONG:
         return text.split(separator)
     return chain.from_iterable(_pieces(text, separator))
 
 
 def each_line(text: str) -> Iterable[str]:
     """`String.lines`."""
-    if len(text) <= PART:
+    if len(text) <= LONG:
         return split_at_lines(text)
     return chain.from_iterable(map(split_at_lines, _parts(text, "\n")))
 
 
 def each_word(text: str) -> Iterable[str]:
     """`String.words`."""
-    if len(text) <= PART:
+    if len(text) <= LONG:
         return split_at_blanks(text)
     return chain.from_iterable(map(split_at_blanks, _parts(text, "\n ")))
 

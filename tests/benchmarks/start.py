@@ -16,7 +16,8 @@ import sys
 
 from tests.benchmarks.command import seconds
 
-MESHC = [sys.executable, "-m", "meshc", "run"]
+# As `scripts/meshc` does it.
+MESHC = [sys.executable, "-P", "meshc/__main__.py", "run"]
 PAIRS = {
     "plain": ([*MESHC, "samples/hello.mpl"], [sys.executable, "-c", "pass"], 40),
     "with actors": (

@@ -15,6 +15,7 @@ from meshrt.values import Err, Ok, Panic
 
 @pytest.mark.parametrize("part", [1, 2, 3, 7, 20])
 def test_parts_may_end_anywhere(part: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(long_texts, "LONG", part)
     monkeypatch.setattr(long_texts, "PART", part)
     choose = random.Random(part)
     for _ in range(400):
