@@ -5,8 +5,7 @@ wait are looked at twice a second, and those that have been met ten times before
 wait for a second more; and when the whole program was held up, nobody is blamed for it. Nor is anybody while a
 process stands at a breakpoint.
 
-Where nobody waits, nobody looks. A service that has had no call since the last look has a `Bell` in
-place of its set of requests, and the first one that is added there rings it.
+Where nobody waits, nobody looks. A service at which none waited at the last look is forgotten until its next call.
 """
 
 from __future__ import annotations
@@ -27,20 +26,12 @@ _PAUSE: Final = 0.5
 _LOOKS: Final = 1 + int(LIMIT / 1000 / _PAUSE)
 
 
-class Bell(set["Request"]):
-    """The requests of a service to which none has come since the last look."""
-
-    __slots__ = ("_server",)
-
-    def __init__(self, server: Server) -> None:
-        self._server = server
-
-    def add(self, request: Request) -> None:
-        """The first request: from now on its service is looked at."""
-        self._server.requests = {request}
-        if not scheduler.called:
-            _look_later()
-        scheduler.called.append(self._server)
+def watch(server: Server) -> None:
+    """Look at the calls of a service from now on."""
+    server.is_unwatched = False
+    if not scheduler.called:
+        _look_later()
+    scheduler.called.append(server)
 
 
 class _Met(tuple[Any, ...]):
@@ -60,13 +51,13 @@ def _look(_timer: Timer) -> None:
         return
     called, scheduler.called = scheduler.called, []
     for server in called:
-        for request in [one for one in server.requests if one.limited and _is_late(one)]:
-            server.requests.discard(request)
+        for request in [one for one in server.unanswered if one.limited and _is_late(one)]:
+            server.forget(request)
             request.fail(late(request.handler.full_name, LIMIT))
-        if server.requests:
+        if server.unanswered:
             scheduler.called.append(server)
         else:
-            server.requests = Bell(server)
+            server.is_unwatched = True
     if scheduler.called:
         _look_later()
 

@@ -31,7 +31,7 @@ from collections.abc import Callable, Generator
 from time import monotonic
 from typing import Any, ClassVar, Protocol
 
-from meshrt.process.patience import LIMIT, Bell, late, shown
+from meshrt.process.patience import LIMIT, late, shown, watch
 from meshrt.process.pid import Pid
 from meshrt.process.process import DIRECT, Process
 from meshrt.process.reason import NOPROC, Reason
@@ -111,21 +111,43 @@ class _RequestOfNode(Request):
 
 
 class Server:
-    """What makes a process one of a service: its state, and the calls not answered so far."""
+    """What makes a process one of a service: its state, and the calls not answered so far. One of
+    these that found the service idle is `handed`, which costs less than a place among the `requests`.
+    `is_unwatched`: a call has to tell `patience`."""
 
-    __slots__ = ("requests", "service", "state")
+    __slots__ = ("handed", "is_unwatched", "requests", "service", "state")
 
     state: Any
 
     def __init__(self, service: Service, state: object) -> None:
         self.service = service
         self.state = state
-        self.requests: set[Request] = Bell(self) if service.limited else set()
+        self.handed: Request | None = None
+        self.requests: set[Request] = set()
+        self.is_unwatched = service.limited
+
+    def expect(self, request: Request) -> None:
+        """A call is about to be sent."""
+        self.requests.add(request)
+        if self.is_unwatched:
+            watch(self)
+
+    def forget(self, request: Request) -> None:
+        """A call is over."""
+        if self.handed is request:
+            self.handed = None
+        else:
+            self.requests.discard(request)
+
+    @property
+    def unanswered(self) -> list[Request]:
+        """The calls for which somebody waits."""
+        return [*self.requests] if self.handed is None else [self.handed, *self.requests]
 
     @property
     def is_awaited(self) -> bool:
         """Whether somebody waits for an answer who will not do so for ever."""
-        return any(request.limited for request in self.requests)
+        return any(request.limited for request in self.unanswered)
 
     def exit_message(self, sender: Pid, reason: Reason, linked: bool) -> object:
         """What an exit signal becomes when the process traps exits."""
@@ -136,7 +158,7 @@ class Server:
         reason = process.exit_reason
         assert reason is not None
         process.role = None
-        requests, self.requests = self.requests, set()
+        requests, self.handed, self.requests = self.unanswered, None, set()
         for request in requests:
             request.fail(reason.text)
 
@@ -207,7 +229,7 @@ def requester(handler: Handler, brief: bool) -> Callable[..., Generator[Any, Any
         elif pid is me:
             raise _failed("calling itself")
         request = _requested(me, handler, arguments)
-        server.requests.add(request)
+        server.expect(request)
         pid.send(request)
         if failure is not None:
             pid.fail(failure)
@@ -231,12 +253,12 @@ def requester(handler: Handler, brief: bool) -> Callable[..., Generator[Any, Any
             me.request = None
             request.handler = handler
             request.arguments = arguments
-        server.requests.add(request)
-        if pid.waiting and DIRECT:
+        if pid.waiting and DIRECT and server.handed is None and not server.is_unwatched:
             pid.waiting = False
-            pid.out = request
+            pid.out = server.handed = request
             ready(pid)
         else:
+            server.expect(request)
             pid.send(request)
         me.awaiting = request
         reply = yield
@@ -283,13 +305,13 @@ def call_within(
             # Somebody looks at a breakpoint: it has its time once more.
             scheduler.timers.start(monotonic() + max(ms or 0, 100) / 1000, give_up, awaited=True)
             return
-        server.requests.discard(request)
+        server.forget(request)
         request.fail(late(handler.full_name, ms or 0))
 
     timer = None
     if ms is not None:
         timer = scheduler.timers.start(monotonic() + max(ms, 0) / 1000, give_up, awaited=True)
-    server.requests.add(request)
+    server.expect(request)
     pid.send(request)
     me.awaiting = request
     try:
@@ -413,7 +435,10 @@ def serve(me: Process, server: Server) -> Generator[Any, Any, None]:
         caller = message.caller
         if caller is not None:
             server.state, reply = result
-            server.requests.discard(message)
+            if server.handed is message:
+                server.handed = None
+            else:
+                server.requests.discard(message)
             if caller.awaiting is message:
                 # `Process.answer`, in the dispatcher's turn.
                 caller.awaiting = None
@@ -458,6 +483,6 @@ def accept(
         process.send(Request(handler, arguments, None))
     else:
         request = _RequestOfNode(handler, arguments, client)
-        server.requests.add(request)
+        server.expect(request)
         process.send(request)
     return None

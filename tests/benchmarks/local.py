@@ -15,6 +15,7 @@ import json
 import statistics
 import subprocess
 import sys
+from collections.abc import Sequence
 from importlib import import_module
 from pathlib import Path
 
@@ -120,6 +121,12 @@ def amount(value: float) -> str:
     return f"{value:.1f}" if value < 100 else f"{float(f'{value:.3g}'):,.0f}"
 
 
+def with_spread(each: Sequence[float]) -> str:
+    """The median of ratios, with the least and the greatest if there are several."""
+    spread = f" ({ratio(min(each))}–{ratio(max(each))})" if len(each) > 1 else ""
+    return ratio(statistics.median(each)) + spread
+
+
 def ratio(values: float) -> str:
     """A ratio, to two or three digits."""
     return f"{values:.2f}" if values < 10 else f"{values:.1f}" if values < 100 else f"{values:.0f}"
@@ -145,8 +152,7 @@ def tables(results: Results, sides: list[str]) -> list[list[list[str]]]:
         line = [row]
         for peer in peers:
             each = ratios(results, row, peer)
-            spread = f" ({ratio(min(each))}–{ratio(max(each))})" if len(each) > 1 else ""
-            line.append(ratio(statistics.median(each)) + spread if each else "–")
+            line.append(with_spread(each) if each else "–")
         shares.append([*line, goals(row)])
     return [amounts, shares]
 

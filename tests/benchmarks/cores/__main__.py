@@ -16,7 +16,7 @@ from importlib.metadata import version
 from importlib.util import find_spec
 from pathlib import Path
 
-from tests.benchmarks.local import markdown, text
+from tests.benchmarks.local import markdown, text, with_spread
 from tests.benchmarks.options import Parser, setting
 
 ROOT = Path(__file__).parents[3]
@@ -77,12 +77,12 @@ def compare(task: Task, peers: list[str]) -> tuple[float, list[float]]:
 def table(
     results: dict[Task, list[tuple[float, list[float]]]], peers: list[str]
 ) -> list[list[str]]:
-    """The medians, with a head."""
+    """The medians, with the least and the greatest ratio, and a head."""
     lines = [["", "one core, s", "Mesh", *(PEERS[peer] for peer in peers), "goal"]]
     for task, rounds in results.items():
         one = statistics.median(seconds for seconds, _ in rounds)
         columns = zip(*(ratios for _, ratios in rounds), strict=True)
-        ratios = [f"{statistics.median(column):.2f}" for column in columns]
+        ratios = [with_spread(column) for column in columns]
         lines.append([task.title, f"{one:.2f}", *ratios, task.goal])
     return lines
 
