@@ -34,6 +34,7 @@ _BUILTINS = frozenset(
         "chr",
         "enumerate",
         "float",
+        "format",
         "int",
         "len",
         "list",
@@ -158,9 +159,19 @@ def gone_through(f: Lowerer, items: ast.expr) -> ast.expr:
     if call is None or body is None or source is None:
         return as_python(items)
     try:
-        return _expression(f, body._replace(expression=source), call[1]) or items
+        made = _expression(f, body._replace(expression=source), call[1]) or items
     except _OutOfReach:
         return items
+    match made:
+        case ast.Call(
+            ast.Name("stepped"),
+            [ast.Call(ast.Name("Range"), bounds) as whole, ast.Constant(int(by)) as step],
+        ):
+            if by > 0:
+                return f.py.call("range", [*bounds, step])
+            if by == -1:
+                return f.py.call("reversed", [gone_through(f, whole)])
+    return made
 
 
 def gone_through_whole(f: Lowerer, items: ast.expr) -> ast.expr:

@@ -69,11 +69,21 @@ def to_base(number: int, base: int) -> str:
 
     Example: Int.to_base(-255, 16) == "-ff"
     """
+    return (
+        format(number, "x")
+        if base == 16
+        else format(number, "b")
+        if base == 2
+        else _in_base(number, base)
+    )
+
+
+def _in_base(number: int, base: int) -> str:
     if base in _FORMATS:
         return format(number, _FORMATS[base])
     _check_base(base, "to_base")
     if number < 0:
-        return "-" + to_base(-number, base)
+        return "-" + _in_base(-number, base)
     digits = []
     while number:
         number, digit = divmod(number, base)
@@ -88,21 +98,26 @@ def from_base(text: str, base: int) -> Variant:
 
     Example: Int.from_base("1011", 2) == Some(11)
     """
+    return NONE if (number := parsed_in_base(text, base)) is None else Some(number)
+
+
+def parsed_in_base(text: str, base: int) -> int | None:
+    """`Int.from_base`, without an Option."""
     if 0 < len(text) < 16 and base in _FORMATS and not text.strip(_DIGITS_OF[base]):
-        return Some(int(text, base))
+        return int(text, base)
     _check_base(base, "from_base")
     text = text.strip(WHITE_SPACE)
     digits = text[1:] if text[:1] in ("+", "-") else text
     if not (digits.isascii() and digits.isalnum()):
-        return NONE
+        return None
     try:
         # With two zeros before it, `int` takes nothing for a prefix such as `0x`.
         number = int("00" + digits.lstrip("0"), base)
     except ValueError:
-        return NONE
+        return None
     if text[0] == "-":
         number = -number
-    return Some(number) if INT_MIN <= number <= INT_MAX else NONE
+    return number if INT_MIN <= number <= INT_MAX else None
 
 
 def _check_base(base: int, function: str) -> None:

@@ -88,16 +88,23 @@ def index_of(items: List, item: Any) -> Variant:
 
     Example: List.index_of(["a", "b", "b"], "b") == Some(1)
     """
-    if is_plain(item):
-        start = items.start
+    return Some(at) if (at := place_in(items, item)) >= 0 else NONE
+
+
+def place_in(items: Any, item: Any) -> int:
+    """`List.index_of`, also of Python's list; -1 if there is no such element."""
+    if item.__class__ is str or is_plain(item):
         try:
-            return Some(items.items.index(item, start, items.stop) - start)
+            if items.__class__ is list:
+                return items.index(item)  # type: ignore[no-any-return]
+            start = items.start
+            return items.items.index(item, start, items.stop) - start  # type: ignore[no-any-return]
         except ValueError:
-            return NONE
+            return -1
     for place, other in enumerate(items):
         if equal(other, item):
-            return Some(place)
-    return NONE
+            return place
+    return -1
 
 
 @mesh("List.find_index", "(List<T>, (T) -> Bool) -> Option<Int>")

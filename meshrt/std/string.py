@@ -434,7 +434,11 @@ def from_codes(numbers: List) -> str:
 
     Example: String.from_codes([65, 241]) == "Añ"
     """
-    codes = numbers.items[numbers.start : numbers.stop]
+    return text_of_codes(numbers.to_python())
+
+
+def text_of_codes(codes: list[int]) -> str:
+    """`String.from_codes` of Python's list."""
     # A failure would take as long as the whole of a short text.
     if codes and 0 <= codes[0] < 256:
         try:

@@ -46,8 +46,9 @@ def in_c_order(values: list[Any]) -> list[Any] | None:
         return values if first.__class__ in _LEAVES else keys_for(values)
     for at, part in enumerate(first):
         if part.__class__ is float:
-            if isnan(sum([value[at] for value in values])):
-                return keys_for(values)
+            for value in values:
+                if value[at] != value[at]:
+                    return keys_for(values)
         elif part.__class__ not in _LEAVES and not is_plain(part):
             return keys_for(values)
     return values

@@ -18,7 +18,14 @@ from meshc.lower.loops.each import Each, Scope, again, each, only_value
 from meshc.lower.loops.fresh_values import is_only_made, is_struct_literal
 from meshc.lower.loops.library_entries import merged_with, updated
 from meshc.lower.loops.library_keys import WITH_KEYS, with_keys
-from meshc.lower.loops.library_outcomes import CHAINED, chained, extreme, first_found, search
+from meshc.lower.loops.library_outcomes import (
+    CHAINED,
+    chained,
+    extreme,
+    first_found,
+    leading,
+    search,
+)
 from meshc.lower.loops.own_lists import own_list
 from meshc.lower.loops.own_structs import (
     Apart,
@@ -41,7 +48,7 @@ from meshc.types.terms.term import Type
 _PARAMETERS = {
     **dict.fromkeys(("List.map", "List.filter", "List.flat_map", "Range.map", "Range.filter"), 1),
     **dict.fromkeys(("map", "filter", "List.count", "List.filter_map", "List.find_index"), 1),
-    **dict.fromkeys(("List.partition", "List.find_map"), 1),
+    **dict.fromkeys(("List.partition", "List.find_map", "List.take_while", "List.drop_while"), 1),
     **dict.fromkeys(("List.any", "List.all", "List.find", "Iter.any", "Iter.all", "Iter.find"), 1),
     **dict.fromkeys(("List.reduce", "Iter.reduce", "reduce"), 2),
 }
@@ -106,6 +113,8 @@ def inline_call(
             return _filter_map(f, items, function, out)
         case "find_map":
             return first_found(f, items, function, out)
+        case "take_while" | "drop_while" as part:
+            return leading(f, part.removesuffix("_while"), items, function, out)
         case "any" | "all" | "find" | "find_index" as question:
             return search(f, question, items, function, type_, out)
     return _map(f, items, function, out, flat=name == "List.flat_map")

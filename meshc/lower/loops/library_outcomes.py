@@ -81,6 +81,21 @@ def search(
     return py.name(found)
 
 
+def leading(f: Lowerer, method: str, items: ast.expr, function: Each, out: Statements) -> ast.expr:
+    """`take_while` or `drop_while`: a loop that counts, and the `method` of the list for so many."""
+    py = f.py
+    items = f.saved(items, out, "items")
+    scope = Scope(f, function, Source())
+    holds, count = f.temporary("holds"), f.temporary("count")
+    body = scope.body(holds)
+    scope.leave()
+    test = only_value(body, holds)
+    body, test = (body, py.name(holds)) if test is None else ([], test)
+    body += [py.if_(py.negated(test), [py.break_()]), py.augment(count, "+", py.constant(1))]
+    out += [py.assign(count, py.constant(0)), py.for_(scope.names[0], items, body)]
+    return py.method(items, method, [py.name(count)])
+
+
 def first_found(f: Lowerer, items: ast.expr, function: Each, out: Statements) -> ast.expr:
     """`find_map`: a loop that ends when the function gives something."""
     py = f.py

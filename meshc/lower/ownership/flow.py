@@ -8,6 +8,7 @@ from itertools import count, permutations
 
 from meshc.lower.constructors import Constructor
 from meshc.lower.core import Statements
+from meshc.lower.ownership.loans import lend_values
 from meshc.lower.ownership.steps import (
     VALUES,
     Call,
@@ -18,6 +19,7 @@ from meshc.lower.ownership.steps import (
     Key,
     Look,
     Make,
+    Missing,
     Path,
     Return,
     Step,
@@ -36,12 +38,14 @@ from meshc.lower.ownership.vocabulary import (
     is_of_runtime,
     is_worth_adding,
     key_of,
+    missing,
+    variables,
 )
-from meshc.lower.python.expressions import loaded_names
+from meshc.lower.python.expressions import is_few, loaded_names
 from meshc.lower.python.nodes import COMPONENT, ENTRY, KEYED, METHOD, Field
 from meshc.lower.python.outcomes import succeeds, tested
-from meshc.lower.python.rewriting import is_name, stored_names
-from meshc.lower.python.walking import parts_of, walk
+from meshc.lower.python.rewriting import stored_names
+from meshc.lower.python.walking import parts_of
 
 # The time for a function grows with the square of its steps.
 _MOST_STEPS = 2000
@@ -56,27 +60,11 @@ def flow_of(function: ast.FunctionDef, known: Vocabulary) -> Flow | None:
     if function.decorator_list:
         return None
     try:
-        return _Builder(function, known).flow
+        flow = _Builder(function, known).flow
     except _NotUnderstood:
         return None
-
-
-def _variables(function: ast.FunctionDef) -> tuple[set[str], set[str]]:
-    """The variables that a function assigns; and those that are not worth following: numbers, texts, and the
-    items of collections."""
-    stored: set[str] = set()
-    plain: set[str] = set()
-    for node in walk(function):
-        if isinstance(node, ast.Name):
-            if not isinstance(node.ctx, ast.Load):
-                stored.add(node.id)
-        elif isinstance(node, ast.BinOp | ast.FormattedValue | ast.AugAssign):
-            plain.update(n.id for n in parts_of(node) if isinstance(n, ast.Name))
-        elif isinstance(node, ast.Call) and is_name(node.func, "wrap"):
-            plain |= loaded_names(node)
-        elif isinstance(node, ast.For | ast.comprehension):
-            plain |= stored_names(node.target)
-    return stored, plain
+    lend_values(flow)
+    return flow
 
 
 class _Builder:
@@ -84,7 +72,7 @@ class _Builder:
 
     def __init__(self, function: ast.FunctionDef, known: Vocabulary) -> None:
         parameters = [arg.arg for arg in function.args.args]
-        stored, plain = _variables(function)
+        stored, plain = variables(function)
         self._known = known
         self._locals = {*parameters, *stored}
         self._followed = self._locals - plain
@@ -130,8 +118,10 @@ class _Builder:
             self._look(path)
             starts = (self._ends, self._ends)
         ends: list[Step] = []
-        for start, way in zip(starts, ways, strict=True):
+        for start, way, holds in zip(starts, ways, (True, False), strict=True):
             self._ends = start
+            if (variable := missing(test, holds)) is not None:
+                self._add(Missing(None, variable))
             way()
             ends += self._ends
         self._ends = list(dict.fromkeys(ends))
@@ -450,6 +440,9 @@ class _Builder:
         ):
             self._look(path)
             return self._result(Make(None, {VALUES: None}))
+        if name == "take" and is_few(args[0]):
+            self._look(path)
+            return self._result(Make(None, {}))
         if path is None:
             return None
         is_added = name == "concat" and is_worth_adding(method.attr, args[0])

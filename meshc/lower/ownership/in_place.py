@@ -212,6 +212,8 @@ class _Writer:
             for slot, value in values
             if _slot(self._copies.get(getattr(value, "id", ""), value), donor) != slot
         ]
+        # What needs no computing can wait, and others may read the old value of its field.
+        changes.sort(key=lambda change: _is_there(change[1], donor))
         while changes and not any(_reads(value, donor, changes[0][0]) for _, value in changes[1:]):
             slot, value = changes.pop(0)
             out += self._checked(
@@ -235,6 +237,11 @@ _IN_PLACE = {
     **dict.fromkeys(("add", "put"), "put_in_place"),
     **dict.fromkeys(("delete", "remove"), "delete_in_place"),
 }
+
+
+def _is_there(value: ast.expr, donor: str) -> bool:
+    """Whether a value is the same at any time while the fields of a variable are changed."""
+    return isinstance(value, ast.Constant | ast.Name) and not is_name(value, donor)
 
 
 def _slot(value: ast.AST, variable: str) -> str | None:

@@ -20,25 +20,22 @@ from collections.abc import Iterable, Mapping
 from enum import IntEnum
 
 from meshc.lower.ownership.steps import (
-    SHELL,
+    BUT,
     VALUES,
     Call,
-    Change,
     Flow,
     Fork,
-    Get,
+    GiveBack,
     Key,
-    Look,
     Path,
     Return,
     Step,
-    Take,
+    other_values,
     overlap,
+    reads,
 )
 
 Live = frozenset[Path]
-
-_BUT = "-"
 
 
 class Need(IntEnum):
@@ -49,14 +46,14 @@ class Need(IntEnum):
     ALWAYS = 2
 
 
-def other_values(table: Path, key: Key | None) -> Path:
-    """The values of a map but that under a key."""
-    return (*table, VALUES) if key is None else (*table, VALUES, _BUT, *key)
-
-
 def is_live(path: Path, live: Iterable[Path]) -> bool:
     """Whether it will be read again, or a part of it, or what it is a part of."""
     return any(other[0] == path[0] and overlap(path, other) for other in live)
+
+
+def is_entry_live(table: Path, key: Key | None, live: Live) -> bool:
+    """Whether the value under a key of a map will be read again."""
+    return is_live((*table, VALUES), live if key is None else live - {other_values(table, key)})
 
 
 class Liveness:
@@ -90,7 +87,8 @@ class Liveness:
                 live = self._at(step.after, step.target)
             used.update(step.after)
             self.behind[step] = live
-            live = live.union(_reads(step))
+            if not isinstance(step, GiveBack) or is_entry_live(step.path, step.key, live):
+                live = live.union(reads(step))
             if live != self._before.get(step):
                 self._before[step] = live
                 changed = changed or step in used
@@ -120,24 +118,6 @@ class Liveness:
 
 def _without_key(path: Path, variable: str) -> Path:
     """All values of a map, if the path leaves one out by a key in that variable."""
-    if _BUT in path and variable in path[path.index(_BUT) :]:
-        return path[: path.index(_BUT)]
+    if BUT in path and variable in path[path.index(BUT) :]:
+        return path[: path.index(BUT)]
     return path
-
-
-def _reads(step: Step) -> Iterable[Path]:
-    """Temporaries that are taken whole are left out: nothing else reads them."""
-    match step:
-        case Take():
-            return (step.path,)
-        case Look():
-            return ((*step.path, SHELL),)
-        case Fork():
-            return ((step.variable, SHELL),)
-        case Get():
-            return (step.path,)
-        case Change():
-            return ((*step.path, SHELL), other_values(step.path, step.key))
-        case Call():
-            return filter(None, step.arguments)
-    return ()

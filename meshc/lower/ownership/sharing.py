@@ -11,7 +11,7 @@ import ast
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
-from meshc.lower.ownership.liveness import Liveness, is_live, other_values
+from meshc.lower.ownership.liveness import Liveness, is_entry_live, is_live
 from meshc.lower.ownership.steps import (
     VALUES,
     Call,
@@ -19,6 +19,7 @@ from meshc.lower.ownership.steps import (
     Flow,
     Fork,
     Get,
+    GiveBack,
     Look,
     Make,
     Path,
@@ -136,11 +137,11 @@ class _Analysis:
             case Get():
                 self._decide(step.site, step.path, _of(state, step.path))
                 values = (*step.path, VALUES)
-                if step.key is not None:
-                    live -= {other_values(step.path, step.key)}
-                if is_live(values, live):
+                if not step.is_lent and is_entry_live(step.path, step.key, live):
                     self._leak(state, values, _SHARED)
                 return _of(state, values) | _used(state, step.default)
+            case GiveBack() if is_entry_live(step.path, step.key, live):
+                self._leak(state, (*step.path, VALUES), self._taken(state, (step.holder,), live))
             case Change():
                 before = self._taken(state, step.path, live)
                 if self._decide(step.site, step.path, before):

@@ -8,6 +8,7 @@ followed: it counts as shared.
 from __future__ import annotations
 
 import ast
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -18,6 +19,9 @@ VALUES = "*"
 
 SHELL = ""
 """In a path: whatever a value has that is not followed, such as its class, its keys, its numbers."""
+
+BUT = "-"
+"""In a path, behind `VALUES`: without that of the key which follows."""
 
 Key = tuple[str, ...]
 """The key of a map, by how it is written: variables, perhaps with fields behind them, constants, and brackets."""
@@ -57,12 +61,30 @@ class Make(Step):
 
 @dataclass(slots=True, eq=False)
 class Get(Step):
-    """Takes the value under a key out of a map; or else that of the temporary `default`."""
+    """Takes the value under a key out of a map; or else that of the temporary `default`. If it `is_lent`, a
+    `GiveBack` comes before the map is used again."""
 
     path: Path
     key: Key | None
     default: str | None
     site: ast.AST
+    is_lent: bool = False
+
+
+@dataclass(slots=True, eq=False)
+class GiveBack(Step):
+    """The value in the variable `holder` is that under a key of a map again, if that will be read."""
+
+    path: Path
+    key: Key | None
+    holder: str
+
+
+@dataclass(slots=True, eq=False)
+class Missing(Step):
+    """Comes where it has turned out that a variable has no value of a map, but what says that there is none."""
+
+    variable: str
 
 
 @dataclass(slots=True, eq=False)
@@ -112,3 +134,28 @@ class Flow(NamedTuple):
 def overlap(a: Path, b: Path) -> bool:
     """Whether one of two is the other, or a part of it."""
     return a[: len(b)] == b[: len(a)]
+
+
+def other_values(table: Path, key: Key | None) -> Path:
+    """The values of a map but that under a key."""
+    return (*table, VALUES) if key is None else (*table, VALUES, BUT, *key)
+
+
+def reads(step: Step) -> Iterable[Path]:
+    """What a step reads. Temporaries that are taken whole are left out: nothing else reads them."""
+    match step:
+        case Take():
+            return (step.path,)
+        case Look():
+            return ((*step.path, SHELL),)
+        case Fork():
+            return ((step.variable, SHELL),)
+        case Get():
+            return (step.path,)
+        case GiveBack():
+            return ((step.holder,),)
+        case Change():
+            return ((*step.path, SHELL), other_values(step.path, step.key))
+        case Call():
+            return filter(None, step.arguments)
+    return ()

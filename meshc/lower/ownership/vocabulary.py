@@ -9,9 +9,10 @@ from itertools import chain
 from meshc.lower.constructors import Constructor, has_parts
 from meshc.lower.core import ModuleContext
 from meshc.lower.ownership.steps import Key
+from meshc.lower.python.expressions import loaded_names
 from meshc.lower.python.nodes import Field
-from meshc.lower.python.rewriting import as_python
-from meshc.lower.python.walking import parts_of
+from meshc.lower.python.rewriting import as_python, is_name, stored_names
+from meshc.lower.python.walking import parts_of, walk
 
 TABLE_CHANGES = frozenset({"add", "delete", "put", "remove"})
 MERGES = frozenset({"merge", "union"})
@@ -47,7 +48,7 @@ class Vocabulary:
         self.functions = functions
         self.classes = classes
         self.labels = {made.owner: made.labels for made in classes.values()}
-        self.readers = {"len", "no_item", "sum", *map(imports.get, _READING_FUNCTIONS)}
+        self.readers = {"len", "no_item", "place_in", "sum", *map(imports.get, _READING_FUNCTIONS)}
         self.makers = set(map(imports.get, _MAKING_FUNCTIONS))
         self.unchanging = {"ABSENT", "EMPTY_LIST", "NONE"}
         self.unchanging.update(name for name, made in classes.items() if not made.labels)
@@ -98,3 +99,31 @@ def certain_fields(node: ast.AST) -> Iterator[Field]:
     elif not isinstance(node, ast.BoolOp | ast.Lambda | ast.ListComp):
         for part in parts_of(node):
             yield from certain_fields(part)
+
+
+def variables(function: ast.FunctionDef) -> tuple[set[str], set[str]]:
+    """The variables that a function assigns; and those that are not worth following: numbers, texts, and the
+    items of collections."""
+    stored: set[str] = set()
+    plain: set[str] = set()
+    for node in walk(function):
+        if isinstance(node, ast.Name):
+            if not isinstance(node.ctx, ast.Load):
+                stored.add(node.id)
+        elif isinstance(node, ast.BinOp | ast.FormattedValue | ast.AugAssign):
+            plain.update(n.id for n in parts_of(node) if isinstance(n, ast.Name))
+        elif isinstance(node, ast.Call) and is_name(node.func, "wrap"):
+            plain |= loaded_names(node)
+        elif isinstance(node, ast.For | ast.comprehension):
+            plain |= stored_names(node.target)
+    return stored, plain
+
+
+def missing(test: ast.expr, holds: bool) -> str | None:
+    """The variable that has just been given `ABSENT` for a value of a map, if a condition holds, or else if it does not."""
+    match test:
+        case ast.Compare(
+            ast.NamedExpr(ast.Name(name)), [ast.Is() | ast.IsNot() as op], [ast.Name("ABSENT")]
+        ) if isinstance(op, ast.Is) == holds:
+            return name
+    return None

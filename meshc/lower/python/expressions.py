@@ -8,6 +8,7 @@ from collections.abc import Iterable
 
 from meshc.lower.python.nodes import METHOD
 from meshc.lower.python.walking import parts_of, walk
+from meshrt.values.list import FEW
 
 
 def contains_yield(node: ast.AST) -> bool:
@@ -120,6 +121,11 @@ def measured(value: ast.AST) -> ast.expr | None:
 def is_positive(node: ast.expr) -> bool:
     """Whether it is an Int above 0 that is written out."""
     return isinstance(node, ast.Constant) and isinstance(node.value, int) and node.value > 0
+
+
+def is_few(count: ast.expr) -> bool:
+    """Whether so many items are copied in about the time of a call."""
+    return isinstance(count, ast.Constant) and isinstance(count.value, int) and count.value <= FEW
 
 
 def _called(call: ast.Call) -> str | None:

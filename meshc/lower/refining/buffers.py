@@ -7,6 +7,8 @@ And a list that has one owner loses the items that a pattern has found without a
     rest = tokens.tail_in_place()               tokens.start += 1
                                                 rest = tokens
 
+The few numbers of a short range are written out: `for side in (0, 1, 2, 3)`.
+
 To begin a loop by a call takes as long as five rounds of a short one. This comes last: the other passes know a
 list by its methods.
 """
@@ -19,6 +21,8 @@ from meshc.lower.core import Statements
 from meshc.lower.python.nodes import MATCHED, METHOD, STORE, Python
 from meshc.lower.python.rewriting import replace
 from meshc.lower.python.walking import walk
+
+_FEW = 4
 
 
 def slice_buffers(py: Python, body: Statements) -> None:
@@ -53,7 +57,15 @@ def _sliced(py: Python, items: ast.expr) -> ast.expr:
             ast.Attribute(ast.Name() | ast.Attribute(ast.Name()) as of, "to_python") as method
         ) if isinstance(method, METHOD):
             before = py.beside(items)
-            bounds = ast.Slice(py.attribute(of, "start"), py.attribute(of, "stop"), **py.place)
-            items = py.subscript(py.attribute(of, "items"), bounds)
+            part = ast.Slice(py.attribute(of, "start"), py.attribute(of, "stop"), **py.place)
+            items = py.subscript(py.attribute(of, "items"), part)
             py.back(before)
+        case ast.Call(ast.Name("range"), bounds) if all(
+            isinstance(b, ast.Constant) for b in bounds
+        ):
+            numbers = range(*(bound.value for bound in bounds))[: _FEW + 1]  # type: ignore[attr-defined]
+            if len(numbers) <= _FEW:
+                before = py.beside(items)
+                items = py.tuple_([*map(py.constant, numbers)])
+                py.back(before)
     return items

@@ -17,7 +17,7 @@ from meshc.types.terms.term import TCon
 
 # Emitted code calls them only with what they take.
 _FUNCTIONS = frozenset(
-    {"abs", "bool", "chr", "float", "int", "len", "ord", "range", "str", "Map", "Range", "Set", "ZeroDivisor", "view"}
+    {"abs", "bool", "chr", "float", "format", "int", "len", "ord", "range", "str", "Map", "Range", "Set", "ZeroDivisor", "view"}
     | {"float_text", "parsed_float", "parsed_int", "split_at_blanks", "split_at_lines", "truncate", "wrap"}
     | {"math_ceil", "math_cos", "math_floor", "math_log", "math_sin", "no_logarithm", "sqrt"}
 )  # fmt: skip

@@ -8,10 +8,10 @@ from collections.abc import Sequence
 from meshc.lower.core import Lowerer, Statements
 from meshc.lower.library_bodies import python_list
 from meshc.lower.loops.items import item_at
-from meshc.lower.python.expressions import is_stable, is_unnoticed, loaded_names
+from meshc.lower.python.expressions import is_few, is_stable, is_unnoticed, loaded_names
 from meshc.lower.python.nodes import METHOD
 from meshc.lower.python.rewriting import as_python, contains, is_name, mentions, replace
-from meshc.lower.unboxing.operations import CONSUMING, IN_PLACE, SHARING, is_few, plain_name
+from meshc.lower.unboxing.operations import CONSUMING, IN_PLACE, SHARING, plain_name
 from meshc.lower.unboxing.shapes import LIST, Shape, Site, Sites, bare_kind, is_changed, size_of
 from meshc.ranges.intervals import FULL
 

@@ -6,6 +6,7 @@ import ast
 from collections.abc import Sequence
 
 from meshc.lower.core import ModuleContext
+from meshc.lower.python.expressions import is_few
 from meshc.lower.python.nodes import CHANGING, INSPECTING, METHOD
 from meshc.lower.python.rewriting import as_python, is_name
 from meshc.lower.unboxing.shapes import (
@@ -62,11 +63,6 @@ _TABLES = {"Map": MAP, "Set": SET}
 
 def plain_name(method: str) -> str:
     return method.removesuffix("_owned").removesuffix("_in_place")
-
-
-def is_few(count: ast.expr) -> bool:
-    """Whether so many items are copied in about the time of a call."""
-    return isinstance(count, ast.Constant) and isinstance(count.value, int) and count.value <= 32
 
 
 def is_of_python(method: ast.expr) -> bool:
@@ -145,6 +141,8 @@ class Operations:
                 self.value(whole)
                 lose(*map(self.value, index))
                 return None
+            case "place_in", [whole, item]:
+                return lose(part(self.value(whole), EACH), self.value(item))
             case "panic", [text]:
                 lose(self.value(text))
                 return None
@@ -156,9 +154,21 @@ class Operations:
             case "zip", lists:
                 return sequence(made_of(dict(enumerate(map(self.items, lists)))))
             case (
-                ("sum" | "float_sum" | "min" | "max" | "ascending" | "sorted" | "frequencies_of"),
-                [items],
-            ) | ("place_of", [_, items]):
+                (
+                    (
+                        "sum"
+                        | "float_sum"
+                        | "min"
+                        | "max"
+                        | "ascending"
+                        | "sorted"
+                        | "frequencies_of"
+                    ),
+                    [items],
+                )
+                | ("place_of", [_, items])
+                | ("text_of_codes", [items])
+            ):
                 lose(self.items(items))
                 return table(UNKNOWN) if name == "frequencies_of" else UNKNOWN
             case (("by_keys" | "by_plain_keys"), [values, keys]):

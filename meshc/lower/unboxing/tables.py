@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import ast
 
-from meshc.lower.python.expressions import contains_walrus
-from meshc.lower.python.rewriting import replace
+from meshc.lower.python.expressions import contains_walrus, is_stable, is_unnoticed, loaded_names
+from meshc.lower.python.rewriting import mentions, replace
 from meshc.lower.unboxing.lists import Lists
 from meshc.lower.unboxing.shapes import Site, bare_kind
 
@@ -68,6 +68,35 @@ class Tables(Lists):
                 return ast.BinOp(left, ast.BitAnd(), right, **self.py.place)
         return None
 
+    def added_to_group(self, target: ast.expr, value: ast.expr) -> ast.stmt | None:
+        """`groups.setdefault(key, []).append(item)`, if an assignment to an entry of a dict comes to that."""
+        match value:
+            case ast.Call(
+                ast.Name("item_appended"),
+                [ast.Call(ast.Attribute(table, "get"), [key, ast.List([])]), item],
+            ):
+                pass
+            case ast.IfExp(
+                ast.Compare(
+                    ast.NamedExpr(ast.Name(name), ast.Call(ast.Attribute(table, "get"), [key, _])),
+                    [ast.IsNot()],
+                    [ast.Name("ABSENT")],
+                ),
+                ast.Call(ast.Name("item_appended"), [ast.Name(same), item]),
+                ast.List([first]),
+            ) if same == name and _is_alike(first, item) and not mentions(item, name):
+                pass
+            case _:
+                return None
+        is_entry = isinstance(target, ast.Subscript) and is_stable(table)
+        if not is_entry or not _is_alike(target.value, table) or not _is_alike(target.slice, key):  # type: ignore[attr-defined]
+            return None
+        # The entry is there before the item is made.
+        if not is_unnoticed(key) or not is_unnoticed(item) or mentions(item, *loaded_names(table)):
+            return None
+        group = self.py.method(table, "setdefault", [key, self.py.list_([])])
+        return self.py.change(group, "append", [item])
+
     def of_table(self, name: str, whole: ast.expr, args: list[ast.expr], site: Site) -> ast.expr:
         py = self.py
         own, values = self.expression(whole), [*map(self.expression, args)]
@@ -81,3 +110,7 @@ class Tables(Lists):
             made = self.helped(_HELPERS[name], [own, *values])
         is_map = name == "with_values"
         return made if bare_kind(site.result) else self.table_of(made, is_map=is_map)
+
+
+def _is_alike(one: ast.expr, other: ast.expr) -> bool:
+    return ast.dump(one) == ast.dump(other)

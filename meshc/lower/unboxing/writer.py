@@ -27,7 +27,9 @@ from meshc.lower.unboxing.shapes import (
 from meshc.lower.unboxing.tables import Tables
 
 # Functions and methods that go through their only argument at once, and call no code of the program.
-_CONSUMERS = frozenset({"extend", "fromkeys", "join", "max", "min", "sorted", "sum"})
+_CONSUMERS = frozenset(
+    {"extend", "fromkeys", "join", "max", "min", "sorted", "sum", "text_of_codes"}
+)
 
 # So many items are put together as quickly as a constant is read.
 _FEW = 3
@@ -81,7 +83,8 @@ class _Writer(Tables):
                 value = self._once(value, self.hoisted(value, out), getattr(target, "id", "items"))
                 target = self.expression(target)
                 if not _is_same(target, value):
-                    out.append(replace(node, targets=[target], value=value))
+                    assignment = replace(node, targets=[target], value=value)
+                    out.append(self.added_to_group(target, value) or assignment)
             case ast.Return(ast.expr() as value):
                 out.append(
                     replace(node, value=self._once(value, self.hoisted(value, out), self._name))

@@ -67,7 +67,14 @@ Map.merge($s, @new())
 Map.map_values($s, fn 'v -> @up.B('v) end)
 2x let 'k = @new.A(); let 'v = Map.get_or($s, 'k, @new.B()); Map.put($s, 'k, @up.B('v))
 2x let 'k = @new.A(); case Map.find($s, 'k) do Some('v) -> Map.put($s, 'k, @up.B('v)); None -> Map.put($s, 'k, @new.B()) end
+2x let 'k = @new.A(); let 'v = Map.get_or($s, 'k, @new.B()); if @test.B('v) do Map.put($s, 'k, @up.B('v)) else $s end
+let 'k = @new.A(); case Map.find($s, 'k) do Some('v) when @test.B('v) -> Map.put($s, 'k, @up.B('v)); _ -> @up($s) end
+let 'k = @new.A(); let 'v = Map.get_or($s, 'k, @new.B()); case @try.B('v) do $Ok('w) -> Map.put($s, 'k, 'w); $Err -> $s end
 [up! Map]
+2x let 'k = @new.A(); let 'v = Map.get_or($s, 'k, @new.B()); let 'w = @up.B('v); if @test.B('w) do Map.put($s, 'k, 'w) else $s end
+let 'k = @new.A(); let 'v = Map.get_or($s, 'k, @new.B()); let 'w = Map.get_or($s, 'k, @new.B()); let 't = Map.put($s, 'k, @up.B('w)); @see.B('v); 't
+let 'k = @new.A(); let 'v = Map.get_or($s, 'k, @new.B()); let 'w = if @test.B('v) do 'v else @new.B() end; let 'u = @up.B('w); @see.B('u); $s
+let 'k = @new.A(); let 'v = Map.get_or($s, 'k, @new.B()); let 't = if @test.B('v) do Map.put($s, 'k, @up.B('v)) else $s end; Map.put('t, @new.A(), 'v)
 Map.put(Map.put($s, @new.A(), @new.B()), @new.A(), Map.get_or($s, @new.A(), @new.B()))
 let 'v :: $T = @new(); let 'u = Map.merge($s, 'v); let 't = @up('u); @see('v); 't
 let 'k :: $A = @new.A(); let 't = Map.put($s, 'k, @new.B()); Map.put('t, @other.A('k), @new.B())
