@@ -96,7 +96,7 @@ def place_in(items: Any, item: Any) -> int:
     if item.__class__ is str or is_plain(item):
         try:
             if items.__class__ is list:
-                return items.index(item)  # type: ignore[no-any-return]
+                return items.index(item)
             start = items.start
             return items.items.index(item, start, items.stop) - start  # type: ignore[no-any-return]
         except ValueError:

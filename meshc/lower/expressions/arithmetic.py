@@ -15,6 +15,7 @@ from meshc.lower.dictionaries.references import call_function
 from meshc.lower.library_bodies import gone_through_whole
 from meshc.lower.loops.overflow_statements import unchecked
 from meshc.lower.python.expressions import is_stable, is_unnoticed
+from meshc.lower.python.nodes import QUOTIENT
 from meshc.lower.python.rewriting import contains
 from meshc.lower.python.walking import walk
 from meshc.ranges.intervals import (
@@ -155,16 +156,21 @@ def _division(
     if b[1] > 0 and _is_short(right):
         # Most are positive, though nobody knows of these.
         checks = [] if b[0] > 0 else [py.compare(right, ">", py.constant(0))]
-        if fits(a) and (is_stable(left) or (a[0] >= 0 and _is_short(left))):
+        if isinstance(left, QUOTIENT):
+            # One check does for both.
+            usual, other = left.body, left.orelse
+            checks.insert(0, left.test)
+        elif fits(a) and (is_stable(left) or (a[0] >= 0 and _is_short(left))):
+            usual = other = left
             if a[0] < 0:
                 checks.insert(0, py.compare(left, ">=", py.constant(0)))
-            unusual = py.call(f.runtime("meshrt.values", helper), [left, right])
-            return py.choose(py.all_of(checks), py.binary(left, floor, right), unusual)
-        name = f.temporary("wide")
-        usual = py.all_of([_within(f, py.walrus(name, left), a, 0), *checks])
-        back = py.name(name) if fits(a) else _wrap(f, py.name(name))
-        unusual = py.call(f.runtime("meshrt.values", helper), [back, right])
-        return py.choose(usual, py.binary(py.name(name), floor, right), unusual)
+        else:
+            name = f.temporary("wide")
+            checks.insert(0, _within(f, py.walrus(name, left), a, 0))
+            usual = py.name(name)
+            other = usual if fits(a) else _wrap(f, usual)
+        unusual = py.call(f.runtime("meshrt.values", helper), [other, right])
+        return QUOTIENT(py.all_of(checks), py.binary(usual, floor, right), unusual, **py.place)
     left = wrapped(f, left, a)
     return py.call(f.runtime("meshrt.values", helper), [left, right])
 

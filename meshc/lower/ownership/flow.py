@@ -76,6 +76,7 @@ class _Builder:
         self._known = known
         self._locals = {*parameters, *stored}
         self._followed = self._locals - plain
+        self._buffers: set[str] = set()
         self._numbers = count()
         self._ends: list[Step] = []
         self._loops: list[tuple[Step, list[Step]]] = []
@@ -140,6 +141,14 @@ class _Builder:
         match node:
             case ast.Assign([ast.Name(name)], value):
                 self._assign(name, value)
+            case ast.Assign(
+                [ast.Tuple([ast.Name(name), *bounds])], ast.Tuple([ast.Attribute(of) as buffer, *_])
+            ) if is_of_runtime(buffer, "items"):
+                # A cursor: the variable for the buffer stands for the list.
+                self._buffers.add(name)
+                self._assign(name, of)
+                for bound in bounds:
+                    self._store(bound, None)
             case ast.Assign([target], value):
                 self._store(target, self._stored(value))
             case ast.If(test, then, orelse):
@@ -368,6 +377,7 @@ class _Builder:
         whole, index = node.value, node.slice if isinstance(node, ast.Subscript) else None
         is_item = index is not None and is_of_runtime(whole, "items")
         path = self._path(whole.value if is_item else whole)  # type: ignore[attr-defined]
+        is_item |= isinstance(whole, ast.Name) and whole.id in self._buffers
         if isinstance(node, COMPONENT) and isinstance(index, ast.Constant):
             return path and (*path, str(index.value))
         if index is not None:
@@ -402,6 +412,8 @@ class _Builder:
             case ast.Name(name) if name in known.makers:
                 self._give_parts(node)
                 return self._result(Make(None, {VALUES: None}))
+            case ast.Name("view"):
+                return self._with_arguments(args[0], args[1:])
             case ast.Name("panic"):
                 self._give_parts(node)
                 return self._result(Make(None, {}))

@@ -21,7 +21,6 @@ from enum import IntEnum
 
 from meshc.lower.ownership.steps import (
     BUT,
-    VALUES,
     Call,
     Flow,
     Fork,
@@ -51,9 +50,9 @@ def is_live(path: Path, live: Iterable[Path]) -> bool:
     return any(other[0] == path[0] and overlap(path, other) for other in live)
 
 
-def is_entry_live(table: Path, key: Key | None, live: Live) -> bool:
-    """Whether the value under a key of a map will be read again."""
-    return is_live((*table, VALUES), live if key is None else live - {other_values(table, key)})
+def is_entry_live(values: Path, key: Key | None, live: Live) -> bool:
+    """As `is_live`; with a key, of that one among the values of a map."""
+    return is_live(values, live if key is None else live - {other_values(values[:-1], key)})
 
 
 class Liveness:

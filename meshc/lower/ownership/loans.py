@@ -1,4 +1,4 @@
-"""A value that is taken out of a map is *lent* to its variable, and goes back where the map is used again:
+"""A value that is taken out of a map, a struct or a variable is *lent*, and goes back before its place is read again:
 
     let cart = carts.get_or(user, %{})
     if cart.size() < 10 do
@@ -7,7 +7,7 @@
       carts                                     it goes back as it was, and still has one owner
     end
 
-So to look at a value does not share it with its map. Nothing is emitted for this: the entry has been there all the time.
+So to look at a value does not share it. Nothing is emitted for this: the value has been in its place all the time.
 """
 
 from __future__ import annotations
@@ -15,11 +15,13 @@ from __future__ import annotations
 from collections import defaultdict
 
 from meshc.lower.ownership.steps import (
+    VALUES,
     Flow,
     Get,
     GiveBack,
     Look,
     Missing,
+    Path,
     Return,
     Step,
     Take,
@@ -27,76 +29,116 @@ from meshc.lower.ownership.steps import (
     reads,
 )
 
-# The holder where the map had no such key.
+# The holder where a map had no such key.
 _NOBODY = ""
 
 
 def lend_values(flow: Flow) -> None:
-    """Mark the `Get`s whose values are lent, and add the steps that give them back."""
-    read = {path[0] for step in flow.steps for path in reads(step)}
-    # A temporary that no step reads is taken whole, whether it is live or not.
-    holders = {name for step in flow.steps if (name := step.target) and not name.isdecimal()} | read
-    # In their order: a value goes back before the map does, if that has been lent itself.
-    for get in [step for step in flow.steps if isinstance(step, Get)]:
-        if get.target in holders and get.target not in (get.path[0], *(get.key or ())):
-            _lend(flow, get, holders)
-
-
-def _lend(flow: Flow, get: Get, holders: set[str]) -> None:
-    before: defaultdict[Step, list[Step]] = defaultdict(list)
+    """Mark the steps whose values are lent, and add those that give them back."""
+    readers: defaultdict[str, list[Path]] = defaultdict(list)
+    entries: defaultdict[Step, list[Step]] = defaultdict(list)
     for step in flow.steps:
+        for path in reads(step):
+            readers[path[0]].append(path)
         for following in step.after:
-            before[following].append(step)
-    ends: set[Step] = {get}
-    while True:
-        held = _held(get, holders, ends)
-        entered = {step for step in held if any(other not in held for other in before[step])}
-        if entered <= ends and ends.isdisjoint(held.keys() - {get}):
-            break
-        ends |= entered
-    get.is_lent = True
-    steps: list[Step] = []
+            entries[following].append(step)
+    # A temporary that no step reads is taken whole, whether it is live or not.
+    holders = {*readers, *(s.target for s in flow.steps if s.target and not s.target.isdecimal())}
+    added: defaultdict[Step, list[Step]] = defaultdict(list)
+    # In their order: a value goes back before what it is from does, if that has been lent itself.
     for step in flow.steps:
-        steps.append(step)
-        for at, following in enumerate(step.after if held.get(step) else ()):
-            if following is get or following not in held:
-                back = step.after[at] = GiveBack(None, get.path, get.key, held[step])
-                back.after.append(following)
-                steps.append(back)
+        if isinstance(step, Get | Take) and _may_lend(step, holders, readers, flow.fixed):
+            step.is_lent = True
+            _Loan(step, holders).give_back(entries, added)
+    steps: list[Step] = []
+    left = flow.steps[::-1]
+    while left:
+        steps.append(left.pop())
+        left += added.get(steps[-1], ())
     flow.steps[:] = steps
 
 
-def _held(get: Get, holders: set[str], ends: set[Step]) -> dict[Step, str]:
-    """The steps during the loan, each with the variable that has the value behind it. `ends`, before which it is over,
-    get those where two ways disagree."""
-    assert get.target is not None
-    held: dict[Step, str] = {get: get.target}
-    arriving: dict[Step, str] = {}
-    waiting: list[Step] = [get]
-    while waiting:
-        step = waiting.pop()
-        holder = held[step]
-        for following in step.after:
-            known = arriving.get(following)
-            if following in ends or known == holder or (known and not holder):
-                continue
-            behind = None if known else _behind(following, holder, get, holders)
-            if behind is None:
-                ends.add(following)
-            else:
-                arriving[following], held[following] = holder, behind
-                waiting.append(following)
-    return held
+def _may_lend(
+    step: Get | Take, holders: set[str], readers: dict[str, list[Path]], fixed: frozenset[str]
+) -> bool:
+    """Whether a step can lend, and that may be of use."""
+    if step.target not in holders or step.target in _naming(step):
+        return False
+    if isinstance(step, Get):
+        return True
+    whole = step.path[0]
+    if step.target.isdecimal() or whole.isdecimal():
+        return False
+    return whole in fixed or sum(overlap(path, step.path) for path in readers[whole]) > 1
 
 
-def _behind(step: Step, holder: str, get: Get, holders: set[str]) -> str | None:
-    """Who has the value behind a step; None if it has to go back before."""
-    if isinstance(step, Return) or step.target in (holder, get.path[0], *(get.key or ())):
-        return None
-    if not isinstance(step, Look) and any(overlap(path, get.path) for path in reads(step)):
-        return None
-    if isinstance(step, Missing) and step.variable == holder == get.target:
-        return _NOBODY
-    if isinstance(step, Take) and step.path == (holder,) and step.target in holders:
-        return step.target
-    return holder
+def _naming(step: Get | Take) -> tuple[str, ...]:
+    """The variables that say which place a step takes from."""
+    return (step.path[0], *(step.key or ())) if isinstance(step, Get) else step.path[:1]
+
+
+class _Loan:
+    """What one step lends. It is over before each of `_ends`."""
+
+    def __init__(self, start: Get | Take, holders: set[str]) -> None:
+        self._start = start
+        self._holders = holders
+        self._naming = _naming(start)
+        self._ends: set[Step] = {start}
+
+    def give_back(self, entries: dict[Step, list[Step]], added: dict[Step, list[Step]]) -> None:
+        """Add a step wherever it ends. `entries` has the steps before each one, `added` gets the new ones behind each."""
+        start = self._start
+        while True:
+            held = self._held()
+            self._ends.update(s for s in held if any(other not in held for other in entries[s]))
+            if self._ends.intersection(held) == {start}:
+                break
+        path, key = (
+            ((*start.path, VALUES), start.key) if isinstance(start, Get) else (start.path, None)
+        )
+        for step, holder in held.items():
+            for at, following in enumerate(step.after if holder else ()):
+                if following is start or following not in held:
+                    back = step.after[at] = GiveBack(None, path, key, holder)
+                    back.after.append(following)
+                    entries[back] = [step]
+                    entries[following][entries[following].index(step)] = back
+                    added[step].append(back)
+
+    def _held(self) -> dict[Step, str]:
+        """The steps during the loan, each with the variable that has the value behind it. Where two ways disagree about
+        that it has to end, and this is to be asked again."""
+        assert self._start.target is not None
+        held: dict[Step, str] = {self._start: self._start.target}
+        arriving: dict[Step, str] = {}
+        waiting: list[Step] = [self._start]
+        while waiting:
+            step = waiting.pop()
+            holder = held[step]
+            for following in step.after:
+                known = arriving.get(following)
+                if following in self._ends or known == holder or (known and not holder):
+                    continue
+                behind = None if known else self._behind(following, holder)
+                if behind is None:
+                    self._ends.add(following)
+                else:
+                    arriving[following], held[following] = holder, behind
+                    waiting.append(following)
+        return held
+
+    def _behind(self, step: Step, holder: str) -> str | None:
+        """Who has the value behind a step; None if it has to go back before."""
+        start = self._start
+        if isinstance(step, Return) or step.target == holder or step.target in self._naming:
+            return None
+        # To look at a map is not to look at its values.
+        is_apart = isinstance(step, Look) and isinstance(start, Get)
+        if not is_apart and any(overlap(path, start.path) for path in reads(step)):
+            return None
+        if isinstance(step, Missing) and step.variable == holder == start.target:
+            return _NOBODY
+        if isinstance(step, Take) and step.path == (holder,) and step.target in self._holders:
+            return step.target
+        return holder

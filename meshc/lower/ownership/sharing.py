@@ -124,6 +124,8 @@ class _Analysis:
         """Do a step: what its target gets."""
         live = self._liveness.behind[step]
         match step:
+            case Take(is_lent=True):
+                return _of(state, step.path)
             case Take():
                 return self._taken(state, step.path, live)
             case Look(site=ast.AST() as site):
@@ -137,11 +139,11 @@ class _Analysis:
             case Get():
                 self._decide(step.site, step.path, _of(state, step.path))
                 values = (*step.path, VALUES)
-                if not step.is_lent and is_entry_live(step.path, step.key, live):
+                if not step.is_lent and is_entry_live(values, step.key, live):
                     self._leak(state, values, _SHARED)
                 return _of(state, values) | _used(state, step.default)
             case GiveBack() if is_entry_live(step.path, step.key, live):
-                self._leak(state, (*step.path, VALUES), self._taken(state, (step.holder,), live))
+                self._leak(state, step.path, self._taken(state, (step.holder,), live))
             case Change():
                 before = self._taken(state, step.path, live)
                 if self._decide(step.site, step.path, before):

@@ -45,9 +45,11 @@ class Look(Step):
 
 @dataclass(slots=True, eq=False)
 class Take(Step):
-    """Gives a value to the target, or to somebody unknown."""
+    """Gives a value to the target, or to somebody unknown. If it `is_lent`, a `GiveBack` comes before its place is
+    read again."""
 
     path: Path
+    is_lent: bool = False
 
 
 @dataclass(slots=True, eq=False)
@@ -61,8 +63,7 @@ class Make(Step):
 
 @dataclass(slots=True, eq=False)
 class Get(Step):
-    """Takes the value under a key out of a map; or else that of the temporary `default`. If it `is_lent`, a
-    `GiveBack` comes before the map is used again."""
+    """Takes the value under a key out of a map; or else that of the temporary `default`. `is_lent` as in `Take`."""
 
     path: Path
     key: Key | None
@@ -73,7 +74,8 @@ class Get(Step):
 
 @dataclass(slots=True, eq=False)
 class GiveBack(Step):
-    """The value in the variable `holder` is that under a key of a map again, if that will be read."""
+    """The value in the variable `holder` is at a path again, if that will be read. Among the values of a map it is the one
+    under `key`."""
 
     path: Path
     key: Key | None

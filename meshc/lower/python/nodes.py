@@ -65,6 +65,9 @@ INSPECTING: type[ast.Name] = type("Name", (ast.Name,), {})
 COMPONENT: type[ast.Subscript] = type("Subscript", (ast.Subscript,), {})
 """A part of a tuple."""
 
+QUOTIENT: type[ast.IfExp] = type("IfExp", (ast.IfExp,), {})
+"""A division or remainder of Ints: Python's own where nothing is negative, and else a call."""
+
 Owner: TypeAlias = StructRef | VariantRef
 
 

@@ -144,7 +144,12 @@ List.map($s, fn 'v -> @up.A('v) end)
 3x if List.length($s) < 2 do List.append($s, @new.A()) else let 'v = List.get($s, 1); List.set($s, 1, @up.A('v)) end
 2x case $s do [] -> [@new.A()]; 'v :: 'r -> @up.A('v) :: 'r end
 case $s do [] -> [@new.A()]; _ :: 'r -> @up('r) end
+2x 'skip($s, @int % 3)
+  fn 'skip(s :: $T, n :: Int) -> $T do case s do _ :: _ :: rest when n > 1 -> 'skip(rest, n - 2); x :: rest when n > 0 and @test.A(x) -> 'skip(rest, n - 1); _ -> @up(s) end end
+List.take($s, 3)
 [up! List]
+let 'r = 'skip($s, @int % 3); let 't = @up('r); @see($s); 't
+  fn 'skip(s :: $T, n :: Int) -> $T do case s do _ :: _ :: rest when n > 1 -> 'skip(rest, n - 2); _ :: rest when n > 0 -> 'skip(rest, n - 1); _ -> s end end
 (@up($s) ++ $s)
 ($s ++ @up($s))
 if List.length($s) < 2 do $s else $s |> List.set(0, List.get($s, 1)) |> List.set(1, List.get($s, 0)) end
@@ -372,7 +377,11 @@ case 'either($s, @int) do Ok('t) -> 't; Err('t) -> @up('t) end
   fn 'either(s :: $T, n :: Int) -> Result<$T, $T> do if @test(s) do Err(s) else Ok(@up(s)) end end
 2x case 'checked($s, @int) do $Ok('t) -> 't; $Err -> $s end
   fn 'checked(s :: $T, n :: Int) -> $R do if @test(s) do $Fail else $Ok(@up(s)) end end
+let 'p = @pair($s); case 'p do (_, 'o) when @test('o) -> @up('o); _ -> case 'p do (_, 't) -> 't end end
+let 'o = $s; if @test('o) do @up('o) else @up($s) end
 [up!]
+2x let 'p = @pair($s); case 'p do (_, 'o) -> let 'w = @up('o); if @test('w) do 'w else case 'p do (_, 't) -> 't end end end
+let 'o = $s; let 'w = @up('o); if @test('w) do 'w else @up($s) end
 3x let 't = @up($s); @see($s); 't
 let 't = @up($s); @see('t); @up($s)
 let 't = @up($s); if @test('t) do 't else $s end

@@ -139,3 +139,44 @@ def main(me):
     scheduler.standing = 0
 """)
     assert (ran.log, ran.error) == ([1, 1], "")
+
+
+def test_a_call_that_found_the_service_idle_has_the_limit_too(store: Program) -> None:
+    ran = store("""
+def main(me):
+    pid = Store.start(0)
+    yield from slow(me, pid, 0)
+    if pid.role.is_unwatched:
+        patience.watch(pid.role)
+    scheduler.post(lambda: log.append(pid.role.handed is not None))
+    yield from attempt(me, slow, pid, 300)
+    yield from attempt(me, call_within, None, slow, pid, 0)
+    log.append(pid.role.unanswered)
+""")
+    assert (ran.log, ran.error) == ([True, LATE, 3, []], "")
+
+
+def test_the_end_of_a_service_fails_the_call_that_found_it_idle_and_those_behind(
+    program: Program,
+) -> None:
+    source = """
+from meshrt.process.reason import KILLED
+
+def kill(me, pid):
+    log.append((pid.role.handed is not None, len(pid.role.requests)))
+    pid.interrupt(KILLED)
+
+def both(me, pid):
+    spawn(kill, pid)
+    yield from attempt(me, slow, pid, 0)
+
+def main(me):
+    pid = Store.start(0)
+    yield from slow(me, pid, 0)
+    if pid.role.is_unwatched:
+        patience.watch(pid.role)
+    spawn(both, pid)
+    yield from attempt(me, slow, pid, 60_000)
+"""
+    ran = program(STORE + source)
+    assert ran.log == [(True, 1), *["service call failed: killed"] * 2]

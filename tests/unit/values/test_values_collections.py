@@ -179,7 +179,10 @@ def test_list_reading() -> None:
     assert (items[0], items[2], items[1]) == ("a", "c", "b")
     assert list(items.take(2)) == ["a", "b"]
     assert list(items.take(-1)) == []
-    assert items.take(9) is items
+    # Who takes a few may change them in place.
+    assert items.take(9) == items
+    assert items.take(9).items is not items.items
+    assert items.take(99) is items
     assert list(items.drop(2)) == ["c"]
     assert list(items.drop(9)) == []
     assert items.drop(-1) is items
