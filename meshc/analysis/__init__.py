@@ -5,7 +5,8 @@ faces         what other modules can see of a module
 symbols       what names mean, as keys
 words         the tokens of a text, by their places
 meanings      from what the checker knows to symbols
-names         the table of all names of a module
+name_table    the table of all names of a module
+names         how it is made
 descriptions  what is said of a symbol
 documented    definitions of a module for its readers
 members       what can stand behind a dot

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from meshc.analysis.names import DEFINITION, IMPORT
+from meshc.analysis.name_table import DEFINITION, IMPORT
 from meshc.analysis.symbols import Occurrence, Symbol
 from meshc.analysis.workspace import Analysis
 from meshc.diagnostics.diagnostic import Diagnostic

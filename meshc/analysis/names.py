@@ -1,18 +1,16 @@
-"""The table of all names of a module: where each stands, and what it means.
+"""Finding all names of a module, for its `name_table`.
 
-Definitions, references, renaming, highlighting, tokens and unused names all read this table. What
-top-level names and methods mean has been noted by the checker; local names are followed here, through
+What top-level names and methods mean has been noted by the checker; local names are followed here, through
 the same scopes.
 """
 
 from __future__ import annotations
 
-from bisect import bisect_right
 from collections.abc import Sequence
-from dataclasses import dataclass
 from typing import Any
 
 from meshc.analysis.meanings import Meanings
+from meshc.analysis.name_table import DEFINITION, IMPORT, USE, Names, Scope
 from meshc.analysis.symbols import Occurrence, Symbol
 from meshc.analysis.words import Words
 from meshc.source import Span
@@ -21,57 +19,6 @@ from meshc.syntax.walk import children
 from meshc.types.declarations.services import client_name
 from meshc.types.environment.refs import LocalRef
 from meshc.types.typed import TypedModule
-
-_Scope = dict[str, Symbol]
-
-DEFINITION, USE, IMPORT = "definition", "use", "import"
-
-
-@dataclass(frozen=True, slots=True)
-class Names:
-    """`occurrences` are all names of a module, in the order of the text; `scopes` the local names that
-    are known in a part of it, the outer ones first; `words` the tokens; `closures` the patterns that are parameters of
-    closures."""
-
-    occurrences: list[Occurrence]
-    scopes: list[tuple[Span, _Scope]]
-    words: Words
-    closures: set[tree.Node]
-
-    def at(self, offset: int) -> Occurrence | None:
-        """The name at an offset, or right before it."""
-        last = bisect_right(self.occurrences, offset, key=lambda name: name.span.start)
-        for name in reversed(self.occurrences[max(0, last - 2) : last]):
-            if name.span.start <= offset <= name.span.end:
-                return name
-        return None
-
-    def local(self, offset: int) -> dict[str, Symbol]:
-        """The local names that are known at an offset."""
-        found: dict[str, Symbol] = {}
-        for span, scope in self.scopes:
-            if span.start <= offset <= span.end:
-                for name, symbol in scope.items():
-                    if name[0] in "<|":
-                        continue
-                    if symbol.place < offset or symbol.kind == "function":
-                        found[name] = symbol
-                    elif (earlier := self._bound_before(name, span.start, offset)) is not None:
-                        found[name] = earlier
-        return found
-
-    def _bound_before(self, name: str, begin: int, offset: int) -> Symbol | None:
-        """The last symbol of a name that is bound more than once, between two offsets."""
-        for other in reversed(self.occurrences):
-            symbol = other.symbol
-            if symbol.name != name or other.role != DEFINITION or not symbol.is_local:
-                continue
-            place = other.span.start
-            if begin <= place < offset and not any(
-                span.start <= place <= span.end < offset for span, _ in self.scopes
-            ):
-                return symbol
-        return None
 
 
 def names_of(
@@ -111,7 +58,7 @@ class _Walk:
         self.words = words
         self.closures: set[tree.Node] = set()
         self.found: list[Occurrence] = []
-        self.scopes: list[tuple[Span, _Scope]] = []
+        self.scopes: list[tuple[Span, Scope]] = []
 
     def add(
         self,
@@ -123,7 +70,7 @@ class _Walk:
         if span is not None and symbol is not None and span.end > span.start:
             self.found.append(Occurrence(span, symbol, role, node))
 
-    def visit(self, node: tree.Node | None, scope: _Scope) -> None:
+    def visit(self, node: tree.Node | None, scope: Scope) -> None:
         """Note the names below a node. What it binds is added to `scope`."""
         if node is None:
             return
@@ -134,7 +81,7 @@ class _Walk:
             for child in children(node):
                 self.visit(child, scope)
 
-    def each(self, nodes: Sequence[tree.Node], scope: _Scope) -> None:
+    def each(self, nodes: Sequence[tree.Node], scope: Scope) -> None:
         for node in nodes:
             self.visit(node, scope)
 
@@ -143,7 +90,7 @@ class _Walk:
 
     # ------------------------------------------------------------ imports
 
-    def import_(self, node: tree.Import, scope: _Scope) -> None:
+    def import_(self, node: tree.Import, scope: Scope) -> None:
         dotted = ".".join(node.path)
         module = self.paths.get(dotted)
         library = module is None
@@ -160,7 +107,7 @@ class _Walk:
         """The name of a definition, its type parameters, and what it derives."""
         self.add(node.name_span, self.global_(kind, node.name), DEFINITION, node)
 
-    def type_parameters(self, node: Any, scope: _Scope) -> None:
+    def type_parameters(self, node: Any, scope: Scope) -> None:
         if getattr(node, "type_params", ()):
             spans = self.words.listed(node.name_span.end, node.span.end, ">")
             for name, span in zip(node.type_params, spans, strict=False):
@@ -173,7 +120,7 @@ class _Walk:
             for span in self.words.listed(clause.end, node.span.end, ")"):
                 self.add(span, Symbol("interface", "", self.words.text[span.start : span.end]))
 
-    def struct(self, node: tree.StructDef, scope: _Scope) -> None:
+    def struct(self, node: tree.StructDef, scope: Scope) -> None:
         self.header(node, "struct")
         inner = dict(scope)
         self.type_parameters(node, inner)
@@ -183,7 +130,7 @@ class _Walk:
             self.visit(field.annotation, inner)
         self.deriving(node)
 
-    def sum(self, node: tree.SumDef, scope: _Scope) -> None:
+    def sum(self, node: tree.SumDef, scope: Scope) -> None:
         self.header(node, "sum")
         inner = dict(scope)
         self.type_parameters(node, inner)
@@ -194,13 +141,13 @@ class _Walk:
                 self.visit(type_, inner)
         self.deriving(node)
 
-    def alias(self, node: tree.AliasDef, scope: _Scope) -> None:
+    def alias(self, node: tree.AliasDef, scope: Scope) -> None:
         self.header(node, "alias")
         inner = dict(scope)
         self.type_parameters(node, inner)
         self.visit(node.target, inner)
 
-    def interface(self, node: tree.InterfaceDef, scope: _Scope) -> None:
+    def interface(self, node: tree.InterfaceDef, scope: Scope) -> None:
         self.header(node, "interface")
         inner = dict(scope)
         self.type_parameters(node, inner)
@@ -213,7 +160,7 @@ class _Walk:
             self.visit(method.result, within)
             self.visit(method.body, within)
 
-    def impl(self, node: tree.ImplDef, scope: _Scope) -> None:
+    def impl(self, node: tree.ImplDef, scope: Scope) -> None:
         trait = self.type_path(node.span.start + len("impl"), node.trait)
         self.each(node.trait_args, scope)
         for_ = self.words.find("for", node.span.start, node.span.end)
@@ -232,11 +179,11 @@ class _Walk:
             self.add(method.name_span, symbol, "implementation", method)
             self.function_parts(method, dict(scope))
 
-    def function(self, node: tree.FunctionDef, scope: _Scope) -> None:
+    def function(self, node: tree.FunctionDef, scope: Scope) -> None:
         self.header(node, "function")
         self.function_parts(node, dict(scope))
 
-    def function_parts(self, node: tree.FunctionDef, scope: _Scope) -> None:
+    def function_parts(self, node: tree.FunctionDef, scope: Scope) -> None:
         self.scopes.append((node.span, scope))
         self.type_parameters(node, scope)
         self.each(node.clause.params, scope)
@@ -245,20 +192,20 @@ class _Walk:
         self.visit(node.clause.guard, scope)
         self.visit(node.clause.body, scope)
 
-    def bound(self, node: tree.Bound, scope: _Scope) -> None:
+    def bound(self, node: tree.Bound, scope: Scope) -> None:
         path = self.words.path(node.span.start)
         if path:
             self.add(path[0], scope.get(f"<{node.variable}>"))
             self.type_path(path[0].end + 1, node.trait)
 
-    def actor(self, node: tree.ActorDef, scope: _Scope) -> None:
+    def actor(self, node: tree.ActorDef, scope: Scope) -> None:
         self.header(node, "actor")
         inner = dict(scope)
         self.each(node.params, inner)
         self.visit(node.body, inner)
         self.visit(node.terminate, inner)
 
-    def service(self, node: tree.ServiceDef, scope: _Scope) -> None:
+    def service(self, node: tree.ServiceDef, scope: Scope) -> None:
         self.header(node, "service")
         for function in node.functions:
             symbol = self.global_("client", "start", node.name)
@@ -278,11 +225,11 @@ class _Walk:
             self.state(node.messages, inner)
             self.each(node.messages.arms, inner)
 
-    def state(self, node: tree.Handler | tree.Messages, scope: _Scope) -> None:
+    def state(self, node: tree.Handler | tree.Messages, scope: Scope) -> None:
         if node.state is not None and node.state_span is not None:
             self.bind(node.state, node.state_span, scope, "parameter", node)
 
-    def supervisor(self, node: tree.SupervisorDef, scope: _Scope) -> None:
+    def supervisor(self, node: tree.SupervisorDef, scope: Scope) -> None:
         self.header(node, "supervisor")
         for child in node.children:
             self.visit(child.start, dict(scope))
@@ -291,7 +238,7 @@ class _Walk:
         """What a `let` of the module binds is known everywhere."""
         self.visit(node.value, {})
         self.visit(node.annotation, {})
-        bound: _Scope = {}
+        bound: Scope = {}
         before = len(self.found)
         self.visit(node.pattern, bound)
         self.found[before:] = [
@@ -301,7 +248,7 @@ class _Walk:
             for name in self.found[before:]
         ]
 
-    def let(self, node: tree.Let, scope: _Scope) -> None:
+    def let(self, node: tree.Let, scope: Scope) -> None:
         self.visit(node.value, scope)
         self.visit(node.annotation, scope)
         self.visit(node.pattern, scope)
@@ -324,7 +271,7 @@ class _Walk:
             if module is not None:
                 self.add(span, Symbol("module", module, module))
 
-    def type_name(self, node: tree.TypeName, scope: _Scope) -> None:
+    def type_name(self, node: tree.TypeName, scope: Scope) -> None:
         parameter = scope.get(f"<{node.path[-1]}>") if len(node.path) == 1 else None
         if parameter is not None:
             self.add(Span(node.span.start, node.span.start + len(node.path[0])), parameter)
@@ -335,7 +282,7 @@ class _Walk:
     # ------------------------------------------------------------ patterns
 
     def bind(
-        self, name: str, span: Span, scope: _Scope, kind: str = "variable", node: Any = None
+        self, name: str, span: Span, scope: Scope, kind: str = "variable", node: Any = None
     ) -> None:
         """Enter a local name. The alternatives of a pattern bind one name together."""
         if span.end == span.start:
@@ -345,7 +292,7 @@ class _Walk:
         scope[name] = symbol
         self.add(span, symbol, DEFINITION, node)
 
-    def parameter(self, node: tree.Param, scope: _Scope) -> None:
+    def parameter(self, node: tree.Param, scope: Scope) -> None:
         if isinstance(node.pattern, tree.PName) and node.pattern not in self.typed.refs:
             pattern = node.pattern
             kind = "keyword" if pattern.name == "self" else "parameter"
@@ -354,24 +301,24 @@ class _Walk:
             self.visit(node.pattern, scope)
         self.visit(node.annotation, scope)
 
-    def pattern_name(self, node: tree.PName, scope: _Scope) -> None:
+    def pattern_name(self, node: tree.PName, scope: Scope) -> None:
         symbol = self.meanings.of_ref(self.typed.refs.get(node))
         if symbol is not None:
             self.add(node.span, symbol, "pattern", node)
         else:
             self.bind(node.name, node.span, scope, "variable", node)
 
-    def pattern_as(self, node: tree.PAs, scope: _Scope) -> None:
+    def pattern_as(self, node: tree.PAs, scope: Scope) -> None:
         self.visit(node.pattern, scope)
         self.bind(node.name, node.name_span, scope, "variable", node)
 
-    def alternatives(self, node: tree.POr, scope: _Scope) -> None:
+    def alternatives(self, node: tree.POr, scope: Scope) -> None:
         self.visit(node.alternatives[0], scope)
         shared = {f"|{name}": symbol for name, symbol in scope.items() if symbol.is_local}
         for alternative in node.alternatives[1:]:
             self.visit(alternative, {**scope, **shared})
 
-    def constructor(self, node: tree.PConstructor, scope: _Scope) -> None:
+    def constructor(self, node: tree.PConstructor, scope: Scope) -> None:
         spans = self.words.path(node.span.start)
         symbol = self.meanings.of_ref(self.typed.refs.get(node))
         if spans:
@@ -380,7 +327,7 @@ class _Walk:
             self.add(spans[-1], symbol, "pattern", node)
         self.each(node.args or (), scope)
 
-    def pattern_struct(self, node: tree.PStruct, scope: _Scope) -> None:
+    def pattern_struct(self, node: tree.PStruct, scope: Scope) -> None:
         symbol = self.type_path(node.span.start, (node.name,))
         for name, pattern in node.fields:
             at = self.words.before(pattern.span.start, 2)
@@ -391,7 +338,7 @@ class _Walk:
 
     # ------------------------------------------------------------ expressions
 
-    def block(self, node: tree.Block, scope: _Scope) -> None:
+    def block(self, node: tree.Block, scope: Scope) -> None:
         inner = dict(scope)
         self.scopes.append((node.span, inner))
         for statement in node.statements:
@@ -405,19 +352,19 @@ class _Walk:
             else:
                 self.visit(statement, inner)
 
-    def scoped(self, node: tree.Node, scope: _Scope) -> None:
+    def scoped(self, node: tree.Node, scope: Scope) -> None:
         """A node whose bindings end with it."""
         inner = dict(scope)
         self.scopes.append((node.span, inner))
         for child in children(node):
             self.visit(child, inner)
 
-    def closure(self, node: tree.Closure, scope: _Scope) -> None:
+    def closure(self, node: tree.Closure, scope: Scope) -> None:
         for clause in node.clauses:
             self.closures.update(param.pattern for param in clause.params)
             self.scoped(clause, scope)
 
-    def for_(self, node: tree.For, scope: _Scope) -> None:
+    def for_(self, node: tree.For, scope: Scope) -> None:
         self.visit(node.iterable, scope)
         inner = dict(scope)
         spans = self.words.listed(node.span.start + len("for"), node.iterable.span.start, "in")
@@ -427,7 +374,7 @@ class _Walk:
         self.visit(node.guard, inner)
         self.visit(node.body, inner)
 
-    def expression_name(self, node: tree.Name, scope: _Scope) -> None:
+    def expression_name(self, node: tree.Name, scope: Scope) -> None:
         ref = self.typed.refs.get(node)
         span = node.span
         if isinstance(ref, LocalRef):
@@ -452,7 +399,7 @@ class _Walk:
             self.meanings.type_named((name,)) if name[:1].isupper() else None
         )
 
-    def field(self, node: tree.Field, scope: _Scope) -> None:
+    def field(self, node: tree.Field, scope: Scope) -> None:
         symbol = self.meanings.of_ref(self.typed.refs.get(node))
         if symbol is None:
             symbol = self.meanings.field(self.typed.types.get(node.object), node.name)
@@ -465,7 +412,7 @@ class _Walk:
         self.visit(node.object, scope)
         self.add(node.name_span, symbol, USE, node)
 
-    def literal(self, node: tree.StructLiteral, scope: _Scope) -> None:
+    def literal(self, node: tree.StructLiteral, scope: Scope) -> None:
         symbol = None
         if isinstance(node.name, tree.Name):
             symbol = self.type_path(node.name.span.start, (node.name.name,))
@@ -475,7 +422,7 @@ class _Walk:
                 self.add(field.name_span, owned, USE, field.value)
             self.visit(field.value, scope)
 
-    def update(self, node: tree.StructUpdate, scope: _Scope) -> None:
+    def update(self, node: tree.StructUpdate, scope: Scope) -> None:
         self.visit(node.base, scope)
         for field in node.fields:
             symbol = self.meanings.field(self.typed.types.get(node.base), field.name)

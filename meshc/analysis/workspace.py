@@ -15,7 +15,8 @@ from typing import NamedTuple
 
 from meshc.analysis.faces import Face, face_of
 from meshc.analysis.meanings import Meanings
-from meshc.analysis.names import Names, names_of
+from meshc.analysis.name_table import Names
+from meshc.analysis.names import names_of
 from meshc.analysis.symbols import Occurrence, Symbol
 from meshc.analysis.words import Words
 from meshc.diagnostics.diagnostic import Diagnostic, too_deep

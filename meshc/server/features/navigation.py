@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from meshc.analysis.descriptions import library_functions, type_of_node
-from meshc.analysis.names import DEFINITION
+from meshc.analysis.name_table import DEFINITION
 from meshc.analysis.symbols import Occurrence, Symbol
 from meshc.analysis.workspace import Analysis
 from meshc.server.projects import Project, Projects, View

@@ -80,7 +80,7 @@ def _check(
         _check_struct(cx, pattern, expected, found, origin)
     elif isinstance(pattern, tree.PCons):
         item = _item_type(cx, pattern.span, expected, origin)
-        _check(cx, pattern.head, item, found, origin)
+        _check(cx, pattern.head, item, found, _of_head(pattern.head, origin))
         _check(cx, pattern.tail, expected, found, origin)
     elif isinstance(pattern, tree.PList):
         item = _item_type(cx, pattern.span, expected, origin)
@@ -91,6 +91,16 @@ def _check(
     else:
         _check(cx, pattern.pattern, expected, found, origin)
         found[pattern.name] = expected
+
+
+def _of_head(head: tree.Pattern, origin: Origin | None) -> Origin | None:
+    """The origin for what stands before `::`. In `[] | 0 :: _` that is more than it seems."""
+    match head:
+        case tree.POr(_, [tree.PList(), *_]) if origin is not None:
+            return origin._replace(
+                advice=["`|` binds more tightly than `::`: write `[] | (x :: _)`"]
+            )
+    return origin
 
 
 def _is_misspelt_variant(cx: Context, pattern: tree.PName, expected: Type) -> bool:
