@@ -13,7 +13,7 @@ shares all that it touches.
 
     steps           the few things that can happen to a value
     vocabulary      what the names and forms of emitted code mean
-    flow            a function as a graph of steps
+    flow, graph     a function as a graph of steps
     loans           where a value that has been taken out of its place goes back
     liveness        backwards: what will be read again, here or by a caller
     sharing         forwards: what others have too

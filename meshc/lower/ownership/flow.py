@@ -4,26 +4,24 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Callable, Sequence
-from itertools import count, permutations
+from itertools import permutations
 
 from meshc.lower.constructors import Constructor
 from meshc.lower.core import Statements
+from meshc.lower.ownership.graph import Graph, NotUnderstood
 from meshc.lower.ownership.loans import lend_values
 from meshc.lower.ownership.steps import (
     VALUES,
     Call,
     Change,
     Flow,
-    Fork,
     Get,
     Key,
     Look,
     Make,
     Missing,
     Path,
-    Return,
     Step,
-    Take,
     overlap,
 )
 from meshc.lower.ownership.vocabulary import (
@@ -39,6 +37,7 @@ from meshc.lower.ownership.vocabulary import (
     is_worth_adding,
     key_of,
     missing,
+    read_at_once,
     variables,
 )
 from meshc.lower.python.expressions import is_few, loaded_names
@@ -47,13 +46,6 @@ from meshc.lower.python.outcomes import succeeds, tested
 from meshc.lower.python.rewriting import stored_names
 from meshc.lower.python.walking import parts_of
 
-# The time for a function grows with the square of its steps.
-_MOST_STEPS = 2000
-
-
-class _NotUnderstood(Exception):
-    """The function is left as it is."""
-
 
 def flow_of(function: ast.FunctionDef, known: Vocabulary) -> Flow | None:
     """None for a function that may go on after a failure, or is too long."""
@@ -61,14 +53,14 @@ def flow_of(function: ast.FunctionDef, known: Vocabulary) -> Flow | None:
         return None
     try:
         flow = _Builder(function, known).flow
-    except _NotUnderstood:
+    except NotUnderstood:
         return None
     lend_values(flow)
     return flow
 
 
-class _Builder:
-    """`_ends` are the steps that the next one follows."""
+class _Builder(Graph):
+    """`_walked` are the variables in the heads of the loops around a statement."""
 
     def __init__(self, function: ast.FunctionDef, known: Vocabulary) -> None:
         parameters = [arg.arg for arg in function.args.args]
@@ -77,38 +69,21 @@ class _Builder:
         self._locals = {*parameters, *stored}
         self._followed = self._locals - plain
         self._buffers: set[str] = set()
-        self._numbers = count()
-        self._ends: list[Step] = []
-        self._loops: list[tuple[Step, list[Step]]] = []
-        self.flow = Flow(parameters, frozenset(self._followed - stored), [], set())
+        self._walked: frozenset[str] = frozenset()
+        super().__init__(Flow(parameters, frozenset(self._followed - stored), [], set()))
         self._add(Step(None))
         self._block(function.body)
         self._leave(None, succeeds=False)
 
-    # ------------------------------------------------------------ the graph
+    # ------------------------------------------------------------ statements
 
-    def _add(self, step: Step) -> Step:
-        if len(self.flow.steps) > _MOST_STEPS:
-            raise _NotUnderstood
-        self._go_to(step)
-        self._ends = [step]
-        self.flow.steps.append(step)
-        return step
-
-    def _go_to(self, step: Step) -> None:
-        for end in self._ends:
-            end.after.append(step)
-        self._ends = []
-
-    def _temporary(self) -> str:
-        return str(next(self._numbers))
-
-    def _fork(self, variable: str) -> tuple[list[Step], list[Step]]:
-        """Where it goes on after a success, and after a failure."""
-        fork = self._add(Fork(None, variable))
-        success = self._add(Step(None))
-        self._ends = [fork]
-        return [success], [self._add(Step(None))]
+    def _block(self, body: Statements) -> None:
+        outer = self._walked
+        for statement in body:
+            self._beside = outer | read_at_once(statement)
+            self._walked = self._beside if isinstance(statement, ast.For) else outer
+            self._statement(statement)
+        self._beside = self._walked = outer
 
     def _branch(self, test: ast.expr, *ways: Callable[[], object]) -> None:
         asked = tested(test)
@@ -126,16 +101,6 @@ class _Builder:
             way()
             ends += self._ends
         self._ends = list(dict.fromkeys(ends))
-
-    def _leave(self, value: str | None, *, succeeds: bool) -> None:
-        self._add(Return(None, value, succeeds))
-        self._ends = []
-
-    # ------------------------------------------------------------ statements
-
-    def _block(self, body: Statements) -> None:
-        for statement in body:
-            self._statement(statement)
 
     def _statement(self, node: ast.stmt) -> None:
         match node:
@@ -176,7 +141,7 @@ class _Builder:
             case ast.FunctionDef(name) if name != "terminate":
                 self._capture(node)
             case _:
-                raise _NotUnderstood
+                raise NotUnderstood
 
     def _assign(self, name: str, value: ast.expr) -> None:
         if name in self._followed:
@@ -213,12 +178,6 @@ class _Builder:
         else:
             self._leave(result, succeeds=bool(succeeds(value)))
 
-    def _repeat(self, head: Step, exits: list[Step], body: Callable[[], object]) -> None:
-        self._loops.append((head, exits))
-        body()
-        self._go_to(head)
-        self._ends = self._loops.pop()[1]
-
     def _go_through(
         self, loop: ast.AST, target: ast.expr, items: ast.expr, body: Callable[[], object]
     ) -> None:
@@ -251,17 +210,6 @@ class _Builder:
             self._give(ast.Name(name, ast.Load()))
 
     # ------------------------------------------------------------ what is done with a value
-
-    def _look(self, path: Path | None, site: ast.AST | None = None) -> None:
-        if path is not None:
-            self._add(Look(None, path, site))
-
-    def _take(self, target: str | None, path: Path | None) -> str | None:
-        if path is not None:
-            self._add(Take(target, path))
-        elif target is not None:
-            self._add(Step(target))
-        return target
 
     def _give(self, node: ast.expr) -> None:
         """Evaluate it for somebody who may keep it."""
@@ -303,11 +251,6 @@ class _Builder:
             last.target = target
         else:
             self._take(target, path)
-
-    def _result(self, step: Step) -> Path:
-        step.target = self._temporary()
-        self._add(step)
-        return (step.target,)
 
     # ------------------------------------------------------------ expressions
 
@@ -359,7 +302,7 @@ class _Builder:
             case ast.ListComp():
                 self._comprehension(node, node.generators)
             case ast.GeneratorExp() | ast.DictComp() | ast.SetComp() | ast.Starred():
-                raise _NotUnderstood
+                raise NotUnderstood
             case _:
                 self._give_parts(node)
         return None

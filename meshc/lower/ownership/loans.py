@@ -8,6 +8,9 @@
     end
 
 So to look at a value does not share it. Nothing is emitted for this: the value has been in its place all the time.
+
+Later passes may put off a read within its statement, as when a loop goes through a list and not through a copy, unless
+the statement changes a value by that very name. So what goes back in the middle of a statement that reads it is shared.
 """
 
 from __future__ import annotations
@@ -32,6 +35,9 @@ from meshc.lower.ownership.steps import (
 # The holder where a map had no such key.
 _NOBODY = ""
 
+# Loans and their ends in one function: each makes the analysis of all others longer.
+_MOST = 150
+
 
 def lend_values(flow: Flow) -> None:
     """Mark the steps whose values are lent, and add those that give them back."""
@@ -45,11 +51,14 @@ def lend_values(flow: Flow) -> None:
     # A temporary that no step reads is taken whole, whether it is live or not.
     holders = {*readers, *(s.target for s in flow.steps if s.target and not s.target.isdecimal())}
     added: defaultdict[Step, list[Step]] = defaultdict(list)
+    room = _MOST
     # In their order: a value goes back before what it is from does, if that has been lent itself.
     for step in flow.steps:
         if isinstance(step, Get | Take) and _may_lend(step, holders, readers, flow.fixed):
             step.is_lent = True
-            _Loan(step, holders).give_back(entries, added)
+            room -= 1 + _Loan(step, holders).give_back(entries, added)
+            if room < 0:
+                break
     steps: list[Step] = []
     left = flow.steps[::-1]
     while left:
@@ -86,8 +95,9 @@ class _Loan:
         self._naming = _naming(start)
         self._ends: set[Step] = {start}
 
-    def give_back(self, entries: dict[Step, list[Step]], added: dict[Step, list[Step]]) -> None:
-        """Add a step wherever it ends. `entries` has the steps before each one, `added` gets the new ones behind each."""
+    def give_back(self, entries: dict[Step, list[Step]], added: dict[Step, list[Step]]) -> int:
+        """Add a step wherever it ends: how many. `entries` has the steps before each one, `added` gets the new ones behind
+        each."""
         start = self._start
         while True:
             held = self._held()
@@ -97,14 +107,19 @@ class _Loan:
         path, key = (
             ((*start.path, VALUES), start.key) if isinstance(start, Get) else (start.path, None)
         )
+        names, count = set(held.values()), 0
         for step, holder in held.items():
             for at, following in enumerate(step.after if holder else ()):
                 if following is start or following not in held:
-                    back = step.after[at] = GiveBack(None, path, key, holder)
+                    is_early = not names.isdisjoint(following.beside)
+                    back = step.after[at] = GiveBack(None, path, key, holder, is_early)
+                    back.beside = following.beside
                     back.after.append(following)
                     entries[back] = [step]
                     entries[following][entries[following].index(step)] = back
                     added[step].append(back)
+                    count += 1
+        return count
 
     def _held(self) -> dict[Step, str]:
         """The steps during the loan, each with the variable that has the value behind it. Where two ways disagree about

@@ -143,7 +143,9 @@ class _Analysis:
                     self._leak(state, values, _SHARED)
                 return _of(state, values) | _used(state, step.default)
             case GiveBack() if is_entry_live(step.path, step.key, live):
-                self._leak(state, step.path, self._taken(state, (step.holder,), live))
+                holder = (step.holder,)
+                taken = self._taken(state, holder, [holder] if step.is_early else live)
+                self._leak(state, step.path, taken)
             case Change():
                 before = self._taken(state, step.path, live)
                 if self._decide(step.site, step.path, before):

@@ -29,10 +29,12 @@ Key = tuple[str, ...]
 
 @dataclass(slots=True, eq=False)
 class Step:
-    """Gives the variable `target`, if there is one, a shared value. `after` are the steps that may follow."""
+    """Gives the variable `target`, if there is one, a shared value. `after` are the steps that may follow.
+    `beside` are the variables that its statement reads, and the heads of the loops around that."""
 
     target: str | None
     after: list[Step] = field(default_factory=list, init=False, repr=False)
+    beside: frozenset[str] = field(default=frozenset(), init=False, repr=False)
 
 
 @dataclass(slots=True, eq=False)
@@ -75,11 +77,13 @@ class Get(Step):
 @dataclass(slots=True, eq=False)
 class GiveBack(Step):
     """The value in the variable `holder` is at a path again, if that will be read. Among the values of a map it is the one
-    under `key`."""
+    under `key`. `is_early`: the holder has to be taken for being read again.
+    """
 
     path: Path
     key: Key | None
     holder: str
+    is_early: bool
 
 
 @dataclass(slots=True, eq=False)

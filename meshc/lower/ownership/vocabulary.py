@@ -127,3 +127,11 @@ def missing(test: ast.expr, holds: bool) -> str | None:
         ) if isinstance(op, ast.Is) == holds:
             return name
     return None
+
+
+def read_at_once(statement: ast.stmt) -> set[str]:
+    """The names that a statement reads, without those in its blocks."""
+    match statement:
+        case ast.If(head) | ast.While(head) | ast.For(_, head):
+            return loaded_names(head)
+    return loaded_names(statement)

@@ -87,6 +87,7 @@ let 'v = Map.filter($s, fn _, _ -> true end); let 't = @up($s); @see('v); 't
 let 'v = Map.merge($s, %{}); let 't = @up('v); @see($s); 't
 Map.update($s, @new.A(), @new.B(), fn 'v -> let 'w = @up.B('v); @see($s); 'w end)
 List.reduce(Map.keys($s), $s, fn 't, 'k -> Map.delete(@up('t), 'k) end)
+let 'o = $s; List.reduce(Map.keys('o), $s, fn 't, 'k -> Map.delete(@up('t), 'k) end)
 Iter.reduce($s, $s, fn 't, 'e -> let 'u = @up('t); println("${'e}"); 'u end)
 for {'k, 'v} in $s do let 'w = @up.B('v); @see.B('w) end; $s
 [read Map]
@@ -148,6 +149,8 @@ case $s do [] -> [@new.A()]; _ :: 'r -> @up('r) end
   fn 'skip(s :: $T, n :: Int) -> $T do case s do _ :: _ :: rest when n > 1 -> 'skip(rest, n - 2); x :: rest when n > 0 and @test.A(x) -> 'skip(rest, n - 1); _ -> @up(s) end end
 List.take($s, 3)
 [up! List]
+let 'o = $s; List.reduce('o, $s, fn 't, 'v -> List.append('t, 'v) end)
+let 'o = $s; $s ++ (for 'i in 0..3 when List.length('o) % 2 == 'i % 2 do @new.A(, 'i) end)
 let 'r = 'skip($s, @int % 3); let 't = @up('r); @see($s); 't
   fn 'skip(s :: $T, n :: Int) -> $T do case s do _ :: _ :: rest when n > 1 -> 'skip(rest, n - 2); _ :: rest when n > 0 -> 'skip(rest, n - 1); _ -> s end end
 (@up($s) ++ $s)
