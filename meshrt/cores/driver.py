@@ -30,6 +30,9 @@ _IDLE: Final = 60.0
 # After so many workers in a row that ended by themselves, before they had done anything, there are no more.
 _MOST_FAILURES: Final = 3
 
+# Jobs at a time.
+_MANY: Final = 300
+
 
 class Cores:
     """The workers of one run of a program, `count` at most. `jobs` counts those of the program that travel
@@ -42,6 +45,7 @@ class Cores:
         self.missed = 0.0
         self.pool = Pool()
         self.nursery = scheduler.nursery
+        self._is_probed = False
         self._serving = False
         self._idle = trio.lowlevel.ParkingLot()
         self._failures = 0
@@ -51,6 +55,16 @@ class Cores:
     def job_ended(self, _job: object) -> None:
         """One of `jobs` has."""
         self.jobs -= 1
+        if not self.jobs:
+            self._is_probed = False
+
+    def wants_probe(self) -> bool:
+        """Whether a job is the first of very many, and should run here to show how long they take this time. Until a worker
+        could tell, each of them would have been sent, or have got a task to wait in."""
+        if self._is_probed or self.jobs < _MANY:
+            return False
+        self._is_probed = True
+        return True
 
     def submit(self, piece: Piece) -> None:
         """Have a piece done; `piece.deliver` may be called before this returns."""

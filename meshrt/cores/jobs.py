@@ -43,7 +43,7 @@ def _run(me: Process, cores: Cores, function: Callable[..., Any]) -> Generator[A
     if known.is_brief():
         # That has turned out since the job was started.
         return (yield from call(me, function))
-    asked = known.seconds > LEAST and known.is_worth(cores, cores.jobs)
+    asked = known.seconds > LEAST and known.is_worth(cores, cores.jobs) and not cores.wants_probe()
     if asked:
         outcome = yield from _ask(me, cores, known, function)
         if outcome is not None:

@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+import pytest
+
+from meshrt.cores.driver import Cores
 from meshrt.cores.experience import LEAST, Experience
 from meshrt.cores.jobs import _Reply
 from meshrt.process import NULL_PID
+from meshrt.process.scheduler import scheduler
 
 
 def test_a_reply_counts_before_its_job_has_a_turn() -> None:
@@ -14,3 +18,15 @@ def test_a_reply_counts_before_its_job_has_a_turn() -> None:
     assert not known.is_brief()
     _Reply(NULL_PID, known).deliver((0.000_001, b""))
     assert known.is_brief()
+
+
+def test_one_job_of_each_burst_shows_how_long_they_take(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(scheduler, "nursery", None, raising=False)
+    cores = Cores(2)
+    for jobs, probes in ((1000, 1), (20, 0), (500, 1)):
+        cores.jobs = jobs
+        wanted = [cores.wants_probe() for _ in range(jobs)]
+        assert wanted[:probes] == [True] * probes
+        assert sum(wanted) == probes
+        for _ in range(jobs):
+            cores.job_ended(None)
