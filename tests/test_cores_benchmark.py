@@ -30,7 +30,7 @@ def test_the_table() -> None:
         {TASK: [(2.0, [1.9, 1.5]), (1.0, [1.7, 1.6]), (3.0, [1.8, 1.4])]}, ["joblib"]
     )
     assert lines[0][2:] == ["Mesh", "joblib", "goal"]
-    assert lines[1] == ["pieces", "2.00", "1.80", "1.50", "≥ 1.8"]
+    assert lines[1] == ["pieces", "2.00", "1.80 (1.70–1.90)", "1.50 (1.40–1.60)", "≥ 1.8"]
 
 
 def test_the_command() -> None:

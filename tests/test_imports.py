@@ -138,7 +138,16 @@ FLOORS = {
         *("kept_groups", "infer", "entry", "specialised"),
     ),
     "meshc.analysis": (
-        *("symbols", "words", "meanings", "names", "faces", "workspace", "descriptions"),
+        *(
+            "symbols",
+            "words",
+            "meanings",
+            "name_table",
+            "names",
+            "faces",
+            "workspace",
+            "descriptions",
+        ),
         *("members", "hints", "mailboxes", "waiting", "supervision", "documented"),
     ),
     "meshc.lower": (
