@@ -1,7 +1,7 @@
 """Python's pdb in Mesh programs: it steps through their lines, and over the runtime.
 
 While somebody types, the process that has stopped is parked, and all others go on, provided that it has stopped where
-processes can be parked (`meshrt.process.parking`). A process in which a program fails is past that: there everything
+processes can be parked (`meshrt.process.scheduling.parking`). A process in which a program fails is past that: there everything
 stands still.
 """
 
@@ -15,12 +15,12 @@ from threading import current_thread
 from types import FrameType, FunctionType, TracebackType
 from typing import Any, Final
 
-from meshrt.aside import ASIDE
 from meshrt.library import PARKS, parks
-from meshrt.process.process import DIRECT
-from meshrt.process.scheduler import scheduler
-from meshrt.process.suspending import Suspending
+from meshrt.process.core.process import DIRECT
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.suspending import Suspending
 from meshrt.std.line_reader import STANDARD_INPUT, readable
+from meshrt.system.offload import ASIDE
 
 RUNTIME: Final = ("meshrt", "meshrt.*", "trio.*", "outcome.*", "greenlet.*", "_frozen_importlib*")
 """Modules in which nobody wants to stop."""
@@ -104,7 +104,7 @@ def await_turn() -> None:
     """Wait until no other process stands at a breakpoint: nobody stops meanwhile. To be called by a function of the
     library that says `parks=True`."""
     while scheduler.standing:
-        from meshrt.process.parking import parkable
+        from meshrt.process.scheduling.parking import parkable
 
         if parkable() is None:
             # If it waited here, so would the other one.
@@ -134,7 +134,7 @@ def _let_others_go_on() -> None:
         get_current_thread_id,
     )
 
-    from meshrt.process.parking import parkable
+    from meshrt.process.scheduling.parking import parkable
 
     process = parkable()
     if process is None or process.pending is not None:

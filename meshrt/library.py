@@ -18,13 +18,13 @@ database, names the plain function that does the same with `alone=`. A program t
 processes otherwise calls that, and needs no Trio for it.
 
 A plain function that may have to wait for the world outside, and parks the running process with
-its whole stack then (`meshrt.process.parking`), says `parks=True`. It calls no code of the program.
+its whole stack then (`meshrt.process.scheduling.parking`), says `parks=True`. It calls no code of the program.
 
 One of those that only looks at the world outside, or only takes its time, says `reads=True` besides: a
 guard may call it.
 
 A function that gives a value for all arguments, and does nothing else, may say `total=True`: loops that call it can
-take turns with others (`meshc.lower.refining.fusion`). One that is written out in emitted code need not, unless it
+take turns with others (`meshc.optimize.loop_fusion`). One that is written out in emitted code need not, unless it
 parks: then it is written out only so, and what it calls has to say `parks` itself.
 
 Parameters with a default are behind those that programs write. The compiler passes what bounds of the

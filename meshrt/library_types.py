@@ -82,7 +82,7 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
         ),
         LibraryType(
             "List",
-            ("meshrt.values.list.List",),
+            ("meshrt.values.collections.list.List",),
             ("T",),
             traits=_ORDERED | _JSON | {"Default", "Concat", "Iterable"},
             fixed=frozenset({"Eq", "Ord", "Display", "Iterable"}),
@@ -90,7 +90,7 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
         ),
         LibraryType(
             "Map",
-            ("meshrt.values.map.Map",),
+            ("meshrt.values.collections.map.Map",),
             ("K", "V"),
             traits=_BASIC | _JSON | {"Default", "Iterable"},
             fixed=frozenset({"Display", "Iterable"}),
@@ -98,7 +98,7 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
         ),
         LibraryType(
             "Set",
-            ("meshrt.values.set.Set",),
+            ("meshrt.values.collections.set.Set",),
             ("T",),
             traits=_BASIC | {"Default", "Iterable"},
             fixed=frozenset({"Display", "Iterable"}),
@@ -106,14 +106,14 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
         ),
         LibraryType(
             "Range",
-            ("meshrt.values.range.Range",),
+            ("meshrt.values.collections.range.Range",),
             traits=_BASIC | {"Iterable"},
             fixed=frozenset({"Iterable"}),
             is_receiver=True,
         ),
         LibraryType(
             "Queue",
-            ("meshrt.values.queue.Queue",),
+            ("meshrt.values.collections.queue.Queue",),
             ("T",),
             traits=_BASIC | {"Default"},
             is_receiver=True,
@@ -166,7 +166,13 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
             is_receiver=True,
         ),
         # An iterator is no datum: it changes when it is used.
-        LibraryType("Iter", ("meshrt.values.iter.Iter",), ("T",), traits=_CURSOR, is_receiver=True),
+        LibraryType(
+            "Iter",
+            ("meshrt.values.collections.iter.Iter",),
+            ("T",),
+            traits=_CURSOR,
+            is_receiver=True,
+        ),
         LibraryType(
             "Regex",
             ("meshrt.regex.pattern.Regex",),
@@ -195,7 +201,7 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
         ),
         LibraryType("DateTime", ("builtins.int",), traits=_ORDERED, is_scalar=True),
         LibraryType("Pid", ("meshrt.process.Pid",), ("M",), is_scalar=True, has_subclasses=True),
-        LibraryType("Request", ("meshrt.web.http.heads.Request",), unsendable="a request"),
+        LibraryType("Request", ("meshrt.web.http.request_parser.Request",), unsendable="a request"),
         LibraryType(
             "Response",
             ("meshrt.web.http.response.Response",),
@@ -203,7 +209,7 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
             unsendable="a response",
         ),
         LibraryType("Router", ("meshrt.web.http.routes.Router",), unsendable="a router"),
-        LibraryType("HttpResponse", ("meshrt.values.http_response.HttpResponse",)),
+        LibraryType("HttpResponse", ("meshrt.values.structs.http_response.HttpResponse",)),
         LibraryType(
             "SqliteConn",
             # The second is that of programs without processes.
@@ -220,9 +226,9 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
         LibraryType("Query", ("meshrt.sql.query.Query",), unsendable="a query"),
         LibraryType("Expr", ("meshrt.sql.expression.Expression",), unsendable="an SQL expression"),
         LibraryType("Changeset", ("meshrt.sql.changeset.Changeset",), unsendable="a changeset"),
-        LibraryType("BootstrapStatus", ("meshrt.values.bootstrap_status.BootstrapStatus",)),
+        LibraryType("BootstrapStatus", ("meshrt.values.structs.bootstrap_status.BootstrapStatus",)),
         *(
-            LibraryType(name, (f"meshrt.values.continuity.{name}",))
+            LibraryType(name, (f"meshrt.values.structs.continuity.{name}",))
             for name in (
                 *("ContinuityRecord", "ContinuityAuthorityStatus", "ContinuitySubmitDecision"),
             )

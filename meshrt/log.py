@@ -10,7 +10,7 @@ from typing import Final
 from meshrt.json.canonical import canonical
 from meshrt.json.encode import json_string
 from meshrt.json.parse import parse
-from meshrt.output import write_error
+from meshrt.system.stdio import write_error
 
 _LEVELS: Final = ("debug", "info", "warning", "error", "none")
 

@@ -92,7 +92,7 @@ def shared() -> Forks:
 
 def serve() -> None:
     """Read command lines from standard input; write the process id and the status of each."""
-    import meshrt.process.program  # noqa: F401
+    import meshrt.process.lifecycle  # noqa: F401
     from meshc.source import Source
     from meshc.syntax import parse
     from meshrt.std import load

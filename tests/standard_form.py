@@ -6,9 +6,9 @@ import re
 import sys
 from pathlib import Path
 
-from meshc.cli.fmt import Options, files_at, format_paths
-from meshc.formatting import formatted
+from meshc.cli.commands.fmt import Options, files_at, format_paths
 from meshc.source import Source
+from meshc.tools.formatter import formatted
 
 ROOT = Path(__file__).parents[1]
 

@@ -144,7 +144,7 @@ def test_a_built_program(start: Start, tmp_path: Path) -> None:
 def changed(module: str, name: str, value: object, file: Path) -> tuple[str, ...]:
     """The command that runs a program with another value of a constant of the runtime."""
     text = (
-        f"import sys, meshrt.cores.{module} as changed; changed.{name} = {value!r}; "
+        f"import sys, meshrt.multicore.{module} as changed; changed.{name} = {value!r}; "
         "from meshc.cli import main; sys.exit(main())"
     )
     return sys.executable, "-c", text, "run", str(file)

@@ -16,13 +16,13 @@ from parsimonious.grammar import Grammar
 
 from meshc.source import Source
 from meshc.syntax.builder.expressions import _LEVELS
-from meshc.syntax.depth import TREE_LIMIT, recursion_limit
+from meshc.syntax.error_collector import Problems
 from meshc.syntax.grammar import translate
-from meshc.syntax.kinds import CODE
 from meshc.syntax.layout import layout
 from meshc.syntax.lexer import scan
-from meshc.syntax.problems import Problems
-from meshc.syntax.testing_words import mark_test_words
+from meshc.syntax.nesting_limit import TREE_LIMIT, recursion_limit
+from meshc.syntax.soft_keywords import mark_test_words
+from meshc.syntax.token_kinds import CODE
 
 ROOT = Path(__file__).parents[1]
 PAGE = (ROOT / "docs" / "guide" / "grammar.md").read_text()

@@ -128,7 +128,7 @@ FLOORS = {
         "tail_calls",
     ),
     "meshc.manifest": ("places", "schema", "requirements", "lock", "graph", "installed"),
-    "meshc.formatting": (
+    "meshc.tools.formatter": (
         *("comments", "document", "printer", "spacing", "rules", "lists", "expressions"),
         *("blocks", "items", "checking", "file"),
     ),
@@ -137,7 +137,7 @@ FLOORS = {
         *("foreign", "declarations", "resolution", "expressions", "bodies", "changed_names"),
         *("kept_groups", "infer", "entry", "specialised"),
     ),
-    "meshc.analysis": (
+    "meshc.tools.ide": (
         *(
             "symbols",
             "words",
@@ -180,7 +180,7 @@ FLOORS = {
         *("record", "placement", "journal", "ledger", "requests", "working"),
         *("reports", "member", "routes", "startup", "questions"),
     ),
-    "meshrt.cores": (
+    "meshrt.multicore": (
         *("library", "marks", "travelling", "pool", "requests", "worker", "workers", "driver"),
         *("experience", "jobs", "mapping"),
     ),
@@ -313,23 +313,28 @@ def test_the_runtime_does_not_know_the_compiler() -> None:
 
 def test_the_compiler_uses_the_runtime_for_signatures_and_starting_only() -> None:
     allowed = (
-        *("meshrt", "meshrt.library", "meshrt.library_types", "meshrt.std", "meshrt.program"),
-        "meshrt.cores.library",  # what calls of the library do
+        *("meshrt", "meshrt.library", "meshrt.library_types", "meshrt.std", "meshrt.loader"),
+        "meshrt.multicore.portable_stdlib",  # what calls of the library do
         "meshrt.json.encode",  # texts of literals
         *("meshrt.regex.pattern", "meshrt.regex.syntax"),  # the check of literals
         *(
-            "meshrt.node.inquiry",
+            "meshrt.node.admin_client",
             "meshrt.node.wire.cookies",
-            "meshrt.node.wire.report",
+            "meshrt.node.wire.peer_log",
         ),  # meshc cluster
         *("meshrt.std.test", "meshrt.std.test_snapshots"),  # meshc test
         # fixtures of pytest
-        *("meshrt.process", "meshrt.python", "meshrt.python.calls", "meshrt.std.node"),
+        *("meshrt.process", "meshrt.python", "meshrt.python.inbound_calls", "meshrt.std.node"),
         "meshrt.sql.migrations",  # meshc migrate
         # meshc repl, whose inputs run here, and meshc run --pdb
-        *("meshrt.repl.evaluation", "meshrt.repl.inspecting", "meshrt.repl.remote"),
+        *("meshrt.repl.evaluation", "meshrt.repl.process_queries", "meshrt.repl.remote"),
         *("meshrt.repl.tracing", "meshrt.std.line_reader"),
-        *("meshrt.output", "meshrt.panics", "meshrt.process.scheduler", "meshrt.debugger"),
+        *(
+            "meshrt.system.stdio",
+            "meshrt.crash_report",
+            "meshrt.process.core.scheduler",
+            "meshrt.debugger",
+        ),
     )
     wrong = [
         f"{file.relative_to(ROOT)} imports {name}"
@@ -412,15 +417,18 @@ def loaded_by_warm_run(program: str, directory: Path) -> set[str]:
 
 def test_a_warm_start_of_a_plain_program_loads_next_to_nothing(tmp_path: Path) -> None:
     loaded = loaded_by_warm_run(PLAIN, tmp_path)
-    assert "meshrt.program" in loaded
+    assert "meshrt.loader" in loaded
     assert loaded & HEAVY == set()
     assert not any(
         name.startswith(("meshc.syntax", "meshc.types", "meshc.lower")) for name in loaded
     )
     assert not any(name.startswith(("meshrt.process", "meshrt.node")) for name in loaded)
-    assert "meshrt.values.map" in loaded
-    assert loaded & {"collections", "meshrt.values.queue", "meshrt.values.hashing"} == set()
-    assert "meshrt.values.computed_keys" not in loaded
+    assert "meshrt.values.collections.map" in loaded
+    assert (
+        loaded & {"collections", "meshrt.values.collections.queue", "meshrt.values.hashing"}
+        == set()
+    )
+    assert "meshrt.values.collections.custom_keys" not in loaded
 
 
 def test_a_warm_start_with_actors_loads_no_compiler_and_no_cluster(tmp_path: Path) -> None:

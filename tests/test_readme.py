@@ -26,7 +26,7 @@ from urllib.request import urlopen
 
 import pytest
 
-from meshc.cli.commands.run import add_options
+from meshc.cli.options.run import add_options
 from meshc.cli.parser import Parser
 from meshc.manifest.schema import read as read_manifest
 from tests.cluster.mesh_programs import Program, killing_programs, reserved_ports

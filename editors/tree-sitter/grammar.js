@@ -1,7 +1,7 @@
 // Mesh as editors need it: definitions, blocks, brackets, texts with what stands in them, and single words. What
 // an expression means is not looked at, so that a file that is being written keeps its shape.
 //
-// `words.json` is made from the tables of the lexer by meshc.grammars.treesitter.
+// `words.json` is made from the tables of the lexer by meshc.tools.highlighting.treesitter.
 const words = require("./words.json");
 
 const DEFINES = ["actor", "impl", "interface", "module", "service", "struct", "supervisor", "type"];

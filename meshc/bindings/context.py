@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 
 from meshc.bindings.names import Key, public_names
 from meshc.lower.core import ModuleContext
-from meshc.lower.python.exports import Key as OwnKey
+from meshc.lower.pyast.global_names import Key as OwnKey
 from meshc.modules.naming import python_name
 
 

@@ -4,7 +4,7 @@ declarations, the other way round."""
 from __future__ import annotations
 
 from meshc.lower.foreign.conversions import Conversions, bound
-from meshc.types.foreign.crossing import Crossing, Refusal
+from meshc.types.foreign.marshalling import Crossing, Refusal
 from meshc.types.terms.term import TCon, TFun, TVar, Type, children, free_variables, prune
 
 
@@ -22,14 +22,14 @@ class Exchange(Conversions):
     def to_python(self, type_: Type, value: str) -> str:
         """The Python value for a Mesh value, given as a text without effects."""
         if isinstance(prune(type_), TVar):
-            return f"{self.runtime('plain', 'meshrt.python.untyped')}({value})"
+            return f"{self.runtime('plain', 'meshrt.python.dynamic_convert')}({value})"
         return super().to_python(type_, value)
 
     def from_python(self, type_: Type, value: str) -> str:
         """The Mesh value for the Python value of a variable, checked."""
         type_ = prune(type_)
         if isinstance(type_, TVar):
-            return f"{self.runtime('owned', 'meshrt.python.untyped')}({value})"
+            return f"{self.runtime('owned', 'meshrt.python.dynamic_convert')}({value})"
         return (
             self._called(type_, value)
             if isinstance(type_, TFun)
@@ -42,7 +42,9 @@ class Exchange(Conversions):
         given = [self.argument(t, name) for t, name in zip(type_.params, names, strict=True)]
         result, function = self.f.names.claim("result"), self.f.names.claim("function")
         convert = f"lambda {result}: {self.result(type_.result, result)}"
-        module = "meshrt.python.calls" if self.is_apart else "meshrt.python.failure"
+        module = (
+            "meshrt.python.inbound_calls" if self.is_apart else "meshrt.python.exception_mapping"
+        )
         caller = self.runtime("in_process" if self.is_apart else "in_place", module)
         called = f"{caller}({', '.join([convert, function, *given])})"
         return bound(function, value, f"lambda {', '.join(names)}: {called}")
@@ -58,7 +60,7 @@ class Exchange(Conversions):
             aside = self.runtime("aside", "meshrt.python.thread")
             listed = "".join(f"{part}, " for part in given)
             return f"{aside}({checked}, lambda {', '.join(names)}: ({listed}), {convert})"
-        called = self.runtime("called", "meshrt.python.failure")
+        called = self.runtime("called", "meshrt.python.exception_mapping")
         made = f"{called}({', '.join([convert, function, *given])})"
         return bound(function, checked, f"lambda {', '.join(names)}: {made}")
 
@@ -74,15 +76,13 @@ class Exchange(Conversions):
             return self._apart(type_, self.to_python(type_, value))
         ok, error = (self._apart(part, self.to_python(part, f"{value}._0")) for part in type_.args)
         is_ok = f"{value}.__class__ is {self.f.runtime('meshrt.values', 'Ok')}"
-        return (
-            f"({ok} if {is_ok} else {self.runtime('rejected', 'meshrt.python.failure')}({error}))"
-        )
+        return f"({ok} if {is_ok} else {self.runtime('rejected', 'meshrt.python.exception_mapping')}({error}))"
 
     def _apart(self, type_: Type, value: str) -> str:
         """Threads share no collections, which have parts that change: structs may hold some."""
         if not (self.is_apart and _holds_own(type_)):
             return value
-        return f"{self.runtime('apart', 'meshrt.python.apart')}({value})"
+        return f"{self.runtime('apart', 'meshrt.python.thread_copy')}({value})"
 
 
 def _holds_own(type_: Type) -> bool:

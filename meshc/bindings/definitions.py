@@ -24,11 +24,11 @@ from textwrap import indent
 
 from meshc.bindings.context import Outside
 from meshc.bindings.conversions import refusal
-from meshc.bindings.hints import hint
+from meshc.bindings.function_builder import Parameters, Routine, named
 from meshc.bindings.names import public_name
-from meshc.bindings.routine import Parameters, Routine, named
+from meshc.bindings.type_hints import hint
 from meshc.effects import Unit
-from meshc.lower.python.names import slot_name
+from meshc.lower.pyast.names import slot_name
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.terms.print import show
 from meshc.types.terms.term import Scheme, TFun
@@ -198,7 +198,7 @@ class Definitions:
                 clauses = [clause.clause.params for clause in service.init]
                 parameters = named(clauses, type_.params)
                 routine = self._routine(own, parameters, first="cls", is_apart=True)
-                address = module.runtime("meshrt.python.address", "Address")
+                address = module.runtime("meshrt.python.pid_handle", "Address")
                 started = routine.in_process(address, called, routine.arguments())
                 body, result = f"return {routine.first}({started})", public
                 lines.append("@classmethod")

@@ -13,9 +13,9 @@ from meshc.build.pipeline import Analysis, analyse_program, program_of
 from meshc.build.program import Program
 from meshc.discovery import Inputs
 from meshc.effects import Unit, bound_to_processes
-from meshc.lower.python.exports import plan
-from meshc.lower.python.names import Globals, slot_name
-from meshc.lower.python.nodes import Python
+from meshc.lower.pyast.builder import Python
+from meshc.lower.pyast.global_names import plan
+from meshc.lower.pyast.names import Globals, slot_name
 from meshc.modules.naming import ENTRY, python_name
 from meshc.ranges.analysis import Ranges
 from meshc.syntax import tree
@@ -117,7 +117,7 @@ class _Module:
 
     def _start(self) -> ast.stmt:
         """What makes the program ready before anything of it is called."""
-        load = self.module.runtime("meshrt.python.packages", "load_program")
+        load = self.module.runtime("meshrt.python.name_lookup", "load_program")
         modules = [python_name(module.name) for module in self.analysis.modules]
         return ast.parse(f"{load}({modules!r})").body[0]
 

@@ -12,7 +12,7 @@ import builtins
 from collections import Counter
 from collections.abc import Iterable, Mapping
 
-from meshc.lower.python.names import Globals, slot_name
+from meshc.lower.pyast.names import Globals, slot_name
 from meshc.types.typed import TypedModule
 
 Key = tuple[str | int, ...]

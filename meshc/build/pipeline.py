@@ -6,7 +6,7 @@
 `compile_program` do the rest. A pass reports what it finds and goes on; the pipeline stops
 before a pass whose input would be broken.
 
-Meanwhile the recursion limit is high (`meshc.syntax.depth`) and the cyclic garbage collector is
+Meanwhile the recursion limit is high (`meshc.syntax.nesting_limit`) and the cyclic garbage collector is
 off: trees and parse nodes would make it walk the same live objects again and again.
 """
 
@@ -19,20 +19,20 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from types import CodeType
 
+from meshc.build.module_cache import Shared, needed_by_others
 from meshc.build.program import Program
-from meshc.build.shared import Shared, needed_by_others
 from meshc.diagnostics import render
 from meshc.diagnostics.diagnostic import Diagnostic, too_deep
 from meshc.discovery import Inputs, ProjectError
 from meshc.effects import Effects, analyse
 from meshc.lower import lower
-from meshc.lower.python.qualnames import titled
+from meshc.lower.pyast.qualnames import titled
 from meshc.modules import Project, load, resolve
 from meshc.modules.naming import python_name
 from meshc.modules.scope import ModuleScope
-from meshc.syntax.depth import ORIGINAL_LIMIT, TREE_LIMIT, deepest, recursion_limit
+from meshc.syntax.nesting_limit import ORIGINAL_LIMIT, TREE_LIMIT, deepest, recursion_limit
 from meshc.types import infer
-from meshc.types.entry import missing_main
+from meshc.types.main_check import missing_main
 from meshc.types.typed import TypedModule
 
 
@@ -164,7 +164,7 @@ def _infer_all(
 
 def _add_mistakes(project: Project, by_module: dict[str, list[Diagnostic]]) -> None:
     """Add the syntax errors of a project to what else is wrong with its modules."""
-    from meshc.syntax.mistakes.consequences import without_consequences
+    from meshc.syntax.recovery.cascading_errors import without_consequences
 
     for module in project.modules:
         path = module.source.path

@@ -18,7 +18,7 @@ def main(argv: list[str] | None = None) -> int:
     try:
         plain = _plain_run(arguments)
         if plain is not None:
-            from meshc.cli.run import run
+            from meshc.cli.commands.run import run
 
             return run(*plain)
         from meshc.cli.arguments import execute

@@ -1,4 +1,4 @@
-"""Command lines: the way to each command. What one takes stands in its module of `meshc.cli.commands`,
+"""Command lines: the way to each command. What one takes stands in its module of `meshc.cli.options`,
 which is loaded when it is named."""
 
 from __future__ import annotations
@@ -62,7 +62,7 @@ def execute(arguments: list[str]) -> int:
 
 def _command(name: str) -> tuple[Any, Parser]:
     """The module of a command, and its parser."""
-    command = import_module(f"meshc.cli.commands.{name}")
+    command = import_module(f"meshc.cli.options.{name}")
     parser = Parser(prog=f"meshc {name}", description=command.DESCRIPTION)
     command.add_options(parser)
     return command, parser
@@ -76,7 +76,7 @@ def _without_command(arguments: list[str]) -> int:
     )
     commands = parser.add_subparsers(metavar="COMMAND", required=True, parser_class=Parser)
     for name in COMMANDS:
-        commands.add_parser(name, help=import_module(f"meshc.cli.commands.{name}").HELP)
+        commands.add_parser(name, help=import_module(f"meshc.cli.options.{name}").HELP)
     topics = commands.add_parser("help", help="show the help of a command")
     topics.add_argument("topic", metavar="COMMAND", nargs="?")
     topic = parser.parse_args(arguments).topic

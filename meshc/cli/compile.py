@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshc.build.pipeline import CompilationFailed, compile_program, rendered
 from meshc.build.program import Program
-from meshc.cli.packages import manifest_warnings, missing_packages
+from meshc.cli.dependency_check import manifest_warnings, missing_packages
 from meshc.cli.report import Reporter
 from meshc.discovery import Inputs, ProjectError
 

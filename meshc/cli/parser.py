@@ -29,7 +29,7 @@ def add_diagnostics(parser: Parser) -> None:
 
 
 def add_cookie(parser: Parser) -> None:
-    """The options of a command that asks a running node; `meshc.cli.asking.cookie_of` reads them."""
+    """The options of a command that asks a running node; `meshc.cli.node_client.cookie_of` reads them."""
     cookie = parser.add_mutually_exclusive_group()
     cookie.add_argument(
         "--cookie", metavar="TEXT", help="the cluster's cookie (default: $MESH_CLUSTER_COOKIE)"

@@ -40,14 +40,14 @@ class Reporter:
             self._shown.add(text)
             _write(text + "\n")
             if self.annotates:
-                from meshc.cli.annotations import annotation_of
+                from meshc.cli.github_annotations import annotation_of
 
                 _write(annotation_of(diagnostic))
 
     def annotate(self, path: str, line: int, message: str) -> None:
         """Let GitHub show what is wrong at a line, which has been told otherwise; does nothing elsewhere."""
         if self.annotates:
-            from meshc.cli.annotations import annotation
+            from meshc.cli.github_annotations import annotation
 
             _write(annotation(path, line, message))
 

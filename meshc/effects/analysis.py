@@ -12,11 +12,11 @@ greenlet, so a colour is only ever a matter of speed.
 
 A handler of a service is *brief* if it cannot suspend, does not loop, and calls nothing that
 might, nor anything that may park its process, as printing may: then a caller may run it in its
-own turn (`meshrt.process.service`). What the library calls counts too: the program's own text
+own turn (`meshrt.process.behaviours.service`). What the library calls counts too: the program's own text
 form, say, of a value whose type is not known.
 
 A unit *travels* if all that it does is compute, or look at files, the time and chance: `Job` may have it
-done by another process of the operating system (`meshrt.cores`).
+done by another process of the operating system (`meshrt.multicore`).
 """
 
 from __future__ import annotations

@@ -27,8 +27,8 @@ from meshc.types.environment.refs import (
 )
 from meshc.types.terms.term import TCon, prune
 from meshc.types.typed import Service, TypedModule
-from meshrt.cores.library import can_travel
 from meshrt.library_types import LIBRARY_TYPES
+from meshrt.multicore.portable_stdlib import can_travel
 
 Unit = (
     tuple[str, str, int]

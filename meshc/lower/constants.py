@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.core import Lowerer
-from meshc.lower.python.names import mangle
+from meshc.lower.pyast.names import mangle
 
 
 def module_constant(f: Lowerer, key: str, wanted: str, value: ast.expr) -> ast.expr:

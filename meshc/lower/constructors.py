@@ -6,10 +6,10 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from meshc.lower.core import ModuleContext
-from meshc.lower.python.exports import Key
-from meshc.lower.python.names import slot_name
-from meshc.lower.python.nodes import Owner
-from meshc.lower.python.outcomes import ERR, OK, SOME
+from meshc.lower.pyast.builder import Owner
+from meshc.lower.pyast.global_names import Key
+from meshc.lower.pyast.names import slot_name
+from meshc.lower.pyast.option_result import ERR, OK, SOME
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.terms.term import TCon, Type
 from meshc.types.typed import TypedModule

@@ -21,12 +21,12 @@ from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 from meshc.effects import Effects, Unit
-from meshc.lower.python.exports import Exports, Key, plan
-from meshc.lower.python.expressions import all_names, is_stable
-from meshc.lower.python.names import Globals, Locals
-from meshc.lower.python.nodes import INSPECTING, KEY_IN, KEYED, KEYED_ENTRY, Python
-from meshc.lower.python.plain_types import is_plain_key
-from meshc.lower.python.rewriting import replace
+from meshc.lower.pyast.builder import INSPECTING, KEY_IN, KEYED, KEYED_ENTRY, Python
+from meshc.lower.pyast.global_names import Exports, Key, plan
+from meshc.lower.pyast.names import Globals, Locals
+from meshc.lower.pyast.native_types import is_plain_key
+from meshc.lower.pyast.queries import all_names, is_stable
+from meshc.lower.pyast.rewriting import replace
 from meshc.modules.naming import python_name
 from meshc.ranges.analysis import Ranges
 from meshc.ranges.intervals import Interval
@@ -70,7 +70,7 @@ class Local:
 
 class Cycle(NamedTuple):
     """Functions or actors of a module that call one another in tail position, and the Python name
-    of the loop that they become (`meshc.lower.loops.cycles`)."""
+    of the loop that they become (`meshc.lower.loops.mutual_recursion`)."""
 
     name: str
     members: dict[FunctionRef | ActorRef, str]
@@ -93,7 +93,7 @@ class ModuleContext:
         default_factory=dict
     )
     """What stands for calls of functions that only make a list of something: who goes through it may
-    go through that (`meshc.lower.library_bodies`)."""
+    go through that (`meshc.lower.stdlib_inliner`)."""
     value_types: dict[ast.expr, Type | None] = field(default_factory=dict)
     """The types of expressions that have been lowered."""
     positions: dict[ast.expr, Interval] = field(default_factory=dict)
@@ -110,7 +110,7 @@ class ModuleContext:
     """The emitted functions and lambdas of units that travel."""
     entries: dict[Span, int] = field(default_factory=dict)
     """In code that is to be measured, the line number that says that a block was entered
-    (`meshc.syntax.branches`)."""
+    (`meshc.syntax.coverage_branches`)."""
     inlining: bool = True
     """Whether functions that the library would call stand in loops of the module's own."""
 
@@ -186,7 +186,7 @@ Ending = tuple[str, str]
 """The function of the runtime, by its module and name, that ends what is run with what a `?` has found:
 where nobody gets a result, the report has the line of the `?`."""
 
-PROCESS_ENDING: Ending = ("meshrt.panics", "end_process")
+PROCESS_ENDING: Ending = ("meshrt.crash_report", "end_process")
 TEST_ENDING: Ending = ("meshrt.std.test", "end_test")
 
 
@@ -195,7 +195,7 @@ class Tail:
     """The function whose self tail calls are jumps: who is called, and its parameters.
     `observed` says that other code reads them at any time (a `terminate` clause). `plain_tables` are the
     maps and sets among them whose keys are plain, each with the name of its type, and `structs` those that
-    are such. `front` is the variable for what it puts before its own result (`meshc.lower.loops.fronts`)."""
+    are such. `front` is the variable for what it puts before its own result (`meshc.lower.loops.tail_modulo_cons`)."""
 
     ref: FunctionRef | ActorRef | tree.FunctionDef
     params: list[str]
@@ -423,7 +423,7 @@ class Lowerer:
 
     def adopted(self, items: ast.expr) -> ast.expr:
         """The Mesh list that takes a Python list over."""
-        cls = self.py.name(self.runtime("meshrt.values.list", "List"))
+        cls = self.py.name(self.runtime("meshrt.values.collections.list", "List"))
         return self.py.method(cls, "adopt", [items])
 
     def process(self) -> ast.expr:

@@ -6,11 +6,11 @@ import ast
 
 from meshc.effects import Effects
 from meshc.lower.core import DISCARD, Cycle, Lowerer, ModuleContext, Statements
-from meshc.lower.definitions.bare_results import return_bare
 from meshc.lower.definitions.services import service
 from meshc.lower.definitions.supervisors import supervisor
 from meshc.lower.definitions.types import struct, sum_type
-from meshc.lower.dictionaries.methods_by_class import methods_table
+from meshc.lower.dictionaries.dispatch_tables import claim_tables, impls
+from meshc.lower.dictionaries.dynamic_dispatch import methods_table
 from meshc.lower.dictionaries.references import (
     library_name,
     only_function,
@@ -19,30 +19,30 @@ from meshc.lower.dictionaries.references import (
     table,
     target,
 )
-from meshc.lower.dictionaries.tables import claim_tables, impls
 from meshc.lower.expressions.blocks import let
-from meshc.lower.expressions.entries import entry_of, wire_name
 from meshc.lower.expressions.functions import actor, function
+from meshc.lower.expressions.remote_entry_points import entry_of, wire_name
 from meshc.lower.json.decoders import derived_functions
-from meshc.lower.loops.cycles import cycle_name, cycles, joined
-from meshc.lower.ownership.in_place import change_in_place
-from meshc.lower.python.aliases import merge_aliases
-from meshc.lower.python.exports import bound_names, plan
-from meshc.lower.python.expressions import loaded_names
-from meshc.lower.python.names import Locals
-from meshc.lower.python.nodes import Python
-from meshc.lower.python.walking import parts_of, walk
-from meshc.lower.refining.buffers import slice_buffers
-from meshc.lower.refining.direct_items import ask_directly
-from meshc.lower.refining.floods import append_to_mailboxes
-from meshc.lower.refining.fusion import fuse_loops
-from meshc.lower.refining.long_texts import cut_in_passing
-from meshc.lower.refining.unfolding import unfold_comprehensions
-from meshc.lower.unboxing.writer import unbox
+from meshc.lower.loops.mutual_recursion import cycle_name, cycles, joined
+from meshc.lower.pyast.builder import Python
+from meshc.lower.pyast.global_names import bound_names, plan
+from meshc.lower.pyast.names import Locals
+from meshc.lower.pyast.queries import loaded_names
+from meshc.lower.pyast.walking import parts_of, walk
 from meshc.modules.naming import python_name
+from meshc.optimize.copy_propagation import merge_aliases
+from meshc.optimize.inline_comprehensions import unfold_comprehensions
+from meshc.optimize.inline_indexing import ask_directly
+from meshc.optimize.inline_send import append_to_mailboxes
+from meshc.optimize.lazy_split import cut_in_passing
+from meshc.optimize.loop_fusion import fuse_loops
+from meshc.optimize.ownership.rewrite import change_in_place
+from meshc.optimize.slice_iteration import slice_buffers
+from meshc.optimize.unboxing.rewrite import unbox
+from meshc.optimize.unwrap_results import return_bare
 from meshc.ranges.analysis import ranges
 from meshc.syntax import tree
-from meshc.syntax.branches import entries
+from meshc.syntax.coverage_branches import entries
 from meshc.types.environment.refs import (
     ActorRef,
     ClientRef,
@@ -56,7 +56,7 @@ from meshc.types.environment.refs import (
     TraitRef,
     VariantRef,
 )
-from meshc.types.specialised import specialised
+from meshc.types.specialize import specialised
 from meshc.types.terms.print import show_result, show_signature
 from meshc.types.typed import TypedModule
 
@@ -65,7 +65,7 @@ __all__ = ["lower"]
 
 def lower(typed: TypedModule, effects: Effects, *, measured: bool = False) -> ast.Module:
     """Lower a typed module to a Python module, ready for `compile()`. If it is to be `measured`, its line table
-    tells of each branch (`meshc.syntax.branches`).
+    tells of each branch (`meshc.syntax.coverage_branches`).
 
     Raises RecursionError for code nested beyond the interpreter's limit.
     """
@@ -379,7 +379,7 @@ def _declared_works(module: ModuleContext) -> list[ast.stmt]:
         [py.tuple_([py.constant(arity), py.constant(count)]) for arity, count in works.values()],
         **py.place,
     )
-    declare = module.runtime("meshrt.process.declared_work", "declare_works")
+    declare = module.runtime("meshrt.process.cluster_functions", "declare_works")
     names = py.tuple_([py.constant(name) for name in routes])
     return [py.expression(py.call(declare, [table, names]))]
 

@@ -15,7 +15,7 @@ from meshc.source import Source, Span
 
 if TYPE_CHECKING:
     from meshc.diagnostics.diagnostic import Diagnostic
-    from meshc.manifest.places import Path
+    from meshc.manifest.toml_spans import Path
 
 PACKAGE = ("name", "version", "description", "authors", "license", "entrypoint")
 SECTIONS = ("package", "dependencies", "python", "tool")
@@ -114,7 +114,7 @@ def _diagnostic(text: Source, span: Span, message: str, label: str, *helps: str)
 
 def _place(text: Source, path: Path, *, value: bool) -> Span | None:
     """The place of a key or its value, or of the table that it would be in."""
-    from meshc.manifest.places import places
+    from meshc.manifest.toml_spans import places
 
     known = places(text.text)
     place = known.get(path)

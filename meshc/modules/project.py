@@ -8,12 +8,12 @@ from os import PathLike, fspath
 
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.discovery import MAIN, MANIFEST, InputFile, Inputs, ProjectError, discover
+from meshc.modules.desugar_tests import rewrite_tests
 from meshc.modules.lifting import lift_definitions
 from meshc.modules.naming import ENTRY, module_name
-from meshc.modules.testing import rewrite_tests
 from meshc.source import Source, SourceError, decode_source
 from meshc.syntax import parse
-from meshc.syntax.kept_items import KeptItems
+from meshc.syntax.item_cache import KeptItems
 from meshc.syntax.tree import Import, Module
 
 

@@ -14,13 +14,13 @@ from dataclasses import dataclass
 
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.diagnostics.suggest import meant, suggest
+from meshc.modules.desugar_tests import TEST_NAMES
 from meshc.modules.exports import Exports, exports_of, library_modules
 from meshc.modules.project import Project, ProjectModule
 from meshc.modules.scope import ModuleScope
-from meshc.modules.testing import TEST_NAMES
 from meshc.source import Source
 from meshc.syntax import tree
-from meshc.syntax.testing_words import is_test_file
+from meshc.syntax.soft_keywords import is_test_file
 
 
 @dataclass(frozen=True, slots=True)

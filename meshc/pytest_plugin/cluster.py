@@ -10,7 +10,7 @@ from collections.abc import Callable, Generator
 from typing import Any
 
 from meshrt.process import Process, Suspending
-from meshrt.python.calls import in_process
+from meshrt.python.inbound_calls import in_process
 from meshrt.std import node
 
 # Seconds that a node has to come up or to leave.
@@ -31,7 +31,7 @@ class Cluster:
     def start(self, project: str | os.PathLike[str], count: int = 1) -> list[str]:
         """Start nodes that can do what is in a project, whose `main` they do not run, and connect with them:
         their names. Raises RuntimeError if one does not come up; it has said why on standard error."""
-        command = [sys.executable, "-m", "meshc.pytest_plugin.member", os.fspath(project)]
+        command = [sys.executable, "-m", "meshc.pytest_plugin.node_main", os.fspath(project)]
         first = len(self._members) + 1
         started = [
             subprocess.Popen(

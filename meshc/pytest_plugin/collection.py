@@ -23,7 +23,7 @@ from meshc.cli.testing.runner import Options, Runner
 from meshc.cli.testing.targets import project_modules, select
 from meshc.diagnostics import render
 from meshc.discovery import ProjectError
-from meshc.modules.testing import listed_tests
+from meshc.modules.desugar_tests import listed_tests
 from meshc.source import Source
 from meshc.syntax import parse
 

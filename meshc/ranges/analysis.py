@@ -11,8 +11,8 @@ others pass and once with what it passes itself, so that even of `pub fn fib(n)`
 that inner calls get no negative number.
 
 The module is cut into *units*, bodies of code that are run one by one
-(`meshc.ranges.rules`). What they tell each other are the intervals of *unknowns*:
-parameters and results. `meshc.ranges.unknowns` solves their equations, and knows how to
+(`meshc.ranges.transfer`). What they tell each other are the intervals of *unknowns*:
+parameters and results. `meshc.ranges.equations` solves their equations, and knows how to
 bound counters and sums, for which intervals alone can say nothing. A unit is run again when
 an interval that it has read has changed.
 """
@@ -23,10 +23,10 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 
 from meshc.ranges.calls import Key, Notes, applied_function, callee_of
+from meshc.ranges.domain import ANYTHING, Known, Value, contents
+from meshc.ranges.equations import Unknowns
 from meshc.ranges.intervals import FULL, Interval
-from meshc.ranges.rules import Walk
-from meshc.ranges.unknowns import Unknowns
-from meshc.ranges.values import ANYTHING, Known, Value, contents
+from meshc.ranges.transfer import Walk
 from meshc.syntax import tree
 from meshc.syntax.walk import children
 from meshc.types.declarations.declarations import pattern_names

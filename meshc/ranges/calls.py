@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from meshc.ranges.conditions import Conditions, Env, map_known
+from meshc.ranges.domain import ANYTHING, NOTHING, Known, Value, contents, join, refined
+from meshc.ranges.equations import ELEMENTS, EVENTS
 from meshc.ranges.intervals import FULL, SIZE, Interval
-from meshc.ranges.library import INDEXED, PARTS, RESULTS, SOURCES, TAKES, or_zero
-from meshc.ranges.unknowns import ELEMENTS, EVENTS
-from meshc.ranges.values import ANYTHING, NOTHING, Known, Value, contents, join, refined
+from meshc.ranges.stdlib_summaries import INDEXED, PARTS, RESULTS, SOURCES, TAKES, or_zero
 from meshc.syntax import tree
 from meshc.types.environment.refs import LibraryRef, MethodRef, Ref, VariantRef
 from meshc.types.typed import TypedModule

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
+from meshc.ranges.domain import Known, Value, contents, refined
 from meshc.ranges.intervals import Interval, compared
-from meshc.ranges.values import Known, Value, contents, refined
 from meshc.syntax import tree
 from meshc.syntax.walk import children
 from meshc.types.terms.term import TCon, TTuple, Type

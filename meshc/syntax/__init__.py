@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from meshc.diagnostics.diagnostic import Diagnostic
     from meshc.source import Source
-    from meshc.syntax.kept_items import KeptItems
+    from meshc.syntax.item_cache import KeptItems
     from meshc.syntax.tree import Module
 
 __all__ = ["parse"]

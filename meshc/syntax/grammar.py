@@ -27,8 +27,8 @@ from functools import cache
 from typing import Any
 from zlib import crc32
 
-from meshc.syntax import engine
-from meshc.syntax.kinds import CODE, regex_class
+from meshc.syntax import peg_engine as engine
+from meshc.syntax.token_kinds import CODE, regex_class
 
 _DIRECTORY = os.path.dirname(os.path.abspath(__file__))
 # Whoever installs the package may be the first to use it, and not the only one.

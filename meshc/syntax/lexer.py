@@ -15,8 +15,8 @@ from __future__ import annotations
 import re
 from typing import NamedTuple
 
-from meshc.syntax.kinds import CODE, FIELDS, KEYWORDS, NAMES_AFTER_DOT, OPERATORS
-from meshc.syntax.problems import Problems
+from meshc.syntax.error_collector import Problems
+from meshc.syntax.token_kinds import CODE, FIELDS, KEYWORDS, NAMES_AFTER_DOT, OPERATORS
 
 # Strings and interpolations inside one another; also the limit of the layout pass.
 NESTING_LIMIT = 200

@@ -17,14 +17,14 @@ from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.source import Source
 from meshc.syntax import grammar
 from meshc.syntax.builder.items import TreeBuilder
-from meshc.syntax.depth import TREE_LIMIT, recursion_limit
+from meshc.syntax.delimiter_stack import Recovery, Tokens
 from meshc.syntax.doc_comments import module_doc
-from meshc.syntax.kept_items import KeptItems, item_key
+from meshc.syntax.error_collector import Problems, unread
+from meshc.syntax.item_cache import KeptItems, item_key
 from meshc.syntax.layout import TooDeep, layout
 from meshc.syntax.lexer import scan
-from meshc.syntax.problems import Problems, unread
-from meshc.syntax.structure import Recovery, Tokens
-from meshc.syntax.testing_words import mark_test_words
+from meshc.syntax.nesting_limit import TREE_LIMIT, recursion_limit
+from meshc.syntax.soft_keywords import mark_test_words
 from meshc.syntax.tree import Module, Span
 
 
@@ -62,7 +62,7 @@ def parse_source(source: Source, kept: KeptItems | None = None) -> tuple[Module,
         tokens, structure = _laid_out(source, problems, kept)
         parsed = _parse_valid(source, tokens, problems, kept=kept)
         if parsed is None or problems.found:
-            from meshc.syntax.mistakes.recovery import parse_broken
+            from meshc.syntax.recovery.reparse import parse_broken
 
             return parse_broken(source, structure, kept)
     except TooDeep:

@@ -6,7 +6,7 @@ from datetime import UTC, datetime, timedelta
 from zoneinfo import ZoneInfo, available_timezones
 
 from meshrt.calendar.civil import DAY, days_from_civil
-from meshrt.calendar.moment import Moment
+from meshrt.calendar.local_time import Moment
 
 __mesh_preemptible__ = True
 

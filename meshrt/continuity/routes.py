@@ -9,16 +9,16 @@ from collections.abc import Callable, Generator
 from itertools import count as numbers
 from typing import TYPE_CHECKING, Any, Final
 
-from meshrt.continuity.member import Member, current_member
+from meshrt.continuity.driver import Member, current_member
+from meshrt.continuity.http_codec import named, request_to_wire, response_of
 from meshrt.continuity.record import COMPLETED
-from meshrt.continuity.requests import named, request_to_wire, response_of
-from meshrt.process.suspending import Suspending, call
-from meshrt.values.interruption import transparent
+from meshrt.process.core.suspending import Suspending, call
+from meshrt.values.preemption_marks import transparent
 from meshrt.web.http.response import Response
 
 if TYPE_CHECKING:
-    from meshrt.process.process import Process
-    from meshrt.web.http.heads import Request
+    from meshrt.process.core.process import Process
+    from meshrt.web.http.request_parser import Request
 
 _numbers: Final = numbers(1)
 

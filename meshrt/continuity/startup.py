@@ -11,14 +11,14 @@ import os
 from collections.abc import Generator
 from typing import Any, Final
 
-from meshrt.continuity.ledger import ALWAYS
-from meshrt.continuity.member import Member
+from meshrt.continuity.driver import Member
+from meshrt.continuity.state_machine import ALWAYS
 from meshrt.node.api import program_node
 from meshrt.node.bootstrap import discovery_interval
-from meshrt.process.declared_work import DECLARED
-from meshrt.process.process import Process
-from meshrt.process.scheduler import scheduler
-from meshrt.process.spawning import spawn
+from meshrt.process.cluster_functions import DECLARED
+from meshrt.process.core.process import Process
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import spawn
 from meshrt.values import Atom
 
 _LISTENING: Final = Atom("listening")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from meshrt.json.encode import json_array, json_float, json_string
-from meshrt.json.reader import Numeral
+from meshrt.json.strict_parser import Numeral
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from meshrt.json.decode import JsonMismatch, read_with
 from meshrt.json.parse import parse_numerals
-from meshrt.json.reader import Numeral
+from meshrt.json.strict_parser import Numeral
 from meshrt.values import float_text
 from meshrt.values.decimal import Decimal, decimal_of
 

@@ -14,7 +14,7 @@ from __future__ import annotations
 from meshrt.json.canonical import canonical
 from meshrt.json.encode import json_string
 from meshrt.json.parse import parse
-from meshrt.json.reader import JsonSyntaxError, Numeral
+from meshrt.json.strict_parser import JsonSyntaxError, Numeral
 from meshrt.values import INT_MAX, INT_MIN, NONE, Err, List, Map, Ok, Panic, Some, Variant, truncate
 
 TYPE_CHECKING = False

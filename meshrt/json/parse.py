@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from itertools import accumulate
 
-from meshrt.json.reader import DEEPEST, Numeral, Reader, number_of
+from meshrt.json.strict_parser import DEEPEST, Numeral, Reader, number_of
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

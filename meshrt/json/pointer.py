@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from meshrt.json.decode import JsonMismatch, read_document
-from meshrt.json.reader import JsonSyntaxError
+from meshrt.json.strict_parser import JsonSyntaxError
 from meshrt.values import NONE, Panic, Some, Variant
 
 TYPE_CHECKING = False

@@ -15,18 +15,18 @@ import trio
 
 from meshrt.node.bootstrap import BadEnvironment, plan
 from meshrt.node.driver import ALREADY_STARTED, CANNOT_BIND, STARTED, Node
-from meshrt.node.remote import pid_to_triple
+from meshrt.node.remote_pid import pid_to_triple
 from meshrt.node.state.calls import TIMEOUT
 from meshrt.node.state.name_table import is_global_name
 from meshrt.node.state.session import CONNECTED, REFUSED
 from meshrt.node.wire import names
 from meshrt.node.wire.messages import CallReply, PidTriple
-from meshrt.process.pid import Pid
-from meshrt.process.process import NULL_PID, Process, current
-from meshrt.process.scheduler import scheduler
-from meshrt.process.spawning import spawn as spawn_here
+from meshrt.process.core.pid import Pid
+from meshrt.process.core.process import NULL_PID, Process, current
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import spawn as spawn_here
 from meshrt.values import Err, Ok
-from meshrt.values.bootstrap_status import BootstrapStatus
+from meshrt.values.structs.bootstrap_status import BootstrapStatus
 
 IntLater = Generator[Any, Any, int]
 

@@ -21,26 +21,26 @@ from typing import TYPE_CHECKING, Any
 
 import trio
 
-from meshrt.node.finding import finder_from, outcome_of
-from meshrt.node.operators import ToolDesk
-from meshrt.node.performing import refuse_call, serve, start_call, start_process
+from meshrt.node.admin_server import ToolDesk
+from meshrt.node.discovery_task import finder_from, outcome_of
+from meshrt.node.pending_requests import Requests
 from meshrt.node.receiving import receive
-from meshrt.node.remote import (
+from meshrt.node.remote_pid import (
     pid_to_triple,
     reason_from_wire,
     reason_to_wire,
     triple_to_pid,
 )
-from meshrt.node.requests import Requests
+from meshrt.node.rpc_server import refuse_call, serve, start_call, start_process
 from meshrt.node.sending import Sender, why_unsendable
 from meshrt.node.state import effects as do
 from meshrt.node.state.cluster import Cluster
 from meshrt.node.state.settings import Settings
 from meshrt.node.wire import names
 from meshrt.node.wire.messages import Call, CallReply, Message, PidTriple, Request, Spawn
-from meshrt.node.wire.report import Reporter
-from meshrt.process.process import PROCESSES, Process, local
-from meshrt.process.scheduler import scheduler
+from meshrt.node.wire.peer_log import Reporter
+from meshrt.process.core.process import PROCESSES, Process, local
+from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Atom
 
 if TYPE_CHECKING:
@@ -49,9 +49,9 @@ if TYPE_CHECKING:
     from meshrt.node.wire.connection import Connection, PeerInfo
     from meshrt.node.wire.dialling import DialFailed, Listener, Wire
     from meshrt.node.wire.handshake import Refusal
-    from meshrt.node.wire.own_certificate import Credentials
+    from meshrt.node.wire.self_signed import Credentials
     from meshrt.node.wire.transport import TlsConnection
-    from meshrt.process.pid import Pid
+    from meshrt.process.core.pid import Pid
 
 STARTED, ALREADY_STARTED, CANNOT_BIND, BAD_NAME = 0, -1, -2, -3
 """What `Node.start` returns."""
@@ -279,14 +279,14 @@ class Node:
     def _decide(self, peer: PeerInfo) -> tuple[Refusal, str] | None:
         if peer.is_tool:
             return None
-        from meshrt.node.refusals import refusal_of
+        from meshrt.node.handshake_errors import refusal_of
 
         return refusal_of(self.cluster.admit(peer.name, peer.creation), self.cluster.name)
 
     def _confirm(self, peer: PeerInfo) -> tuple[Refusal, str] | None:
         if peer.is_tool:
             return None
-        from meshrt.node.refusals import refusal_of
+        from meshrt.node.handshake_errors import refusal_of
 
         decision = self.cluster.confirm(peer.name, peer.creation, self.now)
         self.flush()
@@ -430,8 +430,8 @@ class Node:
 
 def _make_credentials() -> tuple[Credentials, ssl.SSLContext]:
     """The certificate of this node, and its settings for dialling. Raises ValueError."""
-    from meshrt.node.wire.own_certificate import client_context, make_credentials
-    from meshrt.node.wire.signed_certificates import authority_from
+    from meshrt.node.wire.ca_certificates import authority_from
+    from meshrt.node.wire.self_signed import client_context, make_credentials
 
     authority = authority_from(os.environ)
     if authority is None:

@@ -15,14 +15,14 @@ from time import monotonic
 from typing import TYPE_CHECKING, Any, Protocol
 
 from meshrt.node.wire.messages import MAX_MESSAGE, Message, Request, Send, TooLarge
-from meshrt.process.process import Process
-from meshrt.process.scheduler import scheduler
+from meshrt.process.core.process import Process
+from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Panic
 
 if TYPE_CHECKING:
     import trio
 
-    from meshrt.node.remote import RemotePid
+    from meshrt.node.remote_pid import RemotePid
     from meshrt.node.state.cluster import Cluster
     from meshrt.node.wire.connection import Connection
 

@@ -30,18 +30,18 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from meshrt.process.pid import Pid
-from meshrt.process.process import (
+from meshrt.process.core.pid import Pid
+from meshrt.process.core.process import (
     NULL_PID,
     PROCESSES,
     Process,
     current,
     local,
 )
-from meshrt.process.reason import ExitSignal, Reason
-from meshrt.process.receiver import TIMEOUT
-from meshrt.process.scheduler import scheduler
-from meshrt.process.spawning import (
+from meshrt.process.core.reason import ExitSignal, Reason
+from meshrt.process.core.receiver import TIMEOUT
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import (
     FUNCTIONS,
     register_functions,
     spawn,
@@ -50,7 +50,7 @@ from meshrt.process.spawning import (
     spawn_value_link,
     terminating,
 )
-from meshrt.process.suspending import Suspending
+from meshrt.process.core.suspending import Suspending
 
 __all__ = [
     "FUNCTIONS",
@@ -78,7 +78,7 @@ __all__ = [
 def run(main: Callable[..., Any], *, halt: bool = False) -> int:
     """Run `main(process)` as process 1, and all that it starts: the exit status.
 
-    See `meshrt.process.program.run`."""
-    from meshrt.process import program
+    See `meshrt.process.lifecycle.run`."""
+    from meshrt.process import lifecycle as program
 
     return program.run(main, halt=halt)

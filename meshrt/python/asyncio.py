@@ -13,7 +13,7 @@ import trio
 from outcome import Error, Outcome, Value, capture
 from trio.lowlevel import Abort, current_task, current_trio_token, reschedule, wait_task_rescheduled
 
-from meshrt.process.process import Process
+from meshrt.process.core.process import Process
 from meshrt.python.errors import carried
 
 # Seconds that a task has to clean up after its process was told to end; then nobody waits for it any more.

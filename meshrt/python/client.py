@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from meshrt.process.pid import Pid
-from meshrt.python.address import Address, to_pid
+from meshrt.process.core.pid import Pid
+from meshrt.python.pid_handle import Address, to_pid
 
 
 class Client:

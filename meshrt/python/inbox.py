@@ -13,17 +13,17 @@ from typing import Any
 
 import trio
 
-from meshrt.process.pid import Pid
-from meshrt.process.process import Process
-from meshrt.process.reason import KILLED
-from meshrt.process.scheduler import scheduler
-from meshrt.process.spawning import spawn
-from meshrt.python.address import Address
-from meshrt.python.calls import awaited, in_process
-from meshrt.python.failure import panic_of
-from meshrt.python.host import not_in_their_thread
+from meshrt.process.core.pid import Pid
+from meshrt.process.core.process import Process
+from meshrt.process.core.reason import KILLED
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import spawn
+from meshrt.python.dynamic_convert import plain
+from meshrt.python.embedding import not_in_their_thread
+from meshrt.python.exception_mapping import panic_of
+from meshrt.python.inbound_calls import awaited, in_process
+from meshrt.python.pid_handle import Address
 from meshrt.python.trio import by_trio
-from meshrt.python.untyped import plain
 
 
 class Inbox:

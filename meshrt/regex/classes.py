@@ -8,7 +8,7 @@ asked once for each set, so that both halves agree.
 
 from __future__ import annotations
 
-from meshrt.regex.engine import EngineError, compile_pattern, search
+from meshrt.regex.re2_binding import EngineError, compile_pattern, search
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from meshrt.aside import ASIDE
 from meshrt.library import parks
 from meshrt.regex.emit import TooLarge, emit, numbering
-from meshrt.regex.engine import EngineError, compile_pattern, search
+from meshrt.regex.re2_binding import EngineError, compile_pattern, search
+from meshrt.regex.size_estimate import weigh
 from meshrt.regex.syntax import parse
 from meshrt.regex.template import read_template
-from meshrt.regex.weight import weigh
+from meshrt.system.offload import ASIDE
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -16,10 +16,10 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
     from typing import Any, TypeVar
 
-    from meshrt.regex.engine import Compiled, Span
-    from meshrt.regex.lines import Simple
-    from meshrt.regex.machine import Machine
     from meshrt.regex.nodes import Pattern
+    from meshrt.regex.pike_vm import Machine
+    from meshrt.regex.re2_binding import Compiled, Span
+    from meshrt.regex.re_fast_path import Simple
 
     T = TypeVar("T")
 
@@ -105,7 +105,7 @@ class Regex:
         before = self._uses
         self._uses += 1 + len(text) // _LINE
         if before < _OFTEN <= self._uses and len(self.source) <= _SHORT:
-            from meshrt.regex.lines import for_lines
+            from meshrt.regex.re_fast_path import for_lines
 
             if simple := for_lines(self._compiled().pattern):
                 self._simple, self._for_lines, self._longest_line = (
@@ -279,7 +279,7 @@ class _Forms:
 
     def machine(self) -> Machine:
         if self._machine is None:
-            from meshrt.regex.machine import Machine
+            from meshrt.regex.pike_vm import Machine
 
             self._machine = Machine(self.pattern)
         return self._machine

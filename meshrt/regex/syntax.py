@@ -6,7 +6,7 @@ The messages are those of Rust's regex-syntax, where it has one.
 from __future__ import annotations
 
 from meshrt.regex import classes
-from meshrt.regex.brackets import read_class
+from meshrt.regex.class_parser import read_class
 from meshrt.regex.classes import CharSet, single
 from meshrt.regex.nodes import Alternate, Assertion, Chars, Concat, Group, Node, Pattern, Repeat
 from meshrt.regex.reader import Flags, PatternReader, RegexSyntaxError

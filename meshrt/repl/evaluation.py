@@ -15,14 +15,14 @@ from dataclasses import dataclass, field
 from types import CodeType
 from typing import Any, Final, Literal
 
-from meshrt.output import write_error
-from meshrt.panics import report
-from meshrt.process.process import Process
-from meshrt.process.reason import ExitSignal, Reason
-from meshrt.process.scheduler import scheduler
-from meshrt.repl.modules import Modules, initialise
-from meshrt.repl.shown import shown
-from meshrt.values.interruption import transparent
+from meshrt.crash_report import report
+from meshrt.process.core.process import Process
+from meshrt.process.core.reason import ExitSignal, Reason
+from meshrt.process.core.scheduler import scheduler
+from meshrt.repl.hot_reload import Modules, initialise
+from meshrt.repl.pretty import shown
+from meshrt.system.stdio import write_error
+from meshrt.values.preemption_marks import transparent
 
 STOPPED: Final = Reason("custom", "stopped")
 """The reason for which an input ends at Ctrl-C."""

@@ -1,7 +1,7 @@
 """Sessions of other computers on this node: `meshc repl --node`.
 
 Only a node that was started with `MESH_REPL=allow` has them. Who asks has proved the cookie, like every tool
-(`meshrt.node.operators`); each question comes on a connection of its own. What the session's process
+(`meshrt.node.admin_server`); each question comes on a connection of its own. What the session's process
 prints goes back with the answer, and every input is a line on this node's standard error.
 """
 
@@ -15,17 +15,17 @@ from typing import TYPE_CHECKING, Any, Final
 
 import trio
 
-from meshrt.node import operators
-from meshrt.output import ERROR, OUTPUT, write_error
-from meshrt.process.scheduler import scheduler
-from meshrt.process.spawning import spawn
+from meshrt.node import admin_server as operators
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import spawn
 from meshrt.repl.evaluation import Evaluator, Job, Outcome
-from meshrt.repl.inspecting import answer
-from meshrt.repl.records import messages
+from meshrt.repl.process_queries import answer
+from meshrt.repl.recent_messages import messages
 from meshrt.repl.tracing import Tracer
+from meshrt.system.stdio import ERROR, OUTPUT, write_error
 
 if TYPE_CHECKING:
-    from meshrt.output import Writer
+    from meshrt.system.stdio import Writer
 
 ALLOWED: Final = "MESH_REPL"
 """The variable that must be `allow` for a node to have sessions."""

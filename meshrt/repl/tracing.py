@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from meshrt.process.process import Process
-from meshrt.process.records import leave, listen
-from meshrt.process.service import Request
-from meshrt.repl.shown import shown
+from meshrt.process.behaviours.service import Request
+from meshrt.process.core.process import Process
+from meshrt.process.observe.message_trace import leave, listen
+from meshrt.repl.pretty import shown
 from meshrt.values.panic import Panic
 
 

@@ -10,7 +10,7 @@ import socket
 from time import monotonic
 from typing import TYPE_CHECKING, Any, ClassVar, Final
 
-from meshrt.sockets.hub import BROKEN, NEVER, READ, WRITE, Hub
+from meshrt.sockets.reactor import BROKEN, NEVER, READ, WRITE, Hub
 
 if TYPE_CHECKING:
     from collections.abc import Callable

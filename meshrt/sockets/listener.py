@@ -10,10 +10,10 @@ from functools import partial
 from time import monotonic
 from typing import Any, Final
 
-from meshrt.output import write_error
-from meshrt.panics import system_text
-from meshrt.sockets.hub import NEVER, READ, Hub
+from meshrt.crash_report import system_text
+from meshrt.sockets.reactor import NEVER, READ, Hub
 from meshrt.sockets.tls import Handshake
+from meshrt.system.stdio import write_error
 
 # How many connections wait for being accepted, and how many are in one round.
 _BACKLOG: Final = 1024

@@ -11,9 +11,9 @@ from collections.abc import Callable
 from time import monotonic
 from typing import Any, Final
 
-from meshrt.output import write_error
-from meshrt.panics import system_text
-from meshrt.sockets.hub import READ, WRITE, Hub
+from meshrt.crash_report import system_text
+from meshrt.sockets.reactor import READ, WRITE, Hub
+from meshrt.system.stdio import write_error
 
 HANDSHAKE: Final = 10.0
 """Seconds that a handshake may take."""

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from typing import Any, Final
 
-from meshrt.output import write_error
-from meshrt.row import BOOLS
+from meshrt.sql.constraint_errors import OTHER, refusal
+from meshrt.sql.fragment import ByDialect, Text, parameter
 from meshrt.sql.handle import message
-from meshrt.sql.refusals import OTHER, refusal
-from meshrt.sql.text import ByDialect, Text, parameter
+from meshrt.sql.row_decoding import BOOLS
 from meshrt.std.decimal import from_text
 from meshrt.std.string import to_float, to_int
+from meshrt.system.stdio import write_error
 from meshrt.values import Map, display
 
 # What is written for a text; None if it is no value of the type.

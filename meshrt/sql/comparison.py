@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 
-from meshrt.sql.text import ByDialect, Text, parameter
+from meshrt.sql.fragment import ByDialect, Text, parameter
 
 _NUMBER = re.compile(r"[+-]?[0-9]+(\.[0-9]+)?")
 _GLOB_CHARACTERS = str.maketrans({"*": "[*]", "?": "[?]", "[": "[[]"})

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
 from meshrt.sql.comparison import compared
-from meshrt.sql.text import ByDialect, Text, Written, identifier, join, parameter
+from meshrt.sql.fragment import ByDialect, Text, Written, identifier, join, parameter
 
 if TYPE_CHECKING:
     from typing import Any

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
-from meshrt.panics import report
+from meshrt.crash_report import report
 from meshrt.process import Suspending
-from meshrt.process.scheduler import Posted, ready
+from meshrt.process.core.scheduler import Posted, ready
 from meshrt.values import Err, Ok, Variant
-from meshrt.values.interruption import transparent
+from meshrt.values.preemption_marks import transparent
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Sequence
@@ -180,7 +180,7 @@ class Handle:
 
     def checkout(self, _me: Process) -> Generator[Any, Any, Variant]:
         """As `Pool.checkout`: this connection, on which transactions are parts of the one that is open."""
-        from meshrt.sql.nested import Nested
+        from meshrt.sql.savepoints import Nested
 
         session = Nested(self.session) if self.session.in_transaction else self.session
         return Ok(Handle(session, self._name))
@@ -188,7 +188,7 @@ class Handle:
 
     def checkin(self, me: Process, connection: Handle) -> Generator[Any, Any, None]:
         """As `Pool.checkin`."""
-        from meshrt.sql.nested import give_back
+        from meshrt.sql.savepoints import give_back
 
         yield from give_back(me, connection)
 

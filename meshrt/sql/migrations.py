@@ -11,11 +11,11 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from meshrt.process import Suspending
 from meshrt.process import run as run_process
-from meshrt.sql import running
+from meshrt.sql import execute as running
+from meshrt.sql.fragment import parameter
 from meshrt.sql.handle import Handle, message
-from meshrt.sql.nested import Nested, give_back
 from meshrt.sql.pool import open_pool
-from meshrt.sql.text import parameter
+from meshrt.sql.savepoints import Nested, give_back
 from meshrt.values import Err, Ok
 
 if TYPE_CHECKING:
@@ -24,9 +24,9 @@ if TYPE_CHECKING:
     from meshrt.process import Process
     from meshrt.sql.database import Connection, Dialect
     from meshrt.sql.database import Pool as AnyPool
+    from meshrt.sql.execute import Running
     from meshrt.sql.handle import Session
     from meshrt.sql.pool import Pool
-    from meshrt.sql.running import Running
 
     Work = Callable[[Process, Pool], Running]
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from itertools import count
 
-from meshrt.sql.text import identifier, identifiers
+from meshrt.sql.fragment import identifier, identifiers
 
 
 def select(

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.sql.text import Text, identifier, parameter
+from meshrt.sql.fragment import Text, identifier, parameter
 
 
 def create(table: str, offset: int) -> str:

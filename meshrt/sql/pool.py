@@ -15,9 +15,9 @@ from typing import TYPE_CHECKING, Any, Final
 from weakref import ref
 
 from meshrt.sql.handle import Handle, later
-from meshrt.sql.line import Line
+from meshrt.sql.wait_queue import Line
 from meshrt.values import Err, Ok, Variant
-from meshrt.values.interruption import transparent
+from meshrt.values.preemption_marks import transparent
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Sequence
@@ -118,7 +118,7 @@ class Pool:
     @transparent
     def transact(self, me: Process, function: Callable[..., Any]) -> Generator[Any, Any, Variant]:
         """As `Handle.transact`, on a connection borrowed for it."""
-        from meshrt.sql.lending import in_transaction
+        from meshrt.sql.pool_transaction import in_transaction
 
         result: Variant = yield from in_transaction(me, self, function)
         return result
@@ -291,8 +291,8 @@ def _sqlite(path: str) -> Opener:
 
 def _postgres(url: str, patient: bool) -> Opener:
     def opener(me: Process, seconds: float) -> Generator[Any, Any, Variant]:
-        from meshrt.sql.postgres.address import SCHEMES
-        from meshrt.sql.postgres.opening import open_session
+        from meshrt.sql.postgres.lazy_open import open_session
+        from meshrt.sql.postgres.url import SCHEMES
 
         if not url.startswith(SCHEMES):
             return _UNKNOWN

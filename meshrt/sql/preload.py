@@ -10,14 +10,14 @@ from collections.abc import Callable, Iterator, Sequence
 from itertools import islice
 from typing import TYPE_CHECKING, NamedTuple
 
-from meshrt.sql import running
-from meshrt.sql.text import identifier, join, parameter, qualified
+from meshrt.sql import execute as running
+from meshrt.sql.fragment import identifier, join, parameter, qualified
 from meshrt.values import Err, List, Map, Ok
 
 if TYPE_CHECKING:
     from meshrt.process import Process
     from meshrt.sql.database import Pool
-    from meshrt.sql.running import Running
+    from meshrt.sql.execute import Running
 
 # A statement of SQLite takes 32,766 parameters, one of PostgreSQL 65,535.
 _MOST_KEYS = 30_000

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from meshrt.sql.text import EVERYTHING, ByDialect, Text, Written, join, qualified
+from meshrt.sql.fragment import EVERYTHING, ByDialect, Text, Written, join, qualified
 
 if TYPE_CHECKING:
     from typing import Any, Literal

@@ -5,8 +5,8 @@ from __future__ import annotations
 from math import inf
 
 from meshrt.values import Ok, Variant
-from meshrt.values.list import List
-from meshrt.values.map import Map
+from meshrt.values.collections.list import List
+from meshrt.values.collections.map import Map
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

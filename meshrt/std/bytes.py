@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from binascii import Error, a2b_base64, b2a_base64, unhexlify
 
-from meshrt.aside import ASIDE
 from meshrt.library import mesh
+from meshrt.system.offload import ASIDE
 from meshrt.values import NONE, Err, List, Ok, Panic, Some, Variant
 
 TYPE_CHECKING = False

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from meshrt.crash_report import system_text
 from meshrt.library import mesh
-from meshrt.panics import system_text
 from meshrt.values import Err, List, Ok, Variant
 
 TYPE_CHECKING = False

@@ -25,7 +25,7 @@ def submit(me: Process, request_key: str, payload_hash: str) -> Generator[Any, A
 
     Example: Continuity.submit("order 7", "") == Err("this program is no node")
     """
-    from meshrt.continuity.questions import submit
+    from meshrt.continuity.api import submit
 
     return (yield from submit(me, request_key, payload_hash, "", ""))
 
@@ -44,7 +44,7 @@ def submit_declared_work(
 
     Example: Continuity.submit_declared_work("resize", "photo 7", "{}") == Err("this program is no node")
     """
-    from meshrt.continuity.questions import submit
+    from meshrt.continuity.api import submit
 
     return (yield from submit(me, request_key, "", name, payload))
 
@@ -55,7 +55,7 @@ def status(me: Process, request_key: str) -> Generator[Any, Any, Any]:
 
     Example: Continuity.status("order 7") == Err("this program is no node")
     """
-    from meshrt.continuity.questions import status
+    from meshrt.continuity.api import status
 
     return (yield from status(me, request_key))
 
@@ -71,7 +71,7 @@ def authority_status() -> Any:
 
     Example: Continuity.authority_status() == Err("this program is no node")
     """
-    from meshrt.continuity.questions import authority_status
+    from meshrt.continuity.api import authority_status
 
     return authority_status()
 
@@ -87,7 +87,7 @@ def mark_completed(me: Process, request_key: str, attempt_id: str) -> Generator[
 
     Example: Continuity.mark_completed("order 7", "") == Err("this program is no node")
     """
-    from meshrt.continuity.questions import mark_completed
+    from meshrt.continuity.api import mark_completed
 
     return (yield from mark_completed(me, request_key, attempt_id))
 
@@ -103,6 +103,6 @@ def acknowledge_replica(me: Process, request_key: str, attempt_id: str) -> Gener
 
     Example: Continuity.acknowledge_replica("order 7", "") == Err("this program is no node")
     """
-    from meshrt.continuity.questions import acknowledge_replica
+    from meshrt.continuity.api import acknowledge_replica
 
     return (yield from acknowledge_replica(me, request_key, attempt_id))

@@ -263,7 +263,7 @@ def weekday(instant: int) -> int:
 
 def pattern_mistake(pattern: str) -> tuple[str, Sequence[str]] | None:
     """What is wrong with a pattern, and what may have been meant."""
-    from meshrt.calendar.pattern import UnknownCode, pieces
+    from meshrt.calendar.format_codes import UnknownCode, pieces
 
     try:
         pieces(pattern)
@@ -308,7 +308,7 @@ def format_there(instant: int, pattern: str, zone: str) -> str:
 
 
 def _write(instant: int, pattern: str, zone: Zone | None) -> str:
-    from meshrt.calendar.writing import write
+    from meshrt.calendar.format import write
 
     try:
         return write(instant, pattern, zone)
@@ -341,7 +341,7 @@ def parse_there(text: str, pattern: str, zone: str) -> Variant:
 
 
 def _read(text: str, pattern: str, zone: Zone | None) -> Variant:
-    from meshrt.calendar.reading import Unreadable, read
+    from meshrt.calendar.parse import Unreadable, read
 
     try:
         return Ok(read(text, pattern, zone))

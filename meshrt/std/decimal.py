@@ -6,7 +6,7 @@ from __future__ import annotations
 from meshrt.library import mesh
 from meshrt.values import INT_MAX, INT_MIN, NONE, Some, Variant
 from meshrt.values.decimal import Decimal, decimal_of, is_decimal
-from meshrt.values.text import WHITE_SPACE
+from meshrt.values.to_string import WHITE_SPACE
 
 __mesh_preemptible__ = True
 

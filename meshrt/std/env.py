@@ -100,7 +100,9 @@ def options(arguments: List, known: List) -> Variant:
                 return Err(f"option {dashes}{name} needs a value")
             value = left.pop()
         found[name] = value
-    from meshrt.values.map import Map  # Few programs that read their arguments have options.
+    from meshrt.values.collections.map import (
+        Map,  # Few programs that read their arguments have options.
+    )
 
     return Ok((Map.from_pairs(found.items()), List.adopt(others)))
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 from meshrt.library import mesh
 from meshrt.sql import expression
 from meshrt.sql.expression import Expression
-from meshrt.sql.text import identifier, join
+from meshrt.sql.fragment import identifier, join
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

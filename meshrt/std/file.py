@@ -7,11 +7,11 @@ import codecs
 import os
 from errno import EXDEV
 
-from meshrt.aside import ASIDE
 from meshrt.library import mesh
-from meshrt.std.waiting import attempt
+from meshrt.std.blocking_calls import attempt
+from meshrt.system.offload import ASIDE
 from meshrt.values import Err, List, Variant
-from meshrt.values.iter import Iter
+from meshrt.values.collections.iter import Iter
 
 __mesh_preemptible__ = True
 

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
     from meshrt.process import Process
     from meshrt.values import Map
-    from meshrt.values.http_response import HttpResponse
+    from meshrt.values.structs.http_response import HttpResponse
     from meshrt.web.http.routes import Router
 
 
@@ -114,7 +114,7 @@ def static(router: Router, prefix: str, folder: str) -> Router:
     Example: HTTP.dispatch(HTTP.static(HTTP.router(), "/files", "no such folder"), "GET", "/files/a.css", "").status == 404
     """
     from meshrt.process import Suspending
-    from meshrt.web.http.files import Folder
+    from meshrt.web.http.static_files import Folder
 
     prefix = "/" + prefix.strip("/")
     handler = Suspending(Folder(prefix, folder).answer)
@@ -127,7 +127,7 @@ def file(path: str) -> Response:
 
     Example: HTTP.dispatch(HTTP.on_get(HTTP.router(), "/a", fn r -> HTTP.file("no such file") end), "GET", "/a", "").status == 404
     """
-    from meshrt.web.http.files import FileResponse
+    from meshrt.web.http.static_files import FileResponse
 
     return FileResponse(path)
 
@@ -248,7 +248,7 @@ def dispatch(
 
     Example: HTTP.dispatch(HTTP.router(), "GET", "/", "").body == "Not Found"
     """
-    from meshrt.web.http.dispatching import dispatch
+    from meshrt.web.http.test_client import dispatch
 
     return (yield from dispatch(me, router, method, target, body))
 
@@ -265,7 +265,7 @@ def dispatch_with_headers(
 
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/", fn r -> HTTP.response(200, "${Request.header(r, "X-Own")}") end), "GET", "/", "", %{"X-Own" => "a"}).body == "Some(a)"
     """
-    from meshrt.web.http.dispatching import dispatch
+    from meshrt.web.http.test_client import dispatch
 
     return (yield from dispatch(me, router, method, target, body, headers))
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshrt.library import mesh
 from meshrt.values import INT_MAX, INT_MIN, NONE, Panic, Some, Variant, wrap
-from meshrt.values.text import WHITE_SPACE
+from meshrt.values.to_string import WHITE_SPACE
 
 __mesh_preemptible__ = True
 

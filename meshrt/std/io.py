@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
+from meshrt.crash_report import system_text
 from meshrt.library import mesh
-from meshrt.output import write_error, write_out
-from meshrt.panics import system_text
+from meshrt.std.blocking_calls import attempt
 from meshrt.std.line_reader import NOT_UTF8, STANDARD_INPUT, readable, texts_of
-from meshrt.std.waiting import attempt
+from meshrt.system.stdio import write_error, write_out
 from meshrt.values import NONE, Err, Ok, Panic, Some, Variant, inspect
-from meshrt.values.interruption import transparent
-from meshrt.values.iter import Iter
+from meshrt.values.collections.iter import Iter
+from meshrt.values.preemption_marks import transparent
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

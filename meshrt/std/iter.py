@@ -10,8 +10,8 @@ from __future__ import annotations
 
 from meshrt.library import mesh
 from meshrt.values import NONE, List, Panic, Some, Variant, wrap
-from meshrt.values.iter import Iter, cursor_of, depth_of
-from meshrt.values.unboxed import float_sum
+from meshrt.values.collections.iter import Iter, cursor_of, depth_of
+from meshrt.values.collections.unboxed import float_sum
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

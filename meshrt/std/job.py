@@ -11,7 +11,7 @@ if TYPE_CHECKING:
 
     from meshrt.process import Pid, Process
     from meshrt.values import Variant
-    from meshrt.values.list import List
+    from meshrt.values.collections.list import List
 
 
 @mesh("Job.async", "(() -> T) -> Pid<T>", process=True)
@@ -21,7 +21,7 @@ def async_(function: Callable[..., Any]) -> Pid:
 
     Example: Job.await(Job.async(fn -> 2 + 3 end)) == Ok(5)
     """
-    from meshrt.cores.jobs import start
+    from meshrt.multicore.jobs import start
     from meshrt.process import current
 
     return start(current(), function)
@@ -35,7 +35,7 @@ def await_(me: Process, job: Pid) -> Generator[Any, Any, Any]:
 
     Example: Job.await(Job.async(fn -> List.sort([2, 1]) end)) == Ok([1, 2])
     """
-    from meshrt.process.job import wait
+    from meshrt.process.behaviours.job import wait
 
     return (yield from wait(me, job))
 
@@ -47,7 +47,7 @@ def await_timeout(me: Process, job: Pid, ms: int) -> Generator[Any, Any, Any]:
 
     Example: Job.await_timeout(Job.async(fn -> Timer.sleep(60000) end), 1) == Err("timeout")
     """
-    from meshrt.process.job import wait
+    from meshrt.process.behaviours.job import wait
 
     return (yield from wait(me, job, ms))
 
@@ -59,7 +59,7 @@ def map_(me: Process, items: List, function: Callable[..., Any]) -> Generator[An
 
     Example: Job.map([1, 2], fn n -> n * n end) == [Ok(1), Ok(4)]
     """
-    from meshrt.cores.mapping import map_jobs
+    from meshrt.multicore.parallel_map import map_jobs
 
     return (yield from map_jobs(me, items, function))
 
@@ -74,7 +74,7 @@ def map_chunks(
 
     Example: Job.map_chunks([3, 4], fn part -> List.map(part, fn n -> n * n end) end) == Ok([9, 16])
     """
-    from meshrt.cores.mapping import map_chunks as map_chunks_
+    from meshrt.multicore.parallel_map import map_chunks as map_chunks_
 
     joined: Variant = yield from map_chunks_(me, items, function)
     return joined

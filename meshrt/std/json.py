@@ -12,7 +12,7 @@ from meshrt.json.decode import decode_json, json_to_unknown
 from meshrt.json.encode import json_string, json_value
 from meshrt.json.parse import parse as parse_document
 from meshrt.json.parse import parse_digits
-from meshrt.json.reader import JsonSyntaxError
+from meshrt.json.strict_parser import JsonSyntaxError
 from meshrt.library import mesh
 from meshrt.values import Err, List, Map, Ok, Variant
 
@@ -65,7 +65,7 @@ def pretty(value: Any, encode: Callable[[Any], str] = json_value) -> str:
 
     Example: Json.pretty([1, 2]).split("\\n").length() == 4
     """
-    from meshrt.json.layout import laid_out
+    from meshrt.json.pretty import laid_out
 
     return laid_out(encode(value))
 

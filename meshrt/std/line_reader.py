@@ -10,9 +10,9 @@ from __future__ import annotations
 import os
 from _thread import allocate_lock
 
-from meshrt.aside import ASIDE
+from meshrt.crash_report import system_text
 from meshrt.library import parks
-from meshrt.panics import system_text
+from meshrt.system.offload import ASIDE
 from meshrt.values import Panic
 
 TYPE_CHECKING = False

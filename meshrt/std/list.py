@@ -13,9 +13,9 @@ from _functools import cmp_to_key  # type: ignore[import-not-found]
 
 from meshrt.library import mesh
 from meshrt.values import EMPTY_LIST, NONE, List, Panic, Some, Variant
-from meshrt.values.iter import cursor_of
-from meshrt.values.pieces import listed
-from meshrt.values.sorting import ascending, by_keys
+from meshrt.values.collections.chunked import listed
+from meshrt.values.collections.iter import cursor_of
+from meshrt.values.collections.sorting import ascending, by_keys
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

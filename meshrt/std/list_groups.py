@@ -7,10 +7,10 @@ from itertools import groupby, islice
 
 from meshrt.library import mesh
 from meshrt.values import List, Map, Panic, Set, equal
-from meshrt.values.list import view
-from meshrt.values.pieces import PIECE, keyed
-from meshrt.values.plain import are_plain
-from meshrt.values.unboxed import groups_of
+from meshrt.values.collections.chunked import PIECE, keyed
+from meshrt.values.collections.list import view
+from meshrt.values.collections.unboxed import groups_of
+from meshrt.values.native import are_plain
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

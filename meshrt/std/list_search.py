@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from meshrt.library import mesh
 from meshrt.values import NONE, List, Some, Variant, equal, wrap
-from meshrt.values.plain import is_plain
-from meshrt.values.sorting import place_of
+from meshrt.values.collections.sorting import place_of
+from meshrt.values.native import is_plain
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

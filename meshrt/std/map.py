@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from meshrt.library import mesh
 from meshrt.values import NONE, List, Map, Set, Some, Variant
+from meshrt.values.collections.iter import cursor_of
+from meshrt.values.collections.undo_log import ABSENT
 from meshrt.values.decimal import Decimal
-from meshrt.values.history import ABSENT
-from meshrt.values.iter import cursor_of
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

@@ -4,15 +4,16 @@ the result is 0."""
 from __future__ import annotations
 
 from meshrt.library import mesh
-from meshrt.sql import running, schema
-from meshrt.sql.text import identifier, qualified
+from meshrt.sql import ddl as schema
+from meshrt.sql import execute as running
+from meshrt.sql.fragment import identifier, qualified
 from meshrt.values import Err, Ok
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from meshrt.process import Process
     from meshrt.sql.database import Pool
-    from meshrt.sql.running import Running
+    from meshrt.sql.execute import Running
     from meshrt.values import List
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from meshrt.library import mesh
-from meshrt.process.declared_work import DECLARED
+from meshrt.process.cluster_functions import DECLARED
 from meshrt.values import Ok
 
 TYPE_CHECKING = False
@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from typing import Any
 
     from meshrt.process import Pid, Process
-    from meshrt.values.list import List
+    from meshrt.values.collections.list import List
 
 # The cluster is imported when a function is called: the compiler, which reads the signatures,
 # and programs that never start a node do without Trio and TLS.
@@ -43,7 +43,7 @@ def start(me: Process, name: str, cookie: str) -> Generator[Any, Any, int]:
     if code == 0:
         _allow_sessions()
     if code == 0 and DECLARED.wanted:
-        from meshrt.continuity.member import current_member
+        from meshrt.continuity.driver import current_member
 
         current_member()
     return code
@@ -66,7 +66,7 @@ def start_from_env(me: Process) -> Generator[Any, Any, Any]:
     if api.self_name():
         _allow_sessions()
     if DECLARED.wanted and api.self_name() and status.__class__ is Ok:
-        from meshrt.continuity.member import current_member
+        from meshrt.continuity.driver import current_member
         from meshrt.continuity.startup import await_main
 
         member = current_member()
@@ -158,7 +158,7 @@ def list_nodes() -> List:
     Example: Node.list() == []
     """
     from meshrt.node import api
-    from meshrt.values.list import List
+    from meshrt.values.collections.list import List
 
     return List.adopt(api.nodes())
 

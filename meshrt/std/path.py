@@ -5,8 +5,8 @@ from __future__ import annotations
 from os import getcwdb
 from os.path import normpath, splitext
 
+from meshrt.crash_report import system_text
 from meshrt.library import mesh
-from meshrt.panics import system_text
 from meshrt.values import Panic
 
 __mesh_preemptible__ = True

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshrt.library import mesh
 from meshrt.values import Ok, Variant
-from meshrt.values.interruption import transparent
+from meshrt.values.preemption_marks import transparent
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 
     from meshrt.process import Process
     from meshrt.sql.handle import Handle
-    from meshrt.values.list import List
+    from meshrt.values.collections.list import List
 
 
 @mesh("Pg.connect", "(String) -> Result<PgConn, String>", suspends=True)
@@ -25,7 +25,7 @@ def connect(me: Process, url: str) -> Generator[Any, Any, Variant]:
     Example: Pg.connect("localhost") == Err("URL must start with postgres:// or postgresql://")
     """
     from meshrt.sql.handle import Handle
-    from meshrt.sql.postgres.opening import open_session
+    from meshrt.sql.postgres.lazy_open import open_session
 
     result: Any = yield from open_session(me, url)
     return Ok(Handle(result._0, "PgConn")) if result.__class__ is Ok else result

@@ -6,15 +6,17 @@ The functions run through a pool. Names are trimmed, and quoted whatever is in t
 from __future__ import annotations
 
 from meshrt.library import mesh
-from meshrt.sql import partitions, running, schema
-from meshrt.sql.text import identifier
+from meshrt.sql import ddl as schema
+from meshrt.sql import execute as running
+from meshrt.sql import partitions
+from meshrt.sql.fragment import identifier
 from meshrt.values import Err, List, Ok
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from meshrt.process import Process
     from meshrt.sql.database import Pool
-    from meshrt.sql.running import Running
+    from meshrt.sql.execute import Running
 
 
 class _EmptyName(Exception):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from meshrt.library import mesh
-from meshrt.values.interruption import transparent
+from meshrt.values.preemption_marks import transparent
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from meshrt.sql.handle import Handle
     from meshrt.sql.pool import Pool
     from meshrt.values import Variant
-    from meshrt.values.list import List
+    from meshrt.values.collections.list import List
 
 
 @mesh("Pool.open", "(String, Int, Int, Int) -> Result<PoolHandle, String>", suspends=True)

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from meshrt.library import mesh
-from meshrt.output import write_out
 from meshrt.std import list as lists
+from meshrt.system.stdio import write_out
 from meshrt.values import List, Panic, Variant
 from meshrt.values import compare as compare_values
 

@@ -14,8 +14,8 @@ if TYPE_CHECKING:
     from typing import Any
 
     from meshrt.process import Pid, Process
-    from meshrt.values.list import List
-    from meshrt.values.map import Map
+    from meshrt.values.collections.list import List
+    from meshrt.values.collections.map import Map
 
 __mesh_preemptible__ = True
 
@@ -26,7 +26,7 @@ def _caller() -> Process:
     """The calling process. To import what knows it takes a microsecond, even when it is there."""
     global _current
     if _current is None:
-        from meshrt.process.process import current
+        from meshrt.process.core.process import current
 
         _current = current
     return _current()
@@ -48,7 +48,7 @@ def register(name: str, pid: Pid) -> int:
 
     Example: Process.register("clerk", Process.self()) == 0
     """
-    from meshrt.process.process import Process
+    from meshrt.process.core.process import Process
 
     return 0 if isinstance(pid, Process) and pid.register(name) else 1
 
@@ -59,8 +59,8 @@ def whereis(name: str) -> Pid:
 
     Example: Process.alive(Process.whereis("nobody")) == false
     """
-    from meshrt.process.names import NAMES
-    from meshrt.process.process import NULL_PID
+    from meshrt.process.core.process import NULL_PID
+    from meshrt.process.core.registry import NAMES
 
     return NAMES.find(name) or NULL_PID
 
@@ -71,7 +71,7 @@ def unregister(name: str) -> int:
 
     Example: Process.unregister("nobody") == 1
     """
-    from meshrt.process.names import NAMES
+    from meshrt.process.core.registry import NAMES
 
     return 0 if NAMES.unregister(name) else 1
 
@@ -85,7 +85,7 @@ def monitor(pid: Pid | int) -> int:
     Example: Process.demonitor(Process.monitor(Process.self())) == 0
     """
     if isinstance(pid, int):
-        from meshrt.process.process import NULL_PID, local
+        from meshrt.process.core.process import NULL_PID, local
 
         pid = local(pid) if pid > 0 else NULL_PID
     return _caller().watch(pid)
@@ -139,8 +139,8 @@ def exit_process(pid: Pid, reason: str) -> int:
 
     Example: Process.exit(Process.whereis("nobody"), "shutdown") == 0
     """
-    from meshrt.process.process import current
-    from meshrt.process.reason import requested
+    from meshrt.process.core.process import current
+    from meshrt.process.core.reason import requested
 
     me = current()
     pid.exit(me, requested(reason), linked=False)
@@ -178,8 +178,8 @@ def info(pid: Pid) -> Map:
 
     Example: Map.get(Process.info(Process.self()), "status") == "running"
     """
-    from meshrt.process.inspection import information
-    from meshrt.values.map import Map
+    from meshrt.process.observe.process_info import information
+    from meshrt.values.collections.map import Map
 
     return Map.from_pairs(information(pid))
 
@@ -191,6 +191,6 @@ def list_processes() -> List:
     Example: List.contains(Process.list(), Process.self()) == true
     """
     from meshrt.process import PROCESSES
-    from meshrt.values.list import List
+    from meshrt.values.collections.list import List
 
     return List.adopt(list(PROCESSES.values()))

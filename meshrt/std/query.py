@@ -5,8 +5,8 @@ from __future__ import annotations
 
 from meshrt.library import mesh
 from meshrt.sql.comparison import OPERATORS, compared, with_operator
+from meshrt.sql.fragment import ByDialect, closed, identifier, join, parameter, qualified, raw
 from meshrt.sql.query import Query
-from meshrt.sql.text import ByDialect, closed, identifier, join, parameter, qualified, raw
 from meshrt.values import Panic
 
 TYPE_CHECKING = False

@@ -33,7 +33,7 @@ def _generator() -> Random:
 
 def _running() -> Any:
     """The running process; None in a program that has none."""
-    scheduler = sys.modules.get("meshrt.process.scheduler")
+    scheduler = sys.modules.get("meshrt.process.core.scheduler")
     return None if scheduler is None else scheduler.scheduler.running
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshrt.library import mesh
 from meshrt.values import INT_MAX, List, Panic, Range
-from meshrt.values.pieces import listed
+from meshrt.values.collections.chunked import listed
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

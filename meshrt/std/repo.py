@@ -4,11 +4,12 @@ waits for it."""
 from __future__ import annotations
 
 from meshrt.library import mesh
-from meshrt.sql import changes, running
-from meshrt.sql.changes import RETURNING, by_column
-from meshrt.sql.text import identifier, parameter, qualified
+from meshrt.sql import dml as changes
+from meshrt.sql import execute as running
+from meshrt.sql.dml import RETURNING, by_column
+from meshrt.sql.fragment import identifier, parameter, qualified
 from meshrt.values import Err, Ok
-from meshrt.values.interruption import transparent
+from meshrt.values.preemption_marks import transparent
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -18,8 +19,8 @@ if TYPE_CHECKING:
     from meshrt.process import Process
     from meshrt.sql.changeset import Changeset
     from meshrt.sql.database import Pool
+    from meshrt.sql.execute import Running
     from meshrt.sql.query import Query
-    from meshrt.sql.running import Running
     from meshrt.values import List, Map
 
 
@@ -357,7 +358,7 @@ def transaction(me: Process, pool: Pool, function: Callable[..., Any]) -> Runnin
 
     Example: Repo.transaction(garden()?, fn _ -> Err("changed my mind") end) == Err("changed my mind")
     """
-    from meshrt.sql.lending import in_transaction
+    from meshrt.sql.pool_transaction import in_transaction
 
     return (yield from in_transaction(me, pool, function))
 

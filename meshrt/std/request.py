@@ -7,7 +7,7 @@ from meshrt.values import NONE, Some, Variant
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from meshrt.web.http.heads import Request
+    from meshrt.web.http.request_parser import Request
 
 
 @mesh("Request.method", "(Request) -> String", process=True, reads=True)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshrt.library import mesh
 from meshrt.values import List, Set
-from meshrt.values.iter import cursor_of
+from meshrt.values.collections.iter import cursor_of
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from meshrt.process import Process
     from meshrt.sql.handle import Handle
     from meshrt.sql.sqlite.database import Database
-    from meshrt.values.list import List
+    from meshrt.values.collections.list import List
 
 __mesh_preemptible__ = True
 

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from meshrt.library import mesh
 from meshrt.values import INT_MAX, INT_MIN, NONE, List, Panic, Some, Variant, display
-from meshrt.values.iter import cursor_of
-from meshrt.values.text import WHITE_SPACE
+from meshrt.values.collections.iter import cursor_of
+from meshrt.values.to_string import WHITE_SPACE
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

@@ -18,7 +18,7 @@ def count(me: Process, supervisor: Pid) -> Generator[Any, Any, Any]:
 
     Example: Supervisor.count(spawn(Fleet)) == 2
     """
-    from meshrt.process.supervisor import count
+    from meshrt.process.behaviours.supervisor import count
 
     return (yield from count(me, supervisor))
 
@@ -29,7 +29,7 @@ def child(me: Process, supervisor: Pid, name: str) -> Generator[Any, Any, Any]:
 
     Example: Process.alive(Supervisor.child(spawn(Fleet), "radio")) == true
     """
-    from meshrt.process.supervisor import child
+    from meshrt.process.behaviours.supervisor import child
 
     return (yield from child(me, supervisor, name))
 
@@ -41,7 +41,7 @@ def start_child(me: Process, supervisor: Pid) -> Generator[Any, Any, Any]:
 
     Example: Process.alive(Supervisor.start_child(spawn(Taxis))) == true
     """
-    from meshrt.process.supervisor import start_child
+    from meshrt.process.behaviours.supervisor import start_child
 
     return (yield from start_child(me, supervisor))
 
@@ -53,6 +53,6 @@ def stop_child(me: Process, supervisor: Pid, child: Pid) -> Generator[Any, Any, 
 
     Example: Supervisor.stop_child(spawn(Fleet), Process.self()) == 1
     """
-    from meshrt.process.supervisor import stop_child
+    from meshrt.process.behaviours.supervisor import stop_child
 
     return (yield from stop_child(me, supervisor, child))

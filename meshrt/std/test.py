@@ -8,10 +8,10 @@ from __future__ import annotations
 import sys
 from time import monotonic
 
+from meshrt.crash_report import Unseen, check_end, message_of, position_of
 from meshrt.library import mesh
-from meshrt.panics import Unseen, check_end, message_of, position_of
 from meshrt.values import Panic, equal
-from meshrt.values.text import inspect
+from meshrt.values.to_string import inspect
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -204,7 +204,7 @@ def attempt(function: Callable[[], Any]) -> None:
     try:
         result = function()
         if result is not None:
-            from meshrt.process.spawning import code_of
+            from meshrt.process.core.spawning import code_of
 
             check_end(result, code_of(function, ()), of_main=False)
         return
@@ -294,7 +294,7 @@ def caller() -> FrameType | None:
 
 
 def _both(left: object, right: object) -> str:
-    from meshrt.testing.difference import difference
+    from meshrt.testing.diff import difference
 
     lines = difference(left, right)
     if lines:

@@ -8,7 +8,7 @@
     end
 
 A value is made where it is needed, by the functions `any_…`; structs and all others are made of these. When a try
-fails, the simplest values are looked for with which it still does (`meshrt.testing.choices`).
+fails, the simplest values are looked for with which it still does (`meshrt.testing.shrinking`).
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from typing import Any
 
-    from meshrt.testing.choices import Choices
+    from meshrt.testing.shrinking import Choices
 
 __mesh_preemptible__ = True
 
@@ -53,7 +53,7 @@ def holds(function: Callable[[], Any]) -> None:
     """
     from random import Random
 
-    from meshrt.testing.choices import Choices, simplest
+    from meshrt.testing.shrinking import Choices, simplest
 
     def failures_with(choices: Choices) -> tuple[list[str], list[str]]:
         this = _Try(choices)

@@ -24,7 +24,7 @@ def check_snapshot(value: Any) -> None:
 
     Example: Test.assert_raises(fn -> Test.assert_snapshot("tea") end) == ()
     """
-    from meshrt.testing.difference import difference
+    from meshrt.testing.diff import difference
     from meshrt.testing.snapshots import laid_out, name_of
 
     snapshots = _kept()

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from typing import Any
 
     from meshrt.process import Pid, Process
-    from meshrt.process.timers import Timer
+    from meshrt.process.core.timers import Timer
 
 # When the program began: what uses this module imports it at its start.
 _BEGAN = monotonic_ns()
@@ -112,7 +112,7 @@ def cancel(number: int) -> bool:
     Example: not Timer.cancel(0)
     """
     from meshrt.process import scheduler
-    from meshrt.process.reason import SHUTDOWN
+    from meshrt.process.core.reason import SHUTDOWN
 
     timer = scheduler.timers.numbered.get(number)
     if timer is None:

@@ -8,7 +8,7 @@ from meshrt.library import mesh
 from meshrt.values import Variant, display, equal, hash_value, less
 from meshrt.values import compare as compare_values
 from meshrt.values import inspect as inspect_value
-from meshrt.values.generic import (
+from meshrt.values.generic_operators import (
     generic_add,
     generic_modulo,
     generic_multiply,

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from meshrt.library import mesh
-from meshrt.web.websocket.handles import PEERS
-from meshrt.web.websocket.handles import send as say
+from meshrt.web.websocket.connection_ids import PEERS
+from meshrt.web.websocket.connection_ids import send as say
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

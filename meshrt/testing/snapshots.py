@@ -12,7 +12,7 @@ from __future__ import annotations
 import os
 import re
 
-from meshrt.testing.difference import brackets
+from meshrt.testing.diff import brackets
 from meshrt.values import Map, Set, Struct, Variant, inspect
 
 TYPE_CHECKING = False

@@ -1,5 +1,6 @@
 """The values of a running Mesh program; docs/architecture.md, "Values", is the contract."""
 
+from meshrt.values.adt import TYPES, Struct, Variant, implement, update
 from meshrt.values.atom import Atom
 from meshrt.values.builtin import (
     EQUAL,
@@ -15,9 +16,8 @@ from meshrt.values.builtin import (
     Some,
     compare,
 )
-from meshrt.values.data import TYPES, Struct, Variant, implement, update
-from meshrt.values.history import ABSENT
-from meshrt.values.list import EMPTY_LIST, List
+from meshrt.values.collections.list import EMPTY_LIST, List
+from meshrt.values.collections.undo_log import ABSENT
 from meshrt.values.number import (
     INT_MAX,
     INT_MIN,
@@ -30,19 +30,25 @@ from meshrt.values.number import (
     wrap,
 )
 from meshrt.values.panic import Panic
-from meshrt.values.structure import equal, less, order
-from meshrt.values.text import display, float_text, inspect
+from meshrt.values.structural import equal, less, order
+from meshrt.values.to_string import display, float_text, inspect
 
 # Many programs do without these, so their modules are loaded when they are first asked for.
-_LATER = {"hash_value": "hashing", "Map": "map", "Queue": "queue", "Range": "range", "Set": "set"}
+_LATER = {
+    "hash_value": "hashing",
+    "Map": "collections.map",
+    "Queue": "collections.queue",
+    "Range": "collections.range",
+    "Set": "collections.set",
+}
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
+    from meshrt.values.collections.map import Map
+    from meshrt.values.collections.queue import Queue
+    from meshrt.values.collections.range import Range
+    from meshrt.values.collections.set import Set
     from meshrt.values.hashing import hash_value
-    from meshrt.values.map import Map
-    from meshrt.values.queue import Queue
-    from meshrt.values.range import Range
-    from meshrt.values.set import Set
 else:
 
     def __getattr__(name):

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from meshrt.values.data import Variant
-from meshrt.values.structure import order
+from meshrt.values.adt import Variant
+from meshrt.values.structural import order
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

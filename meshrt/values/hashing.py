@@ -12,9 +12,9 @@ from __future__ import annotations
 from types import NoneType
 
 from meshrt.values.atom import Atom
-from meshrt.values.map import Map
+from meshrt.values.collections.map import Map
+from meshrt.values.collections.set import Set
 from meshrt.values.number import wrap
-from meshrt.values.set import Set
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

@@ -21,8 +21,8 @@ from types import CodeType
 
 from meshc.build.pipeline import compile_program
 from meshc.discovery import discover
-from meshrt.collector import set_collector
-from meshrt.program import install
+from meshrt.loader import install
+from meshrt.system.gc_tuning import set_collector
 
 ROOT = Path(__file__).parents[2]
 

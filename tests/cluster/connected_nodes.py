@@ -14,8 +14,8 @@ from meshrt.node.wire.dialling import Listener, Wire, bind, dial
 from meshrt.node.wire.handshake import Identity, Refusal
 from meshrt.node.wire.messages import Message, SendMany
 from meshrt.node.wire.names import NodeName, parse
-from meshrt.node.wire.own_certificate import make_credentials
-from meshrt.node.wire.report import Reporter
+from meshrt.node.wire.peer_log import Reporter
+from meshrt.node.wire.self_signed import make_credentials
 from meshrt.node.wire.terms import TermCodec
 from meshrt.node.wire.transport import TlsConnection
 

@@ -16,7 +16,7 @@ from typing import Any
 import pytest
 from mesh_programs import COOKIE, Member
 
-from meshc.cli.cluster import as_text
+from meshc.cli.commands.cluster import as_text
 
 COOKIES = ("MESH_CLUSTER_COOKIE", "MESH_CLUSTER_COOKIE_FILE")
 

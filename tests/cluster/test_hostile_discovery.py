@@ -11,9 +11,9 @@ from typing import Any
 import pytest
 import trio
 
-from meshrt.node import finding
+from meshrt.node import discovery_task as finding
 from meshrt.node.discovery import MOST
-from meshrt.node.finding import MAX_DIALS, Finder
+from meshrt.node.discovery_task import MAX_DIALS, Finder
 from meshrt.node.state.cluster import Cluster
 from meshrt.node.state.settings import Settings
 from meshrt.node.wire import dialling
@@ -21,8 +21,8 @@ from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.dialling import DialFailed, Wire
 from meshrt.node.wire.handshake import Acceptor, Hello, Identity
 from meshrt.node.wire.names import NodeName
-from meshrt.node.wire.own_certificate import make_credentials
-from meshrt.node.wire.report import BURST, Reporter
+from meshrt.node.wire.peer_log import BURST, Reporter
+from meshrt.node.wire.self_signed import make_credentials
 from meshrt.node.wire.terms import TermCodec
 from meshrt.node.wire.tls import TlsStream
 

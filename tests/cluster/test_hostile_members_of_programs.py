@@ -36,7 +36,7 @@ from meshrt.node.wire.messages import (
     Unregister,
     WireReason,
 )
-from meshrt.node.wire.report import Reporter
+from meshrt.node.wire.peer_log import Reporter
 from meshrt.node.wire.terms import TermCodec
 from meshrt.node.wire.transport import TlsConnection
 

@@ -17,7 +17,7 @@ from test_transport import TWO, nodes, raw_tcp, read_to_end, run, still_serves
 from meshrt.node.wire import dialling
 from meshrt.node.wire.dialling import MAX_STRANGERS, Listener
 from meshrt.node.wire.handshake import Identity, Initiator
-from meshrt.node.wire.own_certificate import client_context
+from meshrt.node.wire.self_signed import client_context
 
 CONNECTIONS = 5
 

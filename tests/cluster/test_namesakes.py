@@ -11,7 +11,7 @@ from meshrt.node.wire import names
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.dialling import DialFailed, Wire, dial
 from meshrt.node.wire.handshake import Identity, Refusal
-from meshrt.node.wire.report import Reporter
+from meshrt.node.wire.peer_log import Reporter
 from meshrt.node.wire.terms import TermCodec
 
 

@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from meshc.cli.observe import fitted, overview_lines
+from meshc.cli.commands.observe import fitted, overview_lines
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs, reserved_ports
 from tests.terminal import Terminal
 

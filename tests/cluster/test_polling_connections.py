@@ -9,8 +9,8 @@ import trio
 import trio.testing
 from connected_nodes import TWO, connect, nodes, run
 
+from meshrt.node.wire.busy_polling import Polling
 from meshrt.node.wire.messages import Ping, Pong
-from meshrt.node.wire.polling import Polling
 from meshrt.node.wire.transport import TlsConnection
 
 

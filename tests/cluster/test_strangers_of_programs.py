@@ -10,8 +10,8 @@ from pathlib import Path
 from mesh_programs import Member
 
 from meshrt.node.wire.handshake import Identity, Initiator
-from meshrt.node.wire.own_certificate import client_context
-from meshrt.node.wire.report import BURST
+from meshrt.node.wire.peer_log import BURST
+from meshrt.node.wire.self_signed import client_context
 
 GARBAGE = (
     b"",

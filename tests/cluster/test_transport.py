@@ -29,10 +29,10 @@ from meshrt.node.wire.messages import (
     TooLarge,
 )
 from meshrt.node.wire.names import NodeName, parse
-from meshrt.node.wire.own_certificate import client_context, make_credentials
+from meshrt.node.wire.self_signed import client_context, make_credentials
 from meshrt.node.wire.terms import Unsendable
 from meshrt.node.wire.transport import HIGH_WATER, LOW_WATER, TlsConnection
-from meshrt.process.scheduler import scheduler
+from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Some
 
 

@@ -6,9 +6,9 @@ from pathlib import Path
 from typing import NamedTuple
 
 from meshc.source import Source
-from meshc.syntax.kinds import KEYWORDS, NAME
+from meshc.syntax.error_collector import Problems
 from meshc.syntax.lexer import scan
-from meshc.syntax.problems import Problems
+from meshc.syntax.token_kinds import KEYWORDS, NAME
 
 ROOT = Path(__file__).parents[2]
 SAMPLES = [

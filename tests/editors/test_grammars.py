@@ -16,10 +16,11 @@ from pygments import lex
 from pygments.lexers import get_lexer_by_name
 from pygments.token import Comment, Keyword, Name, Number, String
 
-from meshc.grammars import treesitter, vim, words
-from meshc.grammars.highlighter import MeshLexer
-from meshc.grammars.textmate import grammar
-from meshc.syntax.kinds import KEYWORDS
+from meshc.syntax.token_kinds import KEYWORDS
+from meshc.tools.highlighting import token_classes as words
+from meshc.tools.highlighting import treesitter, vim
+from meshc.tools.highlighting.pygments_lexer import MeshLexer
+from meshc.tools.highlighting.textmate import grammar
 from tests.editors.programs import neovim, textmate
 from tests.editors.samples import ROOT, SAMPLES, Token, tokens
 

@@ -22,9 +22,9 @@ from meshrt.node.wire.messages import (
 )
 from meshrt.node.wire.terms import TermCodec
 from meshrt.values import EQUAL, NONE, Atom, Err, List, Map, Ok, Set, Some, Struct, Variant
+from meshrt.values.collections.queue import Queue
+from meshrt.values.collections.range import Range
 from meshrt.values.decimal import decimal_of
-from meshrt.values.queue import Queue
-from meshrt.values.range import Range
 
 OWN, OWN_CREATION = "m@h:1", 77
 NODES = (OWN, "a@h:1", "b@h:1", "z@h:1")

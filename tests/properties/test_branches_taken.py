@@ -13,7 +13,7 @@ from meshc.lower import lower
 from meshc.modules.scope import ModuleScope
 from meshc.source import Source
 from meshc.syntax import parse
-from meshc.syntax.branches import entries
+from meshc.syntax.coverage_branches import entries
 from meshc.types import infer
 from tests.properties.test_pattern_choices import (
     SHAPE,

@@ -18,7 +18,7 @@ from hypothesis import strategies as st
 from meshc.build.pipeline import CompilationFailed, analyse_program, lower_program
 from meshc.diagnostics import render, render_json
 from meshc.discovery import InputFile, Inputs, ProjectError
-from meshc.syntax.kinds import KEYWORDS, OPERATORS
+from meshc.syntax.token_kinds import KEYWORDS, OPERATORS
 
 ROOT = Path(__file__).parents[2]
 PROGRAMS = sorted((ROOT / "tests" / "programs").rglob("*.mpl"))

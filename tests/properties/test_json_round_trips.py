@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from meshrt.json.canonical import canonical
 from meshrt.json.encode import json_float, json_value
 from meshrt.json.parse import parse
-from meshrt.json.reader import JsonSyntaxError, Reader
+from meshrt.json.strict_parser import JsonSyntaxError, Reader
 from meshrt.values import INT_MAX, INT_MIN, NONE, List, Map, Some
 
 TEXTS = st.text(st.characters(exclude_categories=("Cs",)))

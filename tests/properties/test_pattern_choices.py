@@ -21,7 +21,7 @@ from meshc.source import Source
 from meshc.syntax import parse
 from meshc.types import infer
 from meshrt.values import NONE, Some
-from meshrt.values.list import List
+from meshrt.values.collections.list import List
 
 SHAPE = "type Shape do\n  Dot\n  Line(Bool)\n  Box(Int, Bool)\nend\n"
 TYPES: dict[str, str] = {

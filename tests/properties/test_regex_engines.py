@@ -11,10 +11,10 @@ from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 
 from meshrt.regex.emit import emit
-from meshrt.regex.engine import compile_pattern, search
-from meshrt.regex.lines import for_lines
-from meshrt.regex.machine import Machine
 from meshrt.regex.pattern import Regex, RegexTooLarge
+from meshrt.regex.pike_vm import Machine
+from meshrt.regex.re2_binding import compile_pattern, search
+from meshrt.regex.re_fast_path import for_lines
 from meshrt.regex.syntax import RegexSyntaxError, parse
 
 ATOMS = st.sampled_from(

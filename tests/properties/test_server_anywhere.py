@@ -9,10 +9,10 @@ from typing import Any
 
 import pytest
 
-from meshc.server.features.findings import published
-from meshc.server.projects import Projects
-from meshc.server.protocol import Refused
-from meshc.server.requests import answer
+from meshc.tools.lsp.dispatch import answer
+from meshc.tools.lsp.features.diagnostics import published
+from meshc.tools.lsp.projects import Projects
+from meshc.tools.lsp.protocol import Refused
 from tests.properties.test_workspace_edits import ROOT, edited
 
 PROGRAMS = [

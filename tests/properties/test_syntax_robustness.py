@@ -20,11 +20,11 @@ from hypothesis import strategies as st
 from meshc.diagnostics import render, render_json
 from meshc.source import Source, decode_source
 from meshc.syntax import grammar, parse, tree
-from meshc.syntax.depth import TREE_LIMIT, recursion_limit
-from meshc.syntax.kinds import KEYWORDS, OPERATORS
+from meshc.syntax.error_collector import Problems
 from meshc.syntax.layout import TooDeep, layout
 from meshc.syntax.lexer import scan
-from meshc.syntax.problems import Problems
+from meshc.syntax.nesting_limit import TREE_LIMIT, recursion_limit
+from meshc.syntax.token_kinds import KEYWORDS, OPERATORS
 from meshc.syntax.walk import children
 
 ROOT = Path(__file__).parents[2]

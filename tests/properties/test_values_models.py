@@ -15,11 +15,11 @@ from tests.properties.nested_values import to_mesh
 def small_collections() -> Iterator[None]:
     """What happens to large lists and maps happens to those of these tests too."""
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("meshrt.values.list._SHORT", 2)
-        patch.setattr("meshrt.values.table._FIRST_CHUNK", 1)
-        patch.setattr("meshrt.values.table._LARGE_CHUNK", 4)
-        patch.setattr("meshrt.values.table._SMALL", 2)
-        patch.setattr("meshrt.values.table._SHORT", 3)
+        patch.setattr("meshrt.values.collections.list._SHORT", 2)
+        patch.setattr("meshrt.values.collections.persistent_dict._FIRST_CHUNK", 1)
+        patch.setattr("meshrt.values.collections.persistent_dict._LARGE_CHUNK", 4)
+        patch.setattr("meshrt.values.collections.persistent_dict._SMALL", 2)
+        patch.setattr("meshrt.values.collections.persistent_dict._SHORT", 3)
         yield
 
 

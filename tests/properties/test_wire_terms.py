@@ -13,8 +13,8 @@ from meshrt.node.wire.framing import FrameReader, FrameWriter
 from meshrt.node.wire.messages import Message, PidTriple, Ping, Send, SendMany
 from meshrt.node.wire.terms import TermCodec
 from meshrt.values import NONE, Atom, Err, List, Map, Ok, Range, Set, Some, Struct, Variant
+from meshrt.values.collections.queue import Queue
 from meshrt.values.decimal import decimal_of
-from meshrt.values.queue import Queue
 
 
 class Pid:

@@ -9,9 +9,9 @@ from typing import Any
 
 import pytest
 
-from meshc.analysis.workspace import Workspace
 from meshc.diagnostics.json import render_json
 from meshc.discovery import InputFile, Inputs, discover
+from meshc.tools.ide.workspace import Workspace
 from meshc.types.terms.print import show
 
 ROOT = Path(__file__).parents[2]

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 
 from simulated_network import Stream
 
-from meshrt.node.finding import PROOF_TIME
-from meshrt.node.refusals import outcome_of_refusal, refusal_of
+from meshrt.node.discovery_task import PROOF_TIME
+from meshrt.node.handshake_errors import outcome_of_refusal, refusal_of
 from meshrt.node.state.session import Outcome
 from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.handshake import (

@@ -25,7 +25,7 @@ def _program(name: str, *arguments: str) -> None:
     from meshc.build.pipeline import compile_program
     from meshc.build.program import ENTRY_MODULE
     from meshc.discovery import discover
-    from meshrt.program import install, start
+    from meshrt.loader import install, start
 
     path = str(HERE / f"{name}.mpl")
     program, _warnings = compile_program(discover(path))
@@ -38,7 +38,7 @@ def _program(name: str, *arguments: str) -> None:
 
 def fire(seconds: float, tick: float) -> None:
     """Computing actors, a service, messages, timers and jobs, pre-empted every `tick` seconds."""
-    from meshrt.process import preemption
+    from meshrt.process.scheduling import preemption
 
     preemption.TICK = tick
     _program("fire", str(int(seconds)))
@@ -46,7 +46,7 @@ def fire(seconds: float, tick: float) -> None:
 
 def storm(seconds: float, seed: int, tick: float) -> None:
     """A supervision tree whose processes are killed at random."""
-    from meshrt.process import preemption
+    from meshrt.process.scheduling import preemption
 
     preemption.TICK = tick
     _program("storm", str(int(seconds)), str(seed))
@@ -77,16 +77,11 @@ class Clock:
 
 def tickers(ticks: int) -> list[int]:
     """Tickers, for hours and days of a mock clock: the blocks of memory in use, at intervals."""
-    from meshrt.process import (
-        dispatcher,
-        job,
-        patience,
-        process,
-        receiver,
-        seat,
-        service,
-        supervisor,
-    )
+    from meshrt.process.behaviours import call_timeout as patience
+    from meshrt.process.behaviours import job, service, supervisor
+    from meshrt.process.core import carrier as seat
+    from meshrt.process.core import process, receiver
+    from meshrt.process.scheduling import dispatcher
     from meshrt.std import timer
 
     clock = Clock()

@@ -15,7 +15,7 @@ PROGRAM = Path(__file__).parent / "programs" / "http.mpl"
 # Trio has `epoll` all the same.
 LAUNCHER = """
 import sys, types
-from meshrt.sockets import hub
+from meshrt.sockets import reactor as hub
 hub.select = types.SimpleNamespace()
 from meshc.cli import main
 sys.exit(main(["run", sys.argv[1]]))

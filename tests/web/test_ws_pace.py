@@ -18,7 +18,7 @@ LONG = "x" * 100_000
 # The same, with less patience.
 LAUNCHER = f"""#!{sys.executable}
 import sys
-from meshrt.web.websocket import pace
+from meshrt.web.websocket import backpressure as pace
 pace.PATIENCE = 0.5
 from meshc.cli import main
 sys.exit(main(["run", sys.argv[1]]))

@@ -1,47 +1,55 @@
-"""`meshc build`: what it takes."""
+"""`meshc build`: one runnable file and the modules it consists of."""
 
 from __future__ import annotations
 
 import argparse
+import ast
 
-from meshc.cli.parser import Parser, add_diagnostics
-
-HELP = "compile a project to one runnable file"
-DESCRIPTION = (
-    "Compile a project to one runnable file, DIR/<name of DIR>, and its modules "
-    "to .pyc files below DIR/target."
-)
-
-
-def add_options(parser: Parser) -> None:
-    add_diagnostics(parser)
-    parser.add_argument("path", metavar="DIR", help="a project directory or a .mpl file")
-    parser.add_argument("-o", "--output", metavar="PATH", help="where to write the runnable file")
-    parser.add_argument(
-        "--emit",
-        choices=["python"],
-        help="print the program as Python source instead of writing files",
-    )
-    parser.add_argument(
-        "--opt-level",
-        type=_level,
-        default=0,
-        metavar="N",
-        help="0 for debugging (the default), 1 or more to optimise",
-    )
-    parser.add_argument(
-        "--target", metavar="TRIPLE", help="accepted and ignored: byte code is portable"
-    )
-    parser.add_argument("--emit-llvm", action="store_true", help="accepted and ignored")
+from meshc.build import artifact
+from meshc.build.pipeline import CompilationFailed, analyse_program, lower_program
+from meshc.cli.commands.explain import print_page
+from meshc.cli.compile import compile_or_report
+from meshc.cli.report import Reporter
+from meshc.discovery import Inputs, ProjectError, discover
+from meshc.modules.naming import python_name
 
 
-def execute(options: argparse.Namespace) -> int:
-    from meshc.cli.build import build
+def build(options: argparse.Namespace) -> int:
+    """Carry out a parsed `build` command line; gives the exit status."""
+    reporter = Reporter(json=options.json, no_color=options.no_color)
+    if options.target is not None:
+        reporter.status("warning: --target is ignored: byte code runs on any machine")
+    if options.emit_llvm:
+        reporter.status("warning: --emit-llvm is ignored: try --emit python")
+    try:
+        inputs = discover(options.path)
+        if options.emit == "python":
+            return _emit_python(inputs, reporter)
+        program = compile_or_report(inputs, reporter, min(options.opt_level, 2))
+        if program is None:
+            return 1
+        output = options.output or artifact.default_output(options.path)
+        artifact.write_runnable(program, output)
+        second = None if options.output else artifact.real_name_output(options.path)
+        if second is not None:
+            artifact.write_runnable(program, second)
+        artifact.write_unpacked(program, artifact.unpacked_directory(options.path, output))
+    except ProjectError as error:
+        return reporter.refusal(error)
+    reporter.status(f"  Compiled: {output}")
+    return 0
 
-    return build(options)
 
-
-def _level(text: str) -> int:
-    if not text.isascii() or not text.isdigit():
-        raise argparse.ArgumentTypeError(f"invalid value '{text}' for '--opt-level <N>'")
-    return int(text)
+def _emit_python(inputs: Inputs, reporter: Reporter) -> int:
+    """Print the Python source of every module."""
+    try:
+        analysis = analyse_program(inputs)
+    except CompilationFailed as failed:
+        return reporter.failure(str(failed), failed.diagnostics)
+    reporter.diagnostics(analysis.warnings)
+    modules = [
+        f"# {python_name(module.name)}: Mesh module {module.name}, {module.source.path}\n\n"
+        f"{ast.unparse(tree)}\n"
+        for module, tree in lower_program(analysis)
+    ]
+    return print_page("\n\n".join(modules))

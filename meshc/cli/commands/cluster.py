@@ -1,68 +1,124 @@
-"""`meshc cluster`: what it takes."""
+"""`meshc cluster`: what a running node says of itself and its peers, and of clustered work."""
 
 from __future__ import annotations
 
 import argparse
-import sys
+import json
+from functools import partial
+from typing import Any
 
-from meshc.cli.parser import Parser, add_cookie, add_timeout, whole_number
-
-HELP = "ask a running node how it is"
-DESCRIPTION = "Ask a running node how it is."
-
-
-def add_options(parser: Parser) -> None:
-    parser.usage = "meshc cluster status|continuity|diagnostics [OPTIONS] NODE [KEY]"
-    parser.add_argument(
-        "action",
-        metavar="status|continuity|diagnostics",
-        choices=["status", "continuity", "diagnostics"],
-        help="what to ask: how it is, what it knows of clustered work, what has happened to that of late",
-    )
-    parser.add_argument("target", metavar="NODE", help="name@host:port")
-    parser.add_argument(
-        "key", metavar="KEY", nargs="?", help="of continuity: only the work of this key"
-    )
-    parser.add_argument(
-        "--limit",
-        type=whole_number("a number from 1"),
-        metavar="N",
-        help="show at most N entries (100), the latest",
-    )
-    add_cookie(parser)
-    add_timeout(parser)
-    parser.add_argument("--json", action="store_true", help="print JSON")
-    parser.add_argument(
-        "--watch",
-        nargs="?",
-        type=_seconds,
-        const=2.0,
-        metavar="SECONDS",
-        help="ask again and again, every 2 seconds or as often as given",
-    )
+from meshc.cli.commands import cluster_continuity as clustered_work
+from meshc.cli.node_client import show_answers, table
+from meshrt.node.admin_client import ask_status
+from meshrt.node.wire.peer_log import printable
 
 
-def execute(options: argparse.Namespace) -> int:
-    from meshc.cli.cluster import cluster
-
-    if options.key is not None and options.action != "continuity":
-        return _misused(f"{options.action} takes no key")
-    if options.limit is not None and (options.action == "status" or options.key is not None):
-        return _misused("--limit goes with a list")
-
-    return cluster(options)
+def cluster(options: argparse.Namespace) -> int:
+    """Run the command; gives its exit status. With `--watch` until it is interrupted."""
+    return show_answers("cluster", options, partial(_answer, options), options.watch)
 
 
-def _misused(text: str) -> int:
-    sys.stderr.write(f"meshc cluster: {text}\n")
-    return 2
+def _answer(options: argparse.Namespace, cookie: str, timeout: float) -> str:
+    target = options.target
+    if options.action == "status":
+        status = ask_status(target, cookie, timeout)
+        return _json(as_json(target, status), options) if options.json else as_text(target, status)
+    limit = clustered_work.LIMIT if options.limit is None else options.limit
+    found = clustered_work.ask(options.action, options.key or "", limit, target, cookie, timeout)
+    return _json(found, options) if options.json else clustered_work.as_text(found)
 
 
-def _seconds(text: str) -> float:
-    try:
-        seconds = float(text)
-    except ValueError:
-        seconds = -1.0
-    if not 0 < seconds < 1e6:
-        raise argparse.ArgumentTypeError(f"not a time in seconds: '{text}'")
-    return seconds
+def _json(found: dict[str, Any], options: argparse.Namespace) -> str:
+    indent = 2 if options.watch is None else None
+    return json.dumps(found, indent=indent, sort_keys=True) + "\n"
+
+
+def as_json(target: str, status: dict[str, Any]) -> dict[str, Any]:
+    """The status as `--json` prints it."""
+    peers = _peers(status)
+    return {
+        "target": target,
+        "membership": {
+            "local_node": status["name"],
+            "peer_nodes": peers,
+            "nodes": sorted([status["name"], *peers]),
+            "connecting": list(status["connecting"]),
+        },
+        "node": {key: status[key] for key in ("creation", "uptime_ms", "ticktime_ms", "strangers")},
+        "sessions": list(status["sessions"]),
+        "names": {"total": status["names_total"], "entries": list(status["names"])},
+        "processes": {"total": status["processes"], "runnable": status["runnable"]},
+    }
+
+
+def as_text(target: str, status: dict[str, Any]) -> str:
+    """The status as people read it."""
+    peers = _peers(status)
+    lines = [f"target: {target}", f"local_node: {status['name']}"]
+    lines.append(f"up: {_duration(status['uptime_ms'])}, creation {status['creation']}")
+    lines += _listing("peer_nodes", peers)
+    lines += _listing("nodes", sorted([status["name"], *peers]))
+    if status["connecting"]:
+        lines += _listing("connecting", status["connecting"])
+    if status["sessions"]:
+        lines.append("sessions:")
+        lines += [f"  {line}" for line in table(_sessions(status["sessions"]))]
+    names = status["names"]
+    left_out = status["names_total"] - len(names)
+    lines += _listing("names", [f"{entry['name']} {entry['pid']}" for entry in names])
+    if left_out:
+        lines.append(f"  … {left_out} more")
+    lines.append(f"processes: {status['processes']}, {status['runnable']} runnable")
+    if status["strangers"]:
+        lines.append(f"strangers: {status['strangers']}")
+    # Global names are any text: none of it is for the terminal to obey, or begins a line.
+    return "".join(f"{printable(line)}\n" for line in lines)
+
+
+def _peers(status: dict[str, Any]) -> list[str]:
+    return sorted(s["name"] for s in status["sessions"] if s["state"] == "ready")
+
+
+def _listing(title: str, items: list[str]) -> list[str]:
+    return [f"{title}:", *(f"  - {item}" for item in items or ["(none)"])]
+
+
+def _sessions(sessions: list[dict[str, Any]]) -> list[tuple[str, ...]]:
+    rows: list[tuple[str, ...]] = [
+        ("node", "state", "age", "received", "sent", "queue", "round trip", "silent")
+    ]
+    for session in sorted(sessions, key=lambda session: str(session["name"])):
+        trip = session["round_trip_us"]
+        rows.append(
+            (
+                session["name"],
+                session["state"],
+                _duration(session["age_ms"]),
+                _size(session["received_bytes"]),
+                _size(session["sent_bytes"]),
+                _size(session["queued_bytes"]),
+                "no answer" if trip is None else f"{trip / 1000:.2f} ms",
+                _duration(session["silent_ms"]),
+            )
+        )
+    return rows
+
+
+def _size(count: int) -> str:
+    size, units = float(count), ["B", "KiB", "MiB", "GiB"]
+    while size >= 1024 and len(units) > 1:
+        size /= 1024
+        del units[0]
+    return f"{count} B" if units[0] == "B" else f"{size:.1f} {units[0]}"
+
+
+def _duration(ms: int) -> str:
+    seconds = ms / 1000
+    if seconds < 60:
+        return f"{seconds:.1f} s"
+    minutes, hours = int(seconds // 60), int(seconds // 3600)
+    if hours == 0:
+        return f"{minutes} min {int(seconds % 60)} s"
+    if hours < 48:
+        return f"{hours} h {minutes % 60} min"
+    return f"{hours // 24} d {hours % 24} h"

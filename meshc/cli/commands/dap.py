@@ -1,23 +1,42 @@
-"""`meshc dap`: what it takes."""
+"""`meshc dap`: the debug adapter, which is that of debugpy, with the Python that meshc runs on."""
 
 from __future__ import annotations
 
-import argparse
+import sys
+from importlib.util import find_spec
 
-from meshc.cli.parser import Parser
-
-HELP = "serve the debugger of an editor"
-DESCRIPTION = (
-    "The debug adapter: it speaks the Debug Adapter Protocol on standard input and output. "
-    "Editors start it themselves. Needs debugpy: pip install 'mesh-lang-py[debug]'."
-)
+MISSING = "Debugging needs debugpy: pip install 'mesh-lang-py[debug]'"
 
 
-def add_options(parser: Parser) -> None:
-    """There is nothing to choose."""
+def dap() -> int:
+    """Serve an editor until it leaves; gives 1 if there is no debugpy."""
+    if find_spec("debugpy") is None:
+        return _refuse()
+    from runpy import run_module
+
+    sys.argv = ["debugpy.adapter"]
+    run_module("debugpy.adapter", run_name="__main__", alter_sys=True)
+    return 0
 
 
-def execute(options: argparse.Namespace) -> int:
-    from meshc.cli.dap import dap
+def _refuse() -> int:
+    """Editors show the answer to their first request, and not what is on standard error."""
+    import json
 
-    return dap()
+    sys.stderr.write(f"error: {MISSING}\n")
+    length = 0
+    while line := sys.stdin.buffer.readline().strip():
+        name, _, value = line.partition(b":")
+        if name.lower() == b"content-length" and value.strip().isdigit():
+            length = int(value)
+    try:
+        request = json.loads(sys.stdin.buffer.read(length))
+        about = {"request_seq": request["seq"], "command": request["command"]}
+    except (ValueError, KeyError, TypeError):
+        return 1
+    answer = {"seq": 1, "type": "response", "success": False, "message": MISSING, **about}
+    answer["body"] = {"error": {"id": 1, "format": MISSING, "showUser": True}}
+    data = json.dumps(answer).encode()
+    sys.stdout.buffer.write(b"Content-Length: %d\r\n\r\n%b" % (len(data), data))
+    sys.stdout.buffer.flush()
+    return 1

@@ -1,58 +1,237 @@
-"""`meshc fmt`: what it takes."""
+"""`meshc fmt`: programs in the one standard form."""
 
 from __future__ import annotations
 
-import argparse
+import gc
+import os
+import sys
+from collections.abc import Iterator, Sequence
+from itertools import takewhile
+from time import monotonic
+from typing import NamedTuple
 
-from meshc.cli.parser import Misuse, Parser, whole_number
+from meshc.cli.commands.fmt_cache import FormattedTexts
+from meshc.cli.report import Reporter
+from meshc.discovery import TEST_SUFFIX, ProjectError
 
-HELP = "lay programs out in the one standard form"
-DESCRIPTION = (
-    "Lay out the .mpl files at PATH, files or directories, in the one standard "
-    "form; with `-`, read a program from standard input and print it formatted. A file with "
-    "syntax errors is left as it is."
-)
-
-
-def add_options(parser: Parser) -> None:
-    parser.add_argument("paths", metavar="PATH", nargs="+", help="a directory, a .mpl file, or -")
-    parser.add_argument(
-        "--check",
-        action="store_true",
-        help="write nothing; name the files that would change, and fail if there are any",
-    )
-    parser.add_argument(
-        "--diff", action="store_true", help="as --check, but print what would change"
-    )
-    parser.add_argument(
-        "--line-width",
-        type=whole_number("a number from 1"),
-        default=100,
-        metavar="N",
-        help="break lists that are longer (100)",
-    )
-    parser.add_argument(
-        "--indent-size",
-        type=whole_number("a number from 1"),
-        default=2,
-        metavar="N",
-        help="blanks of a level (2)",
-    )
-    parser.add_argument("--no-color", action="store_true", help="diagnostics without colours")
+STDIN = "-"
+_PATIENCE = 1.0
+"""After so many seconds a terminal shows how far the work is."""
+_ERASE_REST = "\x1b[K"
 
 
-def execute(options: argparse.Namespace) -> int:
-    from meshc.cli.fmt import STDIN, Options, format_paths
+class Options(NamedTuple):
+    """What the command line asks for besides paths."""
 
-    if STDIN in options.paths and len(options.paths) > 1:
-        raise Misuse(f"'{STDIN}' stands for standard input and goes with no other path")
-    return format_paths(
-        options.paths,
-        Options(
-            check=options.check,
-            diff=options.diff,
-            width=options.line_width,
-            indent=options.indent_size,
-            no_color=options.no_color,
-        ),
-    )
+    check: bool = False
+    diff: bool = False
+    width: int = 100
+    indent: int = 2
+    no_color: bool = False
+
+
+def format_paths(paths: Sequence[str], options: Options, reporter: Reporter | None = None) -> int:
+    """Format files, those of directories, or standard input (`["-"]`); the exit status."""
+    run = _Run(options, reporter or Reporter(no_color=options.no_color))
+    try:
+        if STDIN in paths:
+            return run.standard_input()
+        files = list(dict.fromkeys(file for path in paths for file in files_at(path)))
+        try:
+            run.files(files)
+        finally:
+            run.texts.save()
+    except ProjectError as error:
+        return run.reporter.refusal(error)
+    return run.finish(len(files))
+
+
+def files_at(path: str) -> list[str]:
+    """The `.mpl` files at a path, sorted; hidden names and `target` directories are left out.
+
+    Raises ProjectError when there is none.
+    """
+    if os.path.isdir(path):
+        found = sorted(_below(path), key=lambda file: file.split(os.sep))
+        if not found:
+            raise ProjectError(f"No .mpl files found at '{path}'")
+        return found
+    if not os.path.exists(path):
+        raise ProjectError(f"Path '{path}' does not exist")
+    if not path.endswith(".mpl"):
+        raise ProjectError(f"'{path}' is not a .mpl file")
+    return [path]
+
+
+def _below(directory: str) -> Iterator[str]:
+    try:
+        with os.scandir(directory) as entries:
+            for entry in entries:
+                if entry.name.startswith("."):
+                    continue
+                # Links to directories are not followed: they could lead in circles.
+                if entry.is_dir(follow_symlinks=False):
+                    if entry.name != "target":
+                        yield from _below(entry.path)
+                elif entry.name.endswith(".mpl") and entry.is_file():
+                    yield entry.path
+    except OSError as error:
+        raise ProjectError(f"Failed to read '{directory}': {error.strerror or error}") from None
+
+
+class _Run:
+    """One run of the command and what it has found."""
+
+    def __init__(self, options: Options, reporter: Reporter) -> None:
+        self.options = options
+        self.reporter = reporter
+        self.texts = FormattedTexts(f"{options.width} {options.indent}")
+        self.only_looks = options.check or options.diff
+        self.changed = 0
+        self.broken = 0
+
+    def formatted(self, shown: str, data: bytes) -> bytes | None:
+        """The text of a file as it should be, or None after its errors have been told."""
+        if data in self.texts:
+            return data
+        # What is made here is freed without it, and the trees of files cost it much time.
+        gc.disable()
+        from meshc.source import SourceError, decode_source
+        from meshc.syntax import parse
+        from meshc.tools.formatter import FormattingDefect, Style, formatted
+
+        try:
+            source = decode_source(data, shown)
+            text = formatted(source, Style(self.options.width, self.options.indent))
+        except (SourceError, FormattingDefect) as error:
+            self.reporter.status(f"error: {error}")
+            text = None
+        else:
+            if text is None:
+                self.reporter.diagnostics(parse(source)[1])
+        if text is None:
+            self.broken += 1
+            return None
+        result = text.encode()
+        self.texts.add(result)
+        return result
+
+    def files(self, files: Sequence[str]) -> None:
+        """Format files, or tell what would change. Raises ProjectError for one that cannot be read
+        or written; those before it stay formatted."""
+        begin = monotonic()
+        for number, path in enumerate(files):
+            if self.reporter.terminal and monotonic() - begin > _PATIENCE:
+                # What is written next stands in its place.
+                _show(f"{number} of {len(files)} files{_ERASE_REST}\r")
+            data = _read(path)
+            new = self.formatted(path, data)
+            if new is not None and new != data:
+                self.tell(path, data, new)
+                if not self.only_looks:
+                    _write(path, new)
+        if self.reporter.terminal:
+            _show(_ERASE_REST)
+
+    def tell(self, path: str, data: bytes, new: bytes) -> None:
+        """Count a text that changes, and show what was asked for."""
+        self.changed += 1
+        if self.options.diff:
+            print_difference(path, data, new)
+        if self.options.check:
+            self.reporter.status(f"  would reformat: {path}")
+            message = "this is not the standard form, which `meshc fmt` gives it"
+            self.reporter.annotate(path, _first_difference(data, new), message)
+
+    def standard_input(self) -> int:
+        """Format standard input to standard output; the exit status."""
+        data = sys.stdin.buffer.read()
+        new = self.formatted(_name_of(data), data)
+        self.texts.save()
+        if new is not None and new != data:
+            self.tell(_STDIN, data, new)
+        if new is None or self.only_looks:
+            return self.finish(1)
+        _print(new)
+        return 0
+
+    def finish(self, count: int) -> int:
+        """Tell the outcome for `count` files; the exit status."""
+        if self.options.check and self.changed:
+            self.reporter.status(f"{self.changed} file(s) would be reformatted")
+        if not self.only_looks and count > self.broken:
+            self.reporter.status(f"Formatted {count - self.broken} file(s)")
+        if self.broken:
+            return self.reporter.failure(f"{self.broken} file(s) left as they are")
+        return int(self.only_looks and self.changed > 0)
+
+
+_STDIN = "<stdin>"
+
+
+def _name_of(data: bytes) -> str:
+    """What standard input is called: as a file with tests where it can only be read as that."""
+    from meshc.source import SourceError, decode_source
+    from meshc.syntax import parse
+    from meshc.syntax.soft_keywords import TEST_WORDS
+
+    if not any(word.encode() in data for word in TEST_WORDS):
+        return _STDIN
+    names = (_STDIN, f"{_STDIN}{TEST_SUFFIX}")
+    try:
+        return next((name for name in names if not parse(decode_source(data, name))[1]), _STDIN)
+    except SourceError:
+        return _STDIN
+
+
+def _first_difference(old: bytes, new: bytes) -> int:
+    """The number of the first line that changes."""
+    before, after = old.splitlines(keepends=True), new.splitlines(keepends=True)
+    same = (ours == theirs for ours, theirs in zip(before, after, strict=False))
+    return min(sum(1 for _ in takewhile(bool, same)) + 1, len(before))
+
+
+def print_difference(path: str, old: bytes, new: bytes) -> None:
+    """Print what changes in a file as a unified diff."""
+    from difflib import diff_bytes, unified_diff
+
+    before, after = old.splitlines(keepends=True), new.splitlines(keepends=True)
+    name = os.fsencode(path)
+    lines = diff_bytes(unified_diff, before, after, name, name)
+    _print(b"".join(line if line.endswith(b"\n") else line + _NO_NEWLINE for line in lines))
+
+
+def _show(text: str) -> None:
+    sys.stderr.write(text)
+    sys.stderr.flush()
+
+
+_NO_NEWLINE = b"\n\\ No newline at end of file\n"
+
+
+def _print(data: bytes) -> None:
+    try:
+        sys.stdout.buffer.write(data)
+        sys.stdout.flush()
+    except BrokenPipeError:
+        # The reader has seen enough. Python would fail again at exit.
+        os.dup2(os.open(os.devnull, os.O_WRONLY), 1)
+
+
+def _read(path: str) -> bytes:
+    try:
+        with open(path, "rb") as file:
+            return file.read()
+    except OSError as error:
+        raise ProjectError(f"Failed to read '{path}': {error.strerror or error}") from None
+
+
+def _write(path: str, data: bytes) -> None:
+    """Replace the content of a file, which keeps its owner, mode and links, and is never empty in
+    between."""
+    try:
+        with open(path, "r+b") as file:
+            file.write(data)
+            file.truncate()
+    except OSError as error:
+        raise ProjectError(f"Failed to write '{path}': {error.strerror or error}") from None

@@ -1,25 +1,22 @@
-"""`meshc lsp`: what it takes."""
+"""`meshc lsp`: the language server on standard input and output."""
 
 from __future__ import annotations
 
-import argparse
-
-from meshc.cli.parser import Parser
-
-HELP = "serve an editor"
-DESCRIPTION = (
-    "The language server: it speaks the Language Server Protocol on standard input "
-    "and output. Editors start it themselves."
-)
+import os
+import sys
 
 
-def add_options(parser: Parser) -> None:
-    parser.add_argument(
-        "--stdio", action="store_true", help="accepted and ignored: there is no other way"
-    )
+def lsp() -> int:
+    """Serve an editor until it leaves. What anything prints goes to standard error: standard output
+    has messages of the protocol, and nothing else."""
+    from meshc.tools.lsp.session import serve
 
-
-def execute(options: argparse.Namespace) -> int:
-    from meshc.cli.lsp import lsp
-
-    return lsp()
+    writing = os.dup(sys.stdout.fileno())
+    os.dup2(sys.stderr.fileno(), sys.stdout.fileno())
+    try:
+        status = serve(sys.stdin.fileno(), writing)
+    except KeyboardInterrupt:
+        status = 130
+    # The thread that reads may still wait for input.
+    sys.stderr.flush()
+    os._exit(status)

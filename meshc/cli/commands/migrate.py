@@ -1,36 +1,238 @@
-"""`meshc migrate`: what it takes."""
+"""`meshc migrate`: the files below `migrations/` and what a database has seen of them."""
 
 from __future__ import annotations
 
-import argparse
+import os
+import re
+from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
+from glob import glob
+from itertools import pairwise
+from typing import TYPE_CHECKING, Any
 
-from meshc.cli.parser import Misuse, Parser
+from meshc.build.cache import fetch, key_of, store
+from meshc.build.program import ENTRY_MODULE, Program
+from meshc.cli.report import Reporter
+from meshc.discovery import InputFile, Inputs, ProjectError, discover
 
-HELP = "change the tables of a database, step by step"
-DESCRIPTION = (
-    "Apply the migrations below DIR/migrations that the database has not seen (up, "
-    "unless told otherwise), undo the last one (down), list them (status), or begin a new one (generate). The database is "
-    "that of $DATABASE_URL; DIR is the current directory unless given."
-)
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from meshrt.sql.migrations import Migration
+
+FOLDER = "migrations"
+URL = "DATABASE_URL"
+_FILE = re.compile(r"([0-9]+)_(.+)\.mpl")
+
+# What becomes the entry point of a migration: so its functions are checked, each for itself, and can
+# be fetched.
+_ENTRY = b"""
+fn main() do
+  let first :: (PoolHandle) -> Int!String = up
+  let second :: (PoolHandle) -> Int!String = down
+  [first, second]
+end
+"""
+
+_NEW = """\
+pub fn up(pool :: PoolHandle) -> Int!String do
+  # Migration.create_table(pool, "users", ["id:BIGSERIAL:PRIMARY KEY", "name:TEXT:NOT NULL"])?
+  Ok(0)
+end
+
+pub fn down(pool :: PoolHandle) -> Int!String do
+  # Migration.drop_table(pool, "users")?
+  Ok(0)
+end
+"""
 
 
-def add_options(parser: Parser) -> None:
-    parser.usage = "meshc migrate [DIR] [up | down | status | generate NAME]"
-    parser.add_argument("words", metavar="ACTION", nargs="*", help=argparse.SUPPRESS)
+class _Failed(Exception):
+    """The message is for the user; empty if all has been said."""
 
 
-def execute(options: argparse.Namespace) -> int:
-    words: list[str] = options.words
-    actions = ("up", "down", "status", "generate")
-    # A directory may have the name of an action.
-    if not words or words[0] == "generate" or (words[0] in actions and len(words) == 1):
-        words = [".", *words]
-    if len(words) == 1:
-        words = [*words, "up"]
-    directory, action, *rest = *words, ""
-    if action not in actions or len(rest) > 1 + (action == "generate"):
-        wrong = rest[-2] if action in actions else action
-        raise Misuse(f"unexpected '{wrong}'")
-    from meshc.cli.migrate import migrate
+def migrate(directory: str, action: str, name: str) -> int:
+    """Run one of the actions `up`, `down`, `status` and `generate` in a project; gives the exit
+    status."""
+    reporter = Reporter()
+    try:
+        if not os.path.isdir(directory):
+            raise _Failed(f"Project directory '{directory}' does not exist")
+        if action == "generate":
+            _generate(directory, name, reporter)
+            return 0
+        url = os.environ.get(URL, "")
+        if not url:
+            raise _Failed(f"{URL} environment variable is required")
+        run = _Run(directory, url, reporter)
+        {"up": run.up, "down": run.down, "status": run.status}[action]()
+        return 0
+    except _Failed as failure:
+        return reporter.failure(f"meshc migrate: {failure}") if str(failure) else 1
 
-    return migrate(directory, action, rest[0])
+
+def _generate(directory: str, name: str, reporter: Reporter) -> None:
+    if not name:
+        raise _Failed("the migration needs a name")
+    if not re.fullmatch("[a-z0-9_]+", name):
+        raise _Failed(f"'{name}' is no name for a migration: use a-z, 0-9 and _ only")
+    moment = datetime.now(UTC)
+    while glob(f"{moment:%Y%m%d%H%M%S}_*.mpl", root_dir=os.path.join(directory, FOLDER)):
+        moment += timedelta(seconds=1)
+    file = f"{moment:%Y%m%d%H%M%S}_{name}.mpl"
+    try:
+        os.makedirs(os.path.join(directory, FOLDER), exist_ok=True)
+        with open(os.path.join(directory, FOLDER, file), "x", encoding="utf-8") as new:
+            new.write(_NEW)
+    except OSError as error:
+        raise _Failed(f"cannot write {FOLDER}/{file}: {error.strerror}") from None
+    reporter.status(f"Created migration: {FOLDER}/{file}")
+
+
+@dataclass
+class _Run:
+    """The migrations of a project and a database."""
+
+    directory: str
+    url: str
+    reporter: Reporter
+
+    def up(self) -> None:
+        """Apply what has not been, in order; the first failure ends it."""
+        say = self.reporter.status
+        if not os.path.isdir(os.path.join(self.directory, FOLDER)):
+            say(f"No {FOLDER}/ directory: `meshc migrate generate NAME` makes the first migration")
+            return
+        files = self.files()
+        if not files:
+            say(f"No migration files found in {FOLDER}/")
+            return
+        seen = {migration.version for migration in self.applied()}
+        pending = [migration for migration in files if migration.version not in seen]
+        if not pending:
+            say("No pending migrations")
+            return
+        say(f"Running {len(pending)} pending migration(s):")
+        from meshrt.sql.migrations import apply
+
+        count = 0
+        for migration in pending:
+            say(f"  Applying: {migration}")
+            if self.step(apply, migration, files[migration], 0):
+                say(f"  Applied:  {migration}")
+                count += 1
+            else:
+                say(f"  Skipped:  {migration}: another program has applied it meanwhile")
+        say(f"Applied {count} migration(s)")
+
+    def down(self) -> None:
+        """Undo the last one that was applied."""
+        applied = self.applied()
+        if not applied:
+            self.reporter.status("No migrations to roll back")
+            return
+        last = applied[-1]
+        paths = [path for migration, path in self.files().items() if migration.version == last[0]]
+        if not paths:
+            raise _Failed(f"there is no file for migration {last.version} in {FOLDER}/")
+        from meshrt.sql.migrations import undo
+
+        self.reporter.status(f"Rolling back: {last}")
+        if self.step(undo, last, paths[0], 1):
+            self.reporter.status(f"Rolled back: {last}")
+        else:
+            self.reporter.status(f"Skipped: {last}: another program has rolled it back meanwhile")
+
+    def status(self) -> None:
+        """Show which have been applied. One whose file is gone is shown by its record."""
+        applied = {migration.version: migration for migration in self.applied()}
+        known = applied | {migration.version: migration for migration in self.files()}
+        self.reporter.status("Migration Status:")
+        for version, migration in sorted(known.items()):
+            self.reporter.status(f"  [{'x' if version in applied else ' '}] {migration}")
+        pending = len(known) - len(applied)
+        self.reporter.status(f"{len(applied)} applied, {pending} pending")
+
+    def files(self) -> dict[Migration, str]:
+        """The migrations with their paths, in order of their versions."""
+        from meshrt.sql.migrations import Migration
+
+        folder = os.path.normpath(os.path.join(self.directory, FOLDER))
+        found: dict[Migration, str] = {}
+        for name in sorted(os.listdir(folder)) if os.path.isdir(folder) else ():
+            parts = _FILE.fullmatch(name)
+            if parts and int(parts[1]) < 1 << 63:
+                found[Migration(int(parts[1]), parts[2])] = os.path.join(folder, name)
+        ordered = sorted(found)
+        for one, other in pairwise(ordered):
+            if one.version == other.version:
+                raise _Failed(f"two migrations have the version {one.version}: {one}, {other}")
+        return {migration: found[migration] for migration in ordered}
+
+    def applied(self) -> list[Migration]:
+        from meshrt.sql.migrations import MigrationFailed, applied
+
+        try:
+            return applied(self.url)
+        except MigrationFailed as failure:
+            raise _Failed(str(failure)) from None
+
+    def step(
+        self, act: Callable[[str, Migration, Any], bool], migration: Migration, path: str, at: int
+    ) -> bool:
+        """Apply or undo a migration by one of its functions (0 is `up`, 1 is `down`): whether that was left to do."""
+        from meshrt.sql.migrations import MigrationFailed
+
+        function = self.functions(path)[at]
+        try:
+            return act(self.url, migration, function)
+        except MigrationFailed as failure:
+            reason = f": {failure}" if str(failure) else ""
+            raise _Failed(f"migration {migration} failed{reason}") from None
+
+    def functions(self, path: str) -> Any:
+        """`up` and `down` of a file."""
+        try:
+            inputs = discover(path)
+        except ProjectError as error:
+            raise _Failed(str(error)) from None
+        entry = next(file for file in inputs.files if file.shown == path)
+        entry.data += _ENTRY
+        key = key_of(inputs)
+        program = fetch(key)
+        if program is None:
+            program = self.compiled(inputs, entry)
+            store(key, program)
+        from importlib import import_module
+
+        from meshrt.loader import install
+
+        install(program.codes)
+        return import_module(ENTRY_MODULE).main()
+
+    def compiled(self, inputs: Inputs, entry: InputFile) -> Program:
+        """The program of a migration. Errors are told of the file as its author knows it."""
+        # Most runs find all migrations in the cache or have none to run.
+        from meshc.build.pipeline import CompilationFailed, compile_program
+        from meshc.cli.commands.check import check
+
+        try:
+            program, warnings = compile_program(inputs)
+        except ProjectError as error:
+            raise _Failed(str(error)) from None
+        except CompilationFailed as failed:
+            entry.data = entry.data.removesuffix(_ENTRY)
+            if check(inputs, self.reporter, needs_main=False):
+                raise _Failed("") from None
+            wrong = {found.source.text[slice(*found.span)] for found in failed.diagnostics}
+            lacking = " and ".join(
+                f"`pub fn {name}(pool :: PoolHandle) -> Int!String`"
+                for name in ("up", "down")
+                if name in wrong
+            )
+            if not lacking:
+                self.reporter.failure(str(failed), failed.diagnostics)
+                raise _Failed("") from None
+            raise _Failed(f"{entry.shown} lacks {lacking}") from None
+        self.reporter.diagnostics(warnings)
+        return program

@@ -1,23 +1,17 @@
-"""`meshc python`: what it takes."""
+"""`meshc python`: a declaration of Python code to start from."""
 
 from __future__ import annotations
 
-import argparse
+import os
 
-from meshc.cli.parser import Parser
-
-HELP = "print a declaration of a Python function"
-DESCRIPTION = (
-    "Print a declaration of a Python function, class or value to start from. Its package is "
-    "imported for that."
-)
+from meshc.cli.commands.explain import print_page
+from meshc.cli.report import Reporter
+from meshc.tools.python_signatures.generate import Unknown, propose
 
 
-def add_options(parser: Parser) -> None:
-    parser.add_argument("name", metavar="NAME", help="such as requests.get")
-
-
-def execute(options: argparse.Namespace) -> int:
-    from meshc.cli.python import python
-
-    return python(options.name)
+def python(name: str) -> int:
+    """Print a declaration for the function, class or value of that name; gives the exit status."""
+    try:
+        return print_page(propose(name, os.getcwd()) + "\n")
+    except Unknown as reason:
+        return Reporter().failure(str(reason))

@@ -1,36 +1,213 @@
-"""`meshc repl`: what it takes."""
+"""`meshc repl`: a session in a program of its own."""
 
 from __future__ import annotations
 
 import argparse
+import os
+import secrets
+import signal
+import sys
+from collections.abc import Generator
+from contextlib import suppress
+from functools import partial
+from typing import Any
 
-from meshc.cli.parser import Parser, add_cookie
+import trio
 
-HELP = "evaluate what you type"
-DESCRIPTION = (
-    "The Mesh REPL: it evaluates what you type, and shows values with their types. Inputs may use the "
-    "modules of the project around the current directory, or of PATH. From a pipe it reads inputs "
-    "without prompts, and gives 1 if one of them failed."
-)
+from meshc.cli.commands.doc import doc
+from meshc.cli.commands.repl_remote import There
+from meshc.cli.node_client import cookie_of
+from meshc.cli.report import Reporter
+from meshc.discovery import InputFile, ProjectError, discover, project_root
+from meshc.modules.project import written_entry
+from meshc.tools.repl.commands import command, load
+from meshc.tools.repl.completion import complete
+from meshc.tools.repl.input import Complete, Lines
+from meshc.tools.repl.input.history import History, history_path
+from meshc.tools.repl.input.pipe import Pipe
+from meshc.tools.repl.input.terminal_lock import FOREGROUND
+from meshc.tools.repl.session import Session
+from meshc.tools.repl.shell import BANNER, Machine, Shell
+from meshrt.loader import install
+from meshrt.node.admin_client import InquiryFailed
+from meshrt.node.wire.cookies import NoCookie
+from meshrt.process import Process, run
+from meshrt.process.core.scheduler import scheduler
+from meshrt.repl.evaluation import Evaluator, Job, Outcome
+from meshrt.repl.process_queries import answer
+from meshrt.repl.tracing import Tracer
+from meshrt.std import load as load_library
+from meshrt.std.line_reader import STANDARD_INPUT
+from meshrt.system.stdio import OUTPUT, write_out
 
 
-def add_options(parser: Parser) -> None:
-    parser.add_argument("--no-color", action="store_true", help="diagnostics without colours")
-    parser.add_argument(
-        "--node",
-        metavar="NODE",
-        help="evaluate on a running node, name@host:port, that was started with MESH_REPL=allow",
+class Here:
+    """The machine that is this program."""
+
+    def __init__(self) -> None:
+        self.evaluator = Evaluator()
+        self._tracer = Tracer(_tell)
+
+    async def run(self, job: Job, text: str) -> Outcome:
+        """Run an input."""
+        done = trio.Event()
+        outcomes: list[Outcome] = []
+
+        def note(outcome: Outcome) -> None:
+            outcomes.append(outcome)
+            done.set()
+
+        with FOREGROUND:
+            self.evaluator.run(job, note)
+            await done.wait()
+        return outcomes[0]
+
+    async def ask(self, command: str, argument: str) -> str:
+        """What is known of the processes here."""
+        assert self.evaluator.process is not None
+        return answer(self.evaluator.process, self._tracer, command, argument)
+
+    def interrupt(self) -> None:
+        """End the input that runs."""
+        self.evaluator.interrupt()
+
+    async def close(self) -> None:
+        """It ends with this program."""
+
+
+def _tell(text: str) -> None:
+    """Show a text for which no process waits."""
+    with suppress(OSError, ValueError):
+        OUTPUT.write(sys.stdout, text, True)
+
+
+def repl(options: argparse.Namespace) -> int:
+    """Run a session; gives the exit status."""
+    load_library()
+    reporter = Reporter(no_color=options.no_color)
+    path = options.path
+    is_file = path is not None and os.path.isfile(path)
+    root = path if path is not None and not is_file else project_root(os.getcwd())
+    files = partial(modules_of, None if is_file else root)
+    try:
+        if path is not None and not os.path.exists(path):
+            raise ProjectError(f"'{path}' does not exist")
+        session = Session(files(), secrets.randbits(40) if options.node else 0)
+        there = None if options.node is None else There(options.node, cookie_of(options))
+    except (ProjectError, NoCookie) as error:
+        return reporter.failure(str(error))
+    install({})
+    here = Here()
+    lines = lines_for(lambda before: complete(shell.session, before))
+
+    async def connected(node: str) -> Machine:
+        try:
+            machine = There(node, cookie_of(options))
+            await machine.open()
+        except (InquiryFailed, NoCookie) as error:
+            raise ProjectError(str(error)) from None
+        return machine
+
+    shell = Shell(
+        session,
+        there or here,
+        lines,
+        color=reporter.color,
+        files=files,
+        command=command,
+        documentation=lambda name: doc(name, no_color=options.no_color) == 0,
+        connected=connected,
     )
-    add_cookie(parser)
-    parser.add_argument(
-        "path",
-        metavar="PATH",
-        nargs="?",
-        help="a project directory, or a .mpl file whose definitions are loaded",
-    )
+    status = 0
+
+    async def console() -> None:
+        nonlocal status
+        if there is not None:
+            try:
+                await there.open()
+            except InquiryFailed as error:
+                status = reporter.failure(str(error))
+                scheduler.end(status)
+                return
+        if lines.interactive:
+            write_out(BANNER.format(version()))
+            signal.signal(signal.SIGINT, lambda _number, _frame: shell.interrupt())
+            STANDARD_INPUT.read = FOREGROUND.read
+        if is_file:
+            await load(shell, path)
+        status = await shell.run()
+        await shell.close()
+        scheduler.end(status)
+
+    def start(me: Process) -> Generator[Any, Any, None]:
+        scheduler.nursery.start_soon(console)
+        return here.evaluator.live(me)
+
+    settings = terminal_settings()
+    ended = run(start)
+    lines.close()
+    restore(settings)
+    sys.stdout.flush()
+    sys.stderr.flush()
+    # The thread that reads may still wait for input.
+    os._exit(ended or status)
 
 
-def execute(options: argparse.Namespace) -> int:
-    from meshc.cli.repl import repl
+def modules_of(root: str | None) -> list[InputFile]:
+    """The modules of a project that others can import. Raises ProjectError."""
+    if root is None:
+        return []
+    inputs = discover(os.path.relpath(root))
+    entry = written_entry(inputs)
+    return [file for file in inputs.files if file.relative != entry]
 
-    return repl(options)
+
+def lines_for(completion: Complete) -> Lines:
+    """The best way to read that there is."""
+    if not all(stream is not None and stream.isatty() for stream in (sys.stdin, sys.stdout)):
+        return Pipe()
+    history = History(history_path())
+    if os.environ.get("TERM") != "dumb":
+        try:
+            from meshc.tools.repl.input.prompt_toolkit_input import Toolkit
+
+            return Toolkit(history, completion)
+        except ImportError:
+            pass
+    try:
+        from meshc.tools.repl.input.readline import Readline
+    except ImportError:
+        return Pipe()
+    return Readline(history, completion)
+
+
+def version() -> str:
+    """That of the installed package."""
+    from importlib.metadata import PackageNotFoundError
+    from importlib.metadata import version as installed
+
+    try:
+        return installed("mesh-lang-py")
+    except PackageNotFoundError:
+        return "unknown"
+
+
+def terminal_settings() -> Any:
+    """How the terminal is set, to be given to `restore`."""
+    try:
+        import termios
+
+        return termios.tcgetattr(sys.stdin)
+    except (ImportError, OSError, ValueError):
+        return None
+    except Exception:
+        # `termios.error` is no OSError: standard input is no terminal.
+        return None
+
+
+def restore(settings: Any) -> None:
+    """Set the terminal as it was."""
+    if settings is not None:
+        import termios
+
+        termios.tcsetattr(sys.stdin, termios.TCSADRAIN, settings)

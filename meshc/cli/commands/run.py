@@ -1,67 +1,71 @@
-"""`meshc run`: what it takes."""
+"""`meshc run`: compile in memory, or take the program from the cache, and start it."""
 
 from __future__ import annotations
 
-import argparse
+import sys
 
-from meshc.cli.parser import Misuse, Parser, add_diagnostics
+from meshc.build.cache import fetch, key_of, store
+from meshc.build.program import ENTRY_MODULE, Program
+from meshc.discovery import ProjectError, discover
 
-PORT = "5678"
-"""Where debuggers look by themselves."""
-
-HELP = "compile a program in memory and run it"
-DESCRIPTION = (
-    "Compile a program in memory and run it. Its exit status and streams are the program's."
-)
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable
 
 
-def add_options(parser: Parser) -> None:
-    parser.usage = "meshc run [--halt] [--pdb | --debug [PORT] | --profile FILE] [--json] [--no-color] PATH [-- ARGS...]"
-    parser.epilog = "Arguments after -- go to the program."
-    add_diagnostics(parser)
-    parser.add_argument(
-        "--halt",
-        action="store_true",
-        help="end a program that has started a node when main has returned and no actor is busy",
-    )
-    instrument = parser.add_mutually_exclusive_group()
-    instrument.add_argument(
-        "--pdb", action="store_true", help="look around with pdb where the program fails"
-    )
-    instrument.add_argument(
-        "--debug",
-        nargs="?",
-        const=PORT,
-        metavar="PORT",
-        help=f"wait for a debugger, such as that of VS Code, at a port of this machine ({PORT})",
-    )
-    instrument.add_argument(
-        "--profile", metavar="FILE", help="write to FILE what takes time, for python -m pstats"
-    )
-    parser.add_argument(
-        "path", metavar="PATH", nargs="?", help="a project directory or a .mpl file"
-    )
+def run(
+    path: str,
+    program_arguments: list[str],
+    halt: bool = False,
+    *,
+    json: bool = False,
+    no_color: bool = False,
+) -> int:
+    """Run the program at `path` and give its exit status, or 1 after compile errors."""
+    try:
+        inputs = discover(path)
+    except ProjectError as error:
+        from meshc.cli.report import Reporter
 
+        return Reporter(json=json, no_color=no_color).refusal(error)
+    key = key_of(inputs)
+    program = fetch(key)
+    if program is None or (json and program.warnings[0]):
+        # The warnings that are kept with it are text.
+        from meshc.cli.report import Reporter
 
-def execute(options: argparse.Namespace) -> int:
-    if options.path is None and options.debug is not None and not options.debug.isdigit():
-        # `--debug PATH`, without a port.
-        options.path, options.debug = options.debug, PORT
-    if options.path is None:
-        raise Misuse("the following arguments are required: PATH")
-    if options.debug is not None and not options.debug.isdigit():
-        raise Misuse(f"argument --debug: not a port: '{options.debug}'")
-    if options.pdb or options.debug or options.profile:
-        from meshc.cli.observed import instrument
+        reporter = Reporter(json=json, no_color=no_color)
+        from meshc.cli.compile import compile_or_report
 
-        if not instrument(options):
+        program = compile_or_report(inputs, reporter)
+        if program is None:
             return 1
-    from meshc.cli.run import run
+        store(key, program)
+    elif program.warnings[0] or inputs.manifest is not None:
+        from meshc.cli.dependency_check import missing_packages
+        from meshc.cli.report import Reporter
 
-    return run(
-        options.path,
-        options.program_arguments,
-        options.halt,
-        json=options.json,
-        no_color=options.no_color,
-    )
+        reporter = Reporter(json=json, no_color=no_color)
+        reporter.stored_warnings(program.warnings)
+        reporter.diagnostics(missing_packages(inputs))
+    return start_program(program, path, program_arguments, halt)
+
+
+def start_program(program: Program, path: str, program_arguments: list[str], halt: bool) -> int:
+    """Start a compiled program in this process."""
+    from meshrt.loader import finish, install, start
+
+    if "debugpy" in sys.modules:
+        # That of `--debug`, or the one in which an editor has started all of this.
+        from meshrt.debugger import go_on_under_debugpy
+
+        go_on_under_debugpy()
+    sys.argv = [path, *program_arguments]
+    install(program.codes)
+    for around in AROUND:
+        start = around(start)
+    return finish(start(ENTRY_MODULE, uses_processes=program.uses_processes, halt=halt))
+
+
+AROUND: list[Callable[[Callable[..., int]], Callable[..., int]]] = []
+"""What is put around the start of the program: a profiler."""

@@ -1,30 +1,37 @@
-"""`meshc stubs`: what it takes."""
+"""`meshc stubs`: type stubs for Python code that uses a project."""
 
 from __future__ import annotations
 
-import argparse
+import os
 
-from meshc.cli.parser import Parser
-
-HELP = "write type stubs for Python code that uses a project"
-DESCRIPTION = (
-    "Write type stubs (.pyi files) of the package by which Python code uses a project. "
-    "Type checkers find its classes and functions there."
-)
-
-
-def add_options(parser: Parser) -> None:
-    parser.add_argument("path", metavar="DIR", help="a project directory or a .mpl file")
-    parser.add_argument(
-        "-o",
-        "--output",
-        metavar="DIR",
-        help="where the package belongs; by default beside the project's files",
-    )
-    parser.add_argument("--no-color", action="store_true", help="diagnostics without colours")
+from meshc.bindings.modules import bindings
+from meshc.bindings.stubs import stub_files
+from meshc.build.pipeline import CompilationFailed, analyse_program
+from meshc.cli.report import Reporter
+from meshc.discovery import ProjectError, discover
+from meshc.importer import package_name
 
 
-def execute(options: argparse.Namespace) -> int:
-    from meshc.cli.stubs import stubs
-
-    return stubs(options.path, options.output, no_color=options.no_color)
+def stubs(path: str, output: str | None, *, no_color: bool = False) -> int:
+    """Write the stubs of the project at `path`: its package below the directory `output`, by default the one
+    that has the project. The exit status."""
+    reporter = Reporter(no_color=no_color)
+    try:
+        inputs = discover(path)
+        analysis = analyse_program(inputs, needs_main=False)
+    except CompilationFailed as failed:
+        return reporter.failure(str(failed), failed.diagnostics)
+    except ProjectError as error:
+        return reporter.refusal(error)
+    reporter.diagnostics(analysis.warnings)
+    base = os.path.dirname(os.path.abspath(path)) if output is None else output
+    for relative, text in stub_files(bindings(analysis, inputs, package_name(path))).items():
+        file = os.path.join(base, relative)
+        try:
+            os.makedirs(os.path.dirname(file), exist_ok=True)
+            with open(file, "w", encoding="utf-8") as stub:
+                stub.write(text)
+        except OSError as error:
+            return reporter.failure(f"Failed to write '{file}': {error.strerror or error}")
+        reporter.status(file if output is not None else os.path.relpath(file))
+    return 0

@@ -1,27 +1,32 @@
-"""`meshc verify`: what it takes."""
+"""`meshc verify`: all that a change has to pass, in one go."""
 
 from __future__ import annotations
 
-import argparse
+import os
 
-from meshc.cli.parser import Parser, add_jobs
-
-HELP = "check, look at the form, and test: for continuous integration"
-DESCRIPTION = (
-    "Do in one go what `meshc check`, `meshc fmt --check` and `meshc test` do, and fail if one of them does. "
-    "Where GITHUB_ACTIONS is set, findings are shown at the lines of the change."
-)
-
-
-def add_options(parser: Parser) -> None:
-    parser.add_argument(
-        "path", metavar="DIR", nargs="?", default=".", help="the project (the current directory)"
-    )
-    add_jobs(parser)
-    parser.add_argument("--no-color", action="store_true", help="without colours")
+from meshc.cli.commands import fmt
+from meshc.cli.commands.check import check
+from meshc.cli.github_annotations import wants_annotations
+from meshc.cli.report import Reporter
+from meshc.cli.testing.command import run_tests
+from meshc.cli.testing.runner import Options
+from meshc.discovery import ProjectError, discover
 
 
-def execute(options: argparse.Namespace) -> int:
-    from meshc.cli.verify import verify
-
-    return verify(options.path, jobs=options.jobs, no_color=options.no_color)
+def verify(path: str, *, jobs: int = 1, no_color: bool = False) -> int:
+    """Check the project in the directory `path`, and whether it has the standard form, and run its tests, unless it has
+    errors: then each of them would tell the same. Gives the exit status, 0 if nothing is wrong."""
+    reporter = Reporter(no_color=no_color, annotates=wants_annotations(os.environ))
+    try:
+        if not os.path.isdir(path):
+            raise ProjectError(f"'{path}' is not a directory")
+        inputs = discover(path)
+    except ProjectError as error:
+        return reporter.refusal(error)
+    checked = check(inputs, reporter)
+    formatted = fmt.format_paths([path], fmt.Options(check=True, no_color=no_color), reporter)
+    if checked:
+        reporter.status("The tests have not been run.")
+        return 1
+    tested = run_tests(path, Options(jobs=jobs, no_color=no_color), reporter)
+    return 1 if formatted or tested else 0

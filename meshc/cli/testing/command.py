@@ -8,11 +8,11 @@ from tempfile import TemporaryDirectory
 from time import monotonic
 
 from meshc.cli.report import Reporter
-from meshc.cli.testing.failed import WHOLE, remember, remembered
+from meshc.cli.testing.console import say
+from meshc.cli.testing.last_failed import WHOLE, remember, remembered
 from meshc.cli.testing.pool import in_parallel
 from meshc.cli.testing.results import FileResult
 from meshc.cli.testing.runner import Options, Runner
-from meshc.cli.testing.saying import say
 from meshc.cli.testing.targets import forsaken_snapshots, project_modules, select
 from meshc.discovery import ProjectError
 
@@ -27,7 +27,7 @@ def run_tests(path: str | None, options: Options, reporter: Reporter | None = No
         reporter = Reporter(json=options.json, no_color=options.no_color)
     if not options.watch:
         return _run(path, options, reporter, None)
-    from meshc.cli.changes import changes, stamps
+    from meshc.cli.file_watcher import changes, stamps
 
     try:
         root = select(path).root
@@ -118,7 +118,7 @@ def _run_files(run: Runner, files: list[str], started: float) -> int:
     for result in results:
         _annotate(result, reporter)
     if run.notes:
-        from meshc.cli.testing.measuring import covered_files, report
+        from meshc.cli.testing.coverage_run import covered_files, report
 
         covered = covered_files(run.notes, run.project, files, run.shared)
         try:

@@ -10,8 +10,8 @@ import json
 import os
 from tempfile import TemporaryFile
 
+from meshc.cli.testing.console import say
 from meshc.cli.testing.results import FileResult, TestResult
-from meshc.cli.testing.saying import say
 from meshc.diagnostics import Diagnostic, render_json
 
 

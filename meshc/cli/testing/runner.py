@@ -15,14 +15,14 @@ from dataclasses import dataclass
 from functools import partial
 from time import monotonic
 
+from meshc.build.module_cache import Shared
 from meshc.build.pipeline import CompilationFailed, analyse_program, compile_program
 from meshc.build.program import ENTRY_MODULE, Program
-from meshc.build.shared import Shared
 from meshc.cli.report import Reporter, wants_colour
+from meshc.cli.testing.console import say
 from meshc.cli.testing.events import Events
-from meshc.cli.testing.failed import WHOLE, Failed
+from meshc.cli.testing.last_failed import WHOLE, Failed
 from meshc.cli.testing.results import FileResult, TestResult
-from meshc.cli.testing.saying import say
 from meshc.cli.testing.targets import program_of, snapshots_of
 from meshc.diagnostics import Diagnostic, render
 from meshc.discovery import Inputs, ProjectError
@@ -163,7 +163,7 @@ class Runner:
 
     def inside(self, program: Program, file: str, writing: int, events: Events | None) -> int:
         """What the child does: its exit status."""
-        from meshrt.program import install, start
+        from meshrt.loader import install, start
         from meshrt.std.test import SETTINGS
 
         def tell(*what: object) -> None:
@@ -225,7 +225,7 @@ class Runner:
         """What notes in a child which lines run, if that is wanted."""
         if not self.notes:
             return nullcontext()
-        from meshc.cli.testing.measuring import measured
+        from meshc.cli.testing.coverage_run import measured
 
         return measured(self.notes, self.project)
 

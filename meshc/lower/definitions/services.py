@@ -20,12 +20,12 @@ from __future__ import annotations
 
 import ast
 
+from meshc.lower.checks.overflow import checks_as_statements
 from meshc.lower.core import RETURN, Local, Lowerer, ModuleContext, Statements
 from meshc.lower.expressions.functions import clauses_as, process_function
 from meshc.lower.expressions.receive import take
-from meshc.lower.loops.overflow_statements import checks_as_statements
-from meshc.lower.python.names import Locals
-from meshc.lower.python.rewriting import as_generator
+from meshc.lower.pyast.names import Locals
+from meshc.lower.pyast.rewriting import as_generator
 from meshc.syntax import tree
 from meshc.types.terms.print import show_handler
 from meshc.types.typed import Handler, Service
@@ -45,11 +45,14 @@ def service(module: ModuleContext, definition: Service) -> Statements:
     out.extend(_handler(module, name, handler) for handler in definition.handlers)
     arguments: list[ast.expr] = [py.constant(f"{module.typed.name}.{name}")]
     if definition.definition.messages is None:
-        made = py.call(module.runtime("meshrt.process.service", "Service"), arguments)
+        made = py.call(module.runtime("meshrt.process.behaviours.service", "Service"), arguments)
     else:
         out.append(_messages(module, name, definition.definition.messages))
         arguments.append(py.name(names[("messages", name)]))
-        made = py.call(module.runtime("meshrt.process.listening", "ListeningService"), arguments)
+        made = py.call(
+            module.runtime("meshrt.process.behaviours.service_receive", "ListeningService"),
+            arguments,
+        )
     out.append(py.assign(names[("service", name)], made))
     out.extend(_client(module, name, handler) for handler in definition.handlers)
     out.append(_start(module, definition))
@@ -127,7 +130,7 @@ def _start(module: ModuleContext, definition: Service) -> ast.stmt:
         return function([], py.method(service_, "start", [py.constant(0)]))
     init = py.name(names[("init", name)])
     if definition.begins_apart:
-        begin = module.runtime("meshrt.process.beginning", "begin")
+        begin = module.runtime("meshrt.process.behaviours.service_init", "begin")
         given = [service_, py.name("me"), init, *map(py.name, params)]
         return function(["me"], py.yield_from(py.call(begin, given)))
     suspends = definition.start.unit in module.effects.suspending

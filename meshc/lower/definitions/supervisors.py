@@ -9,7 +9,7 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements
-from meshc.lower.python.names import Locals
+from meshc.lower.pyast.names import Locals
 from meshc.syntax import tree
 
 # What a setting means that is not written.
@@ -30,7 +30,7 @@ def supervisor(module: ModuleContext, node: tree.SupervisorDef) -> ast.stmt:
     strategy = node.strategy.name if node.strategy is not None else _STRATEGY
     restarts = node.max_restarts.value if node.max_restarts is not None else _MAX_RESTARTS
     seconds = node.max_seconds.value if node.max_seconds is not None else _MAX_SECONDS
-    supervise = f.runtime("meshrt.process.supervisor", "supervise")
+    supervise = f.runtime("meshrt.process.behaviours.supervisor", "supervise")
     settings = [py.constant(value) for value in (node.name, strategy, restarts, seconds)]
     started = py.call(supervise, [py.name("me"), *settings, py.list_(children)])
     body.append(py.expression(py.yield_from(started)))
@@ -50,6 +50,6 @@ def _child(f: Lowerer, node: tree.ChildSpec, out: Statements) -> ast.expr:
     if node.shutdown is not None:
         shutdown = node.shutdown.value if isinstance(node.shutdown, tree.Int) else None
     values = [py.constant(node.name), start, py.constant(restart), py.constant(shutdown)]
-    result = py.call(f.runtime("meshrt.process.supervisor", "Child"), values)
+    result = py.call(f.runtime("meshrt.process.behaviours.supervisor", "Child"), values)
     py.back(before)
     return result

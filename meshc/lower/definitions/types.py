@@ -9,8 +9,8 @@ from collections.abc import Mapping
 
 from meshc.lower.core import ModuleContext, Statements
 from meshc.lower.json.encoders import declaration, struct_encoder, variant_encoder
-from meshc.lower.python.names import slot_name
-from meshc.lower.python.plain_types import has_plain_fields, is_plain_sum
+from meshc.lower.pyast.names import slot_name
+from meshc.lower.pyast.native_types import has_plain_fields, is_plain_sum
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.terms.print import show_parts
 from meshc.types.terms.term import TVar, Type

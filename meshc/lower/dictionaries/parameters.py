@@ -15,7 +15,7 @@ from meshc.lower.core import Lowerer, Told
 from meshc.lower.json.decoders import decoder
 from meshc.lower.json.encoders import encoder
 from meshc.types.constraints.traits import ZEROS
-from meshc.types.dictionaries.by_type import decides
+from meshc.types.dictionaries.type_evidence import decides
 from meshc.types.environment.refs import Dictionary, OfType
 from meshc.types.terms.term import TCon, TVar, Type
 

@@ -7,10 +7,10 @@ from collections.abc import Sequence
 
 from meshc.lower.core import Lowerer, ModuleContext
 from meshc.lower.dictionaries.parameters import is_default, of_type
-from meshc.lower.dictionaries.zeros import by_result_value
+from meshc.lower.dictionaries.zero_values import by_result_value
 from meshc.lower.json.decoders import static_value
 from meshc.lower.json.encoders import ENCODING, encoding_function
-from meshc.lower.python.names import mangle
+from meshc.lower.pyast.names import mangle
 from meshc.syntax import tree
 from meshc.types.environment.refs import (
     ActorRef,

@@ -10,14 +10,14 @@ from __future__ import annotations
 
 import ast
 
+from meshc.lower.checks.overflow import unchecked
 from meshc.lower.core import Lowerer, Statements, value_rule
 from meshc.lower.dictionaries.references import call_function
-from meshc.lower.library_bodies import gone_through_whole
-from meshc.lower.loops.overflow_statements import unchecked
-from meshc.lower.python.expressions import is_stable, is_unnoticed
-from meshc.lower.python.nodes import QUOTIENT
-from meshc.lower.python.rewriting import contains
-from meshc.lower.python.walking import walk
+from meshc.lower.pyast.builder import QUOTIENT
+from meshc.lower.pyast.queries import is_stable, is_unnoticed
+from meshc.lower.pyast.rewriting import contains
+from meshc.lower.pyast.walking import walk
+from meshc.lower.stdlib_inliner import gone_through_whole
 from meshc.ranges.intervals import (
     FULL,
     INT_MAX,
@@ -50,7 +50,7 @@ def is_open(f: Lowerer, node: tree.Node) -> bool:
 
 def generic(f: Lowerer, name: str, operands: list[ast.expr]) -> ast.expr:
     """An operation on values of a type that is only known when the program runs."""
-    return f.py.call(f.runtime("meshrt.values.generic", "generic_" + name), operands)
+    return f.py.call(f.runtime("meshrt.values.generic_operators", "generic_" + name), operands)
 
 
 def arithmetic(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:

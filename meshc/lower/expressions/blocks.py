@@ -15,9 +15,9 @@ from meshc.lower.core import (
     Statements,
 )
 from meshc.lower.expressions.functions import alias, closure, nested_functions
-from meshc.lower.matching.one_by_one import take_apart
+from meshc.lower.matching.sequential import take_apart
 from meshc.lower.matching.unpacking import can_unpack, declared
-from meshc.lower.python.expressions import is_stable
+from meshc.lower.pyast.queries import is_stable
 from meshc.syntax import tree
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 from collections.abc import Sequence
 
+from meshc.lower.checks.bounds import item_at
 from meshc.lower.core import (
     PROCESS_ENDING,
     RETURN,
@@ -15,7 +16,7 @@ from meshc.lower.core import (
     into_rule,
     value_rule,
 )
-from meshc.lower.dictionaries.methods_by_class import methods_table
+from meshc.lower.dictionaries.dynamic_dispatch import methods_table
 from meshc.lower.dictionaries.references import (
     apply,
     dictionaries_of,
@@ -24,26 +25,25 @@ from meshc.lower.dictionaries.references import (
     table,
     target,
 )
-from meshc.lower.dictionaries.zeros import by_result_type
+from meshc.lower.dictionaries.zero_values import by_result_type
 from meshc.lower.expressions.arithmetic import of_numbers
-from meshc.lower.expressions.by_types import simpler_call
-from meshc.lower.expressions.chains import read_first
-from meshc.lower.expressions.entries import entry_of, wire_name
 from meshc.lower.expressions.functions import is_same
 from meshc.lower.expressions.literals import map_of
-from meshc.lower.expressions.tiny_functions import body_in_place
+from meshc.lower.expressions.read_hoisting import read_first
+from meshc.lower.expressions.remote_entry_points import entry_of, wire_name
+from meshc.lower.expressions.specialized_calls import simpler_call
 from meshc.lower.foreign.names import runtime
+from meshc.lower.inlining.list_combinators import inline_call
+from meshc.lower.inlining.search_combinators import distinct
+from meshc.lower.inlining.small_functions import body_in_place
 from meshc.lower.json.decoders import static_call
 from meshc.lower.json.encoders import ENCODING, encoding_call
-from meshc.lower.library_bodies import written_out
-from meshc.lower.loops.fresh_values import is_only_made
-from meshc.lower.loops.items import item_at
-from meshc.lower.loops.library_loops import inline_call
-from meshc.lower.loops.library_outcomes import distinct
-from meshc.lower.loops.updates import update, without_early_growth
-from meshc.lower.python.expressions import is_stable
-from meshc.lower.python.nodes import LOAD, SENDING
-from meshc.lower.python.rewriting import as_python
+from meshc.lower.loops.parallel_assignment import update, without_early_growth
+from meshc.lower.loops.pure_constructors import is_only_made
+from meshc.lower.pyast.builder import LOAD, SENDING
+from meshc.lower.pyast.queries import is_stable
+from meshc.lower.pyast.rewriting import as_python
+from meshc.lower.stdlib_inliner import written_out
 from meshc.syntax import tree
 from meshc.types.environment.declarations import ClusteredRoute
 from meshc.types.environment.refs import (
@@ -60,7 +60,7 @@ from meshc.types.environment.refs import (
     SupervisorRef,
     TraitRef,
 )
-from meshc.types.expressions.time_limits import is_endless
+from meshc.types.expressions.call_timeouts import is_endless
 from meshc.types.typed import RemoteStart
 
 Operands = list["tree.Expr | ast.expr"]
@@ -348,7 +348,7 @@ def _limited_call(
     *values, ms = f.values([*args, limit], out)
     if is_endless(limit):
         ms = f.py.constant(None)
-    function = f.py.name(f.runtime("meshrt.process.service", "call_within"))
+    function = f.py.name(f.runtime("meshrt.process.behaviours.service", "call_within"))
     return apply(f, function, [ms, target(f, ref), *values], True, takes_me=True)
 
 
@@ -400,10 +400,10 @@ def self_value(f: Lowerer, node: tree.SelfValue, out: Statements) -> ast.expr:
 def send(f: Lowerer, node: tree.Send, out: Statements) -> ast.expr:
     pid, message = f.values(node.args, out)
     if node in f.module.typed.open_sends:
-        checked = f.py.call(f.runtime("meshrt.process.sendable", "sendable"), [message])
+        checked = f.py.call(f.runtime("meshrt.process.core.sendable", "sendable"), [message])
         if isinstance(message, ast.Name):
             # What has no parts saves the call.
-            leaves = f.py.name(f.runtime("meshrt.values.structure", "LEAVES"))
+            leaves = f.py.name(f.runtime("meshrt.values.structural", "LEAVES"))
             is_leaf = ast.Compare(
                 f.py.attribute(message, "__class__"), [ast.In()], [leaves], **f.py.place
             )
@@ -411,7 +411,7 @@ def send(f: Lowerer, node: tree.Send, out: Statements) -> ast.expr:
         message = checked
     kind = f.module.typed.near_sends.get(node)
     if kind is not None:
-        near = runtime(f, "meshrt.process.sendable", "near")
+        near = runtime(f, "meshrt.process.core.sendable", "near")
         pid = f.py.call(near, [pid, f.py.constant(kind)])
     return f.py.call(SENDING(pid, "send", LOAD, **f.py.place), [message])
 
@@ -431,7 +431,7 @@ def _start(f: Lowerer, node: tree.Spawn, out: Statements, *, link: bool) -> ast.
     ref = f.ref(node.target)
     ending = "_link" if link else ""
     if isinstance(ref, SupervisorRef):
-        start = f.py.name(f.runtime("meshrt.process.supervisor", "start_supervisor"))
+        start = f.py.name(f.runtime("meshrt.process.behaviours.supervisor", "start_supervisor"))
         return apply(f, start, [target(f, ref), f.py.constant(link)], True, takes_me=True)
     if isinstance(ref, ActorRef) or (isinstance(ref, FunctionRef) and suspends(f, ref)):
         values = f.values(node.args, out)

@@ -16,16 +16,16 @@ from meshc.lower.core import (
     value_rule,
 )
 from meshc.lower.dictionaries.references import call_function, target
-from meshc.lower.expressions.opened_cases import opened_case
-from meshc.lower.library_bodies import Opened, gone_through, gone_through_whole, made, opened
-from meshc.lower.matching.choices import choose
+from meshc.lower.expressions.case_of_known import opened_case
 from meshc.lower.matching.decision_tree import Arm
-from meshc.lower.matching.one_by_one import take_apart
+from meshc.lower.matching.sequential import take_apart
+from meshc.lower.matching.strategy import choose
 from meshc.lower.matching.unpacking import binds_only, declared
-from meshc.lower.python.expressions import contains_walrus, contains_yield
-from meshc.lower.python.nodes import Names
-from meshc.lower.python.outcomes import ERR, NONE, OK, SOME
-from meshc.lower.python.rewriting import assigned
+from meshc.lower.pyast.builder import Names
+from meshc.lower.pyast.option_result import ERR, NONE, OK, SOME
+from meshc.lower.pyast.queries import contains_walrus, contains_yield
+from meshc.lower.pyast.rewriting import assigned
+from meshc.lower.stdlib_inliner import Opened, gone_through, gone_through_whole, made, opened
 from meshc.syntax import tree
 from meshc.syntax.walk import below, children
 from meshc.types.terms.term import UNIT, TVar
@@ -244,7 +244,7 @@ def _iterable(f: Lowerer, node: tree.For, out: Statements) -> ast.expr:
     if f.type_name(source) == "Map":
         return f.py.method(value, "keys" if len(node.names) == 1 else "pairs", [])
     if isinstance(f.type_of(source), TVar):
-        cursor_of = f.module.names.import_name("meshrt.values.iter", "cursor_of")
+        cursor_of = f.module.names.import_name("meshrt.values.collections.iter", "cursor_of")
         return f.py.call(cursor_of, [value])
     leaves = any(isinstance(n, tree.Break | tree.Return | tree.Try) for n in below(node))
     return gone_through(f, value) if leaves else gone_through_whole(f, value)

@@ -12,6 +12,8 @@ from collections.abc import Callable, Sequence
 from functools import partial
 
 from meshc.effects import Unit
+from meshc.lower.checks.overflow import checks_as_statements
+from meshc.lower.checks.overflow_cse import repeated_checks_once
 from meshc.lower.core import (
     DISCARD,
     PROCESS_ENDING,
@@ -27,19 +29,17 @@ from meshc.lower.dictionaries.parameters import Taken, add_dictionaries, take_di
 from meshc.lower.dictionaries.references import suspending
 from meshc.lower.expressions.control import is_plain
 from meshc.lower.expressions.parameter_names import parameter_name
-from meshc.lower.loops.cycles import cycle_name, cycles, joined
-from meshc.lower.loops.fronts import behind_front, is_abandoned, is_front
-from meshc.lower.loops.overflow_statements import checks_as_statements
-from meshc.lower.loops.own_structs import structs_of
-from meshc.lower.loops.own_tables import plain_tables
-from meshc.lower.loops.repeated_checks import repeated_checks_once
+from meshc.lower.loops.mutual_recursion import cycle_name, cycles, joined
+from meshc.lower.loops.scalar_replacement import structs_of
 from meshc.lower.loops.tail_calls import as_loop
-from meshc.lower.matching.choices import choose
+from meshc.lower.loops.tail_modulo_cons import behind_front, is_abandoned, is_front
+from meshc.lower.loops.transient_maps import plain_tables
 from meshc.lower.matching.decision_tree import Arm
+from meshc.lower.matching.strategy import choose
 from meshc.lower.matching.unpacking import can_unpack, declared
-from meshc.lower.python.expressions import loaded_names
-from meshc.lower.python.names import Locals
-from meshc.lower.python.rewriting import as_generator
+from meshc.lower.pyast.names import Locals
+from meshc.lower.pyast.queries import loaded_names
+from meshc.lower.pyast.rewriting import as_generator
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import tail_callees
 from meshc.types.environment.refs import (
@@ -395,7 +395,7 @@ def _define(
     leading = ["me"] if f.has_me else []
     function = py.function(name, py.arguments(leading + params), body)
     if any(isinstance(node, tree.PythonCode) for node in clauses[0].body.statements):
-        foreign = f.module.names.import_name("meshrt.values.interruption", "foreign")
+        foreign = f.module.names.import_name("meshrt.values.preemption_marks", "foreign")
         function.decorator_list.append(py.name(foreign))
     if terminate is not None:
         terminating = f.runtime("meshrt.process", "terminating")

@@ -7,9 +7,9 @@ import ast
 from meshc.lower.constants import atom_constant, module_constant
 from meshc.lower.core import Lowerer, Statements, value_rule
 from meshc.lower.dictionaries.references import call_function, reference, struct_class
-from meshc.lower.dictionaries.zeros import map_get
+from meshc.lower.dictionaries.zero_values import map_get
 from meshc.lower.foreign.conversions import class_of
-from meshc.lower.python.names import slot_name
+from meshc.lower.pyast.names import slot_name
 from meshc.syntax import tree
 from meshc.types.environment.refs import StructRef
 from meshc.types.terms.term import TCon
@@ -88,7 +88,7 @@ def tuple_(f: Lowerer, node: tree.Tuple, out: Statements) -> ast.expr:
 def list_(f: Lowerer, node: tree.List, out: Statements) -> ast.expr:
     if not node.items:
         return f.py.name(f.runtime("meshrt.values", "EMPTY_LIST"))
-    list_class = f.py.name(f.runtime("meshrt.values.list", "List"))
+    list_class = f.py.name(f.runtime("meshrt.values.collections.list", "List"))
     return f.py.method(list_class, "adopt", [f.py.list_(f.values(node.items, out))])
 
 
@@ -97,14 +97,14 @@ def map_(f: Lowerer, node: tree.Map, out: Statements) -> ast.expr:
     flat = f.values([e for entry in node.entries for e in entry], out)
     if flat and f.is_keyed(node):
         entries = ast.Dict([*flat[::2]], flat[1::2], **f.py.place)
-        return f.py.call(f.runtime("meshrt.values.map", "Map"), [entries])
+        return f.py.call(f.runtime("meshrt.values.collections.map", "Map"), [entries])
     return f.noted(map_of(f, list(zip(flat[::2], flat[1::2], strict=True))), node)
 
 
 def map_of(f: Lowerer, pairs: list[tuple[ast.expr, ast.expr]]) -> ast.expr:
     """A Map of lowered keys and values."""
     py = f.py
-    cls = py.name(f.runtime("meshrt.values.map", "Map"))
+    cls = py.name(f.runtime("meshrt.values.collections.map", "Map"))
     if not pairs:
         return py.call(cls, [])
     items = py.tuple_([py.tuple_([k, v]) for k, v in pairs])

@@ -10,6 +10,7 @@ from __future__ import annotations
 import ast
 from functools import partial
 
+from meshc.lower.checks.overflow import compared
 from meshc.lower.core import (
     RETURN,
     Assign,
@@ -29,14 +30,13 @@ from meshc.lower.expressions.arithmetic import (
     is_zero_remainder,
 )
 from meshc.lower.expressions.functions import is_same
-from meshc.lower.library_bodies import opened, python_list
-from meshc.lower.loops.fronts import add_front, is_front
-from meshc.lower.loops.lent_lists import is_empty_list
-from meshc.lower.loops.overflow_statements import compared
-from meshc.lower.python.expressions import is_quiet, is_stable, is_unnoticed
-from meshc.lower.python.outcomes import SOME
-from meshc.lower.python.plain_types import has_python_equality, is_plain_key, is_plain_type
-from meshc.lower.python.rewriting import as_python
+from meshc.lower.loops.tail_modulo_cons import add_front, is_front
+from meshc.lower.loops.transient_list_base import is_empty_list
+from meshc.lower.pyast.native_types import has_python_equality, is_plain_key, is_plain_type
+from meshc.lower.pyast.option_result import SOME
+from meshc.lower.pyast.queries import is_quiet, is_stable, is_unnoticed
+from meshc.lower.pyast.rewriting import as_python
+from meshc.lower.stdlib_inliner import opened, python_list
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import tail_callees
 from meshc.types.environment.refs import FunctionRef, VariantRef
@@ -50,7 +50,7 @@ _PYTHON_ORDER = {name for name in _PYTHON_EQUAL if "Ord" in LIBRARY_TYPES[name].
     "Ordering"
 }
 
-# The functions of `meshrt.values.generic` for operands of a type that is a parameter.
+# The functions of `meshrt.values.generic_operators` for operands of a type that is a parameter.
 _GENERIC_COMPARISON = {"!=": "not_equal", "<=": "at_most", ">=": "at_least"}
 
 
@@ -76,7 +76,7 @@ def binary(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
     if isinstance(ref, FunctionRef):
         return _user_comparison(f, node, ref, left, right, out)
     if op == "..":
-        return f.py.call(f.runtime("meshrt.values.range", "Range"), [left, right])
+        return f.py.call(f.runtime("meshrt.values.collections.range", "Range"), [left, right])
     if op in _EQUALITY and _is_only_value(f, node.right):
         return f.py.compare(left, "is" if op == "==" else "is not", right)
     if op in _GENERIC_COMPARISON and is_open(f, node.left):

@@ -6,11 +6,11 @@ import ast
 from collections.abc import Sequence
 
 from meshc.lower.core import Destination, Local, Lowerer, Statements, into_rule
-from meshc.lower.matching.choices import decided, written_out
+from meshc.lower.matching.arm_dispatch import run_chosen
 from meshc.lower.matching.decision_tree import Arm, Choice, Row, Tree
-from meshc.lower.matching.numbered import run_chosen
-from meshc.lower.matching.one_by_one import bind_all, select
 from meshc.lower.matching.patterns import match
+from meshc.lower.matching.sequential import bind_all, select
+from meshc.lower.matching.strategy import decided, written_out
 from meshc.syntax import tree
 
 

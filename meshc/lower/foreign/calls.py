@@ -24,7 +24,7 @@ from meshc.lower.constants import module_constant
 from meshc.lower.core import RETURN, Destination, Lowerer, Statements, into_rule
 from meshc.lower.foreign.conversions import Conversions, class_of, holds_object
 from meshc.lower.foreign.names import meaning, placed, put, runtime
-from meshc.lower.python.walking import walk
+from meshc.lower.pyast.walking import walk
 from meshc.syntax import tree
 from meshc.types.foreign.expressions import expression_of
 from meshc.types.terms.term import UNIT, TCon, TFun, Type
@@ -151,10 +151,12 @@ class _Call:
         arguments = [converted, f.env[body].value]
         if self.is_apart:
             make = py.lambda_(py.arguments([]), expression)
-            entry = self.runtime("thread_managers", "managed")
+            entry = self.runtime("threaded_context_managers", "managed")
             result = py.yield_from(py.call(entry, [py.name("me"), make, *arguments]))
         else:
-            result = py.call(self.runtime("managers", "managed_here"), [expression, *arguments])
+            result = py.call(
+                self.runtime("context_managers", "managed_here"), [expression, *arguments]
+            )
         if self.error is not None and type_.result != self.signature.result:
             result = py.call(self.ok(), [result])
         return py.return_(result)
@@ -171,10 +173,12 @@ class _Call:
     def on_failure(self, failure: str) -> ast.stmt:
         """What becomes of an exception: a panic, or the error of the result."""
         if self.error is None:
-            panic = f"{self.runtime('failure', 'panic_of')}({failure}, {self.function!r})"
+            panic = f"{self.runtime('exception_mapping', 'panic_of')}({failure}, {self.function!r})"
             return self.f.py.raise_(placed(self.f, panic))
         caught = self.caught(self.error)
-        text = f"{self.runtime('failure', 'error_of')}({failure}, {self.function!r}{caught})"
+        text = (
+            f"{self.runtime('exception_mapping', 'error_of')}({failure}, {self.function!r}{caught})"
+        )
         return self.f.py.return_(placed(self.f, text))
 
     def caught(self, error: Type) -> str:

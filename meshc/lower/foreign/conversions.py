@@ -11,9 +11,9 @@ import ast
 from meshc.lower.constants import module_constant
 from meshc.lower.core import Lowerer, ModuleContext
 from meshc.lower.foreign.names import meaning, placed, runtime
-from meshc.lower.python.names import Locals, slot_name
+from meshc.lower.pyast.names import Locals, slot_name
 from meshc.types.environment.declarations import StructInfo, SumInfo, TypeInfo
-from meshc.types.foreign.crossing import Crossing
+from meshc.types.foreign.marshalling import Crossing
 from meshc.types.terms.term import (
     TCon,
     TFun,
@@ -102,7 +102,7 @@ class Conversions:
 
     def _address(self, type_: TCon, value: str) -> str:
         message = prune(type_.args[0]) if type_.args else None
-        address = self.runtime("Address", "meshrt.python.address")
+        address = self.runtime("Address", "meshrt.python.pid_handle")
         if message is None or isinstance(message, TVar):
             return f"{address}({value})"
         name = self.f.names.claim("message")
@@ -121,7 +121,7 @@ class Conversions:
             if converted != result:
                 called = f"(lambda {result}: {converted})({called})"
             function = bound(own, value, f"lambda {', '.join(names)}: {called}")
-        module = "meshrt.python.thread" if self.is_apart else "meshrt.python.failure"
+        module = "meshrt.python.thread" if self.is_apart else "meshrt.python.exception_mapping"
         return f"{self.runtime('callback', module)}({function})"
 
     # ------------------------------------------------------------------ from Python to Mesh
@@ -150,16 +150,16 @@ class Conversions:
                 some = f"{self.f.runtime('meshrt.values', 'Some')}({self.from_python(type_.args[0], value)})"
                 return f"({self.f.runtime('meshrt.values', 'NONE')} if {value} is None else {some})"
             case "List":
-                return f"{self.f.runtime('meshrt.values.list', 'List')}.adopt({self._items(type_, value)})"
+                return f"{self.f.runtime('meshrt.values.collections.list', 'List')}.adopt({self._items(type_, value)})"
             case "Map":
                 return self._map(type_, value)
             case "Set":
-                made = self.f.runtime("meshrt.values.set", "Set")
+                made = self.f.runtime("meshrt.values.collections.set", "Set")
                 return f"{made}.of_list({self._items(type_, value)})"
             case "Iter":
                 return self._iterator(type_, value)
             case "Pid":
-                return f"{self.runtime('to_pid', 'meshrt.python.address')}({value})"
+                return f"{self.runtime('to_pid', 'meshrt.python.pid_handle')}({value})"
             case "Result" | "Ordering":
                 return f"{self.runtime('to_own')}({value}, {type_.name!r})"
         return f"{self.runtime(f'to_{type_.name.lower()}')}({value})"
@@ -188,11 +188,11 @@ class Conversions:
         key, item = self.f.names.claim("key"), self.f.names.claim("item")
         pair = f"({self.from_python(type_.args[0], key)}, {self.from_python(type_.args[1], item)})"
         pairs = f"[{pair} for {key}, {item} in {self.runtime('to_dict')}({value}).items()]"
-        return f"{self.f.runtime('meshrt.values.map', 'Map')}.of_list({pairs})"
+        return f"{self.f.runtime('meshrt.values.collections.map', 'Map')}.of_list({pairs})"
 
     def _iterator(self, type_: TCon, value: str) -> str:
-        made = self.runtime("Iter", "meshrt.values.iter")
-        module = "meshrt.python.thread" if self.is_apart else "meshrt.python.failure"
+        made = self.runtime("Iter", "meshrt.values.collections.iter")
+        module = "meshrt.python.thread" if self.is_apart else "meshrt.python.exception_mapping"
         iterator = f"{self.runtime('to_iterator')}({value})"
         items = f"{self.runtime('pulled', module)}({iterator}, {self.function!r})"
         name = self.f.names.claim("item")

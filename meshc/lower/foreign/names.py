@@ -10,7 +10,7 @@ import builtins
 
 from meshc.lower.constants import module_constant
 from meshc.lower.core import Lowerer
-from meshc.lower.python.walking import walk
+from meshc.lower.pyast.walking import walk
 
 
 def placed(f: Lowerer, text: str) -> ast.expr:
@@ -47,7 +47,7 @@ def meaning(f: Lowerer, dotted: str) -> str:
         return dotted
     before, _, last = dotted.rpartition(".")
     whole = before or dotted
-    find = runtime(f, "meshrt.python.packages", "package")
+    find = runtime(f, "meshrt.python.name_lookup", "package")
     made = placed(f, f"{find}({whole!r})")
     constant = module_constant(f, f"Python {whole}", whole.replace(".", "_"), made)
     found = ast.unparse(constant)

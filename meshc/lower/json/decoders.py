@@ -147,8 +147,10 @@ def _from_row(module: ModuleContext, info: StructInfo) -> ast.stmt:
         column = column_type(type_)
         assert column is not None
         kind, optional = column
-        helper = module.runtime("meshrt.row", "row_optional" if optional else "row_column")
-        parse = py.name(module.runtime("meshrt.row", f"row_{kind.lower()}"))
+        helper = module.runtime(
+            "meshrt.sql.row_decoding", "row_optional" if optional else "row_column"
+        )
+        parse = py.name(module.runtime("meshrt.sql.row_decoding", f"row_{kind.lower()}"))
         values.append(py.call(helper, [py.name("row"), py.constant(name), parse]))
     made = py.call(module.own.names[("struct", info.name)], values)
     name = module.own.names[("from_row", info.name)]
@@ -165,10 +167,12 @@ def static_call(f: Lowerer, ref: StaticRef, type_: Type | None, values: list[ast
         if isinstance(ref.constant, str):
             return py.constant(ref.constant)
         texts = py.list_([py.constant(text) for text in ref.constant])
-        return py.method(py.name(f.runtime("meshrt.values.list", "List")), "adopt", [texts])
+        return py.method(
+            py.name(f.runtime("meshrt.values.collections.list", "List")), "adopt", [texts]
+        )
     if ref.name == "from_row":
         decode = _function(module, ref.module, "from_row", ref.type_name)
-        return py.call(module.runtime("meshrt.row", "decode_row"), [*values, decode])
+        return py.call(module.runtime("meshrt.sql.row_decoding", "decode_row"), [*values, decode])
     assert isinstance(type_, TFun) and isinstance(type_.result, TCon)
     decode = decoder(module, type_.result.args[0], f.told.decoders)
     return py.call(_runtime(module, "decode_json"), [*values, decode])

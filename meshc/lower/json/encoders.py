@@ -16,9 +16,9 @@ import ast
 from collections.abc import Mapping, Sequence
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements, value_rule
-from meshc.lower.python.expressions import contains_walrus
-from meshc.lower.python.names import slot_name
-from meshc.lower.python.rewriting import as_python
+from meshc.lower.pyast.names import slot_name
+from meshc.lower.pyast.queries import contains_walrus
+from meshc.lower.pyast.rewriting import as_python
 from meshc.syntax import tree
 from meshc.types.environment.declarations import StructInfo, SumInfo, parameter_names
 from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type

@@ -6,8 +6,8 @@ loop that one would write by hand:
 * no `continue` where the loop's end is reached anyway, and what all branches end with stands
   once behind them;
 * `n = n + 1` is `n += 1`;
-* lists that are gone through are gone through by `for` or an index (`meshc.lower.loops.cursors`),
-  and lists that are put together are put together in a Python list (`meshc.lower.loops.builders`).
+* lists that are gone through are gone through by `for` or an index (`meshc.lower.loops.list_cursors`),
+  and lists that are put together are put together in a Python list (`meshc.lower.loops.list_builders`).
 """
 
 from __future__ import annotations
@@ -15,16 +15,16 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.loops.builders import with_builders
-from meshc.lower.loops.cursors import with_cursors
-from meshc.lower.loops.own_lists import with_own_lists
-from meshc.lower.loops.own_structs import with_own_structs, without_passing_structs
-from meshc.lower.loops.own_tables import plain_tables, with_open_tables
-from meshc.lower.loops.same_variable import with_same_variables
-from meshc.lower.python.expressions import is_quiet
-from meshc.lower.python.nodes import Python
-from meshc.lower.python.rewriting import assigned, exits, is_name, jumps, leaves, mentions, replace
-from meshc.lower.python.walking import walk
+from meshc.lower.loops.accumulator_coalescing import with_same_variables
+from meshc.lower.loops.list_builders import with_builders
+from meshc.lower.loops.list_cursors import with_cursors
+from meshc.lower.loops.scalar_replacement import with_own_structs, without_passing_structs
+from meshc.lower.loops.transient_lists import with_own_lists
+from meshc.lower.loops.transient_maps import plain_tables, with_open_tables
+from meshc.lower.pyast.builder import Python
+from meshc.lower.pyast.queries import is_quiet
+from meshc.lower.pyast.rewriting import assigned, exits, is_name, jumps, leaves, mentions, replace
+from meshc.lower.pyast.walking import walk
 
 
 def as_loop(f: Lowerer, body: Statements) -> Statements:

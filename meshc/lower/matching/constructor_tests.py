@@ -8,10 +8,10 @@ from collections.abc import Mapping, Sequence
 from meshc.lower.constants import atom_constant, module_constant
 from meshc.lower.core import Lowerer
 from meshc.lower.dictionaries.references import struct_class, variant_value
-from meshc.lower.python.names import slot_name
+from meshc.lower.pyast.names import slot_name
 from meshc.types.environment.refs import StructRef, VariantRef
 from meshc.types.matching.decision_tree import Place
-from meshc.types.matching.shapes import LITERALS, Head
+from meshc.types.matching.normalized_patterns import LITERALS, Head
 
 # Up to so many literals `in` looks through a tuple, beyond it into a set.
 _FEW = 4
@@ -79,7 +79,9 @@ def test_for(
         return py.compare(value, "==", py.constant(of))
     if head.kind == "class":
         assert isinstance(of, str)
-        return py.class_is(value, f.runtime("meshrt.values.list", of) if of == "List" else of)
+        return py.class_is(
+            value, f.runtime("meshrt.values.collections.list", of) if of == "List" else of
+        )
     if head.kind == "tuple":
         return py.compare(py.call("len", [value]), "==", py.constant(of))
     if head.kind in ("exactly", "at least"):

@@ -22,16 +22,16 @@ from functools import cached_property
 from typing import Any
 
 from meshc.lower.core import RETURN, Destination, Local, Lowerer, Statements
+from meshc.lower.matching.arm_dispatch import LONGEST_CHAIN, MANY, chain, halved
 from meshc.lower.matching.constructor_tests import constants_table, has_class, part, test_for_any
-from meshc.lower.matching.numbered import LONGEST_CHAIN, MANY, chain, halved
-from meshc.lower.python.expressions import is_stable
-from meshc.lower.python.rewriting import leaves
-from meshc.lower.python.walking import walk
+from meshc.lower.pyast.queries import is_stable
+from meshc.lower.pyast.rewriting import leaves
+from meshc.lower.pyast.walking import walk
 from meshc.syntax import tree
 from meshc.syntax.walk import below, children
 from meshc.types.environment.refs import VariantRef
 from meshc.types.matching.decision_tree import Bindings, Fail, Guard, Leaf, Node, Place, Switch
-from meshc.types.matching.shapes import LITERALS, Head
+from meshc.types.matching.normalized_patterns import LITERALS, Head
 
 _COPIES = 4
 

@@ -15,7 +15,7 @@ from dataclasses import dataclass, field
 from meshc.lower.constants import atom_constant
 from meshc.lower.core import Lowerer
 from meshc.lower.dictionaries.references import struct_class, variant_value
-from meshc.lower.python.names import slot_name
+from meshc.lower.pyast.names import slot_name
 from meshc.syntax import tree
 from meshc.syntax.walk import children
 from meshc.types.environment.refs import StructRef, VariantRef
@@ -148,7 +148,7 @@ def _length(f: Lowerer, subject: ast.expr, op: str, size: int) -> ast.expr:
 
 
 def _is_list(f: Lowerer, subject: ast.expr) -> ast.expr:
-    return f.py.class_is(subject, f.runtime("meshrt.values.list", "List"))
+    return f.py.class_is(subject, f.runtime("meshrt.values.collections.list", "List"))
 
 
 def _at(f: Lowerer, subject: ast.expr, index: int) -> ast.expr:

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from meshc.lower.core import Lowerer
-from meshc.lower.python.nodes import Names
+from meshc.lower.pyast.builder import Names
 from meshc.syntax import tree
 
 

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from parsimonious.nodes import Node
 
-from meshc.syntax.builder.stray_words import check_stray_words
+from meshc.syntax.builder.stray_statements import check_stray_words
 from meshc.syntax.builder.walker import PatternBuilder
-from meshc.syntax.kinds import CODE
+from meshc.syntax.token_kinds import CODE
 from meshc.syntax.tree import (
     Arm,
     Block,

@@ -11,7 +11,7 @@ from parsimonious.nodes import Node
 
 from meshc.syntax import literals
 from meshc.syntax.builder.blocks import BlockBuilder
-from meshc.syntax.kinds import CODE, NAME
+from meshc.syntax.token_kinds import CODE, NAME
 from meshc.syntax.tree import (
     Atom,
     Binary,

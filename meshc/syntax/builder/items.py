@@ -10,7 +10,7 @@ from parsimonious.nodes import Node
 from meshc.syntax import literals
 from meshc.syntax.builder.processes import ProcessBuilder
 from meshc.syntax.builder.walker import Walker
-from meshc.syntax.kinds import CODE
+from meshc.syntax.token_kinds import CODE
 from meshc.syntax.tree import (
     AliasDef,
     Block,

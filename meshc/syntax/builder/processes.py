@@ -8,7 +8,7 @@ from parsimonious.nodes import Node
 
 from meshc.syntax.builder.testing import TestBuilder
 from meshc.syntax.doc_comments import doc_before
-from meshc.syntax.kinds import CODE
+from meshc.syntax.token_kinds import CODE
 from meshc.syntax.tree import (
     ActorDef,
     ChildSpec,

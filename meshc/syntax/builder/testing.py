@@ -5,7 +5,7 @@ from __future__ import annotations
 from parsimonious.nodes import Node
 
 from meshc.syntax.builder.expressions import ExpressionBuilder
-from meshc.syntax.testing_words import ASSERT_RECEIVE_MS, RECEIVE_MISSED
+from meshc.syntax.soft_keywords import ASSERT_RECEIVE_MS, RECEIVE_MISSED
 from meshc.syntax.tree import (
     Arm,
     Block,

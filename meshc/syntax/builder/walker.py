@@ -17,8 +17,8 @@ from typing import Any, ClassVar
 from parsimonious.nodes import Node
 
 from meshc.syntax import literals
-from meshc.syntax.kinds import CODE
-from meshc.syntax.problems import Problems
+from meshc.syntax.error_collector import Problems
+from meshc.syntax.token_kinds import CODE
 from meshc.syntax.tree import (
     Param,
     PAs,

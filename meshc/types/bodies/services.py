@@ -12,10 +12,10 @@ from __future__ import annotations
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.reports import labelled
+from meshc.types.constraints.errors import labelled
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.annotations import written_type
-from meshc.types.dictionaries.by_type import keep_for_all_uses
+from meshc.types.dictionaries.type_evidence import keep_for_all_uses
 from meshc.types.environment.declarations import ClientInfo, ServiceInfo
 from meshc.types.environment.scopes import Env, Frame
 from meshc.types.expressions.blocks import infer_block, tail_span

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from meshc.diagnostics.diagnostic import Label
-from meshc.diagnostics.members import advice_on_contents, advice_on_member
+from meshc.diagnostics.other_language_methods import advice_on_contents, advice_on_member
 from meshc.diagnostics.suggest import meant, suggest
 from meshc.syntax.tree import Span
-from meshc.types.constraints.library import library, library_module
 from meshc.types.constraints.solver import Context, Demand
+from meshc.types.constraints.stdlib_signatures import library, library_module
 from meshc.types.environment.declarations import StructInfo
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (

@@ -2,7 +2,7 @@
 
 `item_type` is the one place that knows: `for` loops and the library's `Iterable<T>` bounds
 (`Iter.map`, `List.collect`) ask it. At run time the same is said by Python's own iteration
-(`meshrt.values.iter.cursor_of`).
+(`meshrt.values.collections.iter.cursor_of`).
 """
 
 from __future__ import annotations

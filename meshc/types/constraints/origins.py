@@ -17,8 +17,8 @@ from meshc.syntax.tree import Span
 from meshc.syntax.walk import children
 from meshc.types.environment.declarations import Interface
 from meshc.types.environment.functions import Overload
+from meshc.types.environment.global_env import World
 from meshc.types.environment.refs import FunctionRef, GlobalRef, LocalRef, Ref
-from meshc.types.environment.world import World
 from meshc.types.terms.print import show
 from meshc.types.terms.term import TCon, TFun, TVar, Type, prune
 from meshc.types.terms.unify import Failure, reason

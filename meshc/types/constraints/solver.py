@@ -19,14 +19,14 @@ from meshc.modules.scope import ModuleScope
 from meshc.source import Source
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.types.constraints.errors import Reports
 from meshc.types.constraints.origins import Origins
-from meshc.types.constraints.reports import Reports
-from meshc.types.constraints.text_advice import advice_on_text
+from meshc.types.constraints.to_string_hints import advice_on_text
 from meshc.types.environment.declarations import ActorInfo, GlobalInfo, ServiceInfo, Value
 from meshc.types.environment.functions import Overload
+from meshc.types.environment.global_env import World
 from meshc.types.environment.refs import Ref
 from meshc.types.environment.traits import ImplInfo
-from meshc.types.environment.world import World
 from meshc.types.terms import unify as unification
 from meshc.types.terms.schemes import generalise, instantiate
 from meshc.types.terms.term import Bound, Scheme, TVar, Type, prune

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-from meshc.diagnostics.newcomers import advice_on_type
+from meshc.diagnostics.other_language_names import advice_on_type
 from meshc.diagnostics.suggest import meant, suggest
 from meshc.syntax import tree
+from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import find_trait
-from meshc.types.constraints.reports import count
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.declarations import (
     BUILT_IN_STRUCTS,

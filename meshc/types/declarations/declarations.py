@@ -20,7 +20,7 @@ from meshc.types.declarations.annotations import (
     type_variables,
     written_type,
 )
-from meshc.types.declarations.built_in_again import is_built_in
+from meshc.types.declarations.builtin_redeclaration import is_built_in
 from meshc.types.declarations.derived import check_conversions
 from meshc.types.declarations.duplicates import check_duplicates
 from meshc.types.declarations.services import declare_services

@@ -11,8 +11,8 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import meant, suggest
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import find_trait, fits
-from meshc.types.constraints.reports import count
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import TraitBound, implements_by_itself
 from meshc.types.declarations.annotations import alias_target, find_type, written_type

@@ -14,8 +14,8 @@ from meshc.types.declarations.annotations import (
     type_variables,
     written_type,
 )
+from meshc.types.environment.builtin_traits import KNOWN
 from meshc.types.environment.functions import Overload
-from meshc.types.environment.language_traits import KNOWN
 from meshc.types.environment.refs import FunctionRef
 from meshc.types.environment.traits import TraitInfo, TraitMethod
 from meshc.types.terms.term import GENERIC, TFun, TVar, Type

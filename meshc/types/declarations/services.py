@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
-from meshc.syntax.kinds import KEYWORDS, NAMES_AFTER_DOT
+from meshc.syntax.token_kinds import KEYWORDS, NAMES_AFTER_DOT
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.declarations import ClientInfo, ServiceInfo

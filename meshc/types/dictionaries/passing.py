@@ -20,12 +20,12 @@ from functools import partial
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.data import take_text_unless_known
+from meshc.types.constraints.bytes_like import take_text_unless_known
 from meshc.types.constraints.impl_lookup import impl_with, impls_for, trait_name
 from meshc.types.constraints.solver import Context, Waiting
 from meshc.types.constraints.traits import bound_names, note_zero
 from meshc.types.dictionaries.built_in_defaults import built_in_default
-from meshc.types.dictionaries.by_type import told_by_type
+from meshc.types.dictionaries.type_evidence import told_by_type
 from meshc.types.environment.declarations import ActorInfo, GlobalInfo, LibraryInfo
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import (

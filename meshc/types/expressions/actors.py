@@ -13,7 +13,7 @@ from dataclasses import replace
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import tail_callees
-from meshc.types.constraints.reports import count, labelled
+from meshc.types.constraints.errors import count, labelled
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.declarations import ActorInfo, SupervisorInfo

@@ -7,19 +7,19 @@ from typing import Literal
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.reports import Origin, labelled
+from meshc.types.constraints.errors import Origin, labelled
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.annotations import written_type
 from meshc.types.declarations.declarations import clause_groups, names_variant
-from meshc.types.dictionaries.by_type import keep_for_all_uses
 from meshc.types.dictionaries.passing import bind_local, local_function, parameters
+from meshc.types.dictionaries.type_evidence import keep_for_all_uses
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import MethodRef
 from meshc.types.environment.scopes import End, Env, Frame
+from meshc.types.expressions.duplicate_bindings import check_bound_once
 from meshc.types.expressions.patterns import pattern_bindings
-from meshc.types.expressions.repeated_bindings import check_bound_once
-from meshc.types.expressions.unread_bindings import check_read
+from meshc.types.expressions.unused_shadowing import check_read
 from meshc.types.expressions.unused_values import (
     UNUSED,
     check_effect,

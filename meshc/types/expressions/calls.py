@@ -11,14 +11,15 @@ from collections.abc import Sequence
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.library import library_function
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
+from meshc.types.constraints.stdlib_signatures import library_function
 from meshc.types.environment.declarations import VariantInfo
 from meshc.types.environment.functions import Functions
 from meshc.types.environment.refs import LibraryRef
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.actors import call_actor, linked_spawn, named_actor
+from meshc.types.expressions.call_timeouts import take_time_limit
 from meshc.types.expressions.clustered_routes import (
     CLUSTERED,
     check_clustered_route,
@@ -26,7 +27,6 @@ from meshc.types.expressions.clustered_routes import (
 )
 from meshc.types.expressions.remote import check_remote_start, remote_manner, unknown_result
 from meshc.types.expressions.structs import access_field
-from meshc.types.expressions.time_limits import take_time_limit
 from meshc.types.resolution.arguments import Argument, check_arguments, infer_all
 from meshc.types.resolution.method_calls import call_method
 from meshc.types.resolution.names import (

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.reports import Origin, labelled
+from meshc.types.constraints.errors import Origin, labelled
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.declarations import check_catch_all
@@ -20,11 +20,11 @@ from meshc.types.expressions.blocks import (
     is_never,
     tail_span,
 )
+from meshc.types.expressions.duplicate_bindings import check_bound_once
 from meshc.types.expressions.functions import infer_clause, parameter_types
 from meshc.types.expressions.guards import check_guard
 from meshc.types.expressions.operators import expect_bool
 from meshc.types.expressions.patterns import check_pattern
-from meshc.types.expressions.repeated_bindings import check_bound_once
 from meshc.types.expressions.try_operator import settle_ends
 from meshc.types.expressions.unused_values import LEAVING, UNUSED, check_effect, drop_lists
 from meshc.types.matching.exhaustiveness import check_arms, check_no_arms

@@ -8,9 +8,9 @@ from dataclasses import replace
 from meshc.diagnostics.diagnostic import Label
 from meshc.modules.naming import INPUT
 from meshc.syntax import tree
+from meshc.types.constraints.errors import Origin
 from meshc.types.constraints.impl_lookup import find_trait
 from meshc.types.constraints.origins import reasons
-from meshc.types.constraints.reports import Origin
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import declare_bound
@@ -20,9 +20,9 @@ from meshc.types.environment.declarations import ActorInfo
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.scopes import End, Env, Frame
 from meshc.types.expressions.blocks import expect_result, infer_block, tail_span
+from meshc.types.expressions.duplicate_bindings import check_bound_once
 from meshc.types.expressions.operators import expect_bool
 from meshc.types.expressions.patterns import check_pattern
-from meshc.types.expressions.repeated_bindings import check_bound_once
 from meshc.types.expressions.try_operator import settle_ends
 from meshc.types.expressions.unused_values import LEAVING, UNUSED
 from meshc.types.matching.exhaustiveness import check_clauses

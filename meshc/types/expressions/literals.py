@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from meshc.syntax import tree
-from meshc.types.constraints.columns import column_type
-from meshc.types.constraints.reports import labelled
+from meshc.types.constraints.errors import labelled
+from meshc.types.constraints.preload_columns import column_type
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context, Waiting
 from meshc.types.constraints.traits import ZERO, require

@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from meshc.syntax import tree
+from meshc.types.constraints.errors import Origin
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.iteration import ItemBound, item_type
-from meshc.types.constraints.reports import Origin
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context, Waiting
 from meshc.types.constraints.traits import bound_names
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.blocks import infer_block, is_never
+from meshc.types.expressions.duplicate_bindings import check_bound_once
 from meshc.types.expressions.operators import expect_bool
 from meshc.types.expressions.patterns import pattern_bindings
-from meshc.types.expressions.repeated_bindings import check_bound_once
 from meshc.types.expressions.unused_values import UNUSED, is_dropped
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (

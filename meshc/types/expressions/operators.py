@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshc.diagnostics.suggest import change
 from meshc.syntax import tree
-from meshc.types.constraints.reports import READ_DECIMAL, TAKE_OUT, labelled, number_advice
+from meshc.types.constraints.errors import READ_DECIMAL, TAKE_OUT, labelled, number_advice
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import ARITHMETIC, require

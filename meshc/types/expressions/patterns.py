@@ -10,8 +10,8 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import suggest
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.types.constraints.errors import Origin, count, labelled
 from meshc.types.constraints.fields import report_no_field
-from meshc.types.constraints.reports import Origin, count, labelled
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.annotations import declared_struct, declared_sum, may_be_unresolved
 from meshc.types.declarations.declarations import names_variant

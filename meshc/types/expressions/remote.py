@@ -12,7 +12,7 @@ from typing import get_args
 from meshc.syntax import tree
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
-from meshc.types.dictionaries.by_type import decides
+from meshc.types.dictionaries.type_evidence import decides
 from meshc.types.environment.declarations import ActorInfo, Value
 from meshc.types.environment.functions import Functions
 from meshc.types.environment.refs import ActorRef, FunctionRef, OfType

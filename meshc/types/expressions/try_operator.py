@@ -11,9 +11,9 @@ from typing import Literal
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.types.constraints.dynamic_dispatch import results_of_methods
+from meshc.types.constraints.errors import labelled
 from meshc.types.constraints.impl_lookup import fits
-from meshc.types.constraints.methods_by_class import results_of_methods
-from meshc.types.constraints.reports import labelled
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.scopes import End, Env, Frame

@@ -10,8 +10,8 @@ from meshc.types.constraints.rule_table import rule
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.declarations import SumInfo
 from meshc.types.environment.scopes import Env
-from meshc.types.foreign.crossing import ERROR_TYPE, Crossing, Refusal, given_variables
 from meshc.types.foreign.expressions import NotAllowed, first_name, is_called, parsed
+from meshc.types.foreign.marshalling import ERROR_TYPE, Crossing, Refusal, given_variables
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
     ANYTHING,

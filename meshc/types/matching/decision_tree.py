@@ -26,7 +26,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from meshc.types.matching.shapes import Head, Shape, Shapes, Step
+from meshc.types.matching.normalized_patterns import Head, Shape, Shapes, Step
 
 Place = tuple[Step, ...]
 """A part of the value that is matched: the steps from it. The parameters of a function are

@@ -13,7 +13,7 @@ from meshc.types.constraints.solver import Context
 from meshc.types.environment.declarations import SumInfo
 from meshc.types.matching.decision_tree import Decision, TooHard, decide
 from meshc.types.matching.missing_patterns import missing_patterns
-from meshc.types.matching.shapes import Shapes
+from meshc.types.matching.normalized_patterns import Shapes
 from meshc.types.terms.print import show
 from meshc.types.terms.term import BOOL, ERROR, TCon, TVar, Type, prune
 

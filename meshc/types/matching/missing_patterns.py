@@ -7,7 +7,7 @@ from itertools import islice
 
 from meshc.types.environment.refs import StructRef, VariantRef
 from meshc.types.matching.decision_tree import Decision, Fact, Facts, Lengths, Place
-from meshc.types.matching.shapes import Head, Shapes, Step, element
+from meshc.types.matching.normalized_patterns import Head, Shapes, Step, element
 
 _MOST = 6
 _LOOKED_AT = 100

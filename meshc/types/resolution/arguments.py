@@ -6,16 +6,16 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from meshc.diagnostics.diagnostic import Label
-from meshc.diagnostics.members import meant_with_count
+from meshc.diagnostics.other_language_methods import meant_with_count
 from meshc.diagnostics.suggest import did_you_mean, suggest
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.columns import column_type
-from meshc.types.constraints.library import library_function
+from meshc.types.constraints.errors import count, labelled
 from meshc.types.constraints.origins import overload_of
-from meshc.types.constraints.reports import count, labelled
+from meshc.types.constraints.preload_columns import column_type
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
+from meshc.types.constraints.stdlib_signatures import library_function
 from meshc.types.constraints.tuples import ComponentBound
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import (

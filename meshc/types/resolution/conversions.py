@@ -11,8 +11,8 @@ from __future__ import annotations
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.impl_lookup import fits, impls_for, instance
-from meshc.types.constraints.library import library_function
 from meshc.types.constraints.solver import Context, Waiting
+from meshc.types.constraints.stdlib_signatures import library_function
 from meshc.types.dictionaries.passing import use_generic
 from meshc.types.environment.declarations import LibraryInfo
 from meshc.types.environment.functions import Overload

@@ -12,15 +12,15 @@ from collections.abc import Sequence
 from meshc.diagnostics.suggest import meant, suggest
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.types.constraints.dynamic_dispatch import RECEIVERS, MethodBound, common_result
 from meshc.types.constraints.fields import FieldBound, is_field
-from meshc.types.constraints.library import library_function, library_module, trait_method
-from meshc.types.constraints.methods_by_class import RECEIVERS, MethodBound, common_result
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context, Waiting
+from meshc.types.constraints.stdlib_signatures import library_function, library_module, trait_method
 from meshc.types.constraints.traits import bound_names, note_zero, require
 from meshc.types.dictionaries.passing import can_be_told, needs_type
 from meshc.types.environment.declarations import LibraryInfo
-from meshc.types.environment.precedence import comes_last
+from meshc.types.environment.name_priority import comes_last
 from meshc.types.environment.refs import MethodRef, OpenRef
 from meshc.types.environment.scopes import Env
 from meshc.types.environment.traits import TraitInfo

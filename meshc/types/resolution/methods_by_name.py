@@ -9,11 +9,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from meshc.syntax import tree
+from meshc.types.constraints.dynamic_dispatch import MethodBound, common_result
+from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import fits
-from meshc.types.constraints.library import trait_method
-from meshc.types.constraints.methods_by_class import MethodBound, common_result
-from meshc.types.constraints.reports import count
 from meshc.types.constraints.solver import Context, Pin, Waiting
+from meshc.types.constraints.stdlib_signatures import trait_method
 from meshc.types.constraints.traits import TraitBound, part_without
 from meshc.types.dictionaries.passing import (
     can_be_told,

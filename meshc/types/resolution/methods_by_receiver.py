@@ -9,17 +9,17 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from meshc.diagnostics.members import advice_on_contents, advice_on_member, listing
+from meshc.diagnostics.other_language_methods import advice_on_contents, advice_on_member, listing
 from meshc.diagnostics.suggest import did_you_mean
 from meshc.syntax import tree
 from meshc.types.constraints.fields import field_type
-from meshc.types.constraints.library import (
+from meshc.types.constraints.solver import Context
+from meshc.types.constraints.stdlib_signatures import (
     in_library,
     library_function,
     library_module,
     trait_method,
 )
-from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import DERIVABLE
 from meshc.types.dictionaries.passing import use_generic, use_library
 from meshc.types.environment.declarations import LibraryInfo, StructInfo

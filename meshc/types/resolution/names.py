@@ -13,12 +13,12 @@ from typing import get_args
 
 from meshc.syntax import tree
 from meshc.types.constraints.impl_lookup import find_trait
-from meshc.types.constraints.library import (
+from meshc.types.constraints.solver import Context
+from meshc.types.constraints.stdlib_signatures import (
     flat_alias,
     library_function,
     library_module,
 )
-from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import ARITHMETIC
 from meshc.types.constraints.tuples import TUPLE_FUNCTIONS, tuple_function
 from meshc.types.declarations.annotations import (
@@ -42,7 +42,7 @@ from meshc.types.environment.declarations import (
     VariantInfo,
 )
 from meshc.types.environment.functions import Functions, Overload
-from meshc.types.environment.precedence import comes_last, is_late_module
+from meshc.types.environment.name_priority import comes_last, is_late_module
 from meshc.types.environment.refs import LibraryRef, LocalRef, local_keys
 from meshc.types.environment.scopes import Env
 from meshc.types.resolution import default_calls as defaults

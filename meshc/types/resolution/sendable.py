@@ -2,7 +2,7 @@
 
 An iterator is a cursor that moves, so two processes that hold it would pull from one source,
 at once even. Where the type of a message is not known, because it is a parameter, the running
-program looks at the message (`meshrt.process.sendable`). An object of Python's belongs to the thread of its
+program looks at the message (`meshrt.process.core.sendable`). An object of Python's belongs to the thread of its
 process, and whoever has it may change it.
 
 Functions, compiled patterns and handles belong to the program that made them, so that they may go to
@@ -19,8 +19,8 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.call_graph import mentions
 from meshc.types.environment.declarations import AliasInfo, StructInfo, SumInfo, TypeInfo
+from meshc.types.environment.global_env import World
 from meshc.types.environment.scopes import Env
-from meshc.types.environment.world import World
 from meshc.types.terms.print import show
 from meshc.types.terms.term import GENERIC, TCon, TFun, TVar, Type, children, prune, substitute
 from meshrt.library_types import LIBRARY_TYPES

@@ -11,10 +11,10 @@ from collections.abc import Sequence
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
+from meshc.types.constraints.dynamic_dispatch import open_method
 from meshc.types.constraints.impl_lookup import fits, trait_name
-from meshc.types.constraints.library import trait_method
-from meshc.types.constraints.methods_by_class import open_method
 from meshc.types.constraints.solver import Context, Waiting
+from meshc.types.constraints.stdlib_signatures import trait_method
 from meshc.types.constraints.traits import (
     TraitBound,
     implements_by_itself,

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import re
 
-from meshc.diagnostics.members import advice_on_member, advice_on_module, listing
-from meshc.diagnostics.newcomers import advice_on_name, keyword_for, misspelt_keyword
+from meshc.diagnostics.other_language_methods import advice_on_member, advice_on_module, listing
+from meshc.diagnostics.other_language_names import advice_on_name, keyword_for, misspelt_keyword
 from meshc.diagnostics.suggest import change, did_you_mean, meant, suggest
 from meshc.syntax import tree
-from meshc.syntax.kinds import KEYWORDS
+from meshc.syntax.token_kinds import KEYWORDS
 from meshc.types.constraints.impl_lookup import find_trait
-from meshc.types.constraints.library import in_library, library_module, library_modules
 from meshc.types.constraints.solver import Context
+from meshc.types.constraints.stdlib_signatures import in_library, library_module, library_modules
 from meshc.types.declarations.annotations import (
     declared_struct,
     declared_sum,

@@ -14,6 +14,7 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from meshrt.node.state.calls import CallRequests
+from meshrt.node.state.duplicate_nodes import Namesakes
 from meshrt.node.state.effects import (
     NOCONNECTION,
     NOPROC,
@@ -29,7 +30,6 @@ from meshrt.node.state.heartbeat import Heartbeat
 from meshrt.node.state.links import Links
 from meshrt.node.state.membership import Membership
 from meshrt.node.state.name_registration import GlobalNames
-from meshrt.node.state.namesakes import Namesakes
 from meshrt.node.state.node_monitors import NodeMonitors
 from meshrt.node.state.session import (
     CONNECTED,

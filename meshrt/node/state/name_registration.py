@@ -31,11 +31,11 @@ from itertools import count
 
 from meshrt.node.state.effects import Emit, Notify, Report, Resolve, Transmit
 from meshrt.node.state.name_ballots import Answer, Ballot, Ballots, Phase
-from meshrt.node.state.name_homes import HomeRequests
+from meshrt.node.state.name_forwarding import HomeRequests
 from meshrt.node.state.name_locks import NameLocks
 from meshrt.node.state.name_table import NameTable, is_global_name, seniority
 from meshrt.node.state.session import Session, Sessions
-from meshrt.node.state.silence import INTERVAL, Silence
+from meshrt.node.state.suspected_peers import INTERVAL, Silence
 from meshrt.node.wire.messages import (
     Entry,
     HomeReply,

@@ -34,8 +34,8 @@ from meshrt.node.wire.handshake import (
     Unwelcome,
 )
 from meshrt.node.wire.names import NodeName
-from meshrt.node.wire.own_certificate import Credentials, client_context
-from meshrt.node.wire.report import Reporter
+from meshrt.node.wire.peer_log import Reporter
+from meshrt.node.wire.self_signed import Credentials, client_context
 from meshrt.node.wire.tls import StreamBroken, TlsStream
 from meshrt.node.wire.transport import TlsConnection
 

@@ -47,13 +47,13 @@ import msgpack
 
 from meshrt.node.wire.messages import PidTriple, ProtocolError
 from meshrt.values import TYPES, Atom, Struct, Variant
-from meshrt.values.data import wire_name
+from meshrt.values.adt import wire_name
+from meshrt.values.collections.list import List
+from meshrt.values.collections.map import Map
+from meshrt.values.collections.queue import Queue
+from meshrt.values.collections.range import Range
+from meshrt.values.collections.set import Set
 from meshrt.values.decimal import Decimal, decimal_of, is_decimal
-from meshrt.values.list import List
-from meshrt.values.map import Map
-from meshrt.values.queue import Queue
-from meshrt.values.range import Range
-from meshrt.values.set import Set
 
 STRUCT, VARIANT, LIST, MAP, SET, QUEUE, RANGE, ATOM, PID, DECIMAL = range(-1, -11, -1)
 

@@ -17,7 +17,7 @@ from typing import Any, TypeVar
 import trio
 from trio.lowlevel import wait_readable, wait_writable
 
-from meshrt.node.wire.own_certificate import SERVER_NAME, hash_of
+from meshrt.node.wire.self_signed import SERVER_NAME, hash_of
 
 T = TypeVar("T")
 Wait = Callable[[Any], Awaitable[None]]

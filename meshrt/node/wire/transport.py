@@ -27,15 +27,15 @@ from typing import Final
 import trio
 from trio.lowlevel import ParkingLot
 
+from meshrt.node.wire.busy_polling import Polling
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import ConnectionOwner, PeerInfo
 from meshrt.node.wire.framing import FrameReader, FrameWriter
 from meshrt.node.wire.messages import Message, ProtocolError
 from meshrt.node.wire.outbox import Outbox
-from meshrt.node.wire.polling import Polling
-from meshrt.node.wire.report import Reporter, printable
+from meshrt.node.wire.peer_log import Reporter, printable
 from meshrt.node.wire.tls import StreamBroken, TlsStream
-from meshrt.process.scheduler import scheduler
+from meshrt.process.core.scheduler import scheduler
 
 HIGH_WATER: Final = 1024 * 1024
 LOW_WATER: Final = 256 * 1024

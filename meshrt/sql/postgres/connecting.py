@@ -12,7 +12,7 @@ import trio
 from psycopg import OperationalError, pq
 from trio.lowlevel import wait_readable, wait_writable
 
-from meshrt.sql.postgres.address import Address
+from meshrt.sql.postgres.url import Address
 
 # For how long one may take.
 _SECONDS: Final = 10.0

@@ -19,12 +19,12 @@ import trio
 from psycopg import OperationalError, pq
 
 from meshrt.process import Process, scheduler
-from meshrt.sockets.hub import NEVER, READ, WRITE, hub
-from meshrt.sql.line import Line
-from meshrt.sql.postgres.plans import DOUBTFUL, Plans
+from meshrt.sockets.reactor import NEVER, READ, WRITE, hub
+from meshrt.sql.postgres.prepared_statements import DOUBTFUL, Plans
 from meshrt.sql.postgres.results import count, rows
+from meshrt.sql.wait_queue import Line
 from meshrt.values import Err, Variant
-from meshrt.values.interruption import transparent
+from meshrt.values.preemption_marks import transparent
 
 # For how many seconds the server may say nothing: in the middle of a statement, and after it was
 # told to stop. How long it may take to tell it.

@@ -14,7 +14,7 @@ from math import inf
 from time import monotonic, thread_time
 from typing import Any, Final
 
-from meshrt.sql.sqlite.text import Statement, statement
+from meshrt.sql.sqlite.statement_scanner import Statement, statement
 from meshrt.values import Err, Ok, Variant
 
 # How many milliseconds a statement waits for another connection's transaction.

@@ -22,9 +22,9 @@ from trio.lowlevel import TrioToken, current_trio_token
 from meshrt.process import Process, scheduler
 from meshrt.sql.rows import sqlite_table
 from meshrt.sql.sqlite.database import Database, Table, open_database
-from meshrt.sql.sqlite.text import statement
+from meshrt.sql.sqlite.statement_scanner import statement
 from meshrt.values import Err, Ok, Variant
-from meshrt.values.interruption import transparent
+from meshrt.values.preemption_marks import transparent
 
 # For how many seconds a statement may go on when the program ends.
 _GRACE: Final = 2.0

@@ -11,9 +11,9 @@ import httpx2
 import trio
 
 from meshrt.values import Err, Ok, Variant
-from meshrt.values.http_response import HttpResponse
-from meshrt.values.map import Map
-from meshrt.web.client import failures
+from meshrt.values.collections.map import Map
+from meshrt.values.structs.http_response import HttpResponse
+from meshrt.web.client import errors as failures
 from meshrt.web.client.charsets import text_of
 from meshrt.web.client.pool import Pool, Refused
 from meshrt.web.client.requests import Request

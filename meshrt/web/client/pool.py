@@ -9,10 +9,10 @@ from typing import Any, Final
 
 import httpx2
 
-from meshrt.process.scheduler import scheduler
-from meshrt.web.client.failures import CLOSED
-from meshrt.web.client.leftovers import CheckedBody
+from meshrt.process.core.scheduler import scheduler
+from meshrt.web.client.errors import CLOSED
 from meshrt.web.client.requests import NUMBERS, Request
+from meshrt.web.client.trailing_bytes import CheckedBody
 
 MOST_REDIRECTS: Final = 10
 

@@ -15,14 +15,14 @@ from typing import Any, Final
 import httpx2
 import trio
 
-from meshrt.output import write_error
 from meshrt.process import Process, Suspending, scheduler, spawn
-from meshrt.process.reason import KILLED
+from meshrt.process.core.reason import KILLED
+from meshrt.system.stdio import write_error
 from meshrt.values import Err, Ok, Variant
-from meshrt.values.interruption import transparent
+from meshrt.values.preemption_marks import transparent
 from meshrt.web.client.charsets import decoder
+from meshrt.web.client.errors import text_of
 from meshrt.web.client.exchange import attempt, one_shot
-from meshrt.web.client.failures import text_of
 from meshrt.web.client.requests import NUMBERS, Request
 
 # How many bytes are made into text at once. With what a decoder may have kept of a character that

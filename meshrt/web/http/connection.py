@@ -13,24 +13,24 @@ from typing import TYPE_CHECKING, Any, Final
 
 import trio
 
-from meshrt.output import write_error
-from meshrt.panics import report
-from meshrt.process.process import Process
-from meshrt.process.reason import SHUTDOWN
-from meshrt.process.scheduler import scheduler
-from meshrt.process.spawning import spawn
-from meshrt.process.suspending import Suspending
+from meshrt.crash_report import report
+from meshrt.process.core.process import Process
+from meshrt.process.core.reason import SHUTDOWN
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import spawn
+from meshrt.process.core.suspending import Suspending
 from meshrt.sockets.connection import CHUNK, STALLED, Connection
-from meshrt.sockets.hub import NEVER, READ
-from meshrt.values.interruption import transparent
-from meshrt.web.http.answers import WrongResponse, plain, render, unasked
-from meshrt.web.http.bodies import Chunked, Counted
-from meshrt.web.http.heads import BODY, CHUNKED, Refused, Request
+from meshrt.sockets.reactor import NEVER, READ
+from meshrt.system.stdio import write_error
+from meshrt.values.preemption_marks import transparent
+from meshrt.web.http.body_parser import Chunked, Counted
+from meshrt.web.http.request_parser import BODY, CHUNKED, Refused, Request
 from meshrt.web.http.response import Deferred, Response
+from meshrt.web.http.response_writer import WrongResponse, plain, render, unasked
 
 if TYPE_CHECKING:
-    from meshrt.sockets.hub import Hub
-    from meshrt.web.http.heads import Heads
+    from meshrt.sockets.reactor import Hub
+    from meshrt.web.http.request_parser import Heads
 
 IDLE: Final = 30.0
 """Seconds that a client may be silent before its first byte, or between two requests."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from urllib.parse import quote, unquote
 
 from meshrt.values import Panic
-from meshrt.web.http.heads import TOKEN
+from meshrt.web.http.request_parser import TOKEN
 
 
 def cookie(name: str, value: str, seconds: int) -> str:

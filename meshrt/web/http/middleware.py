@@ -11,15 +11,15 @@ from trio import to_thread
 
 from meshrt import log
 from meshrt.json.encode import json_string
-from meshrt.process.suspending import call
-from meshrt.values.interruption import transparent
-from meshrt.web.http.answers import JSON, PACKED, SWITCHING
-from meshrt.web.http.files import TEXTS, FileResponse
+from meshrt.process.core.suspending import call
+from meshrt.values.preemption_marks import transparent
 from meshrt.web.http.response import Response
+from meshrt.web.http.response_writer import JSON, PACKED, SWITCHING
+from meshrt.web.http.static_files import TEXTS, FileResponse
 
 if TYPE_CHECKING:
-    from meshrt.process.process import Process
-    from meshrt.web.http.heads import Request
+    from meshrt.process.core.process import Process
+    from meshrt.web.http.request_parser import Request
 
 # Below it packets do not get fewer; above it compression takes so long that others would notice.
 _SMALLEST: Final = 1000

@@ -10,8 +10,8 @@ if TYPE_CHECKING:
     from collections.abc import Generator
     from typing import Any
 
-    from meshrt.process.process import Process
-    from meshrt.web.http.heads import Request
+    from meshrt.process.core.process import Process
+    from meshrt.web.http.request_parser import Request
 
 
 Fields = tuple[tuple[str, str], ...]

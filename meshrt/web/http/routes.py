@@ -10,14 +10,14 @@ import re
 from collections.abc import Callable, Generator, Mapping
 from typing import TYPE_CHECKING, Any, Final
 
-from meshrt.process.suspending import Suspending
-from meshrt.values.interruption import transparent
-from meshrt.web.http.answers import plain
-from meshrt.web.http.heads import Target
+from meshrt.process.core.suspending import Suspending
+from meshrt.values.preemption_marks import transparent
+from meshrt.web.http.request_parser import Target
+from meshrt.web.http.response_writer import plain
 
 if TYPE_CHECKING:
-    from meshrt.process.process import Process
-    from meshrt.web.http.heads import Request
+    from meshrt.process.core.process import Process
+    from meshrt.web.http.request_parser import Request
     from meshrt.web.http.response import Response
 
 Handler = Callable[..., Any]

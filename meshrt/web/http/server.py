@@ -7,17 +7,17 @@ from collections.abc import Generator
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from meshrt.output import write_error
-from meshrt.process.declared_work import DECLARED
-from meshrt.process.scheduler import scheduler
-from meshrt.sockets.hub import hub
+from meshrt.process.cluster_functions import DECLARED
+from meshrt.process.core.scheduler import scheduler
 from meshrt.sockets.listener import announce
+from meshrt.sockets.reactor import hub
+from meshrt.system.stdio import write_error
 from meshrt.web.http.connection import HttpConnection, Server
-from meshrt.web.http.heads import Heads
+from meshrt.web.http.request_parser import Heads
 from meshrt.web.http.routes import Router, Routes
 
 if TYPE_CHECKING:
-    from meshrt.process.process import Process
+    from meshrt.process.core.process import Process
 
 
 def serve(

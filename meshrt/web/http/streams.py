@@ -9,16 +9,16 @@ from __future__ import annotations
 from collections.abc import Callable, Generator
 from typing import TYPE_CHECKING, Any, Final
 
-from meshrt.panics import report
-from meshrt.process.suspending import Suspending, call
-from meshrt.values.interruption import transparent
-from meshrt.web.http.answers import BODILESS, start_of
+from meshrt.crash_report import report
+from meshrt.process.core.suspending import Suspending, call
+from meshrt.values.preemption_marks import transparent
 from meshrt.web.http.response import Deferred, Response
+from meshrt.web.http.response_writer import BODILESS, start_of
 
 if TYPE_CHECKING:
-    from meshrt.process.process import Process
+    from meshrt.process.core.process import Process
     from meshrt.web.http.connection import HttpConnection
-    from meshrt.web.http.heads import Request
+    from meshrt.web.http.request_parser import Request
 
 # How much may wait to be sent before the program has to.
 _AHEAD: Final = 65536

@@ -10,12 +10,12 @@ from typing import TYPE_CHECKING, Any
 
 from trio import to_thread
 
-from meshrt.process.suspending import call
-from meshrt.values.interruption import transparent
+from meshrt.process.core.suspending import call
+from meshrt.values.preemption_marks import transparent
 
 if TYPE_CHECKING:
-    from meshrt.process.process import Process
-    from meshrt.web.http.heads import Request
+    from meshrt.process.core.process import Process
+    from meshrt.web.http.request_parser import Request
     from meshrt.web.http.response import Response
 
 

@@ -16,18 +16,19 @@ import trio
 from websockets.exceptions import ConnectionClosed, InvalidStatus, InvalidURI
 from websockets.trio.client import ClientConnection, connect
 
-from meshrt.process.process import Process
-from meshrt.process.scheduler import scheduler
-from meshrt.process.spawning import spawn
-from meshrt.process.suspending import call
+from meshrt.process.core.process import Process
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import spawn
+from meshrt.process.core.suspending import call
 from meshrt.values import Err, Ok, Variant
-from meshrt.values.interruption import transparent
-from meshrt.web.client import failures
-from meshrt.web.websocket import departure, rooms
+from meshrt.values.preemption_marks import transparent
+from meshrt.web.client import errors as failures
+from meshrt.web.websocket import rooms
+from meshrt.web.websocket import shutdown as departure
+from meshrt.web.websocket.backpressure import GIVEN_UP, PATIENCE, Backlog, tell
 from meshrt.web.websocket.connection import QUIET, converse, last_words, parameters
+from meshrt.web.websocket.connection_ids import AHEAD, PEERS, enter
 from meshrt.web.websocket.frames import MESSAGE, Closing
-from meshrt.web.websocket.handles import AHEAD, PEERS, enter
-from meshrt.web.websocket.pace import GIVEN_UP, PATIENCE, Backlog, tell
 
 HANDSHAKE: Final = 30.0
 """Seconds until a server must have agreed."""

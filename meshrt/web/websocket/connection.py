@@ -11,20 +11,23 @@ from collections.abc import Callable, Generator
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
-from meshrt.output import write_error
-from meshrt.panics import report
-from meshrt.process.process import Process
-from meshrt.process.scheduler import ready as run
-from meshrt.process.scheduler import scheduler
-from meshrt.process.spawning import spawn
-from meshrt.process.suspending import Suspending, call
+from meshrt.crash_report import report
+from meshrt.process.core.process import Process
+from meshrt.process.core.scheduler import ready as run
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import spawn
+from meshrt.process.core.suspending import Suspending, call
 from meshrt.sockets.connection import CHUNK, Connection
-from meshrt.sockets.hub import READ
+from meshrt.sockets.reactor import READ
+from meshrt.system.stdio import write_error
 from meshrt.values import Map
-from meshrt.values.interruption import transparent
-from meshrt.web.http.answers import unasked
-from meshrt.web.http.heads import NOWHERE, Head, Heads, Refused
-from meshrt.web.websocket import departure, rooms
+from meshrt.values.preemption_marks import transparent
+from meshrt.web.http.request_parser import NOWHERE, Head, Heads, Refused
+from meshrt.web.http.response_writer import unasked
+from meshrt.web.websocket import rooms
+from meshrt.web.websocket import shutdown as departure
+from meshrt.web.websocket.backpressure import GIVEN_UP, PATIENCE, Backlog, tell
+from meshrt.web.websocket.connection_ids import PEERS, enter
 from meshrt.web.websocket.frames import (
     BINARY,
     MESSAGE,
@@ -38,12 +41,10 @@ from meshrt.web.websocket.frames import (
     frame,
     short_text,
 )
-from meshrt.web.websocket.handles import PEERS, enter
 from meshrt.web.websocket.handshake import acceptance, mistake, refusal
-from meshrt.web.websocket.pace import GIVEN_UP, PATIENCE, Backlog, tell
 
 if TYPE_CHECKING:
-    from meshrt.sockets.hub import Hub
+    from meshrt.sockets.reactor import Hub
 
 HANDSHAKE: Final = 5.0
 """Seconds that a handshake may take."""

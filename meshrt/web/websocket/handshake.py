@@ -8,7 +8,7 @@ from hashlib import sha1
 from typing import TYPE_CHECKING, Final
 
 if TYPE_CHECKING:
-    from meshrt.web.http.heads import Head
+    from meshrt.web.http.request_parser import Head
 
 _GUID: Final = b"258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
 

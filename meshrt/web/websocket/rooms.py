@@ -13,15 +13,15 @@ from itertools import count
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 
-from meshrt.process.pid import Pid
-from meshrt.process.process import NULL_PID, Process
-from meshrt.process.reason import SHUTDOWN
-from meshrt.process.spawning import spawn
-from meshrt.web.websocket.handles import AHEAD, PEERS
-from meshrt.web.websocket.pace import Backlog, catching_up, wait_for_all
+from meshrt.process.core.pid import Pid
+from meshrt.process.core.process import NULL_PID, Process
+from meshrt.process.core.reason import SHUTDOWN
+from meshrt.process.core.spawning import spawn
+from meshrt.web.websocket.backpressure import Backlog, catching_up, wait_for_all
+from meshrt.web.websocket.connection_ids import AHEAD, PEERS
 
 if TYPE_CHECKING:
-    from meshrt.web.websocket.pace import Peer
+    from meshrt.web.websocket.backpressure import Peer
 
 
 class _Question:

@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Callable, Generator
 from typing import TYPE_CHECKING, Any
 
-from meshrt.sockets.hub import hub
-from meshrt.values.interruption import transparent
+from meshrt.sockets.reactor import hub
+from meshrt.values.preemption_marks import transparent
 from meshrt.web.http.response import Deferred, Response
 from meshrt.web.websocket.connection import Callbacks, Server, WebSocketConnection, talk
 from meshrt.web.websocket.handshake import mistake
 
 if TYPE_CHECKING:
-    from meshrt.process.process import Process
+    from meshrt.process.core.process import Process
     from meshrt.web.http.connection import HttpConnection
-    from meshrt.web.http.heads import Request
+    from meshrt.web.http.request_parser import Request
 
 
 class Upgrade(Deferred):

@@ -5,9 +5,9 @@ from __future__ import annotations
 import ssl
 from typing import Any
 
-from meshrt.process.scheduler import scheduler
-from meshrt.sockets.hub import READ, hub
+from meshrt.process.core.scheduler import scheduler
 from meshrt.sockets.listener import announce
+from meshrt.sockets.reactor import READ, hub
 from meshrt.web.websocket.connection import Callbacks, Server, WebSocketConnection
 
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from pathlib import Path
 
-from meshc.analysis.workspace import Workspace
 from meshc.discovery import discover
+from meshc.tools.ide.workspace import Workspace
 
 Make = Callable[..., Workspace]
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 from analysed_projects import Make
 
-from meshc.analysis.hints import unused_names
-from meshc.analysis.mailboxes import lost_messages
-from meshc.analysis.waiting import circular_calls
 from meshc.diagnostics import catalogue
+from meshc.tools.ide.call_deadlocks import circular_calls
+from meshc.tools.ide.message_flow import lost_messages
+from meshc.tools.ide.unused_names import unused_names
 
 OTHER = "pub type Colour do\n  Red\n  Blue\nend\n\npub fn one() = 1\n\npub fn two() = 2\n"
 

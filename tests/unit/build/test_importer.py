@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 import meshc.importer
-from meshrt.program import ProgramFinder
+from meshrt.loader import ProgramFinder
 from tests.project_files import write_files
 
 

@@ -10,7 +10,7 @@ from types import CodeType
 
 import pytest
 
-from meshrt.program import ProgramFinder, install, start
+from meshrt.loader import ProgramFinder, install, start
 
 
 @pytest.fixture(autouse=True)
@@ -79,7 +79,7 @@ def test_the_position_is_that_of_the_call_into_the_library() -> None:
     # In an interpreter of its own: where processes or databases were used, the value could be a
     # message of the wrong type.
     script = (
-        "from meshrt.program import install, start\n"
+        "from meshrt.loader import install, start\n"
         'text = \'__mesh__ = "Main"\\ndef __mesh_main__():\\n\\n    int("no number")\'\n'
         "install({'mesh.main': compile(text, 'shop/main.mpl', 'exec')})\n"
         "raise SystemExit(start('mesh.main', uses_processes=False))"
@@ -115,7 +115,7 @@ def test_recursion_a_hundred_thousand_deep(capsys: pytest.CaptureFixture[str]) -
 
 
 def test_the_compiler_is_not_needed(tmp_path: Path) -> None:
-    assert not any(name.startswith("meshc") for name in _imports_of("meshrt.program"))
+    assert not any(name.startswith("meshc") for name in _imports_of("meshrt.loader"))
 
 
 def _imports_of(name: str) -> set[str]:

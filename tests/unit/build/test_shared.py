@@ -7,8 +7,8 @@ import sys
 from pathlib import Path
 from types import CodeType
 
+from meshc.build.module_cache import Shared
 from meshc.build.pipeline import compile_program
-from meshc.build.shared import Shared
 from meshc.cli.testing.targets import program_of, project_modules
 
 SHOP = """pub struct Item do

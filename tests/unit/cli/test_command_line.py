@@ -262,7 +262,7 @@ def test_interrupt_during_a_compilation(project: Path) -> None:
     script = (
         "import sys\n"
         "from meshc.cli import main\n"
-        "import meshc.analysis.workspace as workspace\n"
+        "import meshc.tools.ide.workspace as workspace\n"
         "def interrupted(*_):\n    raise KeyboardInterrupt\n"
         "workspace.parse_module = interrupted\n"
         f"sys.exit(main(['check', {str(project)!r}]))\n"
@@ -277,7 +277,7 @@ def test_a_defect_of_the_compiler_is_one_line(project: Path) -> None:
     script = (
         "import sys\n"
         "from meshc.cli import main\n"
-        "import meshc.analysis.workspace as workspace\n"
+        "import meshc.tools.ide.workspace as workspace\n"
         "def broken(*_):\n    raise KeyError('x')\n"
         "workspace.parse_module = broken\n"
         f"sys.exit(main(['check', {str(project)!r}]))\n"

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from meshc.cli.commands import test as command
+from meshc.cli.options import test as command
 from tests.unit.cli.test_test_command import meshc_test
 
 SHOP = """pub fn size(n :: Int) -> String do

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from meshc.cli import fmt as command
+from meshc.cli.commands import fmt as command
 from tests.project_files import write_files
 
 UGLY = "let a=1\n"

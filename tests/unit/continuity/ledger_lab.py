@@ -8,9 +8,9 @@ from itertools import combinations
 from random import Random
 from typing import Any
 
-from meshrt.continuity.ledger import Deliver, Effects, Ledger, Run, Tell
 from meshrt.continuity.placement import ranked
 from meshrt.continuity.record import Record
+from meshrt.continuity.state_machine import Deliver, Effects, Ledger, Run, Tell
 
 JOINED, LEFT = "joined", "left"
 WORKS = ("work", "answer")

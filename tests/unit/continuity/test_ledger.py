@@ -6,9 +6,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from meshrt.continuity.ledger import ALWAYS, MOST_REQUESTS, NO_CONNECTION, Ledger, Run
 from meshrt.continuity.placement import ranked
 from meshrt.continuity.record import COMPLETED, REJECTED, SUBMITTED
+from meshrt.continuity.state_machine import ALWAYS, MOST_REQUESTS, NO_CONNECTION, Ledger, Run
 from tests.unit.continuity.ledger_lab import Lab
 
 NAMES = ("a", "b", "c")

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from meshrt.cores.driver import Cores
-from meshrt.cores.experience import LEAST, Experience
-from meshrt.cores.jobs import _Reply
+from meshrt.multicore.cost_model import LEAST, Experience
+from meshrt.multicore.driver import Cores
+from meshrt.multicore.jobs import _Reply
 from meshrt.process import NULL_PID
-from meshrt.process.scheduler import scheduler
+from meshrt.process.core.scheduler import scheduler
 
 
 def test_a_reply_counts_before_its_job_has_a_turn() -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from meshrt.cores.pool import PATIENCE, Piece, Pool
+from meshrt.multicore.pool import PATIENCE, Piece, Pool
 
 
 def piece() -> Piece:

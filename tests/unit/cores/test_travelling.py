@@ -12,19 +12,19 @@ import pytest
 
 from meshc.build.pipeline import compile_program
 from meshc.discovery import Inputs, discover
-from meshrt.cores import travelling
-from meshrt.cores.travelling import Stays, decode, encode, travels
+from meshrt.loader import install
+from meshrt.multicore import serialization as travelling
+from meshrt.multicore.serialization import Stays, decode, encode, travels
 from meshrt.process import NULL_PID, Process, Suspending, scheduler
-from meshrt.program import install
 from meshrt.regex.pattern import Regex
 from meshrt.values import NONE, Atom, Err, Ok, Some
+from meshrt.values.collections.iter import Iter
+from meshrt.values.collections.list import List
+from meshrt.values.collections.map import Map
+from meshrt.values.collections.queue import Queue
+from meshrt.values.collections.range import Range
+from meshrt.values.collections.set import Set
 from meshrt.values.decimal import decimal_of
-from meshrt.values.iter import Iter
-from meshrt.values.list import List
-from meshrt.values.map import Map
-from meshrt.values.queue import Queue
-from meshrt.values.range import Range
-from meshrt.values.set import Set
 
 PROGRAM = """
 struct Item do

@@ -6,7 +6,7 @@ from meshc.build.pipeline import CompilationFailed, analyse_program
 from meshc.diagnostics import catalogue
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.discovery import InputFile, Inputs
-from meshc.signatures.checking import check_signatures
+from meshc.tools.python_signatures.checking import check_signatures
 
 GIVEN = [
     code for code in catalogue.codes() if catalogue.page(code).given and not code.startswith("H")

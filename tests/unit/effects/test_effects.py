@@ -9,8 +9,8 @@ from meshc.modules.scope import ModuleScope
 from meshc.source import Source
 from meshc.syntax import parse
 from meshc.types import infer
-from meshrt.cores.library import STAYING, TRAVELLING
 from meshrt.library import LIBRARY
+from meshrt.multicore.portable_stdlib import STAYING, TRAVELLING
 from meshrt.std import load
 
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 
 from meshc.source import Source
-from meshc.syntax.kinds import CODE
+from meshc.syntax.error_collector import Problems
 from meshc.syntax.lexer import scan
-from meshc.syntax.problems import Problems
+from meshc.syntax.token_kinds import CODE
 
 _SEPARATORS = (CODE["NL"], CODE[";"])
 _COMMENT_EDGE = re.compile(r"#=|=#")

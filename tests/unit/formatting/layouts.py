@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from meshc.formatting import Style, formatted
 from meshc.source import Source
+from meshc.tools.formatter import Style, formatted
 
 
 def laid_out(text: str, width: int = 100, *, path: str = "test.mpl") -> str:

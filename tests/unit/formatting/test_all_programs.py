@@ -10,13 +10,13 @@ from pathlib import Path
 
 import pytest
 
-from meshc.formatting import Style, formatted
-from meshc.formatting.checking import same
 from meshc.source import Source, SourceError, decode_source
 from meshc.syntax import parse
-from meshc.syntax.kinds import kind_set
+from meshc.syntax.error_collector import Problems
 from meshc.syntax.lexer import scan
-from meshc.syntax.problems import Problems
+from meshc.syntax.token_kinds import kind_set
+from meshc.tools.formatter import Style, formatted
+from meshc.tools.formatter.equivalence import same
 from tests.unit.formatting.contents import contents
 from tests.unit.lower.random_programs import random_program
 from tests.unit.syntax.tree_dump import dumped

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from meshc.formatting import Style, formatted
 from meshc.source import Source, decode_source
+from meshc.tools.formatter import Style, formatted
 from tests.unit.formatting.layouts import laid_out
 
 

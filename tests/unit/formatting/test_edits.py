@@ -5,8 +5,8 @@ from __future__ import annotations
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from meshc.formatting import Edit, Style, edits, formatted
 from meshc.source import Source
+from meshc.tools.formatter import Edit, Style, edits, formatted
 from tests.unit.formatting.test_all_programs import sources
 
 TEXT = "fn a() do\n  1\nend\n\nfn b()do\n  2\nend\n\nfn c() do\n  3\nend\n"

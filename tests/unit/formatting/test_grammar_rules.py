@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from parsimonious.expressions import Quantifier, Sequence
 
-from meshc.formatting.items import ItemRules
-from meshc.formatting.spacing import SPACING
 from meshc.syntax import grammar
+from meshc.tools.formatter.items import ItemRules
+from meshc.tools.formatter.spacing import SPACING
 
 # The rules above these take their nodes apart.
 TAKEN_APART = """

@@ -10,7 +10,7 @@ import pytest
 from meshrt.json.canonical import canonical
 from meshrt.json.encode import json_float, json_string
 from meshrt.json.parse import parse, parse_digits
-from meshrt.json.reader import JsonSyntaxError, Reader
+from meshrt.json.strict_parser import JsonSyntaxError, Reader
 
 WRONG = [
     ('{"a":}', "expected value at line 1 column 6"),

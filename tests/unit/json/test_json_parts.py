@@ -11,8 +11,8 @@ from hypothesis import strategies as st
 
 from meshrt.json.canonical import canonical
 from meshrt.json.decode import json_to_int, json_to_json
-from meshrt.json.layout import laid_out
 from meshrt.json.pointer import find_part
+from meshrt.json.pretty import laid_out
 from meshrt.values import NONE, Panic, Some
 
 NAMES = st.text(st.sampled_from('a/~01"\\{,: '), max_size=3)

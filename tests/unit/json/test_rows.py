@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from meshrt.row import (
+from meshrt.sql.row_decoding import (
     RowMismatch,
     decode_row,
     row_bool,

@@ -17,8 +17,8 @@ import pytest
 
 from meshc.effects import analyse
 from meshc.lower import lower
-from meshc.lower.refining import unfolding
 from meshc.modules.scope import ModuleScope
+from meshc.optimize import inline_comprehensions as unfolding
 from meshc.source import Source
 from meshc.syntax import parse
 from meshc.types import infer

@@ -9,7 +9,7 @@ import ast
 
 import pytest
 
-from meshc.lower.refining import unfolding
+from meshc.optimize import inline_comprehensions as unfolding
 from tests.unit.lower.random_steps import random_steps
 from tests.unit.lower.test_emitted_code import emitted_module
 from tests.unit.lower.test_unboxing import SEEDS, outcome

@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 
-from meshrt.panics import message_of
+from meshrt.crash_report import message_of
 from meshrt.values import Panic
 from tests.unit.lower.random_collections import random_collections
 from tests.unit.lower.test_emitted_code import emitted_module

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from meshc.manifest.places import places
+from meshc.manifest.toml_spans import places
 
 TEXTS = [
     'a = 1\n"b c" = "x"  # comment\n',

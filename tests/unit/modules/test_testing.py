@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshc.modules.testing import rewrite_tests
+from meshc.modules.desugar_tests import rewrite_tests
 from meshc.source import Source
 from meshc.syntax import parse, tree
 

@@ -10,8 +10,8 @@ import trio
 from meshrt.node.driver import Node
 from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.messages import Message, Ping, Pong, Send
-from meshrt.process.process import Process
-from meshrt.process.scheduler import scheduler
+from meshrt.process.core.process import Process
+from meshrt.process.core.scheduler import scheduler
 
 
 class Line:

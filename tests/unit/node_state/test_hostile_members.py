@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from node_lab import FakeConnection, Lab, entry
 
-from meshrt.node.remote import LONGEST_REASON, reason_from_wire, text_to_wire
+from meshrt.node.remote_pid import LONGEST_REASON, reason_from_wire, text_to_wire
 from meshrt.node.state import effects as do
 from meshrt.node.state import name_locks
 from meshrt.node.state.membership import MAX_DIALS

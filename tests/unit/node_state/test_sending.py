@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from meshrt.node.remote import RemotePid
+from meshrt.node.remote_pid import RemotePid
 from meshrt.node.sending import Sender
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import PeerInfo
@@ -15,8 +15,8 @@ from meshrt.node.wire.framing import FrameReader, FrameWriter
 from meshrt.node.wire.messages import MAX_MESSAGE, Message, PidTriple, Send
 from meshrt.node.wire.outbox import MOST, SMALL_TERM
 from meshrt.node.wire.terms import TermCodec
-from meshrt.process.process import Process
-from meshrt.process.scheduler import scheduler
+from meshrt.process.core.process import Process
+from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Panic
 
 NAME, CREATION = "p@h", 9

@@ -8,7 +8,7 @@ from typing import Any
 import trio
 from node_lab import FakeConnection, Lab
 
-from meshrt.node.operators import ToolDesk
+from meshrt.node.admin_server import ToolDesk
 from meshrt.node.state import effects as do
 from meshrt.node.state.status_requests import PATIENCE
 from meshrt.node.wire.messages import Message, Ping, Pong, StatusRequest

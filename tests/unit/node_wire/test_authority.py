@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from meshrt.node.wire.own_certificate import Credentials, client_context, hash_of, make_credentials
-from meshrt.node.wire.signed_certificates import Authority, BadCertificate, authority_from
+from meshrt.node.wire.ca_certificates import Authority, BadCertificate, authority_from
+from meshrt.node.wire.self_signed import Credentials, client_context, hash_of, make_credentials
 from tests.certificates import TestAuthority
 
 

@@ -13,8 +13,8 @@ import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from meshrt.node.wire import own_certificate as certificate
-from meshrt.node.wire.own_certificate import Credentials, client_context, hash_of, make_credentials
+from meshrt.node.wire import self_signed as certificate
+from meshrt.node.wire.self_signed import Credentials, client_context, hash_of, make_credentials
 
 
 def shake_hands(credentials: Credentials, client: ssl.SSLContext) -> ssl.SSLObject:

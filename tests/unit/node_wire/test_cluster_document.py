@@ -10,10 +10,14 @@ from pathlib import Path
 import pytest
 import yaml
 
-from meshc.cli.cluster import as_text
-from meshrt.continuity import ledger, member
-from meshrt.node import bootstrap, discovery, finding, remote
-from meshrt.node.state import calls, membership, name_locks, name_table, namesakes, settings
+from meshc.cli.commands.cluster import as_text
+from meshrt.continuity import driver as member
+from meshrt.continuity import state_machine as ledger
+from meshrt.node import bootstrap, discovery
+from meshrt.node import discovery_task as finding
+from meshrt.node import remote_pid as remote
+from meshrt.node.state import calls, membership, name_locks, name_table, settings
+from meshrt.node.state import duplicate_nodes as namesakes
 from meshrt.node.wire import (
     dialling,
     framing,

@@ -12,7 +12,7 @@ from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.cookies import NoCookie, cookie_from, read_cookie
 from meshrt.node.wire.dialling import Wire
 from meshrt.node.wire.handshake import Acceptor, HandshakeFailed, Identity, Initiator
-from meshrt.node.wire.report import Reporter
+from meshrt.node.wire.peer_log import Reporter
 from meshrt.node.wire.terms import TermCodec
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from itertools import pairwise
 
-from meshrt.node.wire.polling import BRISK, LONGEST, MISSES, Polling
+from meshrt.node.wire.busy_polling import BRISK, LONGEST, MISSES, Polling
 
 
 def in_conversation() -> Polling:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.node.wire.report import (
+from meshrt.node.wire.peer_log import (
     BURST,
     SECONDS_A_LINE,
     SECONDS_BETWEEN_EQUAL,

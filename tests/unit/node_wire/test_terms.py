@@ -12,8 +12,8 @@ from meshrt.node.wire import terms
 from meshrt.node.wire.messages import PidTriple, ProtocolError
 from meshrt.node.wire.terms import MAX_ARRAY, MAX_ATOMS, TermCodec, UnknownType, Unsendable
 from meshrt.values import EQUAL, NONE, Atom, Err, List, Map, Ok, Range, Set, Some, Struct, Variant
+from meshrt.values.collections.queue import Queue
 from meshrt.values.decimal import decimal_of
-from meshrt.values.queue import Queue
 
 
 class FakePid:

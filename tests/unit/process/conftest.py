@@ -17,9 +17,9 @@ PRELUDE = """
 from time import monotonic
 import trio
 from meshrt.process import *
-from meshrt.process import preemption
-from meshrt.process.reason import KILLED, NORMAL, SHUTDOWN
-from meshrt.process.seat import Seat
+from meshrt.process.scheduling import preemption
+from meshrt.process.core.reason import KILLED, NORMAL, SHUTDOWN
+from meshrt.process.core.carrier import Seat
 from meshrt.std import process as Process_, timer as Timer_
 from meshrt.values import Atom, Panic
 

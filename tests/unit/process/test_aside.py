@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
-from meshrt.aside import ASIDE, make
 from meshrt.regex import pattern
+from meshrt.system.offload import ASIDE, make
 
 Program = Callable[..., Any]
 

@@ -132,7 +132,7 @@ def test_the_last_message_of_a_handler_run_by_its_caller(
     program: Program, full: None, before: int
 ) -> None:
     ran = program(f"""
-from meshrt.process.service import Service
+from meshrt.process.behaviours.service import Service
 
 def on_share(me, cash, n):
     return cash, cash // n

@@ -11,9 +11,9 @@ from typing import Any
 
 import pytest
 
-from meshrt.process.names import Names
-from meshrt.process.process import dead
-from meshrt.process.restart_rules import Child, Limit, Supervision
+from meshrt.process.behaviours.restart_policy import Child, Limit, Supervision
+from meshrt.process.core.process import dead
+from meshrt.process.core.registry import Names
 
 Program = Callable[..., Any]
 
@@ -86,8 +86,8 @@ def test_a_selective_receive_takes_messages_from_the_ends(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     methods = dict.fromkeys(("__getitem__", "__delitem__", "insert", "remove", "index"), _forbidden)
-    monkeypatch.setattr("meshrt.process.receiver.deque", type("Ends", (deque,), methods))
-    monkeypatch.setattr("meshrt.process.process.flush_down", _forbidden)
+    monkeypatch.setattr("meshrt.process.core.receiver.deque", type("Ends", (deque,), methods))
+    monkeypatch.setattr("meshrt.process.core.process.flush_down", _forbidden)
     ran = program("""
 def main(me):
     for number in range(5):

@@ -282,7 +282,7 @@ def main(me):
     def test_one_that_does_not_end_is_killed(
         self, program: Program, monkeypatch: pytest.MonkeyPatch
     ) -> None:
-        monkeypatch.setattr("meshrt.process.program.TERMINATE_SECONDS", -0.99)
+        monkeypatch.setattr("meshrt.process.lifecycle.TERMINATE_SECONDS", -0.99)
         ran = program("""
 def stubborn(me):
     while True:
@@ -318,7 +318,7 @@ def main(me):
     def test_hooks_have_a_limited_time(
         self, program: Program, monkeypatch: pytest.MonkeyPatch
     ) -> None:
-        monkeypatch.setattr("meshrt.process.program._FLUSH_SECONDS", 0.01)
+        monkeypatch.setattr("meshrt.process.lifecycle._FLUSH_SECONDS", 0.01)
         ran = program("""
 async def flush():
     try:
@@ -537,7 +537,7 @@ class Broken:
 
 def main(me):
     scheduler.hold("node")
-    from meshrt.process.scheduler import ready
+    from meshrt.process.core.scheduler import ready
     ready(Broken())
     yield from receive(me)
 """

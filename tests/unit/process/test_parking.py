@@ -12,8 +12,8 @@ import pytest
 
 import meshrt.std
 from meshrt.library import LIBRARY, PARKS, mesh
-from meshrt.output import write_error, write_out
-from meshrt.process.parking import parkable
+from meshrt.process.scheduling.parking import parkable
+from meshrt.system.stdio import write_error, write_out
 
 Program = Callable[..., Any]
 

@@ -9,8 +9,9 @@ from typing import Any
 
 import pytest
 
-from meshrt.process import Process, preemption
-from meshrt.process.scheduler import PREEMPTED
+from meshrt.process import Process
+from meshrt.process.core.scheduler import PREEMPTED
+from meshrt.process.scheduling import preemption
 
 Program = Callable[..., Any]
 
@@ -132,7 +133,7 @@ def test_who_waits_for_a_socket_does_not_wait_for_a_tick(
     """Beside an actor that computes without end, and is not interrupted for anything else."""
     monkeypatch.setattr(preemption, "TICK", 1e9)
     ran = program("""
-from meshrt.process import preemption
+from meshrt.process.scheduling import preemption
 
 class Sockets:
     asked = looked = 0
@@ -197,7 +198,7 @@ def main(me):
 
 def test_timers_do_not_wait_until_many_have_had_their_turn(program: Program) -> None:
     ran = program("""
-from meshrt.process.scheduler import scheduler
+from meshrt.process.core.scheduler import scheduler
 
 class Sockets:
     def pending(self): return True
@@ -566,7 +567,7 @@ def test_a_signal_is_put_off_while_nobody_computes(
     monkeypatch.setattr(preemption, "LOOK", 100.0)
     ran = program(
         """
-from meshrt.process.scheduler import scheduler
+from meshrt.process.core.scheduler import scheduler
 
 def main(me):
     preemption.look_after(object())

@@ -295,8 +295,8 @@ def test_who_waits_can_be_killed(tmp_path: Path) -> None:
 
 # As if a look-up must not be left.
 CLOSED = (
-    "from meshrt.values.interruption import TRANSPARENT\n"
-    "from meshrt.values.map import Map\n"
+    "from meshrt.values.preemption_marks import TRANSPARENT\n"
+    "from meshrt.values.collections.map import Map\n"
     "TRANSPARENT.discard(Map._find.__code__)\n"
 )
 

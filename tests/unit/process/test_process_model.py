@@ -13,7 +13,7 @@ from reference_model import Model
 Program = Callable[..., Any]
 
 ACTORS = """
-from meshrt.process.names import NAMES
+from meshrt.process.core.registry import NAMES
 
 def actor(me, seen):
     while True:

@@ -113,7 +113,7 @@ def main(me):
 
     def test_a_linked_signal_without_a_link_is_ignored(self, program: Program) -> None:
         ran = program("""
-from meshrt.process.reason import error
+from meshrt.process.core.reason import error
 def main(me):
     pid = spawn(idle)
     pid.exit(me, error("stale"), linked=True)
@@ -456,7 +456,7 @@ def main(me):
         assert "unheard" not in ran.error
 
     def test_its_time_is_bounded(self, program: Program, monkeypatch: pytest.MonkeyPatch) -> None:
-        monkeypatch.setattr("meshrt.process.seat.TERMINATE_SECONDS", 0.02)
+        monkeypatch.setattr("meshrt.process.core.carrier.TERMINATE_SECONDS", 0.02)
         ran = program("""
 def actor(me, clean):
     me.on_terminate = lambda: clean(me)

@@ -6,11 +6,11 @@ from collections import deque
 from hypothesis import given
 from hypothesis import strategies as st
 
-from meshrt.process.mailbox import CLOSED, DOWN, flush_down
-from meshrt.process.monitors import Monitors
-from meshrt.process.names import Names
-from meshrt.process.process import NULL_PID, Process, dead
-from meshrt.process.timers import Timer, Timers
+from meshrt.process.core.mailbox import CLOSED, DOWN, flush_down
+from meshrt.process.core.monitors import Monitors
+from meshrt.process.core.process import NULL_PID, Process, dead
+from meshrt.process.core.registry import Names
+from meshrt.process.core.timers import Timer, Timers
 
 
 class TestMailbox:

@@ -2,9 +2,9 @@ from __future__ import annotations
 
 import pytest
 
-from meshrt.process.links import Effect, by_request, from_link
-from meshrt.process.process import dead
-from meshrt.process.reason import (
+from meshrt.process.core.links import Effect, by_request, from_link
+from meshrt.process.core.process import dead
+from meshrt.process.core.reason import (
     KILLED,
     KINDS,
     NOCONNECTION,

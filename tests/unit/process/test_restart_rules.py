@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from meshrt.process.process import dead
-from meshrt.process.reason import KILLED, NORMAL, SHUTDOWN, Reason, error, linked, requested
-from meshrt.process.restart_rules import Child, Limit, Plan, Supervision
+from meshrt.process.behaviours.restart_policy import Child, Limit, Plan, Supervision
+from meshrt.process.core.process import dead
+from meshrt.process.core.reason import KILLED, NORMAL, SHUTDOWN, Reason, error, linked, requested
 
 CRASH = error("crash")
 

@@ -10,7 +10,7 @@ import pytest
 Program = Callable[..., Any]
 
 TILL = """
-from meshrt.process.service import Service, Request
+from meshrt.process.behaviours.service import Service, Request
 
 def on_peek(me, cash):
     return cash, cash
@@ -326,7 +326,7 @@ def main(me):
 
 def test_requests_of_other_nodes(till: Program) -> None:
     ran = till("""
-from meshrt.process.service import accept
+from meshrt.process.behaviours.service import accept
 
 class Client:
     reply = log.append
@@ -365,7 +365,7 @@ def main(process):
 
 def test_a_service_cannot_call_itself(program: Program) -> None:
     ran = program("""
-from meshrt.process.service import Service
+from meshrt.process.behaviours.service import Service
 
 def on_again(me, state):
     return state, (yield from again(me, me))
@@ -401,7 +401,7 @@ def main(me):
 
 def test_a_handler_is_pre_empted(program: Program) -> None:
     ran = program("""
-from meshrt.process.service import Service
+from meshrt.process.behaviours.service import Service
 
 def on_burn(me, state):
     return state, burn(21)

@@ -8,14 +8,14 @@ from typing import Any
 
 import pytest
 
-from meshrt.process import preemption
-from meshrt.process.timers import Timer, Timers
+from meshrt.process.core.timers import Timer, Timers
+from meshrt.process.scheduling import preemption
 
 Program = Callable[..., Any]
 
 FIRE = """
-from meshrt.process import job
-from meshrt.process.service import Service
+from meshrt.process.behaviours import job
+from meshrt.process.behaviours.service import Service
 from meshrt.values import Ok
 
 def on_add(me, state, n):

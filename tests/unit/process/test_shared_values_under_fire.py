@@ -8,8 +8,9 @@ from typing import Any
 
 import pytest
 
-from meshrt.process import Process, preemption
-from meshrt.values.structure import OWN_EQUALITY
+from meshrt.process import Process
+from meshrt.process.scheduling import preemption
+from meshrt.values.structural import OWN_EQUALITY
 
 Program = Callable[..., Any]
 

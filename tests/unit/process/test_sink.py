@@ -12,8 +12,8 @@ from typing import Any
 
 import pytest
 
-from meshrt.process import sink
-from meshrt.process.sink import Sink
+from meshrt.process.scheduling import nonblocking_write as sink
+from meshrt.process.scheduling.nonblocking_write import Sink
 
 LOTS = bytes(range(256)) * 8192
 

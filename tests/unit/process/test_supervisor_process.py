@@ -11,8 +11,8 @@ Program = Callable[..., Any]
 
 SUPERVISORS = """
 import random
-from meshrt.process import supervisor as S
-from meshrt.process.supervisor import Child, start_supervisor, supervise
+from meshrt.process.behaviours import supervisor as S
+from meshrt.process.behaviours.supervisor import Child, start_supervisor, supervise
 
 def worker(me, name="worker"):
     me.on_terminate = lambda: log.append(name + " ends")
@@ -315,7 +315,7 @@ def main(me):
 
 @pytest.mark.parametrize("seed", range(3))
 def test_a_tree_is_whole_after_a_storm(tree: Program, seed: int) -> None:
-    source = "from meshrt.process.reason import requested\n" + STORM
+    source = "from meshrt.process.core.reason import requested\n" + STORM
     ran = tree(source.replace("SEED", str(seed)).replace("KILLS", "300"))
     assert ran.log == [True, *[5] * 6, True, 1]
     assert ran.error == ""

@@ -7,14 +7,14 @@ from typing import Any
 
 import pytest
 
-from meshrt.process import patience
+from meshrt.process.behaviours import call_timeout as patience
 
 Program = Callable[..., Any]
 
 STORE = """
-from meshrt.process import patience
-from meshrt.process.scheduler import scheduler
-from meshrt.process.service import Service, call_within
+from meshrt.process.behaviours import call_timeout as patience
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.behaviours.service import Service, call_within
 
 def on_slow(me, count, ms):
     yield from me.sleep(ms)
@@ -160,7 +160,7 @@ def test_the_end_of_a_service_fails_the_call_that_found_it_idle_and_those_behind
     program: Program,
 ) -> None:
     source = """
-from meshrt.process.reason import KILLED
+from meshrt.process.core.reason import KILLED
 
 def kill(me, pid):
     log.append((pid.role.handed is not None, len(pid.role.requests)))

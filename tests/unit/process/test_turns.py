@@ -13,7 +13,7 @@ Program = Callable[..., Any]
 # `outside(body)` runs `body(hold)` in a Trio task when the dispatcher sleeps. The program
 # lives until the task is over. `waked` counts how often the dispatcher was woken.
 OUTSIDE = """
-from meshrt.process.scheduler import scheduler
+from meshrt.process.core.scheduler import scheduler
 
 def outside(body):
     async def task():
@@ -241,7 +241,7 @@ def main(me):
             OUTSIDE
             + """
 import signal
-from meshrt.process import preemption
+from meshrt.process.scheduling import preemption
 
 def main(me):
     idler = spawn(listener)
@@ -267,7 +267,7 @@ def test_timers_go_on_beside_a_conversation(program: Program) -> None:
 import select, socket
 from importlib import import_module
 
-sockets = import_module("meshrt.sockets.hub")
+sockets = import_module("meshrt.sockets.reactor")
 
 class Conversation:
     def __init__(self):

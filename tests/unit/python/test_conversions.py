@@ -11,7 +11,7 @@ import pytest
 
 from meshrt.python import convert
 from meshrt.python.errors import Mismatch
-from meshrt.python.failure import error_of, panic_of
+from meshrt.python.exception_mapping import error_of, panic_of
 from meshrt.values import Atom, Err, Panic
 
 

@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from meshc.cli.deps import install
+from meshc.cli.commands.deps import install
 from meshc.discovery import ProjectError
-from meshc.manifest.requirements import missing
+from meshc.manifest.python_requirements import missing
 
 MANIFEST = """
 [package]

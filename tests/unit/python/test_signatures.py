@@ -8,9 +8,9 @@ import pytest
 
 from meshc.build.pipeline import analyse_program
 from meshc.discovery import discover
-from meshc.signatures import checking
-from meshc.signatures.checking import TookTooLong, check_signatures
-from meshc.signatures.proposing import Unknown, propose
+from meshc.tools.python_signatures import checking
+from meshc.tools.python_signatures.checking import TookTooLong, check_signatures
+from meshc.tools.python_signatures.generate import Unknown, propose
 
 SHOP = """
 import threading

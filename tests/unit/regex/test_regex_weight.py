@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 
 from meshrt.regex.emit import emit
-from meshrt.regex.engine import compile_pattern
 from meshrt.regex.pattern import Regex, RegexTooLarge
+from meshrt.regex.re2_binding import compile_pattern
+from meshrt.regex.size_estimate import weigh
 from meshrt.regex.syntax import parse
-from meshrt.regex.weight import weigh
 
 ONE = [
     *("a", "é", "(?i:é)", ".", r"\d", r"\D", r"\w", r"\W", r"\s", r"\S", r"\pL", r"\p{Greek}"),

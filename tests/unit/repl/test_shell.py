@@ -7,11 +7,11 @@ from collections.abc import Callable
 import pytest
 import trio
 
-from meshc.repl.commands import command
-from meshc.repl.session import Prepared, Session
-from meshc.repl.shell import Shell
 from meshc.source import Source
 from meshc.syntax import tree
+from meshc.tools.repl.commands import command
+from meshc.tools.repl.session import Prepared, Session
+from meshc.tools.repl.shell import Shell
 from meshrt.repl.evaluation import Job, Outcome
 
 

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from meshrt.sql.changeset import Changeset, cast
-from meshrt.sql.refusals import refusal
+from meshrt.sql.constraint_errors import refusal
 from meshrt.std import repo
 from meshrt.values import Err, List, Map, Ok
 from tests.unit.sql.pools import NotingPool, SqlitePool, finished, row

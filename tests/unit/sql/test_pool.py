@@ -13,11 +13,11 @@ from typing import Any
 import pytest
 
 from meshrt.process import Suspending, spawn
-from meshrt.process.reason import KILLED
+from meshrt.process.core.reason import KILLED
 from meshrt.sql import pool as pools
 from meshrt.sql.handle import Handle
 from meshrt.sql.pool import Pool, open_pool
-from meshrt.sql.postgres.address import Address
+from meshrt.sql.postgres.url import Address
 from meshrt.std import migration, pg, repo
 from meshrt.values import Err, Map, Ok, display
 from tests.postgres.gate import Gate
@@ -473,7 +473,7 @@ def test_a_patient_pool_waits_for_a_silent_server(
     postgres: str, in_process: InProcess, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("meshrt.sql.postgres.session._SILENCE", 0.0)
-    monkeypatch.setattr("meshrt.sockets.hub._SWEEP", 0.01)
+    monkeypatch.setattr("meshrt.sockets.reactor._SWEEP", 0.01)
 
     def main(me: Any) -> Generator[Any, Any, Any]:
         pool: Any = yield from open_pool(me, postgres, 1, 1, 60_000, patient=True)

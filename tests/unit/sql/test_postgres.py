@@ -13,11 +13,11 @@ from typing import Any
 import pytest
 
 from meshrt.process import spawn
-from meshrt.process.reason import KILLED
-from meshrt.sql import schema
+from meshrt.process.core.reason import KILLED
+from meshrt.sql import ddl as schema
 from meshrt.sql.handle import Handle
 from meshrt.sql.postgres import session as sessions
-from meshrt.sql.postgres.opening import open_session
+from meshrt.sql.postgres.lazy_open import open_session
 from meshrt.sql.postgres.session import PostgresSession
 from meshrt.values import Err, Ok, Panic, display
 from tests.postgres.databases import connect, run

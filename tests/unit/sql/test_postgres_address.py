@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from meshrt.sql.postgres.address import Address, InvalidAddress
 from meshrt.sql.postgres.connecting import explain
+from meshrt.sql.postgres.url import Address, InvalidAddress
 
 VALID = [
     ("postgres://ann@db", ("ann", None, "db", 5432, "ann", "prefer")),

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from meshrt.row import loaded_column
+from meshrt.sql.row_decoding import loaded_column
 from meshrt.std import repo
 from meshrt.values import Err, List, Map, Ok, Panic
 from tests.unit.sql.pools import NotingPool, SqlitePool, finished, row

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from meshrt.sql.text import render
+from meshrt.sql.fragment import render
 from meshrt.std import query
 from meshrt.values import Atom, List, Panic
 

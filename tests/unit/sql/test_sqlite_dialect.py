@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from meshrt.sql.text import render
+from meshrt.sql.fragment import render
 from meshrt.std import expr, migration, query, repo
 from meshrt.values import Atom, Err, List, Map, Ok
 from tests.unit.sql.pools import SqlitePool, finished, row

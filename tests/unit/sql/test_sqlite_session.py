@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 
 from meshrt.process import spawn
-from meshrt.process.reason import KILLED
+from meshrt.process.core.reason import KILLED
 from meshrt.sql.handle import Handle
 from meshrt.sql.sqlite.session import SqliteSession, connect
 from meshrt.std.sqlite import close

@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from meshrt.sql.sqlite.text import statement
+from meshrt.sql.sqlite.statement_scanner import statement
 
 TRIGGER = "create trigger t after insert on a begin delete from b; delete from c; end"
 

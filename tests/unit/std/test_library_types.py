@@ -31,10 +31,10 @@ from meshrt.values import (
     inspect,
     order,
 )
-from meshrt.values.bootstrap_status import BootstrapStatus
+from meshrt.values.collections.iter import Iter
 from meshrt.values.decimal import decimal_of
-from meshrt.values.http_response import HttpResponse
-from meshrt.values.iter import Iter
+from meshrt.values.structs.bootstrap_status import BootstrapStatus
+from meshrt.values.structs.http_response import HttpResponse
 from meshrt.web.http.response import Response
 from meshrt.web.http.routes import Router
 

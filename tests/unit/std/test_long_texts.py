@@ -8,7 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from meshrt.std import file, long_texts
+from meshrt.std import file
+from meshrt.std import string_lazy_split as long_texts
 from meshrt.std.string import split_at_blanks, split_at_lines
 from meshrt.values import Err, Ok, Panic
 

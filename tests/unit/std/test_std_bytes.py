@@ -15,7 +15,7 @@ from meshrt.std import bytes as octets
 from meshrt.std import hex as hexadecimal
 from meshrt.values import NONE, Err, List, Map, Ok, Panic, Some, display, inspect
 from meshrt.values.hashing import hash_value
-from meshrt.values.structure import equal, order
+from meshrt.values.structural import equal, order
 
 DATA = st.binary(max_size=12)
 

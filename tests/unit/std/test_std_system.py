@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 
-from meshrt import output
 from meshrt.std import env
+from meshrt.system import stdio as output
 from meshrt.values import List
 
 

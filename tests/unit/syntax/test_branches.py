@@ -2,7 +2,7 @@
 
 from meshc.source import Source
 from meshc.syntax import parse
-from meshc.syntax.branches import branches, entries
+from meshc.syntax.coverage_branches import branches, entries
 
 TEXT = """fn size(0) = "none"
 fn size(n) when n > 9 = "many"

@@ -10,8 +10,9 @@ from pathlib import Path
 
 import pytest
 
-from meshc.syntax import engine, grammar
-from meshc.syntax.kinds import CODE
+from meshc.syntax import grammar
+from meshc.syntax import peg_engine as engine
+from meshc.syntax.token_kinds import CODE
 
 KINDS = "".join(CODE[name] for name in ("let", "ID", "=", "INT", "+", "ID", "EOF"))
 

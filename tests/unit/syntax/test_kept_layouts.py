@@ -9,12 +9,12 @@ import pytest
 
 from meshc.source import Source
 from meshc.syntax import layout as layouts
-from meshc.syntax.kept_layouts import KnownLayouts
-from meshc.syntax.kinds import CODE
+from meshc.syntax.delimiter_stack import Recovery, Tokens
+from meshc.syntax.error_collector import Problems
 from meshc.syntax.layout import TooDeep, layout
+from meshc.syntax.layout_cache import KnownLayouts
 from meshc.syntax.lexer import scan
-from meshc.syntax.problems import Problems
-from meshc.syntax.structure import Recovery, Tokens
+from meshc.syntax.token_kinds import CODE
 
 PROGRAMS = sorted((Path(__file__).parents[2] / "programs").rglob("*.mpl"))
 PIECES = (

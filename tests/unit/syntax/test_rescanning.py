@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 
 from meshc.source import Source
-from meshc.syntax import rescanning
+from meshc.syntax import incremental_lexer as rescanning
+from meshc.syntax.error_collector import Problems
 from meshc.syntax.lexer import Scan, scan
-from meshc.syntax.problems import Problems
 
 PROGRAMS = sorted((Path(__file__).parents[2] / "programs").rglob("*.mpl"))
 PIECES = (

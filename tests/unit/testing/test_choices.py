@@ -5,7 +5,7 @@ from random import Random
 
 import pytest
 
-from meshrt.testing.choices import Choices, simplest
+from meshrt.testing.shrinking import Choices, simplest
 
 
 def numbers(choices: Choices) -> list[int]:

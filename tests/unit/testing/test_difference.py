@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from meshrt.testing.difference import difference
+from meshrt.testing.diff import difference
 from meshrt.values import List, Map, Set, Some, Struct, implement
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from meshc.types.constraints.library import (
+from meshc.types.constraints.stdlib_signatures import (
     SignatureError,
     flat_alias,
     library,

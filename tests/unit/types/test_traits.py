@@ -126,7 +126,7 @@ def test_bare_and_qualified_names(check: Any) -> None:
 
 
 def _library(name: str) -> Any:
-    from meshc.types.constraints.library import library_function
+    from meshc.types.constraints.stdlib_signatures import library_function
 
     info = library_function(name)
     assert info is not None

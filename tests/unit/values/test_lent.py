@@ -6,8 +6,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from meshrt.values import List, Map, Set
-from meshrt.values.lent import Lent
-from meshrt.values.lent_lists import LentDeque, LentStack
+from meshrt.values.collections.transient_list import LentDeque, LentStack
+from meshrt.values.collections.transient_map import Lent
 
 
 def test_a_large_map_that_others_have_stays_as_it_is() -> None:

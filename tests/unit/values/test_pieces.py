@@ -7,7 +7,7 @@ from itertools import pairwise
 
 import pytest
 
-from meshrt.values.pieces import PIECE, joined, listed, mapped, sorted_in_pieces
+from meshrt.values.collections.chunked import PIECE, joined, listed, mapped, sorted_in_pieces
 
 LENGTHS = (0, 1, 2 * PIECE, 2 * PIECE + 1, 7 * PIECE + 123)
 

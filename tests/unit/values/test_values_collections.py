@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 
 from meshrt.values import EMPTY_LIST, List, Map, Queue, Range, Set
-from meshrt.values.structure import OWN_EQUALITY
+from meshrt.values.structural import OWN_EQUALITY
 
 
 class Thing:

@@ -5,8 +5,8 @@ import sys
 import pytest
 
 from meshrt.values import EMPTY_LIST, List, Map, Panic, Set
-from meshrt.values.ownership import OWNED
-from meshrt.values.structure import OWN_EQUALITY
+from meshrt.values.collections.uniqueness import OWNED
+from meshrt.values.structural import OWN_EQUALITY
 
 pytestmark = pytest.mark.skipif(sys.version_info >= (3, 14), reason="references are not counted")
 

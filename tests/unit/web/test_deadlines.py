@@ -9,13 +9,13 @@ from typing import Any
 
 import pytest
 
-from meshrt.sockets.hub import Watched
+from meshrt.sockets.reactor import Watched
 from meshrt.web.http.connection import IDLE, WHOLE, HttpConnection, Server
-from meshrt.web.http.heads import Heads
+from meshrt.web.http.request_parser import Heads
 from meshrt.web.http.routes import Router, Routes
+from meshrt.web.websocket.backpressure import GIVEN_UP, PATIENCE
 from meshrt.web.websocket.connection import Callbacks, WebSocketConnection
 from meshrt.web.websocket.connection import Server as WebSocketServer
-from meshrt.web.websocket.pace import GIVEN_UP, PATIENCE
 
 
 class QuietHub:

@@ -16,7 +16,7 @@ from hypothesis import settings
 from hypothesis import strategies as st
 
 from meshrt.values import Err, Ok, Variant
-from meshrt.values.http_response import HttpResponse
+from meshrt.values.structs.http_response import HttpResponse
 from meshrt.web.client import exchange, pool
 from meshrt.web.client.pool import Pool
 from meshrt.web.client.requests import Request

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from hypothesis import given
 from hypothesis import strategies as st
 
-from meshrt.web.http.bodies import Chunked, Counted
-from meshrt.web.http.heads import CHUNKED, Heads, Refused, Request, Target
+from meshrt.web.http.body_parser import Chunked, Counted
+from meshrt.web.http.request_parser import CHUNKED, Heads, Refused, Request, Target
 
 
 def heads() -> Heads:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from meshrt.web.http.answers import Response
-from meshrt.web.http.heads import Head, Request
+from meshrt.web.http.request_parser import Head, Request
+from meshrt.web.http.response_writer import Response
 from meshrt.web.http.routes import Router, Routes
 
 

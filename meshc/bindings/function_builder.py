@@ -1,0 +1,98 @@
+"""One Python function while it is made, for one of the program."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Mapping, Sequence
+from textwrap import indent
+
+from meshc.bindings.context import Outside
+from meshc.bindings.conversions import Exchange
+from meshc.bindings.names import Renaming, public_name
+from meshc.bindings.type_hints import hint
+from meshc.lower.core import Lowerer
+from meshc.lower.pyast.names import Locals
+from meshc.syntax import tree
+from meshc.types.terms.term import Type
+
+Parameters = Sequence[tuple[str, Type]]
+"""Their Python names, and their types."""
+
+
+def named(clauses: Sequence[Sequence[tree.Param]], types: Sequence[Type]) -> Parameters:
+    """Parameters by the names that one of the clauses has for them."""
+    out: dict[str, Type] = {}
+    for at, type_ in enumerate(types):
+        patterns = (params[at].pattern for params in clauses)
+        found = (public_name(p.name) for p in patterns if isinstance(p, tree.PName))
+        name = next(found, "")
+        out[name if name and name not in out else f"arg{at + 1}"] = type_
+    return list(out.items())
+
+
+class Routine:
+    """`function` is its name in failures, `first` what it has before its parameters. `is_apart`: the function
+    of the program runs in a process. `awaits`: this one is awaited then."""
+
+    def __init__(
+        self,
+        module: Outside,
+        function: str,
+        parameters: Parameters,
+        *,
+        first: str = "",
+        is_apart: bool = False,
+        awaits: bool = False,
+    ) -> None:
+        self.module = module
+        self.parameters = parameters
+        self.is_apart = is_apart
+        self.awaits = awaits and is_apart
+        self.f = Lowerer(module, Locals(module.names, None), None, False)
+        self.first = first and self.f.names.claim(first)
+        self.given = [self.f.names.claim("given") for _ in parameters]
+        self.exchange = Exchange(self.f, function, is_apart=is_apart)
+
+    def arguments(self) -> list[str]:
+        """What the function of the program gets."""
+        return [
+            self.exchange.argument(type_, name)
+            for name, (_, type_) in zip(self.given, self.parameters, strict=True)
+        ]
+
+    def call(self, result: Type, function: str, arguments: list[str]) -> str:
+        """The statements that call a function of the program and return what comes of it."""
+        value = self.f.names.claim("result")
+        converted = self.exchange.result(result, value)
+        if self.is_apart:
+            return f"return {self.in_process(f'lambda {value}: {converted}', function, arguments)}"
+        called = f"{function}({', '.join(arguments)})"
+        lines = f"return {called}"
+        if converted != value:
+            lines = f"{value} = {called}\nreturn {converted}"
+        failure = self.f.names.claim("failure")
+        raised = self.module.runtime("meshrt.python.exception_mapping", "raised")
+        return (
+            f"try:\n{indent(lines, '    ')}\n"
+            f"except Exception as {failure}:\n    raise {raised}({failure})"
+        )
+
+    def in_process(self, convert: str, function: str, arguments: list[str]) -> str:
+        """The call of a function that needs a process."""
+        name = "in_process_async" if self.awaits else "in_process"
+        caller = self.module.runtime("meshrt.python.inbound_calls", name)
+        called = f"{caller}({', '.join([convert, function, *arguments])})"
+        return f"await {called}" if self.awaits else called
+
+    def definition(
+        self, name: str, result: str, body: str, hidden: Mapping[str, str], doc: str | None = None
+    ) -> ast.stmt:
+        """The function, with the parameters of the program. `result` is a hint; `hidden` are other names for
+        built-in ones."""
+        hints = (f"{name}: {hint(self.module, type_, 'given')}" for name, type_ in self.parameters)
+        head = f"def {name}({', '.join(filter(None, [self.first, *hints]))}) -> {result}:"
+        lines = f"{doc!r}\n{body}" if doc else body
+        made = ast.parse(f"{'async ' if self.awaits else ''}{head}\n{indent(lines, '    ')}")
+        names = dict(zip(self.given, (name for name, _ in self.parameters), strict=True))
+        renamed: ast.stmt = Renaming({**hidden, **names}).visit(made.body[0])
+        return renamed

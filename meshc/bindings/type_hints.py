@@ -1,0 +1,84 @@
+"""Mesh types as type hints of Python: of what is given, of what comes back, and of what is inside of structs,
+where values are as the program has them."""
+
+from __future__ import annotations
+
+from typing import Literal
+
+from meshc.bindings.context import Outside
+from meshc.lower.foreign.conversions import class_of
+from meshc.types.terms.term import UNIT, TCon, TFun, TTuple, TVar, Type, prune
+
+Way = Literal["given", "got", "inside"]
+
+_SCALARS = {"Int": "int", "Float": "float", "String": "str", "Bool": "bool", "Bytes": "bytes"}
+
+# Python may give whatever can be gone through in that way. So can Mesh's own collections.
+_ABSTRACT = {"List": "Sequence", "Map": "Mapping", "Set": "Set"}
+_CONCRETE = {"List": "list", "Map": "dict", "Set": "set"}
+
+# By the modules that define the classes.
+_OBJECTS = {
+    "Atom": ("", "str"),
+    "DateTime": ("datetime", "datetime"),
+    "Decimal": ("decimal", "Decimal"),
+    "Pid": ("meshrt.python.pid_handle", "Address"),
+}
+_OBJECTS_INSIDE = {
+    "Atom": ("meshrt.values", "Atom"),
+    "DateTime": ("", "int"),
+    "Decimal": ("meshrt.values.decimal", "Decimal"),
+    "Json": ("", "str"),
+    "Pid": ("meshrt.process.core.pid", "Pid"),
+}
+
+
+def hint(module: Outside, type_: Type, way: Way) -> str:
+    """The type hint for a value of `type_`."""
+    type_ = prune(type_)
+    if isinstance(type_, TTuple):
+        items = ", ".join(hint(module, item, way) for item in type_.items)
+        return f"tuple[{items}]" if items else "None"
+    if isinstance(type_, TFun):
+        back: Way = "got" if way == "given" else "given"
+        params = ", ".join(hint(module, param, back) for param in type_.params)
+        callable_ = module.names.import_name("collections.abc", "Callable")
+        result = (
+            "object" if way == "given" and type_.result == UNIT else hint(module, type_.result, way)
+        )
+        return f"{callable_}[[{params}], {result}]"
+    if isinstance(type_, TVar):
+        return _anything(module)
+    if type_.module is not None:
+        is_foreign = class_of(module, type_) is not None
+        return (
+            _anything(module) if is_foreign else module.public(type_.module, ("type", type_.name))
+        )
+    return _of_library(module, type_, way)
+
+
+def _of_library(module: Outside, type_: TCon, way: Way) -> str:
+    name = type_.name
+    if name in _SCALARS:
+        return _SCALARS[name]
+    if name in _CONCRETE:
+        items = ", ".join(hint(module, item, way) for item in type_.args)
+        if way == "got":
+            return f"{_CONCRETE[name]}[{items}]"
+        return f"{module.names.import_name('collections.abc', _ABSTRACT[name])}[{items}]"
+    if name == "Option":
+        if way == "inside":
+            some = module.names.import_name("meshrt.values", "Some")
+            return f"{some} | {module.names.import_name('meshrt.values', 'NoneVariant')}"
+        return f"{hint(module, type_.args[0], way)} | None"
+    if name == "Result" and way == "got":
+        return hint(module, type_.args[0], way)
+    found = (_OBJECTS_INSIDE if way == "inside" else _OBJECTS).get(name)
+    if found is None:
+        return _anything(module)
+    source, cls = found
+    return module.names.import_name(source, cls) if source else cls
+
+
+def _anything(module: Outside) -> str:
+    return module.names.import_name("typing", "Any")

@@ -1,0 +1,37 @@
+"""`meshc doc --html`: guide, library and a project as a website."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+from meshc.build.pipeline import Analysis, CompilationFailed, analyse_program
+from meshc.cli.commands.doc import modules_of_library
+from meshc.cli.report import Reporter
+from meshc.discovery import MAIN, MANIFEST, ProjectError, discover
+from meshc.tools.docsite.generate import write_site
+
+
+def site(directory: str, project: str | None, *, no_color: bool = False) -> int:
+    """Write the site into `directory`: the exit status. `project` is a directory or a file; if it is None
+    the current directory counts where it has a program."""
+    reporter = Reporter(no_color=no_color)
+    if project is None and any(os.path.isfile(name) for name in (*MAIN, MANIFEST)):
+        project = "."
+    analysis: Analysis | None = None
+    title = ""
+    if project is not None:
+        try:
+            analysis = analyse_program(discover(project), needs_main=False)
+        except CompilationFailed as failed:
+            return reporter.failure(str(failed), failed.diagnostics)
+        except ProjectError as error:
+            return reporter.refusal(error)
+        title = Path(project).resolve().stem
+    modules = [] if analysis is None else analysis.modules
+    try:
+        count = write_site(Path(directory), modules_of_library(), title, modules)
+    except OSError as error:
+        return reporter.failure(f"cannot write the site: {error.strerror}: '{error.filename}'")
+    reporter.status(f"{count} pages; the first is {os.path.join(directory, 'index.html')}")
+    return 0

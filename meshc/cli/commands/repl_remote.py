@@ -1,0 +1,79 @@
+"""`meshc repl --node`: inputs that run on a node of a cluster."""
+
+from __future__ import annotations
+
+import getpass
+import secrets
+import socket
+from typing import Any
+
+import trio
+
+from meshrt.node.admin_client import InquiryFailed, converse
+from meshrt.process.core.scheduler import scheduler
+from meshrt.repl.evaluation import Job, Outcome
+from meshrt.repl.remote import packed
+from meshrt.system.stdio import write_out
+
+_SECONDS = 10.0
+
+
+class There:
+    """The machine that is another node."""
+
+    def __init__(self, target: str, cookie: str) -> None:
+        self._target = target
+        self._cookie = cookie
+        self._name = secrets.token_hex(4)
+
+    async def open(self) -> None:
+        """Begin the session. Raises `InquiryFailed`."""
+        try:
+            who = f"{getpass.getuser()}@{socket.gethostname()}"
+        except (KeyError, OSError):
+            who = socket.gethostname()
+        await self._ask("open", who)
+
+    async def run(self, job: Job, text: str) -> Outcome:
+        """Run an input there; what it prints appears here."""
+        try:
+            await self._ask("run", text, packed(job))
+            while True:
+                printed, kind, said = await self._ask("result")
+                if printed:
+                    write_out(printed)
+                if kind:
+                    return Outcome(kind, said)
+        except InquiryFailed as failure:
+            return Outcome("signal", str(failure))
+
+    async def ask(self, command: str, argument: str) -> str:
+        """What is known of the processes there."""
+        try:
+            answer: str = (await self._ask(f"{command} {argument}"))[0]
+            return answer
+        except InquiryFailed as failure:
+            return f"Error: {failure}"
+
+    def interrupt(self) -> None:
+        """End the input that runs there."""
+        if scheduler.token is not None:
+            scheduler.token.run_sync_soon(scheduler.nursery.start_soon, self._stop)
+
+    async def close(self) -> None:
+        """End the session."""
+        await self._quietly("close")
+
+    async def _stop(self) -> None:
+        await self._quietly("stop")
+
+    async def _quietly(self, action: str) -> None:
+        with trio.move_on_after(_SECONDS):
+            try:
+                await self._ask(action)
+            except InquiryFailed:
+                return
+
+    async def _ask(self, action: str, text: str = "", data: bytes = b"") -> tuple[Any, ...]:
+        arguments = (self._name, action, text, data)
+        return await converse("repl", arguments, self._target, self._cookie, _SECONDS)

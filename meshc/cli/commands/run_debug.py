@@ -1,0 +1,82 @@
+"""`meshc run --pdb`, `--debug` and `--profile`: a program that is looked at while it runs."""
+
+from __future__ import annotations
+
+import argparse
+import os
+import sys
+from collections.abc import Callable
+from typing import Any
+
+from meshc.cli.commands.run import AROUND
+from meshc.cli.report import Reporter
+
+_SHOWN = 10
+
+
+def instrument(options: argparse.Namespace) -> bool:
+    """Prepare what the options ask for; False, after a report, if that cannot be."""
+    reporter = Reporter(json=options.json, no_color=options.no_color)
+    if options.pdb:
+        from meshrt.crash_report import EXAMINE
+        from meshrt.debugger import examine
+
+        EXAMINE.append(examine)
+    elif options.debug:
+        return _wait_for_debugger(int(options.debug), reporter)
+    else:
+        try:
+            # Not when the program has run for an hour.
+            with open(options.profile, "ab"):
+                pass
+        except OSError as error:
+            reporter.failure(f"cannot write '{options.profile}': {error.strerror}")
+            return False
+        AROUND.append(lambda start: _profiled(start, options.profile, reporter))
+    return True
+
+
+def _wait_for_debugger(port: int, reporter: Reporter) -> bool:
+    os.environ.setdefault("PYDEVD_DISABLE_FILE_VALIDATION", "1")
+    try:
+        import debugpy
+    except ImportError:
+        reporter.failure("--debug needs debugpy: pip install 'mesh-lang-py[debug]'")
+        return False
+    try:
+        host, port = debugpy.listen(("127.0.0.1", port))
+    except (OSError, RuntimeError, OverflowError) as error:
+        reporter.failure(f"cannot listen at port {port}: {error}")
+        return False
+    reporter.status(f"Waiting for a debugger at {host}:{port}")
+    debugpy.wait_for_client()
+    return True
+
+
+def _profiled(start: Callable[..., int], file: str, reporter: Reporter) -> Callable[..., int]:
+    from cProfile import Profile
+
+    def run(*arguments: Any, **options: Any) -> int:
+        profile = Profile()
+        try:
+            return profile.runcall(start, *arguments, **options)
+        finally:
+            profile.dump_stats(file)
+            for line in _slowest(profile):
+                reporter.status(line)
+            reporter.status(f"All of it: {os.path.basename(sys.executable)} -m pstats {file}")
+
+    return run
+
+
+def _slowest(profile: Any) -> list[str]:
+    """The functions of the program in which most time was spent."""
+    from pstats import Stats
+
+    found: dict[Any, tuple[int, int, float, float, Any]] = Stats(profile).stats  # type: ignore[attr-defined]
+    own = [(key, value) for key, value in found.items() if key[0].endswith(".mpl")]
+    own.sort(key=lambda item: -item[1][2])
+    lines = ["   own s   all s    calls"]
+    for (path, line, name), (_, calls, inside, total, _) in own[:_SHOWN]:
+        lines.append(f"{inside:8.3f}{total:8.3f}{calls:9}  {name} {path}:{line}")
+    return lines

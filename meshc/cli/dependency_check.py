@@ -1,0 +1,49 @@
+"""What the manifest of a project means for the commands that compile it."""
+
+from __future__ import annotations
+
+import os
+
+from meshc.discovery import MANIFEST, Inputs, may_depend
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from meshc.diagnostics.diagnostic import Diagnostic
+
+
+def missing_packages(inputs: Inputs) -> list[Diagnostic]:
+    """A warning for each Python package that the project, or a package that it depends on, requires and this
+    environment lacks. Raises ProjectError for a faulty manifest."""
+    if inputs.manifest is None:
+        return []
+    manifests = {os.path.join(inputs.root, MANIFEST): inputs.manifest}
+    if may_depend(inputs.manifest):
+        from meshc.manifest.graph import manifest_in
+        from meshc.manifest.installed import package_roots
+
+        for root in package_roots(inputs.root):
+            manifest = manifest_in(root)
+            if manifest is not None:
+                manifests[manifest.text.path] = manifest.text.text.encode()
+    found = []
+    for path, data in manifests.items():
+        if b"[python]" in data:
+            from meshc.manifest.python_requirements import missing
+
+            found += missing(data, path)
+    return found
+
+
+def manifest_warnings(inputs: Inputs) -> tuple[Diagnostic, ...]:
+    """A warning for each key of the manifest that means nothing. Raises ProjectError for a faulty manifest."""
+    if inputs.manifest is None:
+        return ()
+    from meshc.manifest.schema import read
+
+    return read(inputs.manifest, f"{inputs.root.rstrip('/')}/{MANIFEST}").warnings
+
+
+def directory_of(inputs: Inputs) -> str:
+    """The directory that has the Python files of a program."""
+    path = os.path.abspath(inputs.root)
+    return path if os.path.isdir(path) else os.path.dirname(path)

@@ -1,0 +1,85 @@
+"""What commands have in common that ask a running node: the cookie, and answers that are shown anew."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import os
+import signal
+import sys
+import time
+from collections.abc import Callable, Sequence
+
+from meshrt.node.admin_client import InquiryFailed
+from meshrt.node.wire.cookies import COOKIE, COOKIE_FILE, NoCookie, cookie_from, read_cookie
+from meshrt.node.wire.peer_log import printable
+
+_CLEAR = "\x1b[H\x1b[2J"
+
+
+def cookie_of(options: argparse.Namespace) -> str:
+    """The cookie that a command was given, or that the environment has. Raises `NoCookie`."""
+    if options.cookie_file is not None:
+        return read_cookie(options.cookie_file)
+    cookie = options.cookie if options.cookie is not None else cookie_from(os.environ)
+    if cookie is None or not cookie.strip():
+        raise NoCookie(f"no cookie: set {COOKIE} or {COOKIE_FILE}, or give --cookie-file PATH")
+    return str(cookie)
+
+
+def show_answers(
+    command: str,
+    options: argparse.Namespace,
+    ask: Callable[[str, float], str],
+    every: float | None,
+) -> int:
+    """Print what `ask(cookie, timeout)` gives, once or every so many seconds until Ctrl-C; gives the exit
+    status. `command`: who says what goes wrong. An `InquiryFailed` ends it only at the first time."""
+    try:
+        cookie = cookie_of(options)
+    except NoCookie as error:
+        return _failure(command, str(error))
+    timeout = max(options.timeout_ms, 1) / 1000
+    first = True
+    if every is not None:
+        # An interrupt may come while Trio starts or ends, where it can be lost; there is
+        # nothing to put in order, so the first one is the end.
+        signal.signal(signal.SIGINT, lambda number, _frame: os._exit(128 + number))
+    while True:
+        try:
+            text = ask(cookie, timeout)
+        except InquiryFailed as error:
+            if every is None or first:
+                return _failure(command, str(error))
+            text = f"error: {printable(str(error))}\n"
+            if options.json:
+                text = json.dumps({"error": str(error), "target": options.target}) + "\n"
+        if every is not None and not options.json and sys.stdout.isatty():
+            text = _CLEAR + text
+        if not _written(text) or every is None:
+            return 0
+        first = False
+        time.sleep(every)
+
+
+def _failure(command: str, text: str) -> int:
+    sys.stderr.write(f"meshc {command}: {printable(text)}\n")
+    return 1
+
+
+def _written(text: str) -> bool:
+    """Print it; False when nobody reads any more."""
+    try:
+        sys.stdout.write(text)
+        sys.stdout.flush()
+    except BrokenPipeError:
+        # Python would fail again at exit.
+        os.dup2(os.open(os.devnull, os.O_WRONLY), 1)
+        return False
+    return True
+
+
+def table(rows: Sequence[Sequence[str]]) -> list[str]:
+    """Lines with the cells of each column below one another."""
+    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]

@@ -1,0 +1,36 @@
+"""`meshc migrate`: what it takes."""
+
+from __future__ import annotations
+
+import argparse
+
+from meshc.cli.parser import Misuse, Parser
+
+HELP = "change the tables of a database, step by step"
+DESCRIPTION = (
+    "Apply the migrations below DIR/migrations that the database has not seen (up, "
+    "unless told otherwise), undo the last one (down), list them (status), or begin a new one (generate). The database is "
+    "that of $DATABASE_URL; DIR is the current directory unless given."
+)
+
+
+def add_options(parser: Parser) -> None:
+    parser.usage = "meshc migrate [DIR] [up | down | status | generate NAME]"
+    parser.add_argument("words", metavar="ACTION", nargs="*", help=argparse.SUPPRESS)
+
+
+def execute(options: argparse.Namespace) -> int:
+    words: list[str] = options.words
+    actions = ("up", "down", "status", "generate")
+    # A directory may have the name of an action.
+    if not words or words[0] == "generate" or (words[0] in actions and len(words) == 1):
+        words = [".", *words]
+    if len(words) == 1:
+        words = [*words, "up"]
+    directory, action, *rest = *words, ""
+    if action not in actions or len(rest) > 1 + (action == "generate"):
+        wrong = rest[-2] if action in actions else action
+        raise Misuse(f"unexpected '{wrong}'")
+    from meshc.cli.commands.migrate import migrate
+
+    return migrate(directory, action, rest[0])

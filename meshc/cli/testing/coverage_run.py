@@ -1,0 +1,116 @@
+"""`meshc test --coverage`: which lines and branches of a project its tests have reached.
+
+coverage.py notes the lines that run in each child, and writes the reports. A child leaves its notes in a file of
+its own, in a directory that the runner removes.
+"""
+
+from __future__ import annotations
+
+import os
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from io import StringIO
+
+from coverage import Coverage, CoverageData
+from coverage.exceptions import CoverageException
+
+from meshc.build.module_cache import Shared
+from meshc.build.pipeline import CompilationFailed, analyse_program, program_of
+from meshc.cli.testing.coverage_plugin import CoveredFile, MeshFiles, covered_file
+from meshc.cli.testing.targets import program_of as inputs_of
+from meshc.discovery import Inputs, ProjectError
+from meshc.modules.naming import python_name
+
+
+@contextmanager
+def measured(directory: str, project: Inputs) -> Iterator[None]:
+    """Note in `directory` which lines of the project's modules run meanwhile, in this process."""
+    noting = Coverage(
+        data_file=os.path.join(directory, str(os.getpid())),
+        config_file=False,
+        include=[os.path.abspath(file.shown) for file in project.files],
+        # Processes that wait inside of a plain function do it in greenlets.
+        concurrency=["thread", "greenlet"],
+    )
+    noting.set_option("run:disable_warnings", ["no-data-collected"])
+    noting.start()
+    try:
+        yield
+    finally:
+        noting.stop()
+        try:
+            noting.save()
+        except CoverageException:
+            # After an interrupt the runner may have gone already, with the directory.
+            if os.path.isdir(directory):
+                raise
+
+
+def covered_files(
+    directory: str, project: Inputs, tests: Sequence[str], shared: Shared
+) -> dict[str, CoveredFile]:
+    """The modules of a project by their absolute paths, with what the notes in `directory` say. There are none if
+    no file of `tests` can be compiled."""
+    hits: defaultdict[str, set[int]] = defaultdict(set)
+    for name in os.listdir(directory):
+        data = CoverageData(os.path.join(directory, name))
+        data.read()
+        for path in data.measured_files():
+            hits[path].update(data.lines(path) or ())
+    for test in tests:
+        try:
+            analysis = analyse_program(inputs_of(project, test), shared=shared)
+            codes = program_of(analysis, shared=shared, measured=True).codes
+        except (CompilationFailed, ProjectError):
+            continue
+        found = {}
+        for module in analysis.modules[:-1]:
+            path = os.path.abspath(module.source.path)
+            code = codes[python_name(module.name)]
+            found[path] = covered_file(module.source, module.tree, code, hits[path])
+        return found
+    return {}
+
+
+def report(files: dict[str, CoveredFile], html: str | None, lcov: str | None) -> str:
+    """The table of files, and the arms of `receive` that no message has reached. Also writes a website to the
+    directory `html` and LCOV's format to the file `lcov`, where these are given.
+
+    Raises OSError if that cannot be written."""
+    if not files:
+        return "There is no module to measure.\n"
+    plugin = MeshFiles(files)
+    coverage = Coverage(
+        data_file=None, config_file=False, plugins=[lambda reg: reg.add_file_tracer(plugin)]
+    )
+    data = coverage.get_data()
+    data.add_arcs({path: _arcs(file) for path, file in files.items()})
+    data.add_file_tracers(dict.fromkeys(files, plugin._coverage_plugin_name))
+    table = StringIO()
+    try:
+        coverage.report(file=table, show_missing=True)
+        if lcov is not None:
+            coverage.lcov_report(outfile=lcov)
+        if html is not None:
+            plugin.for_pages = True
+            coverage.html_report(directory=html, title="Coverage")
+    except CoverageException as error:
+        raise OSError(str(error)) from None
+    return table.getvalue() + _unsent(files)
+
+
+def _arcs(file: CoveredFile) -> list[tuple[int, int]]:
+    """What has been reached, as coverage.py notes it."""
+    return [(-1, line) for line in file.reached] + [
+        way for way, taken in file.ways.items() if taken
+    ]
+
+
+def _unsent(files: dict[str, CoveredFile]) -> str:
+    lines = [
+        f"  {os.path.relpath(path)}:{branch.line}: {branch.owner}: {branch.message}\n"
+        for path, file in sorted(files.items())
+        for branch in file.unsent
+    ]
+    return "".join(["\nArms of `receive` that no test reached:\n", *lines]) if lines else ""

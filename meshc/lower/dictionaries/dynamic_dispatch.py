@@ -1,0 +1,33 @@
+"""Methods that several traits or library modules have, looked up by the receiver's class."""
+
+from __future__ import annotations
+
+import ast
+
+from meshc.lower.constants import module_constant
+from meshc.lower.core import Lowerer
+from meshc.lower.dictionaries.dispatch_tables import library_classes
+from meshc.lower.dictionaries.references import library_name, method_value, table
+from meshc.types.environment.refs import OpenRef
+
+
+def methods_table(f: Lowerer, ref: OpenRef) -> ast.expr:
+    """The module-level table of the functions by class."""
+    py, names = f.py, f.module.names
+    keys: list[ast.expr | None] = []
+    values: list[ast.expr] = []
+    for owner, function in ref.functions:
+        for cls in library_classes(f, owner):
+            keys.append(cls)
+            values.append(py.name(library_name(f, function)))
+    maker = names.import_name("meshrt.values.generic_operators", "MethodTable")
+    arguments = [py.constant(ref.name), ast.Dict(keys, values, **py.place)]
+    if ref.traits:
+        # The tables of traits stand behind the constants of a module.
+        found = [py.tuple_([table(f, each), method_value(f, each)]) for each in ref.traits]
+        arguments.append(py.lambda_(py.arguments([]), py.tuple_(found)))
+    if ref.otherwise is not None:
+        arguments.append(py.name(library_name(f, ref.otherwise)))
+    content = py.call(maker, arguments)
+    key = f"methods {ref}"
+    return module_constant(f, key, f"{ref.name}_methods", content)

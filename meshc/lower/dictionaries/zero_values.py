@@ -1,0 +1,76 @@
+"""Library functions that may give the zero of a type: `Map.get` of a missing key, and the sum
+of nothing. What they give is decided by the static type of their result, which a generic function
+is told by its callers (`meshc.lower.dictionaries.parameters`)."""
+
+from __future__ import annotations
+
+import ast
+
+from meshc.lower.core import Lowerer
+from meshc.lower.dictionaries.parameters import zero
+from meshc.lower.stdlib_inliner import python_list
+from meshc.syntax import tree
+from meshc.types.constraints.preload_columns import ANY, shape
+from meshc.types.constraints.traits import GIVING_ZERO
+from meshc.types.terms.term import TFun, Type
+
+
+def by_result_type(
+    f: Lowerer, name: str, values: list[ast.expr], type_: Type | None, function: Type | None = None
+) -> ast.expr | None:
+    """The call of a library function that depends on the static type of its result; None for
+    all others. `function` is the type of the function itself."""
+    if name == "Map.get":
+        return map_get(f, values, type_, function.result if isinstance(function, TFun) else None)
+    return _sum(f, values, type_) if name in GIVING_ZERO else None
+
+
+def by_result_value(f: Lowerer, name: str, node: tree.Expr) -> ast.expr | None:
+    """As `by_result_type`, for the function as a value."""
+    type_ = f.type_of(node)
+    if name not in GIVING_ZERO or not isinstance(type_, TFun):
+        return None
+    names = [f.names.claim(f"arg{at + 1}") for at in range(len(type_.params))]
+    values = [f.py.name(each) for each in names]
+    f.module.value_types.update(zip(values, type_.params, strict=True))
+    made = by_result_type(f, name, values, type_.result)
+    return f.py.lambda_(f.py.arguments(names), made) if made is not None else None
+
+
+def map_get(
+    f: Lowerer, values: list[ast.expr], type_: Type | None, declared: Type | None = None
+) -> ast.expr:
+    """`Map.get`: a missing key gives zero or false where the value type is Int, Float or
+    Bool, as real programs count on; otherwise it is a panic. Of a map whose values are `declared`
+    as Any it is checked that the value has the type."""
+    expected = shape(type_) if declared == ANY else None
+    if expected is not None and expected != ("Any",):
+        get = f.module.names.import_name(
+            "meshrt.sql.row_decoding", "loaded_column", "Map_get_column"
+        )
+        return f.py.call(get, [*values, f.py.tuple_([f.py.constant(part) for part in expected])])
+    missing = zero(f, type_)
+    if isinstance(missing, ast.Call):
+        missing = None
+    if isinstance(missing, ast.Constant):
+        entries, key = values
+        return f.keyed(f.py.method(entries, "get", [key, missing]))
+    if missing is None:
+        return f.keyed(f.py.entry(*values))
+    get = f.module.names.import_name("meshrt.std.map", "get_or_zero", "Map_get_or_zero")
+    return f.py.call(get, [*values, missing])
+
+
+def _sum(f: Lowerer, values: list[ast.expr], type_: Type | None) -> ast.expr | None:
+    start = zero(f, type_)
+    if isinstance(start, ast.Name | ast.Call):
+        total = f.module.names.import_name("meshrt.std.iter", "total_of", "Iter_sum_of")
+        return f.py.call(total, [*values, start])
+    if start is None or not isinstance(start.value, float):  # type: ignore[attr-defined]
+        return None
+    if f.type_name(values[0]) == "List":
+        return f.py.call(
+            f.runtime("meshrt.values.collections.unboxed", "float_sum"), [python_list(f, values[0])]
+        )
+    total = f.module.names.import_name("meshrt.std.iter", "total_float", "Iter_sum_float")
+    return f.py.call(total, values)

@@ -1,0 +1,112 @@
+"""`case` of an Option or Result that a library function gives by one expression:
+
+    case Map.find(known, key) do
+      Some(count) -> …
+      None -> …
+    end
+
+is `if (count := known.get(key, ABSENT)) is not ABSENT`, without the Option."""
+
+from __future__ import annotations
+
+import ast
+
+from meshc.lower.core import RETURN, Destination, Local, Lowerer, Statements
+from meshc.lower.matching.unpacking import binds_only, can_unpack, declared
+from meshc.lower.pyast.builder import Names
+from meshc.lower.pyast.rewriting import leaves
+from meshc.lower.stdlib_inliner import Variant, has_effects, opened
+from meshc.syntax import tree
+from meshc.types.environment.refs import VariantRef
+
+
+def opened_case(
+    f: Lowerer, node: tree.Case, subject: ast.expr, dest: Destination, out: Statements
+) -> bool:
+    """Lower a `case` in this way, if that is possible."""
+    found = opened(subject)
+    if found is None:
+        return False
+    then, orelse = _arms(f, node, found.then), _arms(f, node, found.orelse)
+    if not then or not orelse or then[-1] is orelse[-1]:
+        return False
+    first = _body(f, then, found.then, dest)
+    second = _body(f, orelse, found.orelse, dest)
+    test = found.test
+    if node.arms.index(then[0]) > node.arms.index(orelse[0]):
+        first, second, test = second, first, f.py.negated(test)
+    if dest is RETURN and leaves(first):
+        out.append(f.py.if_(test, first))
+        out.extend(second)
+    else:
+        out.append(f.py.either(test, first, second))
+    return True
+
+
+def _arms(f: Lowerer, node: tree.Case, variant: Variant) -> list[tree.Arm]:
+    """The arms for a variant, of which all but the last have guards; none if they depend on the payload."""
+    arms: list[tree.Arm] = []
+    for arm in node.arms:
+        pattern = arm.pattern
+        ref = f.ref(pattern)
+        if isinstance(pattern, tree.PWildcard) and arm.guard is None:
+            return [*arms, arm]
+        if not isinstance(ref, VariantRef):
+            return []
+        if ref.name.upper() != variant.name.upper():
+            continue
+        args = (pattern.args or ()) if isinstance(pattern, tree.PConstructor) else ()
+        if not all(can_unpack(f, part) or _is_simple(f, part) for part in args):
+            return []
+        arms.append(arm)
+        if arm.guard is None:
+            return arms
+        # Each arm would compute it anew.
+        if not (variant.payload is None or isinstance(variant.payload, ast.Name)):
+            return []
+    return []
+
+
+def _is_simple(f: Lowerer, pattern: tree.Pattern) -> bool:
+    """Whether a pattern is a name for whatever there is, or `_`."""
+    return not isinstance(pattern, tree.PTuple) and binds_only(f, pattern, [])
+
+
+def _unpacked(f: Lowerer, names: Names, value: ast.expr) -> Statements:
+    """New locals for the parts of a value: one after the other if these are there one by one."""
+    if (
+        isinstance(value, ast.Tuple)
+        and not isinstance(names, str)
+        and len(names) == len(value.elts)
+    ):
+        pairs = zip(names, value.elts, strict=True)
+        return [statement for name, part in pairs for statement in _unpacked(f, name, part)]
+    return [f.py.unpack(names, value)]
+
+
+def _body(f: Lowerer, arms: list[tree.Arm], variant: Variant, dest: Destination) -> Statements:
+    """The body of the first arm whose guard holds, with its names bound to the payload."""
+    arm, *others = arms
+    out: Statements = []
+    saved = f.env
+    f.env = dict(saved)
+    pattern = arm.pattern
+    if variant.payload is not None:
+        part = pattern.args[0] if isinstance(pattern, tree.PConstructor) and pattern.args else None
+        if isinstance(part, tree.PName):
+            if isinstance(variant.payload, ast.Name):
+                f.env[part.name] = Local(variant.payload)
+            else:
+                f.bind(part.name, variant.payload, out)
+        elif isinstance(part, tree.PTuple):
+            out += _unpacked(f, declared(f, part), variant.payload)
+        elif has_effects(variant.payload):
+            out.append(f.py.expression(variant.payload))
+    if arm.guard is None:
+        f.block(arm.body, dest, out)
+        f.env = saved
+    else:
+        holds, body = f.value(arm.guard, out), f.block_statements(arm.body, dest)
+        f.env = saved
+        out.append(f.py.either(holds, body, _body(f, others, variant, dest)))
+    return out

@@ -1,0 +1,69 @@
+"""Library functions that take all kinds of values, called with those that Python deals with by itself."""
+
+from __future__ import annotations
+
+import ast
+
+from meshc.lower.core import Lowerer
+from meshc.lower.loops.parallel_assignment import only_item
+from meshc.lower.pyast.builder import METHOD
+from meshc.lower.pyast.native_types import is_plain_key, is_plain_type
+from meshc.lower.pyast.queries import is_stable, is_unnoticed
+from meshc.lower.pyast.rewriting import as_python
+from meshc.lower.stdlib_inliner import gone_through_whole, python_list
+from meshc.types.terms.term import TCon, Type
+
+# Where the code points begin that are no characters.
+_SURROGATES = 0xD800
+
+
+def simpler_call(f: Lowerer, name: str, values: list[ast.expr]) -> ast.expr | None:
+    """What stands for a call of the library function `name`; None if nothing does."""
+    py = f.py
+    # The runtime cuts long work into pieces, between which other processes go on.
+    is_alone = not f.module.effects.uses_processes
+    match name, values:
+        case "compare", [a, b] if is_plain_type(f.type_of(a), ordered=True):
+            (a, left), (b, right) = f.named(a, "left"), f.named(b, "right")
+            less, equal, greater = (
+                py.name(f.runtime("meshrt.values", each)) for each in ("LESS", "EQUAL", "GREATER")
+            )
+            otherwise = py.choose(py.compare(left, ">", right), greater, equal)
+            return py.choose(py.compare(a, "<", b), less, otherwise)
+        case "List.contains", [items, item] if is_plain_type(f.type_of(item)) and (
+            is_stable(item) or is_stable(items) or is_unnoticed(as_python(items))
+        ):
+            return ast.Compare(item, [ast.In()], [python_list(f, items)], **py.place)
+        case "List.frequencies", [items] if is_plain_key(_item(f, items), f.module.effects.modules):
+            counted = f.runtime("meshrt.std.list_groups", "frequencies_of")
+            entries = py.call(counted, [python_list(f, items)])
+            return py.call(f.runtime("meshrt.values.collections.map", "Map"), [entries])
+        case "List.sort/1", [items] if is_alone and is_plain_type(_item(f, items), ordered=True):
+            return f.adopted(py.call("sorted", [gone_through_whole(f, items)]))
+        case "List.uniq", [items] if is_alone and is_plain_type(_item(f, items)):
+            keys = py.method(py.name("dict"), "fromkeys", [gone_through_whole(f, items)])
+            return f.adopted(py.call("list", [keys]))
+        case "String.from_codes", [codes] if (code := only_item(codes)) is not None:
+            first, code = f.named(code, "code")
+            is_scalar = ast.Compare(
+                py.constant(0), [ast.LtE(), ast.Lt()], [first, py.constant(_SURROGATES)], **py.place
+            )
+            from_codes = f.module.names.imports["meshrt.std.string", "from_codes"]
+            other = py.call(from_codes, [f.adopted(py.list_([code]))])
+            return py.choose(is_scalar, py.call("chr", [code]), other)
+        case "List.head" | "List.last", [items] if _is_split(as_python(items)):
+            return py.subscript(as_python(items), py.constant(0 if name == "List.head" else -1))
+    return None
+
+
+def _item(f: Lowerer, items: ast.expr) -> Type | None:
+    type_ = f.type_of(items)
+    return type_.args[0] if isinstance(type_, TCon) and type_.args else None
+
+
+def _is_split(items: ast.expr) -> bool:
+    """Whether a Python list is that of the pieces of a text between separators, which has one at least."""
+    match items:
+        case ast.Call(ast.Attribute(_, "split") as method, [_]):
+            return isinstance(method, METHOD)
+    return False

@@ -1,0 +1,82 @@
+"""Functions of `Map` that make a value of the one that is there, without a call of a closure:
+
+totals.merge_with(more, fn a, b -> a + b end)       for key, b in more.pairs():
+                                                        a = totals.get(key, ABSENT)
+                                                        totals = totals.put_owned(key, b if a is ABSENT else a + b)
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Sequence
+
+from meshc.lower.core import Lowerer, Statements
+from meshc.lower.inlining.callbacks import Each, Scope, each, only_value
+from meshc.lower.inlining.pipeline_fusion import Source
+from meshc.lower.loops.pure_constructors import is_only_made
+from meshc.syntax import tree
+
+Operands = Sequence[tree.Expr | ast.expr]
+
+
+def updated(f: Lowerer, args: Operands, out: Statements) -> ast.expr | None:
+    """`Map.update`; None where it has to be called."""
+    function = _of_names(f, args[-1], 1)
+    if function is None:
+        return None
+    table, key, initial = f.values(args[:-1], out)
+    table, key = f.saved(table, out, "table"), f.saved(key, out, "key")
+    if not is_only_made(f, initial):
+        initial = f.saved(initial, out)
+    value = _next_value(f, Scope(f, function, Source()), table, key, initial, out)
+    return f.keyed(f.py.method(table, "put", [key, value]))
+
+
+def merged_with(f: Lowerer, args: Operands, out: Statements) -> ast.expr | None:
+    """`Map.merge_with`; None where it has to be called."""
+    function = _of_names(f, args[-1], 2)
+    if function is None:
+        return None
+    py = f.py
+    first, other = f.values(args[:-1], out)
+    name, key = f.temporary("table"), f.temporary("key")
+    out.append(py.assign(name, first))
+    table = py.name(name)
+    f.module.value_types[table] = f.type_of(first)
+    scope = Scope(f, function, Source())
+    given = scope.names[1]
+    assert isinstance(given, str)
+    body: Statements = []
+    value = _next_value(f, scope, table, py.name(key), py.name(given), body)
+    body.append(py.assign(name, f.keyed(py.method(table, "put_owned", [py.name(key), value]))))
+    out.append(py.for_([key, given], py.method(other, "pairs", []), body))
+    return table
+
+
+def _of_names(f: Lowerer, function: tree.Expr | ast.expr, count: int) -> Each | None:
+    """What can stand in the place of a function that does not take its arguments apart."""
+    found = each(f, function, count)
+    if found is None or not all(isinstance(p, tree.PName | tree.PWildcard) for p in found.patterns):
+        return None
+    return found
+
+
+def _next_value(
+    f: Lowerer, scope: Scope, table: ast.expr, key: ast.expr, initial: ast.expr, out: Statements
+) -> ast.expr:
+    """What the function of a scope, which is left, makes of the value under a key; `initial` if there is none."""
+    before = scope.names[0]
+    assert isinstance(before, str)
+    value = f.temporary("value")
+    body = scope.body(value)
+    scope.leave()
+    absent = f.py.name(f.runtime("meshrt.values", "ABSENT"))
+    found = f.keyed(f.py.method(table, "get", [key, absent]))
+    changed = only_value(body, value)
+    if changed is not None:
+        there = f.py.compare(f.py.walrus(before, found), "is not", absent)
+        return f.py.choose(there, changed, initial)
+    out.append(f.py.assign(before, found))
+    there = f.py.compare(f.py.name(before), "is not", absent)
+    out.append(f.py.if_(there, body, [f.py.assign(value, initial)]))
+    return f.py.name(value)

@@ -1,0 +1,166 @@
+"""Library functions that look for something, or go on with what was found, without a call of a closure:
+
+xs.find(fn x -> x > 2 end).map(fn x -> x * 2 end)       found = NONE
+                                                        for x in xs:
+                                                            if x > 2:
+                                                                found = Some(x)
+                                                                break
+                                                        if found.__class__ is Some:
+                                                            …
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Sequence
+
+from meshc.lower.core import Lowerer, ModuleContext, Statements
+from meshc.lower.foreign.conversions import class_of
+from meshc.lower.inlining.callbacks import Each, Scope, again, each, only_value
+from meshc.lower.inlining.pipeline_fusion import Source
+from meshc.lower.pyast.native_types import is_plain_type
+from meshc.lower.pyast.option_result import DISTINCT, EITHER, OK, SOME
+from meshc.lower.pyast.rewriting import replace
+from meshc.lower.stdlib_inliner import Variant, gone_through, made, opened, python_list
+from meshc.syntax import tree
+from meshc.types.terms.term import TCon, TTuple, Type, prune
+
+CHAINED = frozenset({"Option.map", "Option.and_then", "Result.map", "Result.and_then"})
+
+_NOTHING = Variant("NONE", None)
+
+
+def distinct_kind(module: ModuleContext, type_: Type | None) -> str | None:
+    """`Option` or `Result`, for such a type whose payload cannot be taken for one of its failures."""
+    match None if type_ is None else prune(type_):
+        case TCon(name="Option" | "Result" as kind, module=None, args=[first, *_]):
+            payload = prune(first)
+            if isinstance(payload, TTuple) or (
+                isinstance(payload, TCon)
+                and payload.name not in (kind, "Any", "Ptr", "Python")
+                and not class_of(module, payload)
+            ):
+                return kind
+    return None
+
+
+def distinct(f: Lowerer, value: ast.expr, type_: Type | None) -> ast.expr:
+    """A value with the mark `DISTINCT`, if it makes a success of such a type."""
+    match value:
+        case ast.IfExp(_, then, orelse):
+            return replace(value, body=distinct(f, then, type_), orelse=distinct(f, orelse, type_))
+        case ast.Call(ast.Name("Some" | "Ok") as name) if distinct_kind(f.module, type_):
+            return replace(value, func=DISTINCT(**vars(name)))
+    return value
+
+
+def search(
+    f: Lowerer, question: str, items: ast.expr, function: Each, type_: Type | None, out: Statements
+) -> ast.expr:
+    """`any`, `all`, `find` or `find_index`: a loop that ends at the first element that decides it."""
+    py = f.py
+    items = gone_through(f, items)
+    scope = Scope(f, function, Source())
+    holds, found = f.temporary("holds"), f.temporary("every" if question == "all" else "found")
+    body = scope.body(holds)
+    scope.leave()
+    test = only_value(body, holds)
+    body, test = (body, py.name(holds)) if test is None else ([], test)
+    names = wanted = scope.names[0]
+    if question == "find_index":
+        wanted = f.temporary("at")
+        names, items = [wanted, names], py.call("enumerate", [items])
+    if question in ("any", "all"):
+        otherwise, answer = py.constant(question == "all"), py.constant(question == "any")
+    else:
+        otherwise = made(f, _NOTHING)
+        answer = distinct(f, made(f, Variant("Some", again(f, wanted))), type_)
+    decides = py.negated(test) if question == "all" else test
+    body.append(py.if_(decides, [py.assign(found, answer), py.break_()]))
+    out += [py.assign(found, otherwise), py.for_(names, items, body)]
+    return py.name(found)
+
+
+def leading(f: Lowerer, method: str, items: ast.expr, function: Each, out: Statements) -> ast.expr:
+    """`take_while` or `drop_while`: a loop that counts, and the `method` of the list for so many."""
+    py = f.py
+    items = f.saved(items, out, "items")
+    scope = Scope(f, function, Source())
+    holds, count = f.temporary("holds"), f.temporary("count")
+    body = scope.body(holds)
+    scope.leave()
+    test = only_value(body, holds)
+    body, test = (body, py.name(holds)) if test is None else ([], test)
+    body += [py.if_(py.negated(test), [py.break_()]), py.augment(count, "+", py.constant(1))]
+    out += [py.assign(count, py.constant(0)), py.for_(scope.names[0], items, body)]
+    return py.method(items, method, [py.name(count)])
+
+
+def first_found(f: Lowerer, items: ast.expr, function: Each, out: Statements) -> ast.expr:
+    """`find_map`: a loop that ends when the function gives something."""
+    py = f.py
+    items = gone_through(f, items)
+    scope = Scope(f, function, Source())
+    found = f.temporary("found")
+    body = scope.body(found)
+    scope.leave()
+    nothing = made(f, _NOTHING)
+    body.append(py.if_(py.compare(py.name(found), "is not", nothing), [py.break_()]))
+    out += [py.assign(found, nothing), py.for_(scope.names[0], items, body)]
+    return py.name(found)
+
+
+def extreme(
+    f: Lowerer, which: str, operand: tree.Expr | ast.expr, type_: Type | None, out: Statements
+) -> ast.expr:
+    """`min` or `max` of a list."""
+    py = f.py
+    first, named = f.named(python_list(f, f.value(operand, out)), "items")
+    if isinstance(type_, TCon) and type_.args and is_plain_type(type_.args[0], ordered=True):
+        best = py.call(which, [named])
+    else:
+        place = py.call(
+            f.runtime("meshrt.values.collections.sorting", "place_of"), [py.name(which), named]
+        )
+        best = py.subscript(named, place)
+    found = made(f, Variant("Some", best))
+    return distinct(f, EITHER(first, found, made(f, _NOTHING), **f.py.place), type_)
+
+
+def chained(
+    f: Lowerer, name: str, args: Sequence[tree.Expr | ast.expr], type_: Type | None, out: Statements
+) -> ast.expr | None:
+    """One of `CHAINED`; None where it has to be called."""
+    function = each(f, args[1], 1)
+    if function is None:
+        return None
+    py = f.py
+    ref = SOME if name.startswith("Option.") else OK
+    value = f.value(args[0], out)
+    either = opened(value)
+    if either is None:
+        value = f.saved(value, out, "outcome")
+        test = py.class_is(value, f.runtime("meshrt.values", ref.name))
+        payload: ast.expr | None = py.field(value, "_0", ref)
+        failure = value if ref is OK else made(f, _NOTHING)
+    else:
+        test, success, other = either
+        if success.name != ref.name:
+            test, success, other = py.negated(test), other, success
+        payload, failure = success.payload, made(f, other)
+    assert payload is not None
+    scope = Scope(f, function, Source())
+    result = f.temporary("outcome")
+    inner = f.temporary("value") if name.endswith(".map") else result
+    body = scope.body(inner)
+    scope.leave()
+    short = only_value(body, inner)
+    if inner != result:
+        success = Variant(ref.name, short or py.name(inner))
+        body = [*([] if short else body), py.assign(result, distinct(f, made(f, success), type_))]
+    elif short is not None:
+        body = [py.assign(result, distinct(f, short, type_))]
+    out.append(
+        py.if_(test, [py.unpack(scope.names[0], payload), *body], [py.assign(result, failure)])
+    )
+    return py.name(result)

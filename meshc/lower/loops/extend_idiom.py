@@ -1,0 +1,33 @@
+"""A loop that only adds to a list or queue of Python's is one call:
+
+for node in fresh:              queue.extend(fresh)
+    queue.append(node)
+"""
+
+from __future__ import annotations
+
+import ast
+
+from meshc.lower.pyast.builder import CHANGING, Python
+from meshc.lower.pyast.rewriting import as_python, is_name, mentions
+
+
+def as_extension(py: Python, loop: ast.For) -> ast.stmt | None:
+    """That call; None for another loop."""
+    [first, *others] = loop.body
+    call = first.value if isinstance(first, ast.Expr) else None
+    if others or loop.orelse or not isinstance(call, ast.Call):
+        return None
+    function, target = call.func, loop.target
+    if not (isinstance(function, CHANGING) and function.attr == "append"):
+        return None
+    if not (
+        isinstance(target, ast.Name) and len(call.args) == 1 and is_name(call.args[0], target.id)
+    ):
+        return None
+    if not isinstance(function.value, ast.Name) or mentions(loop.iter, function.value.id):
+        return None
+    before = py.beside(loop)
+    made = py.change(function.value, "extend", [as_python(loop.iter)])
+    py.back(before)
+    return made

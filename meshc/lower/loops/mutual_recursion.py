@@ -1,0 +1,244 @@
+"""Functions that call one another in tail position, in a cycle, become one loop.
+
+Each is lowered as if it stood alone. Here the bodies of a cycle's functions become the branches of
+one Python function, and what they return by calling each other becomes assignments to parameters
+and the next turn of the loop:
+
+    def even(n):
+        return even_or_odd("even", n)
+
+    def even_or_odd(turn, n):
+        while True:
+            if turn == "even":
+                if n == 0:
+                    return True
+                n -= 1
+                turn = "odd"
+            …
+
+So it is with actors that go on as one another. Parameters of one name are one parameter.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import TypeVar
+
+from meshc.lower.core import Lowerer, Statements
+from meshc.lower.loops.tail_calls import augmented, straightened
+from meshc.lower.matching.arm_dispatch import LONGEST_CHAIN
+from meshc.lower.pyast.builder import Python
+from meshc.lower.pyast.queries import contains_yield, loaded_names
+from meshc.lower.pyast.rewriting import all_rewritten, as_generator, leaves, rewritten
+from meshc.lower.pyast.walking import walk
+from meshc.syntax import tree
+from meshc.syntax.tail_calls import tail_callees
+from meshc.types.declarations.call_graph import groups
+
+T = TypeVar("T")
+
+
+def cycles(
+    bodies: Mapping[T, Iterable[tree.Block]], means: Callable[[tree.Expr], T | None]
+) -> list[list[T]]:
+    """The groups of functions that call one another in tail position. `means` says which one a
+    callee is."""
+    keys = list(bodies)
+    numbers = {key: number for number, key in enumerate(keys)}
+    graph: list[list[int]] = []
+    for key in keys:
+        called = (means(callee) for body in bodies[key] for callee in tail_callees(body))
+        graph.append([numbers[other] for other in called if other in numbers])
+    found = [[keys[member] for member in group] for group in groups(graph)]
+    return [group for group in found if 1 < len(group) <= LONGEST_CHAIN]
+
+
+def cycle_name(names: Sequence[str]) -> str:
+    """What the loop of some functions is called."""
+    return "_or_".join(names) if len(names) < 4 else f"{names[0]}_and_others"
+
+
+def joined(f: Lowerer, name: str, functions: Sequence[ast.FunctionDef]) -> list[ast.FunctionDef]:
+    """The functions of a cycle as entries of one loop, called `name`, which comes last."""
+    py = f.py
+    before = py.beside(functions[0])
+    functions = _apart(f, functions)
+    at = f.names.claim("turn")
+    params = list(dict.fromkeys(arg.arg for made in functions for arg in made.args.args))
+    if params[0] == "me":
+        params.remove("me")
+        leading = ["me", at]
+    else:
+        leading = [at]
+    loop = _Loop(py, at, {made.name: made for made in functions})
+    chain: Statements = []
+    for made in reversed(functions):
+        test = py.compare(py.name(at), "==", py.constant(made.name))
+        branch = loop.branch(made)
+        chain = [py.if_(test, branch, chain)] if chain else branch
+    arguments = py.arguments([*leading, *params])
+    arguments.defaults = [py.constant(None) for _ in params]
+    body = augmented(py, [py.forever(straightened(py, chain))])
+    if any(map(contains_yield, functions[0].body)):
+        body = as_generator(py, body)
+    entrance = _Entrance(py, name, [*leading, *params], at, loop.functions)
+    whole = py.function(name, arguments, all_rewritten(body, entrance.direct))
+    py.back(before)
+    return [*map(entrance.entry, functions), whole]
+
+
+def _apart(f: Lowerer, functions: Sequence[ast.FunctionDef]) -> list[ast.FunctionDef]:
+    """The functions with other names for those locals that mean something global, or of the
+    function around, in another one of them."""
+    bound = [_bound_names(made) for made in functions]
+    f.names.used.update(*bound)
+    outer = set().union(*(loaded_names(m) - own for m, own in zip(functions, bound, strict=True)))
+    f.names.used |= outer
+    others = {name: f.names.claim(name) for name in sorted(outer & set().union(*bound))}
+
+    def renamed(own: set[str]) -> Callable[[ast.AST], ast.AST | None]:
+        def rule(node: ast.AST) -> ast.AST | None:
+            if isinstance(node, ast.Name) and node.id in others and node.id in own:
+                return ast.Name(**{**vars(node), "id": others[node.id]})
+            if isinstance(node, ast.arg) and node.arg in others:
+                return ast.arg(**{**vars(node), "arg": others[node.arg]})
+            return None
+
+        return rule
+
+    if not others:
+        return list(functions)
+    return [rewritten(made, renamed(own)) for made, own in zip(functions, bound, strict=True)]
+
+
+def _bound_names(function: ast.FunctionDef) -> set[str]:
+    found: set[str] = set()
+    for node in walk(function):
+        if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store):
+            found.add(node.id)
+        elif isinstance(node, ast.arg):
+            found.add(node.arg)
+    return found
+
+
+@dataclass(slots=True)
+class _Entrance:
+    """How the loop called `loop` is begun: with `params`, of which `at` says at which branch."""
+
+    py: Python
+    loop: str
+    params: list[str]
+    at: str
+    functions: Mapping[str, ast.FunctionDef]
+
+    def begun(self, made: ast.FunctionDef, values: Sequence[ast.expr]) -> ast.expr:
+        """What calls the loop in place of a function with these arguments."""
+        given = {arg.arg: value for arg, value in zip(made.args.args, values, strict=True)}
+        given[self.at] = self.py.constant(made.name)
+        last = max(map(self.params.index, given))
+        none = self.py.constant(None)
+        return self.py.call(self.loop, [given.get(name, none) for name in self.params[: last + 1]])
+
+    def entry(self, made: ast.FunctionDef) -> ast.FunctionDef:
+        """The function that others call."""
+        before = self.py.beside(made)
+        call = self.begun(made, [self.py.name(arg.arg) for arg in made.args.args])
+        entry = self.py.function(made.name, made.args, [self.py.return_(call)])
+        entry.decorator_list = made.decorator_list
+        self.py.back(before)
+        return entry
+
+    def direct(self, node: ast.AST) -> ast.AST | None:
+        """Inside the loop, a call of one of its functions that is not in tail position begins the
+        loop outright, where that leaves the arguments in order."""
+        if not isinstance(node, ast.Call) or not isinstance(node.func, ast.Name) or node.keywords:
+            return None
+        made = self.functions.get(node.func.id)
+        if made is None or len(node.args) != len(made.args.args):
+            return None
+        places = [self.params.index(arg.arg) for arg in made.args.args]
+        if places != sorted(places):
+            return None
+        before = self.py.beside(node)
+        call = self.begun(made, [rewritten(value, self.direct) for value in node.args])
+        self.py.back(before)
+        return call
+
+
+class _Loop:
+    """Turns the bodies of functions into branches of their loop."""
+
+    def __init__(self, py: Python, at: str, functions: Mapping[str, ast.FunctionDef]) -> None:
+        self.py = py
+        self.at = at
+        self.functions = functions
+
+    def branch(self, made: ast.FunctionDef) -> Statements:
+        """The body of a function, each path of which ends by returning or by `continue`."""
+        body, _ = self._onward(made.body, made.name, self.py.continue_())
+        return body if leaves(body) else [*body, self.py.return_(None)]
+
+    def _onward(self, statements: Statements, own: str, leave: ast.stmt) -> tuple[Statements, bool]:
+        """The statements, with jumps for calls of other functions of the cycle, and whether there
+        are any. `leave` ends the innermost loop around the statements, or begins the next turn."""
+        py = self.py
+        out: Statements = []
+        found = False
+        for statement in statements:
+            target = self._target(statement)
+            if target is not None and target[0].name != own:
+                before = py.beside(statement)
+                out += [*self._moves(*target), py.assign(self.at, py.constant(target[0].name))]
+                out.append(leave)
+                py.back(before)
+                return out, True
+            if isinstance(statement, ast.If):
+                then, one = self._onward(statement.body, own, leave)
+                orelse, other = self._onward(statement.orelse, own, leave)
+                if one or other:
+                    found = True
+                    statement = type(statement)(
+                        **{**vars(statement), "body": then, "orelse": orelse}
+                    )
+            elif isinstance(statement, ast.For | ast.While):
+                body, inside = self._onward(statement.body, own, py.break_())
+                if inside:
+                    found = True
+                    out.append(type(statement)(**{**vars(statement), "body": body}))
+                    if leaves([statement]):
+                        return [*out, leave], True
+                    moved = py.compare(py.name(self.at), "!=", py.constant(own))
+                    out.append(py.if_(moved, [leave]))
+                    continue
+            out.append(statement)
+        return out, found
+
+    def _target(self, statement: ast.stmt) -> tuple[ast.FunctionDef, list[ast.expr]] | None:
+        """The function of the cycle that a statement returns a call of, and the arguments."""
+        if not isinstance(statement, ast.Return):
+            return None
+        value = statement.value
+        if isinstance(value, ast.YieldFrom):
+            value = value.value
+        if not isinstance(value, ast.Call) or not isinstance(value.func, ast.Name):
+            return None
+        function = self.functions.get(value.func.id)
+        return None if function is None or value.keywords else (function, value.args)
+
+    def _moves(self, function: ast.FunctionDef, values: list[ast.expr]) -> Statements:
+        """Give the parameters of `function` their values."""
+        params = [arg.arg for arg in function.args.args]
+        missing = len(params) - len(values)
+        given = [*values, *(function.args.defaults[-missing:] if missing else [])]
+        moves = [
+            (name, value)
+            for name, value in zip(params, given, strict=True)
+            if not (isinstance(value, ast.Name) and value.id == name)
+        ]
+        if len(moves) == 1:
+            return [self.py.assign(*moves[0])]
+        if not moves:
+            return []
+        return [self.py.assign_many([name for name, _ in moves], [value for _, value in moves])]

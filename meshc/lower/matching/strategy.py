@@ -1,0 +1,89 @@
+"""Choices between patterns: their decision trees, or the rows one by one where a tree would
+be too large or nest too deeply for Python's compiler."""
+
+from __future__ import annotations
+
+import ast
+from collections import ChainMap
+from collections.abc import Sequence
+from itertools import product
+
+from meshc.lower.core import Destination, Lowerer, Statements
+from meshc.lower.matching.decision_tree import Arm, Choice
+from meshc.lower.matching.patterns import Match, Way, match, ways
+from meshc.lower.matching.sequential import Branch, branches
+from meshc.syntax import tree
+from meshc.syntax.walk import children
+from meshc.types.matching.decision_tree import Decision, TooHard, decide
+from meshc.types.matching.normalized_patterns import Shapes
+
+
+def choose(
+    f: Lowerer,
+    subject: ast.expr,
+    rows: Sequence[Sequence[tree.Pattern]],
+    arms: Sequence[Arm],
+    dest: Destination,
+    out: Statements,
+    failure: Statements,
+) -> None:
+    """Run the body of the first arm whose row of patterns matches and whose guard holds,
+    `failure` when there is none. Several columns match the items of `subject`, a tuple."""
+    decision = decided(f, rows, arms, is_open=False)
+    if decision is not None:
+        choice = Choice(f, subject, arms, decision.tree, failure)
+        if not choice.is_deep():
+            choice.run(dest, out)
+            return
+    choices = [
+        branch
+        for row, arm in zip(rows, arms, strict=True)
+        for branch in written_out(f, row, subject, arm, is_open=False)
+    ]
+    branches(f, choices, dest, out, failure)
+
+
+def decided(
+    f: Lowerer, rows: Sequence[Sequence[tree.Pattern]], arms: Sequence[Arm], *, is_open: bool
+) -> Decision | None:
+    """The decision tree of some rows; None when it would be much larger than they are."""
+    modules = f.module.effects.modules
+    shapes = Shapes(f.refs, lambda name: modules[name].interface, is_open=is_open)
+    columns = [[shapes.shape(pattern) for pattern in row] for row in rows]
+    size = sum(_size(pattern) for row in rows for pattern in row)
+    try:
+        return decide(shapes, columns, [arm.guard is not None for arm in arms], 200 + 20 * size)
+    except TooHard:
+        return None
+
+
+def _size(pattern: tree.Pattern) -> int:
+    stack: list[tree.Node] = [pattern]
+    size = 0
+    while stack:
+        size += 1
+        stack.extend(children(stack.pop()))
+    return size
+
+
+def written_out(
+    f: Lowerer, row: Sequence[tree.Pattern], subject: ast.expr, arm: Arm, *, is_open: bool
+) -> list[Branch]:
+    """An arm for the choice one by one: a branch for each way to bind its names, if there is a
+    guard that may hold for any of them."""
+    values = subject.elts if len(row) > 1 and isinstance(subject, ast.Tuple) else [subject]
+    pairs = list(zip(row, values, strict=True))
+    found: list[Way] = [{}]
+    if arm.guard is not None:
+        found = [dict(ChainMap(*parts)) for parts in product(*(ways(f, p) for p in row))]
+    return [
+        Branch(
+            _whole([match(f, p, v, open_=is_open, way=way) for p, v in pairs]), arm.guard, arm.body
+        )
+        for way in found
+    ]
+
+
+def _whole(parts: Sequence[Match]) -> Match:
+    """A match of several columns."""
+    return Match([c for p in parts for c in p.conditions], [b for p in parts for b in p.bindings])

@@ -1,0 +1,67 @@
+"""Types whose values Python hashes and compares as Mesh does, without code of the program."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from meshc.types.environment.declarations import StructInfo, SumInfo
+from meshc.types.terms.term import TCon, TTuple, Type
+from meshc.types.typed import TypedModule
+
+_ORDERED = frozenset({"Bool", "Int", "String"})
+
+
+def is_plain_type(type_: Type | None, *, ordered: bool = False) -> bool:
+    """Whether C code does that for a type; `ordered`: also for `<`."""
+    if isinstance(type_, TTuple):
+        return bool(type_.items) and all(is_plain_type(t, ordered=ordered) for t in type_.items)
+    if not isinstance(type_, TCon) or type_.module is not None:
+        return False
+    return type_.name in _ORDERED or (type_.name == "Atom" and not ordered)
+
+
+def has_plain_fields(info: StructInfo) -> bool:
+    """Whether a struct is compared as a tuple that C code compares, unless the program says otherwise."""
+    return bool(info.fields) and all(map(is_plain_type, info.fields.values()))
+
+
+def is_plain_sum(info: SumInfo, modules: Mapping[str, TypedModule]) -> bool:
+    """Whether the values of a sum type are equal to themselves alone, and hashed so."""
+    return (
+        info.python is None
+        and "Eq" in info.derives
+        and not any(variant.payload for variant in info.variants.values())
+        and not any(
+            impl.trait == "Hash" and impl.target.name == info.name
+            for module in modules.values()
+            for impl in module.impls
+        )
+    )
+
+
+def is_plain_key(type_: Type | None, modules: Mapping[str, TypedModule]) -> bool:
+    """Whether values of a type are themselves the keys of a table's dict (`meshrt.values.collections.persistent_dict`). No impl that
+    comes later, in the REPL, can take the place of what is derived."""
+    if isinstance(type_, TTuple):
+        return bool(type_.items) and all(is_plain_key(item, modules) for item in type_.items)
+    if not isinstance(type_, TCon) or type_.module is None or type_.module not in modules:
+        return is_plain_type(type_)
+    info = modules[type_.module].interface.types.get(type_.name)
+    if isinstance(info, SumInfo):
+        return is_plain_sum(info, modules)
+    return (
+        isinstance(info, StructInfo) and has_plain_fields(info) and {"Eq", "Hash"} <= info.derives
+    )
+
+
+def has_python_equality(type_: Type | None, modules: Mapping[str, TypedModule]) -> bool:
+    """Whether Python's `==` is right for a type, also where its collections are Python's own."""
+    match type_:
+        case TTuple(items) if items:
+            return all(has_python_equality(item, modules) for item in items)
+        case TCon("List", [item], None):
+            return has_python_equality(item, modules)
+        case TCon("Map" | "Set", [key, *values], None):
+            are_equal = all(has_python_equality(value, modules) for value in values)
+            return are_equal and is_plain_key(key, modules)
+    return is_plain_key(type_, modules)

@@ -1,0 +1,61 @@
+"""The Mesh names of compiled functions, for the crash reports and for operators.
+
+A code object's `co_qualname` says what the function is called in Mesh, where that differs from
+its name in Python: `Till.Peek` for the handler `Till_on_peek`, `Box.show` for the method
+`Box_show`. Nested functions keep what `compile()` gives them. The loop of several functions
+(`meshc.lower.loops.mutual_recursion`) has the names of all, each with its first line: `even:1 odd:5`.
+"""
+
+from __future__ import annotations
+
+from types import CodeType
+
+from meshc.lower.pyast.global_names import plan
+from meshc.types.typed import TypedModule
+
+
+def titled(code: CodeType, module: TypedModule) -> CodeType:
+    """The code of a module, its functions called as in Mesh."""
+    titles = _titles(module)
+    functions = [constant for constant in code.co_consts if isinstance(constant, CodeType)]
+    own = set(plan(module).names.values())
+    for loop in functions:
+        entries = [f for f in functions if f is not loop and loop.co_name in f.co_names]
+        if entries and loop.co_name not in own and not loop.co_name.startswith(("<", "__mesh_")):
+            titles[loop.co_name] = " ".join(
+                f"{titles.get(entry.co_name, entry.co_name)}:{entry.co_firstlineno}"
+                for entry in sorted(entries, key=lambda entry: entry.co_firstlineno)
+            )
+    constants = tuple(
+        constant.replace(co_qualname=titles[constant.co_name])
+        if isinstance(constant, CodeType) and constant.co_name in titles
+        else constant
+        for constant in code.co_consts
+    )
+    return code.replace(co_consts=constants)
+
+
+def _titles(module: TypedModule) -> dict[str, str]:
+    handlers = {
+        (service.definition.name, handler.client.name): handler.definition.name
+        for service in module.services
+        for handler in service.handlers
+    }
+    found: dict[str, str] = {}
+    for key, name in plan(module).names.items():
+        match key:
+            case ("fn", str(mesh_name), int()):
+                title = mesh_name.rpartition(" for ")[2]
+            case ("actor" | "supervisor", title):
+                pass
+            case ("init", service):
+                title = f"{service}.init"
+            case ("messages", service):
+                title = f"{service}.receive"
+            case ("handler", str(service), str(client)):
+                title = f"{service}.{handlers[service, client]}"
+            case _:
+                continue
+        if title != name:
+            found[name] = title
+    return found

@@ -1,0 +1,166 @@
+"""Looking at and changing emitted Python statements.
+
+Nodes are immutable once made (`meshc.lower.pyast.builder`), so a change makes new nodes on the way
+down to it and shares the others.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Callable, Iterable
+from typing import TypeVar
+
+from meshc.lower.pyast.builder import METHOD, Python
+from meshc.lower.pyast.queries import contains_yield
+from meshc.lower.pyast.walking import FIELDS, parts_of, walk
+
+N = TypeVar("N", bound=ast.AST)
+Statements = list[ast.stmt]
+
+_FUNCTIONS = (ast.Lambda, ast.FunctionDef)
+_LOOPS = (ast.For, ast.While)
+
+
+def rewritten(node: N, rule: Callable[[ast.AST], ast.AST | None]) -> N:
+    """`node` with every part replaced for which `rule` gives another; it is asked from the
+    outside in."""
+
+    def changed(part: ast.AST) -> ast.AST:
+        return rule(part) or (with_parts(part, changed) if FIELDS[part.__class__] else part)
+
+    return changed(node)  # type: ignore[return-value]
+
+
+def with_parts(node: N, change: Callable[[ast.AST], ast.AST]) -> N:
+    """`node` with what `change` makes of each of the nodes right below it."""
+    changes: dict[str, object] = {}
+    for name in FIELDS[node.__class__]:
+        value = getattr(node, name, None)
+        if isinstance(value, list):
+            new = [change(v) if isinstance(v, ast.AST) else v for v in value]
+            if new != value:
+                changes[name] = new
+        elif isinstance(value, ast.AST):
+            other = change(value)
+            if other is not value:
+                changes[name] = other
+    return replace(node, **changes) if changes else node
+
+
+def replace(node: N, **fields: object) -> N:
+    """A node like this one, but for some fields."""
+    return type(node)(**{**vars(node), **fields})
+
+
+def all_rewritten(statements: Statements, rule: Callable[[ast.AST], ast.AST | None]) -> Statements:
+    return [rewritten(statement, rule) for statement in statements]
+
+
+def is_name(node: ast.AST, name: str) -> bool:
+    return isinstance(node, ast.Name) and node.id == name
+
+
+def as_python(items: ast.expr) -> ast.expr:
+    """The Python list that a Mesh list has just been made of; any other value as it is."""
+    if (
+        isinstance(items, ast.Call)
+        and isinstance(items.func, METHOD)
+        and items.func.attr == "adopt"
+    ):
+        return items.args[0]
+    return items
+
+
+def occurrences(nodes: ast.AST | Iterable[ast.AST], names: Iterable[str]) -> int:
+    """How often some names are read or bound, functions inside counted."""
+    wanted = set(names)
+    stack = [nodes] if isinstance(nodes, ast.AST) else list(nodes)
+    count = 0
+    while stack:
+        node = stack.pop()
+        if isinstance(node, ast.Name):
+            count += node.id in wanted
+        elif isinstance(node, ast.FunctionDef):
+            count += node.name in wanted
+        stack.extend(parts_of(node))
+    return count
+
+
+def stored_names(node: ast.AST) -> set[str]:
+    """The names that a piece of code gives values."""
+    return {n.id for n in walk(node) if isinstance(n, ast.Name) and isinstance(n.ctx, ast.Store)}
+
+
+def mentions(nodes: ast.AST | Iterable[ast.AST], *names: str) -> bool:
+    return occurrences(nodes, names) > 0
+
+
+def assigned(statement: ast.stmt) -> tuple[str, ast.expr] | None:
+    """The name and value of an assignment to one name."""
+    if isinstance(statement, ast.Assign) and isinstance(statement.targets[0], ast.Name):
+        return statement.targets[0].id, statement.value
+    return None
+
+
+def contains(nodes: Iterable[ast.AST], kinds: tuple[type[ast.AST], ...]) -> bool:
+    """Whether there is a node of some kinds anywhere."""
+    return any(isinstance(n, kinds) for node in nodes for n in walk(node))
+
+
+def jumps(statements: Statements) -> bool:
+    """Whether there is a `continue` or `break` of the loop that the statements stand in."""
+    stack: list[ast.AST] = list(statements)
+    while stack:
+        node = stack.pop()
+        if isinstance(node, ast.Continue | ast.Break):
+            return True
+        if isinstance(node, ast.stmt) and not isinstance(node, _FUNCTIONS + _LOOPS):
+            stack.extend(n for n in parts_of(node) if _may_jump(n))
+    return False
+
+
+def _may_jump(node: ast.AST) -> bool:
+    return isinstance(node, ast.stmt | ast.ExceptHandler)
+
+
+def exits(statements: Statements) -> bool:
+    """Whether every path through the statements leaves the function."""
+    if not statements:
+        return False
+    last = statements[-1]
+    if isinstance(last, ast.If):
+        return not jumps(statements) and exits(last.body) and exits(last.orelse)
+    return isinstance(last, ast.Return | ast.Raise) and not jumps(statements)
+
+
+def parted(body: Statements) -> tuple[Statements, Statements]:
+    """What may go on with the loop whose round, or a branch of it, `body` is; and what leaves the function
+    behind that."""
+    at = len(body)
+    while at and not jumps(body[at - 1 : at]):
+        at -= 1
+    while not exits(body[at:]):
+        if at == len(body):
+            return body, []
+        at += 1
+    return body[:at], body[at:]
+
+
+def leaves(statements: Statements) -> bool:
+    """Whether nothing after `statements` is ever reached."""
+    if not statements:
+        return False
+    last = statements[-1]
+    if isinstance(last, ast.If):
+        return leaves(last.body) and leaves(last.orelse)
+    if isinstance(last, ast.While) and isinstance(last.test, ast.Constant):
+        return not any(isinstance(n, ast.Break) for n in walk(last))
+    return isinstance(last, ast.Return | ast.Raise | ast.Continue | ast.Break)
+
+
+def as_generator(py: Python, body: Statements) -> Statements:
+    """The body of a function that is a generator by contract, even where it happens never to
+    wait."""
+    if any(map(contains_yield, body)):
+        return body
+    return [*body, py.if_(py.constant(False), [py.expression(py.yield_())])]

@@ -1,0 +1,485 @@
+"""Library functions that say what they give in one expression are written out in emitted code, as a
+programmer would write it: `Map.get_or(m, k, 0)` becomes `m.get(k, 0)`, and `String.contains(text, part)`
+`part in text`.
+
+The expression is read from the function itself. Its parameters are replaced by the arguments, which are
+evaluated in their order and once; where that is not to be had, the function is called.
+"""
+
+from __future__ import annotations
+
+import ast
+import linecache
+from collections import Counter
+from collections.abc import Callable, Sequence
+from functools import cache
+from operator import eq, gt, lt
+from types import FunctionType
+from typing import Any, NamedTuple
+
+from meshc.lower.core import Lowerer
+from meshc.lower.pyast.builder import FLOAT_COMPARISONS, METHOD
+from meshc.lower.pyast.global_names import RUNTIME_NAMES
+from meshc.lower.pyast.option_result import EITHER, OK, SOME
+from meshc.lower.pyast.queries import is_quiet, is_stable, is_unnoticed
+from meshc.lower.pyast.rewriting import as_python, is_name, replace, rewritten
+from meshc.lower.pyast.walking import parts_of, walk
+from meshc.ranges.intervals import FULL
+from meshrt.library import LibraryFunction
+
+_BUILTINS = frozenset(
+    {
+        "abs",
+        "bool",
+        "chr",
+        "enumerate",
+        "float",
+        "format",
+        "int",
+        "len",
+        "list",
+        "map",
+        "max",
+        "ord",
+        "range",
+        "str",
+        "zip",
+    }
+)
+
+_EXPRESSIONS = (
+    *(ast.Name, ast.Constant, ast.Attribute, ast.Call, ast.Subscript, ast.Slice, ast.Compare),
+    *(ast.BinOp, ast.BoolOp, ast.UnaryOp, ast.IfExp, ast.Tuple, ast.List, ast.NamedExpr),
+    *(ast.operator, ast.boolop, ast.unaryop, ast.cmpop, ast.expr_context),
+)
+"""What an expression that is written out may consist of."""
+
+_OPEN = ("__class__", "_0")
+"""Attributes that emitted code may use although they begin with `_`."""
+
+_LONGEST = 26
+"""Nodes, without contexts and operators: a longer expression is not easier to read than a call."""
+
+_ORDERS = {type_: FLOAT_COMPARISONS[op] for op, type_ in (
+    ("<", ast.Lt), ("<=", ast.LtE), (">", ast.Gt), (">=", ast.GtE)
+)}  # fmt: skip
+
+_DECIDED: dict[type, Callable[[int, int], bool]] = {ast.Eq: eq, ast.Gt: gt, ast.Lt: lt}
+
+
+class _OutOfReach(Exception):
+    """The expression needs what only the function's own module has."""
+
+
+class Use(NamedTuple):
+    """A parameter in the expression; `certain` if it is evaluated whatever the others are."""
+
+    name: str
+    certain: bool
+
+
+class Body(NamedTuple):
+    """The expression that a function returns. `locals` are the names that it binds itself."""
+
+    parameters: tuple[str, ...]
+    locals: frozenset[str]
+    expression: ast.expr
+
+
+class Variant(NamedTuple):
+    """A value of Option or Result whose constructor is known: the name of that, and the payload."""
+
+    name: str
+    payload: ast.expr | None
+
+
+def has_effects(value: ast.expr | None) -> bool:
+    """Whether a payload has to be computed even if nobody asks for it: a function of the program makes
+    it, as in `Option.map`."""
+    return value is not None and any(
+        isinstance(node, ast.Call) and not isinstance(node.func, METHOD) for node in walk(value)
+    )
+
+
+class Opened(NamedTuple):
+    """An Option or Result that is one variant if the test holds, and the other one otherwise."""
+
+    test: ast.expr
+    then: Variant
+    orelse: Variant
+
+
+Given = dict[str, "ast.expr | Variant"]
+
+
+def written_out(
+    f: Lowerer, function: LibraryFunction, values: Sequence[ast.expr]
+) -> ast.expr | None:
+    """The value of calling a library function; None where it has to be called."""
+    body = _body_of(function, values)
+    if body is None:
+        return None
+    try:
+        value = _marked(f, _expression(f, body, values))
+    except _OutOfReach:
+        return None
+    if value is not None and _source(body) is not None:
+        f.module.library_calls[value] = (function, [*values])
+    return value
+
+
+def _marked(f: Lowerer, value: ast.expr | None) -> ast.expr | None:
+    """With the marks of a choice between two variants, and of the payload of a success."""
+    match value:
+        case ast.IfExp(_, then, orelse) if _variant(then) and _variant(orelse):
+            return EITHER(**vars(value))
+        case ast.IfExp(
+            ast.Compare(_, [ast.Is()], [ast.Name("Ok" | "Some" as name)]),
+            ast.Attribute(whole, "_0") as payload,
+        ) if isinstance(payload, METHOD):
+            return replace(value, body=f.py.field(whole, "_0", OK if name == "Ok" else SOME))
+    return value
+
+
+def gone_through(f: Lowerer, items: ast.expr) -> ast.expr:
+    """What a loop goes through in place of a list that nobody else gets, `enumerate(xs)`, say, for
+    `List.enumerate(xs)`, or of a range."""
+    if isinstance(items, ast.Call) and is_name(items.func, "Range"):
+        start, stop = items.args
+        from_zero = isinstance(start, ast.Constant) and start.value == 0
+        return f.py.call("range", [stop] if from_zero else [start, stop])
+    if isinstance(items, ast.Name) and f.type_name(items) == "Range":
+        return f.py.call("range", [f.py.attribute(items, end) for end in ("start", "stop")])
+    match as_python(items):
+        case ast.Call(ast.Name("list"), [ast.Call(ast.Name("range")) as numbers]):
+            return numbers
+    call = f.module.library_calls.get(items)
+    body = _body_of(*call) if call is not None else None
+    source = _source(body) if body is not None else None
+    if call is None or body is None or source is None:
+        return as_python(items)
+    try:
+        made = _expression(f, body._replace(expression=source), call[1]) or items
+    except _OutOfReach:
+        return items
+    match made:
+        case ast.Call(
+            ast.Name("stepped"),
+            [ast.Call(ast.Name("Range"), bounds) as whole, ast.Constant(int(by)) as step],
+        ):
+            if by > 0:
+                return f.py.call("range", [*bounds, step])
+            if by == -1:
+                return f.py.call("reversed", [gone_through(f, whole)])
+    return made
+
+
+def gone_through_whole(f: Lowerer, items: ast.expr) -> ast.expr:
+    """As `gone_through`, for a loop that goes on to the end: that may as well begin with a copy."""
+    source = gone_through(f, items)
+    match source:
+        case ast.Call(ast.Name("enumerate"), [numbered]):
+            return replace(source, args=[gone_through_whole(f, numbered)])
+        case ast.Call(ast.Name("zip"), [first, second] as lists) if _is_behind(second, first):
+            # Neighbours: neither list is much longer than the loop.
+            return replace(source, args=[f.py.method(each, "to_python", []) for each in lists])
+    if source is items and f.type_name(items) == "List":
+        return f.py.method(items, "to_python", [])
+    return source
+
+
+def _is_behind(rest: ast.expr, items: ast.expr) -> bool:
+    """Whether a list is another without so many items as are written out."""
+    match rest:
+        case ast.Call(ast.Attribute(whole, "tail" | "drop") as method, [] | [ast.Constant()]):
+            return (
+                isinstance(method, METHOD)
+                and is_stable(items)
+                and ast.dump(whole) == ast.dump(items)
+            )
+    return False
+
+
+def python_list(f: Lowerer, items: ast.expr) -> ast.expr:
+    """A new Python list of the items of a Mesh list, which is not made if that can be helped."""
+    own = as_python(items)
+    return f.py.method(items, "to_python", []) if own is items else own
+
+
+def _source(body: Body) -> ast.expr | None:
+    """What a function makes its list of, if it does nothing else."""
+    match body.expression:
+        case ast.Call(
+            ast.Attribute(ast.Name("List"), "adopt"),
+            [ast.Call(ast.Name("list" | "listed"), [source, *_])],
+        ):
+            return source
+    return None
+
+
+def opened(value: ast.expr) -> Opened | None:
+    """What a call of a library function gives, for those who take it apart at once: no value of Option
+    or Result need be made then."""
+    if not isinstance(value, EITHER):
+        return None
+    then, orelse = _variant(value.body), _variant(value.orelse)
+    return None if then is None or orelse is None else Opened(value.test, then, orelse)
+
+
+def made(f: Lowerer, variant: Variant) -> ast.expr:
+    """The value itself."""
+    name = f.py.name(f.runtime("meshrt.values", variant.name))
+    return name if variant.payload is None else f.py.call(name, [variant.payload])
+
+
+def _variant(value: ast.expr) -> Variant | None:
+    """The variant that an expression makes."""
+    if is_name(value, "NONE"):
+        return Variant("NONE", None)
+    if not (isinstance(value, ast.Call) and isinstance(value.func, ast.Name)):
+        return None
+    name = value.func.id
+    return Variant(name, value.args[0]) if name in ("Some", "Ok", "Err") else None
+
+
+def _body_of(function: LibraryFunction, values: Sequence[ast.expr]) -> Body | None:
+    if function.suspends or function.process or (function.parks and not function.total):
+        return None
+    body = _body(function.function)
+    return None if body is None or len(body.parameters) != len(values) else body
+
+
+def _expression(f: Lowerer, body: Body, values: Sequence[ast.expr]) -> ast.expr | None:
+    """The expression of a function with arguments in the place of its parameters; None where it would
+    not mean the same."""
+    given: Given = dict(zip(body.parameters, values, strict=True))
+    expression = rewritten(body.expression, lambda node: _not_negative(f, node, given))
+    uses = tuple(_uses(expression, set(body.parameters), True))
+    while (
+        isinstance(expression, ast.IfExp) and (holds := _known(expression.test, given)) is not None
+    ):
+        expression = expression.body if holds else expression.orelse
+        uses = tuple(_uses(expression, set(body.parameters), True))
+    for own in body.locals:
+        given[own] = f.py.name(f.temporary(own))
+    first = opened(values[0]) if values and _takes_apart(expression, body) else None
+    if first is not None and all(map(is_unnoticed, values[1:])):
+        branches = [
+            _placed(f, expression, {**given, body.parameters[0]: variant})
+            for variant in (first.then, first.orelse)
+        ]
+        payloads = [first.then.payload, first.orelse.payload]
+        if all(map(_computes, branches, payloads)):
+            return f.py.choose(first.test, *branches)
+    moving = {name: v for name, v in zip(body.parameters, values, strict=True) if not is_stable(v)}
+    used = [use for use in uses if use.name in moving]
+    firsts = {use.name: use for use in reversed(used)}
+    if len(firsts) != len(moving):
+        return None
+    if len(used) != len(moving):
+        # Those that are used again get a name where they are used first.
+        if not all(use.certain for use in firsts.values()):
+            return None
+        for name, count in Counter(use.name for use in used).items():
+            if count > 1:
+                given[name] = f.py.walrus(f.temporary(name), moving[name])
+        used = [firsts[name] for name in dict.fromkeys(use.name for use in used)]
+    if not all(use.certain or is_quiet(moving[use.name]) for use in used):
+        return None
+    if [use.name for use in used] != list(moving) and not all(map(is_quiet, moving.values())):
+        return None
+    return _placed(f, expression, given)  # type: ignore[no-any-return]
+
+
+def _not_negative(f: Lowerer, node: ast.AST, given: Given) -> ast.expr | None:
+    """What `… if position >= 0 else …` is, where that is known to hold."""
+    match node:
+        case ast.IfExp(ast.Compare(ast.Name(name), [ast.GtE()], [ast.Constant(0)]), then):
+            position = given.get(name)
+            if isinstance(position, ast.expr) and f.module.positions.get(position, FULL)[0] >= 0:
+                return then
+    return None
+
+
+def _takes_apart(expression: ast.expr, body: Body) -> bool:
+    """Whether an expression depends on the variant of the first parameter."""
+    return any(
+        isinstance(node, ast.Attribute)
+        and node.attr == "__class__"
+        and is_name(node.value, body.parameters[0])
+        for node in walk(expression)
+    )
+
+
+def _computes(branch: ast.expr, payload: ast.expr | None) -> bool:
+    """Whether a payload is computed once in a branch, if that matters."""
+    return not has_effects(payload) or sum(node is payload for node in walk(branch)) == 1
+
+
+def _placed(f: Lowerer, node: Any, given: Given) -> Any:
+    """The expression at the current place of the Mesh source."""
+    if isinstance(node, ast.Name):
+        argument = given.get(node.id)
+        if isinstance(argument, Variant):
+            return made(f, argument)
+        if argument is not None:
+            if isinstance(argument, ast.NamedExpr):
+                given[node.id] = f.py.name(argument.target.id)
+            return argument
+        if node.id in _BUILTINS:
+            return f.py.name(node.id)
+        if node.id not in _MODULES:
+            raise _OutOfReach
+        return f.py.name(f.runtime(_MODULES[node.id], node.id))
+    if isinstance(node, ast.NamedExpr):
+        return f.py.walrus(given[node.target.id].id, _placed(f, node.value, given))  # type: ignore[union-attr]
+    if isinstance(node, ast.Attribute) and isinstance(node.value, ast.Name):
+        owner = given.get(node.value.id)
+        if isinstance(owner, Variant) and node.attr == "_0":
+            return owner.payload
+    if isinstance(node, ast.IfExp) and (known := _known(node.test, given)) is not None:
+        return _placed(f, node.body if known else node.orelse, given)
+    if (known := _known(node, given)) is not None:
+        return f.py.constant(known)
+    if (number := _number(node, given)) is not None:
+        return f.py.constant(number)
+    kind = type(node)
+    if kind is ast.Attribute:
+        kind = METHOD
+    fields: dict[str, Any] = {}
+    for name, value in ast.iter_fields(node):
+        if isinstance(value, list):
+            fields[name] = [_placed(f, item, given) for item in value]
+        elif isinstance(value, ast.AST):
+            fields[name] = _placed(f, value, given)
+        else:
+            fields[name] = value
+    if kind is ast.Call and is_name(fields["func"], "max"):
+        limits: list[Any] = [v.value for v in fields["args"] if isinstance(v, ast.Constant)]
+        if len(limits) == len(fields["args"]):
+            return f.py.constant(max(limits))
+    function = fields.get("func")
+    if kind is ast.Call and isinstance(function, METHOD) and function.attr == "to_python":
+        # A list that has just been made of a Python list.
+        items = as_python(function.value)
+        if items is not function.value:
+            return items
+    if isinstance(node, ast.expr):
+        fields |= f.py.place
+    # What a comparison of Floats gives is not the opposite of the opposite comparison.
+    placed: Any = _ORDERS.get(kind, kind)(**fields)
+    return f.keyed(placed)
+
+
+def _known(test: ast.AST, given: Given) -> bool | None:
+    """What `option.__class__ is Some` gives, where the variant is known, and an argument that is written
+    out as a condition."""
+    if isinstance(test, ast.Name):
+        argument = given.get(test.id)
+        return bool(argument.value) if isinstance(argument, ast.Constant) else None
+    if isinstance(test, ast.Compare) and len(test.ops) == 1 and type(test.ops[0]) in _DECIDED:
+        left, right = _number(test.left, given), _number(test.comparators[0], given)
+        if left is None or right is None:
+            return None
+        return _DECIDED[type(test.ops[0])](left, right)
+    if not (isinstance(test, ast.Compare) and isinstance(test.left, ast.Attribute)):
+        return None
+    owner, cls = test.left.value, test.comparators[0]
+    value = given.get(owner.id) if isinstance(owner, ast.Name) else None
+    if not isinstance(value, Variant) or test.left.attr != "__class__":
+        return None
+    return is_name(cls, value.name) == isinstance(test.ops[0], ast.Is)
+
+
+def _number(node: ast.AST, given: Given) -> int | None:
+    """The Int that a part of the function is, if that is written down: a number, or the length of a text."""
+    if isinstance(node, ast.Call) and is_name(node.func, "len"):
+        text = given.get(node.args[0].id) if isinstance(node.args[0], ast.Name) else None
+        known = isinstance(text, ast.Constant) and isinstance(text.value, str)
+        return len(text.value) if known else None  # type: ignore[union-attr]
+    value = given.get(node.id) if isinstance(node, ast.Name) else node
+    return value.value if isinstance(value, ast.Constant) and type(value.value) is int else None
+
+
+_MODULES = {name: module for module, names in RUNTIME_NAMES.items() for name in names}
+
+
+@cache
+def _body(function: Any) -> Body | None:
+    """The body of a function that does nothing but return an expression of its parameters."""
+    if not isinstance(function, FunctionType) or function.__defaults__:
+        return None
+    if not function.__globals__.get("__mesh_preemptible__"):
+        return None
+    code = function.__code__
+    last = max((end or 0 for _, end, _, _ in code.co_positions()), default=0)
+    lines = linecache.getlines(code.co_filename)[code.co_firstlineno - 1 : last]
+    try:
+        (definition,) = ast.parse("".join(lines)).body
+    except (SyntaxError, ValueError):  # No source, or an expression that ends on a later line.
+        return None
+    assert isinstance(definition, ast.FunctionDef)
+    statements = definition.body
+    if ast.get_docstring(definition) is not None:
+        statements = statements[1:]
+    if len(statements) != 1 or not isinstance(statements[0], ast.Return):
+        return None
+    expression = statements[0].value
+    parameters = tuple(arg.arg for arg in definition.args.args)
+    if expression is None:
+        return None
+    bound = frozenset(
+        node.target.id for node in walk(expression) if isinstance(node, ast.NamedExpr)
+    )
+    if not _can_stand_elsewhere(expression):
+        return None
+    known = _BUILTINS.union(parameters, bound)
+    expression = rewritten(expression, lambda node: _out_of_reach(node, function, known))
+    return Body(parameters, bound, expression)
+
+
+def _out_of_reach(node: ast.AST, function: FunctionType, known: frozenset[str]) -> ast.AST | None:
+    """A name for what only the function's own module has, if `node` is that. It may stand in a branch
+    that falls away."""
+    if not isinstance(node, ast.Name) or node.id in known:
+        return None
+    module = _MODULES.get(node.id)
+    if module is not None:
+        there = getattr(__import__(module, fromlist=[""]), node.id)
+        if there is function.__globals__[node.id]:
+            return None
+    return ast.Name("", ast.Load())
+
+
+def _can_stand_elsewhere(expression: ast.expr) -> bool:
+    nodes = walk(expression)
+    if not all(isinstance(node, _EXPRESSIONS) for node in nodes):
+        return False
+    if sum(isinstance(node, ast.expr) for node in nodes) > _LONGEST:
+        return False
+    for node in nodes:
+        if isinstance(node, ast.Attribute) and node.attr[0] == "_" and node.attr not in _OPEN:
+            return False
+    return True
+
+
+def _uses(node: ast.AST, parameters: set[str], certain: bool) -> list[Use]:
+    """The uses of parameters below `node`, in order of evaluation."""
+    if isinstance(node, ast.Name):
+        return [Use(node.id, certain)] if node.id in parameters else []
+    parts = parts_of(node)
+    first = 1
+    if isinstance(node, ast.IfExp):
+        parts = [node.test, node.body, node.orelse]
+    elif isinstance(node, ast.BoolOp):
+        parts = list(node.values)
+    elif isinstance(node, ast.Compare):
+        first = 2
+        parts = [node.left, *node.comparators]
+    else:
+        first = len(parts)
+    return [
+        use
+        for at, part in enumerate(parts)
+        for use in _uses(part, parameters, certain and at < first)
+    ]

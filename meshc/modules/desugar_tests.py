@@ -1,0 +1,302 @@
+"""Test files become ordinary modules: `main` runs what their blocks hold.
+
+    describe("tax") do                    fn main() do
+      setup do                              test run("tax > adds", fn ->
+        let base = 200            is          let base = 200
+      end                                     assert_eq(base + 38, 238)
+      test("adds") do                       end)
+        assert_eq(base + 38, 238)           test finish()
+      end                                 end
+    end
+
+A `for` around tests stays around them, so that each case is a test of its own.
+
+Every test has a copy of the setup and teardown of the groups around it, outer setups first, inner
+teardowns first (`teardowns`). Closures of `main` may use `self()` and `receive`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from copy import deepcopy
+from dataclasses import dataclass, field, replace
+from itertools import count
+from typing import Any, TypeGuard, TypeVar
+
+from meshc.diagnostics.diagnostic import Diagnostic
+from meshc.modules.desugar_teardown import ATTEMPT, TEARING, Teardown, attempted, bound_by, used_by
+from meshc.modules.local_scopes import DEFINITIONS
+from meshc.source import Source
+from meshc.syntax import tree
+from meshc.syntax.nesting_limit import TREE_LIMIT, recursion_limit
+from meshc.syntax.soft_keywords import RECEIVE_MISSED, is_test_file
+from meshc.syntax.walk import children, rebuilt
+
+_N = TypeVar("_N", bound=tree.Node)
+
+# Names that no program can write, so that none can mean something else.
+_RUN, _FINISH = "test run", "test finish"
+_ASSERT, _ASSERT_SHOWN = "assert", "assert shown"
+
+TEST_NAMES = {
+    _ASSERT: "Test.assert",
+    _ASSERT_SHOWN: "Test.assert_shown",
+    "assert_eq": "Test.assert_eq",
+    "assert_ne": "Test.assert_ne",
+    "assert_raises": "Test.assert_raises",
+    "assert_snapshot": "Test.assert_snapshot",
+    RECEIVE_MISSED: "Test.missed",
+    _RUN: "Test.run",
+    ATTEMPT: "Test.attempt",
+    TEARING: "Test.tearing",
+    _FINISH: "Test.finish",
+}
+"""The library functions that test files know by a name without module."""
+
+_MAIN = "main"
+
+
+@dataclass(slots=True)
+class _Group:
+    """What a `describe`, a `for`, or the file, says about the tests in it. Of several setups or
+    teardowns the last one counts. `bindings` are the `let`s of a `describe` or a `for`."""
+
+    label: tree.Expr | None
+    is_file: bool = False
+    bindings: list[tree.Statement] = field(default_factory=list)
+    setup: tree.SetupBlock | None = None
+    teardown: tree.SetupBlock | None = None
+
+    @property
+    def before(self) -> tuple[tree.Statement, ...]:
+        """What stands before the body of each test."""
+        setup = () if self.setup is None else self.setup.body.statements
+        return *self.bindings, *setup
+
+
+@recursion_limit(TREE_LIMIT)
+def rewrite_tests(source: Source, module: tree.Module) -> tuple[tree.Module, list[Diagnostic]]:
+    """The module that a test file is, and the errors of blocks in wrong places. Any other module,
+    and a test file without tests, is given back as it is."""
+    if not is_test_file(source.path):
+        return module, []
+    if not any(_binds_assert(item) for item in module.items):
+        module = _with_sources(source, module)
+    rest: list[tree.Statement] = []
+    calls = list(_tests(module.items, [_Group(None, is_file=True)], rest, count()))
+    found = list(_misplaced(source, [*rest, *calls]))
+    if found:
+        rest = [_without_blocks(statement) for statement in rest]
+        calls = [_without_blocks(call) for call in calls]
+    if not calls:
+        return replace(module, items=tuple(rest)), found
+    found += _own_main(source, rest)
+    end = tree.Span(module.span.end, module.span.end)
+    finish = tree.Call(end, tree.Name(end, _FINISH), (), (), False)
+    # Around the tests, so that who looks for a place in one finds it by the way of `main`.
+    around = tree.Span(min(call.span.start for call in calls), module.span.end)
+    main = _function(around, end, (*calls, finish))
+    return replace(module, items=(*rest, main)), found
+
+
+@recursion_limit(TREE_LIMIT)
+def listed_tests(source: Source, module: tree.Module) -> list[tuple[str, int]]:
+    """The names of the tests in a test file, in the order in which they are run, and their lines. Of a name with
+    expressions in it their texts are shown; tests in a `for` are there once."""
+    found = []
+    for call in _calls(_tests(module.items, [_Group(None, is_file=True)], [], count())):
+        name = call.args[0]
+        parts = name.parts if isinstance(name, tree.Interpolation) else (_literal(name),)
+        texts = (part if isinstance(part, str) else _shown(source, part) for part in parts)
+        found.append(("".join(texts), source.position(call.span.start)[0]))
+    return found
+
+
+def _calls(statements: Iterable[tree.Statement]) -> Iterator[tree.Call]:
+    """The calls that run tests, out of their loops."""
+    for statement in statements:
+        if isinstance(statement, tree.For):
+            yield from _calls(statement.body.statements)
+        elif isinstance(statement, tree.Call):
+            yield statement
+
+
+def _literal(name: tree.Expr) -> str:
+    assert isinstance(name, tree.String)
+    return name.value
+
+
+def _shown(source: Source, part: tree.Expr) -> str:
+    return f"${{{source.text[part.span.start : part.span.end]}}}"
+
+
+def _tests(
+    statements: Iterable[tree.Statement],
+    groups: list[_Group],
+    rest: list[tree.Statement],
+    numbers: Iterator[int],
+) -> Iterator[tree.Statement]:
+    """The calls that run the tests of the innermost group, and the loops around them. What is no part of them,
+    definitions and at file level everything, goes to `rest`. `numbers` are for the tests."""
+    group = groups[-1]
+    inside: list[tree.TestBlock | tree.For] = []
+    for statement in statements:
+        if isinstance(statement, tree.TestBlock) or _has_tests(statement):
+            inside.append(statement)
+        elif isinstance(statement, tree.SetupBlock):
+            if statement.word == "setup":
+                group.setup = statement
+            else:
+                group.teardown = statement
+        elif group.is_file or isinstance(statement, (tree.Import, *DEFINITIONS)):
+            rest.append(statement)
+        else:
+            group.bindings.append(statement)
+    for block in inside:
+        if isinstance(block, tree.For):
+            body = tuple(_tests(block.body.statements, [*groups, _Group(None)], rest, numbers))
+            body = (*body, tree.Unit(block.span))
+            cases = _cases(block.iterable, [s for around in groups for s in around.bindings])
+            yield replace(block, iterable=cases, body=tree.Block(block.body.span, body))
+        elif block.word == "describe":
+            label = block.label
+            if isinstance(label, tree.Unit):
+                label = tree.String(label.span, "describe")
+            yield from _tests(block.body.statements, [*groups, _Group(label)], rest, numbers)
+        else:
+            yield _run(block, groups, next(numbers))
+
+
+def _cases(iterable: tree.Expr, bindings: Sequence[tree.Statement]) -> tree.Expr:
+    """What a loop around tests goes through, together with the bindings of its groups that it needs."""
+    wanted = set(used_by([iterable]))
+    needed: list[tree.Statement] = []
+    for statement in reversed(bindings):
+        if wanted & bound_by([statement]):
+            needed.insert(0, deepcopy(statement))
+            wanted.update(used_by([statement]))
+    if not needed:
+        return iterable
+    span = iterable.span
+    clause = tree.Clause(span, (), None, tree.Block(span, (*needed, iterable)))
+    return tree.Call(span, tree.Closure(span, (clause,)), (), (), False)
+
+
+def _has_tests(statement: tree.Statement) -> TypeGuard[tree.For]:
+    """Whether it is a loop around tests."""
+    return isinstance(statement, tree.For) and any(
+        isinstance(inner, tree.TestBlock) or _has_tests(inner)
+        for inner in statement.body.statements
+    )
+
+
+def _run(test: tree.TestBlock, groups: Sequence[_Group], number: int) -> tree.Call:
+    """The call that runs a test."""
+    statements = test.body.statements
+    for level in reversed(range(len(groups))):
+        group = groups[level]
+        if group.teardown is not None:
+            known = bound_by(s for around in groups[: level + 1] for s in around.before)
+            teardown = Teardown(group.teardown.body.statements, level, test.body.statements, known)
+            statements = teardown.follows(test.span, statements)
+        statements = (*deepcopy(group.before), *statements)
+    place = tree.Int(test.span, number)
+    arguments = (_name(test, groups), attempted(test.span, statements), place)
+    return tree.Call(test.span, tree.Name(test.span, _RUN), arguments, (), False)
+
+
+def _name(test: tree.TestBlock, groups: Sequence[_Group]) -> tree.Expr:
+    """`group > label`."""
+    label = test.label
+    if isinstance(label, tree.Unit):
+        label = tree.String(label.span, "unnamed")
+    parts: list[str | tree.Expr] = []
+    for part in (*(group.label for group in groups if group.label is not None), label):
+        if parts:
+            parts.append(" > ")
+        if isinstance(part, tree.Interpolation):
+            parts += deepcopy(part.parts)
+        else:
+            parts.append(part.value if isinstance(part, tree.String) else deepcopy(part))
+    if all(isinstance(part, str) for part in parts):
+        return tree.String(label.span, "".join(str(part) for part in parts))
+    return tree.Interpolation(label.span, tuple(parts))
+
+
+def _binds_assert(node: tree.Node) -> bool:
+    """Whether `assert` means something of the program's own anywhere in a tree."""
+    if getattr(node, "name", None) == _ASSERT and not isinstance(node, tree.Name | tree.Field):
+        return True
+    if isinstance(node, tree.Import):
+        return any(name == _ASSERT for name, _ in node.names or ())
+    return any(map(_binds_assert, children(node)))
+
+
+def _with_sources(source: Source, node: _N) -> _N:
+    """The tree with the text of its argument added to each `assert`, for the message."""
+    node = rebuilt(node, lambda child: _with_sources(source, child))
+    if isinstance(node, tree.Call) and isinstance(node.callee, tree.Name) and len(node.args) == 1:
+        callee = node.callee
+        if callee.name == _ASSERT and not node.keywords and not node.trailing:
+            inside = source.text[callee.span.end : node.span.end].strip()[1:-1]
+            shown = tree.String(node.span, " ".join(inside.split()))
+            name = tree.Name(callee.span, _ASSERT_SHOWN)
+            return replace(node, callee=name, args=(*node.args, shown))
+    return node
+
+
+def _function(
+    span: tree.Span, name_span: tree.Span, statements: tuple[tree.Statement, ...]
+) -> tree.FunctionDef:
+    clause = tree.Clause(span, (), None, tree.Block(span, statements))
+    return tree.FunctionDef(
+        span,
+        _MAIN,
+        name_span,
+        False,
+        (),
+        None,
+        (),
+        clause,
+        expression_body=False,
+        cluster=None,
+        doc=None,
+    )
+
+
+def _own_main(source: Source, items: Iterable[tree.Statement]) -> Iterator[Diagnostic]:
+    for item in items:
+        if isinstance(item, tree.FunctionDef) and item.name == _MAIN:
+            yield Diagnostic(
+                "E0023",
+                "a file with tests has a `main` already",
+                source,
+                item.name_span,
+                label="defined here",
+                helps=["give it another name, and call it from a test"],
+            )
+
+
+def _misplaced(source: Source, nodes: Iterable[tree.Node]) -> Iterator[Diagnostic]:
+    """An error for every block of a test file inside a function or a test."""
+    waiting = list(nodes)
+    seen: set[tree.Span] = set()
+    while waiting:
+        node = waiting.pop()
+        if isinstance(node, tree.TestBlock | tree.SetupBlock) and node.span not in seen:
+            seen.add(node.span)
+            yield Diagnostic(
+                "P0001",
+                f"`{node.word}` stands inside a function or a test",
+                source,
+                tree.Span(node.span.start, node.span.start + len(node.word)),
+                label="not at file level or in a `describe`",
+            )
+        waiting += children(node)
+
+
+def _without_blocks(node: Any) -> Any:
+    """The tree with errors in place of blocks of test files, which later passes do not know."""
+    if isinstance(node, tree.TestBlock | tree.SetupBlock):
+        return tree.ErrorExpr(node.span)
+    return rebuilt(node, _without_blocks)

@@ -1,0 +1,211 @@
+"""For CPython 3.11, a comprehension that is evaluated again and again is a loop of statements:
+
+    fresh = [n for n in links[node] if n not in seen]       fresh = []
+                                                            for n in links[node]:
+                                                                if n not in seen:
+                                                                    fresh.append(n)
+
+There a comprehension is a function that is made and called, which takes as long as twenty rounds lose by `append`, and
+most lists inside a loop are shorter. Later versions do the same by themselves (PEP 709). What is only counted, summed up
+or added to another list needs no list of its own then.
+"""
+
+from __future__ import annotations
+
+import ast
+import sys
+from collections import Counter
+
+from meshc.lower.core import Lowerer, ModuleContext, Statements
+from meshc.lower.inlining.pipeline_fusion import as_loops
+from meshc.lower.pyast.builder import CHANGING, METHOD
+from meshc.lower.pyast.queries import contains_walrus, is_unnoticed
+from meshc.lower.pyast.rewriting import (
+    assigned,
+    contains,
+    mentions,
+    replace,
+    rewritten,
+    stored_names,
+)
+from meshc.lower.pyast.walking import parts_of, walk
+from meshc.optimize.hot_code import repeated_functions, rounds
+from meshc.optimize.loop_fusion import outlives_failures
+
+ARE_CALLED = sys.version_info < (3, 12)
+"""Whether comprehensions are functions."""
+
+# Loops one inside another.
+_DEEPEST = 6
+
+_COMPREHENSIONS = (ast.ListComp, ast.DictComp)
+_HEADS: dict[type[ast.stmt], str] = {
+    **dict.fromkeys((ast.Assign, ast.AugAssign, ast.Expr, ast.Return), "value"),
+    ast.For: "iter",
+    ast.If: "test",
+}
+
+
+def unfold_comprehensions(module: ModuleContext, body: Statements) -> None:
+    """Give the functions among the statements of a module such bodies. It comes late: others look for comprehensions."""
+    if not ARE_CALLED or not module.inlining or module.entries:
+        return
+    functions = {node.name: node for node in body if isinstance(node, ast.FunctionDef)}
+    repeated = repeated_functions(body)
+    for name, function in functions.items():
+        nodes = walk(function)
+        if any(isinstance(n, _COMPREHENSIONS) for n in nodes) and not any(
+            map(outlives_failures, nodes)
+        ):
+            writer = _Writer(module.reopened(function), nodes)
+            function.body = writer.block(function.body, 0, is_repeated=name in repeated)
+
+
+class _Writer:
+    """Rewrites one function, of which `nodes` are all."""
+
+    def __init__(self, f: Lowerer, nodes: list[ast.AST]) -> None:
+        self._f = f
+        self._py = f.py
+        self._mentions = Counter(node.id for node in nodes if isinstance(node, ast.Name))
+
+    def block(self, body: Statements, depth: int, *, is_repeated: bool) -> Statements:
+        out: Statements = []
+        for node in body:
+            before = self._py.beside(node)
+            if isinstance(node, ast.If | ast.For | ast.While):
+                is_loop = not isinstance(node, ast.If)
+                blocks = {
+                    name: self.block(
+                        getattr(node, name), depth + is_loop, is_repeated=is_repeated or is_loop
+                    )
+                    for name in ("body", "orelse")
+                }
+                node = replace(node, **blocks)
+            self._statement(node, out, depth, is_repeated=is_repeated)
+            self._py.back(before)
+        return out
+
+    def _statement(self, node: ast.stmt, out: Statements, depth: int, *, is_repeated: bool) -> None:
+        py, head = self._py, _HEADS.get(type(node))
+        while head is not None and (value := getattr(node, head)) is not None:
+            path = _path_to_first(value, [])
+            if not path or not self._pays(path[-1], depth, is_repeated=is_repeated):
+                break
+            made: ast.ListComp | ast.DictComp = path[-1]  # type: ignore[assignment]
+            whole = _taker(path) or made
+            name, start, step = self._builder(made, whole, node if whole is value else None)
+            out += [] if start is None else [py.assign(name, start)]
+            out += self.block([as_loops(py, made.generators, step)], depth, is_repeated=True)
+            if start is None or (whole is value and (assigned(node) or [""])[0] == name):
+                return
+            node = replace(node, **{head: _with_part(value, whole, py.name(name))})
+        out.append(node)
+
+    def _pays(self, made: ast.expr, depth: int, *, is_repeated: bool) -> bool:
+        """Whether a comprehension can become statements, and should."""
+        assert isinstance(made, _COMPREHENSIONS)
+        if depth + len(made.generators) > _DEEPEST:
+            return False
+        if not is_repeated and not contains(rounds(made), _COMPREHENSIONS):
+            return False
+        # Its variables become those of the function.
+        own = Counter(node.id for node in walk(made) if isinstance(node, ast.Name))
+        names = {name for loop in made.generators for name in stored_names(loop.target)}
+        return all(own[name] == self._mentions[name] for name in names)
+
+    def _builder(
+        self, made: ast.ListComp | ast.DictComp, whole: ast.expr, statement: ast.stmt | None
+    ) -> tuple[str, ast.expr | None, Statements]:
+        """The variable for the value of `whole`, which is that of the `statement`, if there is one; what it begins with,
+        unless it has been there; and what each round does."""
+        py = self._py
+        pair = None if statement is None else assigned(statement)
+
+        def variable(hint: str) -> str:
+            return self._f.temporary(hint) if pair is None or mentions(made, pair[0]) else pair[0]
+
+        if isinstance(made, ast.DictComp):
+            name, key = variable("table"), made.key
+            steps: Statements = []
+            # A statement computes the value before the key.
+            if contains_walrus(key) or not (is_unnoticed(key) or is_unnoticed(made.value)):
+                key = self._f.saved(key, steps, "key")
+            return name, py.dict_(), [*steps, py.assign_item(py.name(name), key, made.value)]
+        match whole:
+            case ast.Call(ast.Name("len")):
+                name = variable("count")
+                return name, py.constant(0), [py.augment(name, "+", py.constant(1))]
+            case ast.Call(ast.Name("sum")):
+                name = variable("total")
+                return name, py.constant(0), [py.augment(name, "+", made.elt)]
+            case ast.Call(ast.Attribute(_, "fromkeys")):
+                name = variable("table")
+                return (
+                    name,
+                    py.dict_(),
+                    [py.assign_item(py.name(name), made.elt, py.constant(None))],
+                )
+            case ast.Call(ast.Attribute(ast.Name(name) as items, "extend")):
+                return name, None, [py.change(items, "append", [made.elt])]
+        name = variable("items")
+        return name, py.list_([]), [py.change(py.name(name), "append", [made.elt])]
+
+
+def _path_to_first(value: ast.AST, earlier: list[ast.AST]) -> list[ast.expr]:
+    """The expressions down to a comprehension that is sure to be evaluated, and may as well be that before all else.
+    `earlier` is what has been evaluated, and gets more."""
+    if isinstance(value, _COMPREHENSIONS):
+        # To get the items may change in place what has been looked into.
+        may_look = not contains([value.generators[0].iter], (ast.Call,))
+        is_free = all(
+            isinstance(node, ast.Name | ast.Constant)
+            or (may_look and isinstance(node, ast.Attribute))
+            for node in earlier
+        )
+        earlier.append(value)
+        return [value] if is_free else []
+    parts = parts_of(value)
+    match value:
+        case ast.IfExp(first) | ast.BoolOp(_, [first, *_]) | ast.NamedExpr(_, first):
+            parts = [first]
+        case ast.Compare(left, _, [right, *_]):
+            parts = [left, right]
+        case ast.Lambda() | ast.Dict():
+            parts = []
+    for part in parts:
+        if isinstance(part, ast.expr) and (path := _path_to_first(part, earlier)):
+            return [value, *path]  # type: ignore[list-item]
+    if not isinstance(value, METHOD):
+        earlier.append(value)
+    return []
+
+
+def _taker(path: list[ast.expr]) -> ast.expr | None:
+    """The call at the end of a path that only counts the items of a list, sums them up or puts them elsewhere."""
+    match path:
+        case [*_, ast.Call(ast.Name("len"), [_]) as call, ast.ListComp(item)]:
+            return call if is_unnoticed(item) else None
+        case [
+            *_,
+            ast.Call(ast.Name("sum") | ast.Attribute(ast.Name("dict"), "fromkeys"), [_]) as call,
+            ast.ListComp(),
+        ]:
+            return call
+        case [
+            ast.Call(ast.Attribute(ast.Name(name), "extend") as method) as call,
+            ast.ListComp() as made,
+        ]:
+            return call if isinstance(method, CHANGING) and not mentions(made, name) else None
+    return None
+
+
+def _with_part(value: ast.expr, old: ast.expr, new: ast.expr) -> ast.expr:
+    """An expression with another in the first place of a part. A lambda stays the same node."""
+    left = [new]
+    return rewritten(
+        value,
+        lambda node: (
+            left.pop() if node is old and left else node if isinstance(node, ast.Lambda) else None
+        ),
+    )

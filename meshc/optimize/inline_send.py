@@ -1,0 +1,57 @@
+"""A loop that sends and never waits finds earlier messages in the mailbox of its receiver, and adds to them without a call:
+
+    target.send(n)              if target.mailbox and DIRECT:
+                                    target.mailbox.append(n)
+                                else:
+                                    target.send(n)
+
+A process that has messages in its mailbox does not wait for one, and no other runs between the test and the `append`.
+The pids of other nodes have an empty one. `DIRECT` is empty while somebody wants to hear of each message.
+"""
+
+from __future__ import annotations
+
+import ast
+
+from meshc.lower.core import Lowerer, ModuleContext, Statements
+from meshc.lower.pyast.builder import SENDING
+from meshc.lower.pyast.queries import contains_yield
+from meshc.lower.pyast.rewriting import contains, replace
+
+
+def append_to_mailboxes(module: ModuleContext, body: Statements) -> None:
+    """Give the functions among the statements of a module such bodies."""
+    if module.effects.uses_processes:
+        for function in body:
+            if isinstance(function, ast.FunctionDef) and contains([function], (SENDING,)):
+                function.body = _block(module.reopened(function), function.body, is_flood=False)
+
+
+def _block(f: Lowerer, body: Statements, *, is_flood: bool) -> Statements:
+    out: Statements = []
+    for node in body:
+        match node:
+            case ast.If() | ast.For() | ast.While():
+                inside = is_flood if isinstance(node, ast.If) else not contains_yield(node)
+                blocks = {
+                    name: _block(f, getattr(node, name), is_flood=inside)
+                    for name in ("body", "orelse")
+                }
+                out.append(replace(node, **blocks))
+            case ast.Expr(ast.Call(ast.Attribute(ast.Name() as pid) as method, [message])) if (
+                is_flood and isinstance(method, SENDING)
+            ):
+                before = f.py.beside(node)
+                _send(f, pid, f.saved(message, out, "message"), out)
+                f.py.back(before)
+            case _:
+                out.append(node)
+    return out
+
+
+def _send(f: Lowerer, pid: ast.expr, message: ast.expr, out: Statements) -> None:
+    py = f.py
+    mailbox = py.attribute(pid, "mailbox")
+    is_behind = py.all_of([mailbox, py.name(f.runtime("meshrt.process.core.process", "DIRECT"))])
+    sent = py.expression(py.method(pid, "send", [message]))
+    out.append(py.if_(is_behind, [py.change(mailbox, "append", [message])], [sent]))

@@ -1,0 +1,109 @@
+"""A loop that is the only one to go through the lines, words or other pieces of a text gets them bit by bit, so that those of
+a large file are never all there:
+
+    for line in text.split('\\n'):               for line in each_piece(text, '\\n'):
+
+The text is cut at once if it is short (`meshrt.std.string_lazy_split`). A separator without a newline is one inside a line, where the
+call would take too long.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections import Counter
+
+from meshc.lower.core import ModuleContext, Statements
+from meshc.lower.pyast.builder import METHOD
+from meshc.lower.pyast.rewriting import assigned, is_name, replace
+from meshc.lower.pyast.walking import walk
+
+_LAZY = {"split_at_blanks": "each_word", "split_at_lines": "each_line"}
+
+
+def cut_in_passing(module: ModuleContext, body: Statements) -> None:
+    """Change the loops of a module so. This comes late: the other passes know the calls that make lists."""
+    for function in body:
+        if not isinstance(function, ast.FunctionDef):
+            continue
+        nodes = walk(function)
+        if not any(map(_cuts, nodes)):
+            continue
+        mentions = Counter(node.id for node in nodes if isinstance(node, ast.Name))
+        once = {name for name, count in mentions.items() if count == 2} - module.names.used
+        for node in nodes:
+            if isinstance(node, ast.For | ast.comprehension):
+                node.iter = _lazy(module, node.iter) or node.iter
+            elif isinstance(node, ast.Call) and is_name(node.func, "frequencies_of"):
+                node.args = [_lazy(module, node.args[0]) or node.args[0]]
+            if isinstance(node, ast.FunctionDef | ast.If | ast.For | ast.While):
+                for block in (node.body, getattr(node, "orelse", [])):
+                    _in_variables(module, block, once)
+
+
+def _in_variables(module: ModuleContext, block: Statements, once: set[str]) -> None:
+    """The same for pieces that have a name, by which only a loop of the same block asks for them."""
+    gone_through = {name for statement in block if (name := _source(statement)) in once}
+    for at, statement in enumerate(block):
+        pair = assigned(statement)
+        if pair is not None and pair[0] in gone_through:
+            block[at] = replace(statement, value=_lazy(module, pair[1]) or pair[1])
+
+
+def _source(statement: ast.stmt) -> str | None:
+    """The variable that a statement goes through, once."""
+    value = statement.iter if isinstance(statement, ast.For) else getattr(statement, "value", None)
+    is_loop = isinstance(statement, ast.For)
+    while True:
+        match value:
+            case ast.Name(name):
+                return name if is_loop else None
+            case ast.ListComp(generators=[first, *_]) | ast.DictComp(generators=[first, *_]):
+                value, is_loop = first.iter, True
+            case ast.Call(ast.Name("enumerate"), [value]):
+                pass
+            case ast.Call(ast.Name(name), [value]):
+                is_loop = name == "frequencies_of"
+            case ast.Call(ast.Attribute(), [value]):
+                is_loop = False
+            case _:
+                return None
+
+
+def _cuts(node: ast.AST) -> bool:
+    """Whether it is a call that makes a list of the pieces of a text which may be long."""
+    match node:
+        case ast.Call(ast.Attribute(text, "split") as method, [ast.Constant(str(separator))]):
+            return (
+                isinstance(method, METHOD)
+                and "\n" in separator
+                and not isinstance(text, ast.Constant)
+            )
+        case ast.Call(ast.Name(name), [text]):
+            return name in _LAZY and not isinstance(text, ast.Constant)
+    return False
+
+
+def _lazy(module: ModuleContext, items: ast.expr) -> ast.expr | None:
+    """What gives the items of a list one by one, if it is one of such pieces."""
+    py = module.python
+
+    def call(name: str, args: list[ast.expr]) -> ast.expr:
+        before = py.beside(items)
+        made = py.call(module.runtime("meshrt.std.string_lazy_split", name), args)
+        py.back(before)
+        return made
+
+    match items:
+        case ast.Call(ast.Name("enumerate"), [inner]) if lazy := _lazy(module, inner):
+            return replace(items, args=[lazy])
+        case ast.Call(ast.Name("without_head"), [inner]) if lazy := _lazy(module, inner):
+            return call("each_but_first", [lazy])
+        case ast.Subscript(inner, ast.Slice(ast.Constant(int()) as count, None, None)) if (
+            lazy := _lazy(module, inner)
+        ):
+            return call("each_behind", [lazy, count])
+        case ast.Call(ast.Attribute(text), [separator]) if _cuts(items):
+            return call("each_piece", [text, separator])
+        case ast.Call(ast.Name(name), [text]) if _cuts(items):
+            return call(_LAZY[name], [text])
+    return None

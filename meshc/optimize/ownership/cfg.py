@@ -1,0 +1,79 @@
+"""Putting steps together, each behind those that lead to it."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Callable
+from itertools import count
+
+from meshc.optimize.ownership.ops import Flow, Fork, Look, Path, Return, Step, Take
+
+# The time for a function grows with the square of its steps.
+_MOST_STEPS = 2000
+
+
+class NotUnderstood(Exception):
+    """The function is left as it is."""
+
+
+class Graph:
+    """The part of the builder of a `flow` that knows nothing of Python. `_ends` are the steps that the next one follows;
+    it gets `_beside`."""
+
+    def __init__(self, flow: Flow) -> None:
+        self.flow = flow
+        self._numbers = count()
+        self._ends: list[Step] = []
+        self._loops: list[tuple[Step, list[Step]]] = []
+        self._beside: frozenset[str] = frozenset()
+
+    def _add(self, step: Step) -> Step:
+        if len(self.flow.steps) > _MOST_STEPS:
+            raise NotUnderstood
+        step.beside = self._beside
+        self._go_to(step)
+        self._ends = [step]
+        self.flow.steps.append(step)
+        return step
+
+    def _go_to(self, step: Step) -> None:
+        for end in self._ends:
+            end.after.append(step)
+        self._ends = []
+
+    def _temporary(self) -> str:
+        return str(next(self._numbers))
+
+    def _fork(self, variable: str) -> tuple[list[Step], list[Step]]:
+        """Where it goes on after a success, and after a failure."""
+        fork = self._add(Fork(None, variable))
+        success = self._add(Step(None))
+        self._ends = [fork]
+        return [success], [self._add(Step(None))]
+
+    def _leave(self, value: str | None, *, succeeds: bool) -> None:
+        # Nothing is read any more.
+        self._add(Return(None, value, succeeds)).beside = frozenset()
+        self._ends = []
+
+    def _repeat(self, head: Step, exits: list[Step], body: Callable[[], object]) -> None:
+        self._loops.append((head, exits))
+        body()
+        self._go_to(head)
+        self._ends = self._loops.pop()[1]
+
+    def _look(self, path: Path | None, site: ast.AST | None = None) -> None:
+        if path is not None:
+            self._add(Look(None, path, site))
+
+    def _take(self, target: str | None, path: Path | None) -> str | None:
+        if path is not None:
+            self._add(Take(target, path))
+        elif target is not None:
+            self._add(Step(target))
+        return target
+
+    def _result(self, step: Step) -> Path:
+        step.target = self._temporary()
+        self._add(step)
+        return (step.target,)

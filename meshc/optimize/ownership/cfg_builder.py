@@ -1,0 +1,442 @@
+"""An emitted function as a graph of steps, in the order in which Python evaluates it."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Callable, Sequence
+from itertools import permutations
+
+from meshc.lower.constructors import Constructor
+from meshc.lower.core import Statements
+from meshc.lower.pyast.builder import COMPONENT, ENTRY, KEYED, METHOD, Field
+from meshc.lower.pyast.option_result import succeeds, tested
+from meshc.lower.pyast.queries import is_few, loaded_names
+from meshc.lower.pyast.rewriting import stored_names
+from meshc.lower.pyast.walking import parts_of
+from meshc.optimize.ownership.borrows import lend_values
+from meshc.optimize.ownership.cfg import Graph, NotUnderstood
+from meshc.optimize.ownership.known_calls import (
+    FACTS,
+    MAKING_METHODS,
+    MERGES,
+    READING_METHODS,
+    SEQUENCE_CHANGES,
+    TABLE_CHANGES,
+    Vocabulary,
+    certain_fields,
+    is_of_runtime,
+    is_worth_adding,
+    key_of,
+    missing,
+    read_at_once,
+    variables,
+)
+from meshc.optimize.ownership.ops import (
+    VALUES,
+    Call,
+    Change,
+    Flow,
+    Get,
+    Key,
+    Look,
+    Make,
+    Missing,
+    Path,
+    Step,
+    overlap,
+)
+
+
+def flow_of(function: ast.FunctionDef, known: Vocabulary) -> Flow | None:
+    """None for a function that may go on after a failure, or is too long."""
+    if function.decorator_list:
+        return None
+    try:
+        flow = _Builder(function, known).flow
+    except NotUnderstood:
+        return None
+    lend_values(flow)
+    return flow
+
+
+class _Builder(Graph):
+    """`_walked` are the variables in the heads of the loops around a statement."""
+
+    def __init__(self, function: ast.FunctionDef, known: Vocabulary) -> None:
+        parameters = [arg.arg for arg in function.args.args]
+        stored, plain = variables(function)
+        self._known = known
+        self._locals = {*parameters, *stored}
+        self._followed = self._locals - plain
+        self._buffers: set[str] = set()
+        self._walked: frozenset[str] = frozenset()
+        super().__init__(Flow(parameters, frozenset(self._followed - stored), [], set()))
+        self._add(Step(None))
+        self._block(function.body)
+        self._leave(None, succeeds=False)
+
+    # ------------------------------------------------------------ statements
+
+    def _block(self, body: Statements) -> None:
+        outer = self._walked
+        for statement in body:
+            self._beside = outer | read_at_once(statement)
+            self._walked = self._beside if isinstance(statement, ast.For) else outer
+            self._statement(statement)
+        self._beside = self._walked = outer
+
+    def _branch(self, test: ast.expr, *ways: Callable[[], object]) -> None:
+        asked = tested(test)
+        path = self._path(test if asked is None else asked[0])
+        if asked is not None and path is not None and len(path) == 1:
+            starts = self._fork(path[0])[:: 1 if asked[1] else -1]
+        else:
+            self._look(path)
+            starts = (self._ends, self._ends)
+        ends: list[Step] = []
+        for start, way, holds in zip(starts, ways, (True, False), strict=True):
+            self._ends = start
+            if (variable := missing(test, holds)) is not None:
+                self._add(Missing(None, variable))
+            way()
+            ends += self._ends
+        self._ends = list(dict.fromkeys(ends))
+
+    def _statement(self, node: ast.stmt) -> None:
+        match node:
+            case ast.Assign([ast.Name(name)], value):
+                self._assign(name, value)
+            case ast.Assign(
+                [ast.Tuple([ast.Name(name), *bounds])], ast.Tuple([ast.Attribute(of) as buffer, *_])
+            ) if is_of_runtime(buffer, "items"):
+                # A cursor: the variable for the buffer stands for the list.
+                self._buffers.add(name)
+                self._assign(name, of)
+                for bound in bounds:
+                    self._store(bound, None)
+            case ast.Assign([target], value):
+                self._store(target, self._stored(value))
+            case ast.If(test, then, orelse):
+                self._branch(test, lambda: self._block(then), lambda: self._block(orelse))
+            case ast.Return(value):
+                self._return(value or ast.Constant(None))
+            case ast.While(ast.Constant(True), body, []):
+                self._repeat(self._add(Step(None)), [], lambda: self._block(body))
+            case ast.For(target, items, body, []):
+                self._go_through(node, target, items, lambda: self._block(body))
+            case ast.Continue():
+                self._go_to(self._loops[-1][0])
+            case ast.Break():
+                self._loops[-1][1].extend(self._ends)
+                self._ends = []
+            case ast.AugAssign(target, _, value):
+                self._give(value)
+                self._store(target, None)
+            case ast.Raise():
+                self._give_parts(node)
+                self._ends = []
+            case ast.Expr() | ast.Delete() | ast.Pass() | ast.Import():
+                self._give_parts(node)
+            # An actor's `terminate` clause reads the variables whenever it ends.
+            case ast.FunctionDef(name) if name != "terminate":
+                self._capture(node)
+            case _:
+                raise NotUnderstood
+
+    def _assign(self, name: str, value: ast.expr) -> None:
+        if name in self._followed:
+            self._into(name, value)
+        else:
+            self._give(value)
+            self._add(Step(name))
+
+    def _store(self, target: ast.expr, value: str | None) -> None:
+        """Assign the value of a temporary."""
+        match target:
+            case ast.Name(name):
+                self._take(name, (value,) if value and name in self._followed else None)
+            case ast.Tuple(parts):
+                for at, part in enumerate(parts):
+                    self._store(part, value and self._take(self._temporary(), (value, str(at))))
+            case ast.Subscript(ast.Name(name), key) if name in self._followed:
+                self._give(key)
+                self._add(Change(name, (name,), key_of(key), {VALUES: value}, target))
+            case _:
+                self._give_parts(target)
+
+    def _return(self, value: ast.expr) -> None:
+        if isinstance(value, ast.IfExp):
+            then, orelse = value.body, value.orelse
+            self._branch(value.test, lambda: self._return(then), lambda: self._return(orelse))
+            return
+        result = self._value(value)
+        last = self.flow.steps[-1]
+        if result is not None and isinstance(last, Call) and last.target == result:
+            for ends, well in zip(self._fork(result), (True, False), strict=True):
+                self._ends = ends
+                self._leave(result, succeeds=well)
+        else:
+            self._leave(result, succeeds=bool(succeeds(value)))
+
+    def _go_through(
+        self, loop: ast.AST, target: ast.expr, items: ast.expr, body: Callable[[], object]
+    ) -> None:
+        match items:
+            case ast.Call(ast.Name("enumerate"), [numbered]):
+                items = numbered
+        path = self._path(items)
+        if path is not None and (not self._known.loops_only_read or path[0] in stored_names(loop)):
+            self._take(None, path)
+            path = None
+        head = self._add(Step(None) if path is None else Look(None, path))
+        self._store(target, None)
+        self._repeat(head, [head], body)
+
+    def _comprehension(self, node: ast.ListComp, loops: Sequence[ast.comprehension]) -> None:
+        def body() -> None:
+            for condition in loops[0].ifs:
+                self._give(condition)
+                for end in self._ends:
+                    end.after.append(self._loops[-1][0])
+            self._comprehension(node, loops[1:])
+
+        if loops:
+            self._go_through(node, loops[0].target, loops[0].iter, body)
+        else:
+            self._give(node.elt)
+
+    def _capture(self, function: ast.AST) -> None:
+        for name in sorted(loaded_names(function)):
+            self._give(ast.Name(name, ast.Load()))
+
+    # ------------------------------------------------------------ what is done with a value
+
+    def _give(self, node: ast.expr) -> None:
+        """Evaluate it for somebody who may keep it."""
+        if not isinstance(node, ast.Constant):
+            self._value(node)
+
+    def _give_parts(self, node: ast.AST) -> None:
+        for part in parts_of(node):
+            if isinstance(part, ast.expr):
+                self._give(part)
+            else:
+                self._give_parts(part)
+
+    def _value(self, node: ast.expr) -> str | None:
+        """A temporary that has the value."""
+        path = self._path(node)
+        if path is None:
+            return None
+        return path[0] if _is_temporary(path) else self._take(self._temporary(), path)
+
+    def _values(self, nodes: Sequence[ast.expr]) -> list[str | None]:
+        """The parts of a new value. Variables may as well be read last: then others may look at them first."""
+        values: list[str | None] = [None] * len(nodes)
+        for at in sorted(range(len(nodes)), key=lambda at: isinstance(nodes[at], ast.Name)):
+            values[at] = self._value(nodes[at])
+        return values
+
+    def _stored(self, node: ast.expr) -> str | None:
+        """As `_value`, of what is put into a map. Numbers there would make the maps of a tree shared at paths
+        without end."""
+        value = self._value(node)
+        return self._result(Make(None, {}))[0] if self._known.is_scalar(node) else value
+
+    def _into(self, target: str, node: ast.expr) -> None:
+        path = self._path(node)
+        last = self.flow.steps[-1]
+        if path and _is_temporary(path) and last.target == path[0] and self._ends == [last]:
+            # So a call stands right before the question whether it has succeeded.
+            last.target = target
+        else:
+            self._take(target, path)
+
+    # ------------------------------------------------------------ expressions
+
+    def _path(self, node: ast.expr) -> Path | None:
+        """Evaluate an expression, but for reading the place where its value is then."""
+        match node:
+            case ast.Name(name):
+                return self._name(name)
+            case ast.Constant():
+                return self._result(Make(None, {}))
+            case ast.Call():
+                return self._call(node)
+            case ast.YieldFrom(ast.Call() as call):
+                return self._call(call)
+            case ast.Attribute() | ast.Subscript():
+                return self._part(node)
+            case ast.NamedExpr(ast.Name(name), value):
+                self._assign(name, value)
+                return self._name(name)
+            case ast.Tuple(items):
+                parts = {str(at): value for at, value in enumerate(self._values(items))}
+                return self._result(Make(None, parts))
+            case ast.Dict(keys, values):
+                for pair in zip(keys, values, strict=True):
+                    for part in filter(None, pair):
+                        self._give(part)
+                return self._result(Make(None, {VALUES: None} if values else {}))
+            case ast.IfExp(test, then, orelse):
+                own = self._temporary()
+                self._branch(test, lambda: self._into(own, then), lambda: self._into(own, orelse))
+                self._add(Step(None))
+                return (own,)
+            case ast.BoolOp(op, [first, *others]):
+                rest = ast.BoolOp(op, others) if len(others) > 1 else others[0]
+                ways = (lambda: self._look(self._path(rest)), lambda: None)
+                # Unpacked in the call, a long chain would use up the C stack of Python 3.12.
+                holds, fails = ways if isinstance(op, ast.And) else ways[::-1]
+                self._branch(first, holds, fails)
+            case ast.UnaryOp(ast.Not(), operand):
+                self._look(self._path(operand))
+            case ast.Compare(left, [ast.Is() | ast.IsNot()], [right]):
+                self._look(self._path(left))
+                self._look(self._path(right))
+            case ast.Compare(key, [ast.In() | ast.NotIn()], [table]):
+                self._give(key)
+                self._look(self._path(table), node)
+            case ast.Lambda():
+                self._capture(node)
+            case ast.ListComp():
+                self._comprehension(node, node.generators)
+            case ast.GeneratorExp() | ast.DictComp() | ast.SetComp() | ast.Starred():
+                raise NotUnderstood
+            case _:
+                self._give_parts(node)
+        return None
+
+    def _name(self, name: str) -> Path | None:
+        if name in self._known.functions:
+            self.flow.escaping.add(name)
+        if name in self._locals:
+            return (name,) if name in self._followed else None
+        return self._result(Make(None, {})) if name in self._known.unchanging else None
+
+    def _part(self, node: ast.Attribute | ast.Subscript) -> Path | None:
+        if isinstance(node, ENTRY):
+            return self._get(node, node.value, node.slice, ast.Constant(None))
+        whole, index = node.value, node.slice if isinstance(node, ast.Subscript) else None
+        is_item = index is not None and is_of_runtime(whole, "items")
+        path = self._path(whole.value if is_item else whole)  # type: ignore[attr-defined]
+        is_item |= isinstance(whole, ast.Name) and whole.id in self._buffers
+        if isinstance(node, COMPONENT) and isinstance(index, ast.Constant):
+            return path and (*path, str(index.value))
+        if index is not None:
+            self._give(index)
+        if isinstance(node, Field) and node.owner in self._known.labels:
+            label = self._known.labels[node.owner][node.attr]
+            if label is not None:
+                return path and (*path, label)
+            self._look(path)
+        elif is_item or is_of_runtime(node, *FACTS):
+            self._look(path)
+        else:
+            self._take(None, path)
+        return None
+
+    def _call(self, node: ast.Call) -> Path | None:
+        known, args = self._known, node.args
+        match None if node.keywords else node.func:
+            case ast.Name(name) if name in self._locals:
+                pass
+            case ast.Name(name) if name in known.functions:
+                paths = [self._path(arg) for arg in args]
+                for one, other in permutations(filter(None, paths), 2):
+                    if overlap(one, other):
+                        self._take(None, one)
+                return self._result(Call(None, name, paths))
+            case ast.Name(name) if name in known.classes:
+                return self._construct(node, known.classes[name])
+            case ast.Name(name) if name in known.readers:
+                self._look(self._with_arguments(args[0], args[1:]))
+                return None
+            case ast.Name(name) if name in known.makers:
+                self._give_parts(node)
+                return self._result(Make(None, {VALUES: None}))
+            case ast.Name("view"):
+                return self._with_arguments(args[0], args[1:])
+            case ast.Name("panic"):
+                self._give_parts(node)
+                return self._result(Make(None, {}))
+            case ast.Name("Map" | "Set") | ast.Attribute(ast.Name("Map" | "Set"), "closed"):
+                entries = self._value(args[0] if args else ast.Constant(None))
+                return None if entries is None else (entries,)
+            case ast.Attribute(ast.Name("List" | "Map" | "Set" as cls), name) if (
+                name in MAKING_METHODS
+            ):
+                self._give_parts(node)
+                return self._result(Make(None, {VALUES: None} if cls == "Map" else {}))
+            case ast.Attribute() as method if isinstance(method, METHOD):
+                return self._method(node, method)
+        self._give_parts(node)
+        return None
+
+    def _with_arguments(self, first: ast.expr, others: Sequence[ast.expr]) -> Path | None:
+        path = self._path(first)
+        for other in others:
+            self._give(other)
+        return path
+
+    def _method(self, node: ast.Call, method: ast.Attribute) -> Path | None:
+        name, args = method.attr.removesuffix("_owned"), node.args
+        if name == "get" and len(args) == 2:
+            return self._get(node, method.value, *args)
+        if name == "put":
+            path = self._with_arguments(method.value, args[:1])
+            value = self._stored(args[1])
+            # Other keys may differ from themselves.
+            key = self._same_key(args[0]) if isinstance(method, KEYED) else None
+            return path and self._result(Change(None, path, key, {VALUES: value}, node))
+        path = self._with_arguments(method.value, args)
+        if name == "with_values" or (
+            name in ("difference", "intersection") and isinstance(method, KEYED)
+        ):
+            self._look(path)
+            return self._result(Make(None, {VALUES: None}))
+        if name == "take" and is_few(args[0]):
+            self._look(path)
+            return self._result(Make(None, {}))
+        if path is None:
+            return None
+        is_added = name == "concat" and is_worth_adding(method.attr, args[0])
+        if name in TABLE_CHANGES or name in SEQUENCE_CHANGES or name == "open" or is_added:
+            return self._result(Change(None, path, None, {}, node))
+        if name in MERGES and isinstance(method, KEYED):
+            return self._result(Change(None, path, None, {VALUES: None}, node))
+        if name in READING_METHODS:
+            self._look(path)
+        elif name in ("pairs", "values"):
+            self._look(path)
+            self._take(None, (*path, VALUES))
+        else:
+            self._take(None, path)
+        return None
+
+    def _get(self, site: ast.AST, table: ast.expr, key: ast.expr, default: ast.expr) -> Path | None:
+        path = self._with_arguments(table, [key])
+        other = self._value(default)
+        return path and self._result(Get(None, path, self._same_key(key), other, site))
+
+    def _same_key(self, node: ast.expr) -> Key | None:
+        """A key that has been evaluated, and has to mean the same until now."""
+        key = key_of(node)
+        if key is not None:
+            self._give(node)
+        return key
+
+    def _construct(self, node: ast.Call, made: Constructor) -> Path:
+        values = zip(made.labels.values(), self._values(node.args), strict=True)
+        parts = {label: value for label, value in values if label is not None}
+        read = [
+            field.value.id
+            for field in certain_fields(node)
+            if field.owner == made.owner and isinstance(field.value, ast.Name)
+        ]
+        donors = [name for name in read if name in self._followed and made.owner.module]
+        return self._result(Make(None, parts, node, max(donors, key=read.count, default=None)))
+
+
+def _is_temporary(path: Path) -> bool:
+    return len(path) == 1 and path[0].isdecimal()

@@ -1,0 +1,255 @@
+"""The code for values that have one owner:
+
+    memo.put(n, steps)                          memo.entries[n] = steps
+    Node(insert(tree._0, x), tree._1)           tree._0 = insert(tree._0, x)
+    sizes.replaced(at, size)                    sizes.replaced_in_place(at, size)
+
+Assignments come to stand before the statement that they were a part of. What is evaluated on a condition only
+stays an expression: a method changes a table, and a struct is made anew.
+
+Plain keys are looked up in the dict of a table, which saves a call; an older version has none, so where that may
+be one it is `(memo.entries or memo).get(n, 0)`.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Mapping, Sequence
+
+from meshc.lower.checks.overflow import checks_as_statements
+from meshc.lower.constructors import Constructor, constructors
+from meshc.lower.core import Lowerer, ModuleContext, Statements
+from meshc.lower.loops.transient_maps import dict_change
+from meshc.lower.pyast.builder import KEY_IN, KEY_NOT_IN, KEYED, KEYED_ENTRY, STORE, Field
+from meshc.lower.pyast.queries import is_stable, loaded_names
+from meshc.lower.pyast.rewriting import (
+    N,
+    assigned,
+    contains,
+    is_name,
+    mentions,
+    occurrences,
+    replace,
+    stored_names,
+    with_parts,
+)
+from meshc.lower.pyast.walking import walk
+from meshc.optimize.ownership.cfg_builder import flow_of
+from meshc.optimize.ownership.known_calls import MERGES, SEQUENCE_CHANGES, TABLE_CHANGES, Vocabulary
+from meshc.optimize.ownership.sharing import Sites, owned_sites
+
+
+def change_in_place(module: ModuleContext, body: Statements) -> None:
+    """Give the functions among the statements of a module such bodies."""
+    functions = {node.name: node for node in body if isinstance(node, ast.FunctionDef)}
+    classes = constructors(module)
+    known = Vocabulary(module, classes, functions)
+    flows = {name: flow for name, node in functions.items() if (flow := flow_of(node, known))}
+    entries = functions.keys() - module.private_functions()
+    for node in body:
+        if not (isinstance(node, ast.FunctionDef) and node.name in flows):
+            entries |= loaded_names(node)
+    sites = owned_sites(flows, entries)
+    for name, function in functions.items():
+        if sites.get(name) or contains([function], (KEYED, KEYED_ENTRY, KEY_IN, KEY_NOT_IN)):
+            writer = _Writer(module.reopened(function), classes, sites.get(name, {}))
+            function.body = writer.block(function.body)
+
+
+class _Writer:
+    """Rewrites one function."""
+
+    def __init__(self, f: Lowerer, classes: Mapping[str, Constructor], sites: Sites) -> None:
+        self._f = f
+        self._classes = classes
+        self._sites = sites
+        self._copies: dict[str, Field] = {}
+        """Variables that have what is in a field, where code has come to."""
+
+    def block(self, body: Statements) -> Statements:
+        py = self._f.py
+        out: Statements = []
+        outer = self._copies
+        for node in body:
+            before = py.beside(node)
+            if isinstance(node, ast.For | ast.While):
+                self._forget(node)
+            if isinstance(node, ast.If | ast.For | ast.While):
+                head = "iter" if isinstance(node, ast.For) else "test"
+                parts = {head: self._expression(getattr(node, head))}
+                inner = self.block(node.body) or [py.pass_()]
+                out.append(replace(node, **parts, body=inner, orelse=self.block(node.orelse)))
+            elif isinstance(node, ast.Assign):
+                value = self._hoisting(node.value, out)
+                node = replace(node, targets=[*map(self._expression, node.targets)], value=value)
+                pair = assigned(node)
+                if pair is None or not is_name(value, pair[0]):
+                    out.append(node)
+            elif isinstance(node, ast.Return) and node.value is not None:
+                out.append(py.return_(self._hoisting(node.value, out)))
+            else:
+                out.append(self._expression(node))
+            py.back(before)
+            self._forget(node)
+            match node:
+                case ast.Assign([ast.Name(name)], Field(ast.Name(of)) as field) if of != name:
+                    self._copies = self._copies | {name: field}
+        self._copies = outer
+        return out
+
+    def _forget(self, statement: ast.stmt) -> None:
+        stored = stored_names(statement) if self._copies else set()
+        self._copies = {
+            name: field
+            for name, field in self._copies.items()
+            if name not in stored and not mentions(field, *stored)
+        }
+
+    def _change(self, node: ast.AST) -> str | None:
+        """The method that a node calls, if that is on a value with one owner."""
+        if node in self._sites and isinstance(node, ast.Call):
+            return getattr(node.func, "attr", "").removesuffix("_owned")
+        return None
+
+    # ------------------------------------------------------------ inside of expressions
+
+    def _expression(self, node: N) -> N:
+        if isinstance(node, ast.Name | ast.Constant):
+            return node
+        if isinstance(node, ast.Lambda | ast.FunctionDef):
+            # It stays the same node, by which it is known whether it travels.
+            inner = _Writer(self._f, self._classes, {})
+            node.body = with_parts(node, inner._expression).body
+            return node
+        made = with_parts(node, self._expression)
+        if not isinstance(made, ast.Call | ast.Compare | ast.Subscript):
+            return made
+        before = self._f.py.beside(made)
+        result = self._direct(made, self._change(node), is_owned=node in self._sites)
+        self._f.py.back(before)
+        return result  # type: ignore[return-value]
+
+    def _direct(self, node: ast.expr, change: str | None, *, is_owned: bool) -> ast.expr:
+        py = self._f.py
+        match node:
+            case ast.Compare(_, [op], [table]) if isinstance(op, KEY_IN | KEY_NOT_IN):
+                return replace(node, comparators=[self._entries(table, is_owned)])
+            case ast.Call(ast.Attribute(table, "get") as method, args) if isinstance(method, KEYED):
+                # During a call others may run, and take the dict over for another version.
+                if is_owned or (is_stable(args[1]) and not contains(args, _CALLING)):
+                    return py.method(self._entries(table, is_owned), "get", args)
+            case ast.Subscript(table, key) if isinstance(node, KEYED_ENTRY):
+                if is_owned or not contains([key], _CALLING):
+                    return py.subscript(self._entries(table, is_owned), key)
+            case ast.Call(ast.Attribute(table)) if change == "open":
+                return py.attribute(table, "entries")
+            case ast.Call(ast.Attribute()) if change in _IN_PLACE:
+                return replace(node, func=replace(node.func, attr=_IN_PLACE[change]))
+        return node
+
+    def _entries(self, table: ast.expr, is_owned: bool) -> ast.expr:
+        entries = self._f.py.attribute(table, "entries")
+        if is_owned:
+            return entries
+        return self._f.py.any_of([entries, table]) if is_stable(table) else table
+
+    # ------------------------------------------------------------ as statements
+
+    def _hoisting(self, node: ast.expr, out: Statements) -> ast.expr:
+        """What remains of an expression; `out` gets the assignments in it."""
+        before = self._f.py.beside(node)
+        change = self._change(node)
+        result: ast.expr
+        match node:
+            case ast.Tuple(items):
+                result = replace(node, elts=self._operands(items, out))
+            case ast.Call(ast.Name(name), args) if node in self._sites:
+                result = self._reused(self._sites[node], self._classes[name], args, out)
+            case ast.Call(ast.Name(), args, []):
+                result = replace(node, args=self._operands(args, out))
+            case ast.Call(ast.Attribute(table) as method, args) if (
+                change in TABLE_CHANGES and isinstance(method, KEYED)
+            ):
+                result = self._f.saved(self._hoisting(table, out), out, "table")
+                result, *values = self._operands(args, out, [result])
+                entries = self._f.py.attribute(result, "entries")
+                out += self._checked(dict_change(self._f, change, entries, values, out))
+            case _:
+                result = self._expression(node)
+        self._f.py.back(before)
+        return result
+
+    def _operands(
+        self,
+        nodes: Sequence[ast.expr],
+        out: Statements,
+        earlier: Sequence[ast.expr] = (),
+        donor: str = "",
+    ) -> list[ast.expr]:
+        """The values of operands, behind `earlier` ones. Meanwhile the fields of `donor` stay as they are."""
+        values = list(earlier)
+        for node in nodes:
+            more: Statements = []
+            value = self._hoisting(node, more)
+            for at, before in enumerate(values if more else ()):
+                if not (isinstance(before, ast.Name | ast.Constant) or _slot(before, donor)):
+                    name = self._f.temporary(getattr(before, "attr", "value"))
+                    out += self._checked(self._f.py.assign(name, before))
+                    values[at] = self._f.py.name(name)
+            out += more
+            values.append(value)
+        return values
+
+    def _reused(
+        self, donor: str, made: Constructor, args: Sequence[ast.expr], out: Statements
+    ) -> ast.expr:
+        """The object in a variable, with other values in its slots."""
+        py = self._f.py
+        own = py.name(donor)
+        values = zip(made.labels, self._operands(args, out, donor=donor), strict=True)
+        changes = [
+            (slot, value)
+            for slot, value in values
+            if _slot(self._copies.get(getattr(value, "id", ""), value), donor) != slot
+        ]
+        # What needs no computing can wait, and others may read the old value of its field.
+        changes.sort(key=lambda change: _is_there(change[1], donor))
+        while changes and not any(_reads(value, donor, changes[0][0]) for _, value in changes[1:]):
+            slot, value = changes.pop(0)
+            out += self._checked(
+                ast.Assign([py.field(own, slot, made.owner, STORE)], value, **py.place)
+            )
+        if changes:
+            slots = [py.field(own, slot, made.owner, STORE) for slot, _ in changes]
+            together = py.tuple_([value for _, value in changes])
+            out.append(ast.Assign([ast.Tuple(slots, STORE, **py.place)], together, **py.place))
+        return own
+
+    def _checked(self, statement: ast.stmt) -> Statements:
+        return checks_as_statements(self._f.py, [statement])
+
+
+_CALLING = (ast.Call, ast.Compare, ast.ListComp, ast.Subscript, ast.UnaryOp)
+
+_IN_PLACE = {
+    **{name: f"{name}_in_place" for name in (*SEQUENCE_CHANGES, "concat")},
+    **dict.fromkeys(MERGES, "merge_in_place"),
+    **dict.fromkeys(("add", "put"), "put_in_place"),
+    **dict.fromkeys(("delete", "remove"), "delete_in_place"),
+}
+
+
+def _is_there(value: ast.expr, donor: str) -> bool:
+    """Whether a value is the same at any time while the fields of a variable are changed."""
+    return isinstance(value, ast.Constant | ast.Name) and not is_name(value, donor)
+
+
+def _slot(value: ast.AST, variable: str) -> str | None:
+    """Which field of a variable a value is."""
+    return value.attr if isinstance(value, Field) and is_name(value.value, variable) else None
+
+
+def _reads(value: ast.expr, variable: str, slot: str) -> bool:
+    """Whether a value may depend on a field of a variable."""
+    others = sum(_slot(node, variable) not in (None, slot) for node in walk(value))
+    return occurrences(value, [variable]) > others

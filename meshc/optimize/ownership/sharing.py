@@ -1,0 +1,255 @@
+"""Which values have one owner where they are changed.
+
+What is known of a value is its *sharing*: the paths below it that others may have too, with all that is in them.
+A parameter has the sharing of all arguments together, a call that of all that the function returns. At first
+nothing is taken to be shared, and then more and more, until all agree.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+
+from meshc.lower.pyast.option_result import ERR
+from meshc.optimize.ownership.liveness import Liveness, is_entry_live, is_live
+from meshc.optimize.ownership.ops import (
+    VALUES,
+    Call,
+    Change,
+    Flow,
+    Fork,
+    Get,
+    GiveBack,
+    Look,
+    Make,
+    Path,
+    Return,
+    Step,
+    Take,
+    overlap,
+)
+
+Sharing = frozenset[Path]
+_OWNED: Sharing = frozenset()
+_SHARED: Sharing = frozenset({()})
+
+# What is shared further down, or in more places, makes a larger part shared.
+_DEEPEST = 5
+_WIDEST = 40
+
+State = dict[str, Sharing]
+"""By variable; those that are shared whole are left out."""
+
+Sites = dict[ast.AST, str]
+"""The nodes that change, or look into, what nobody else has; each with the variable that has it."""
+
+
+def owned_sites(flows: Mapping[str, Flow], entries: Iterable[str]) -> dict[str, Sites]:
+    """The sites of the functions of a module. Unknown code may call the `entries`."""
+    reached: dict[str, Flow] = {}
+    unknown = set(entries)
+    waiting = sorted(unknown)
+    for name in waiting:
+        if name in flows and name not in reached:
+            flow = reached[name] = flows[name]
+            unknown |= flow.escaping
+            waiting += sorted(flow.escaping)
+            waiting += [step.function for step in flow.steps if isinstance(step, Call)]
+    return _Analysis(reached, unknown).sites()
+
+
+@dataclass(slots=True)
+class _Summary:
+    """Of a function. `leaks`: what it makes shared of an argument that the caller keeps. `refused` are sites
+    that have been met with a shared value: one node may stand in several places."""
+
+    parameters: dict[str, Sharing]
+    leaks: dict[str, Sharing]
+    result: Sharing = _OWNED
+    callers: dict[str, None] = field(default_factory=dict)
+    sites: Sites = field(default_factory=dict)
+    refused: set[ast.AST] = field(default_factory=set)
+
+
+class _Analysis:
+    def __init__(self, flows: Mapping[str, Flow], entries: set[str]) -> None:
+        self._flows = flows
+        self._liveness = Liveness(flows)
+        self._summaries = {name: self._first_summary(name, name in entries) for name in flows}
+        self._pending = dict.fromkeys(reversed(list(flows)))
+        self._name = ""
+
+    def _first_summary(self, name: str, is_entry: bool) -> _Summary:
+        # Nobody can tell what becomes of an argument whose variable gets other values.
+        leaks = {
+            parameter: _SHARED if need and parameter not in self._flows[name].fixed else _OWNED
+            for parameter, need in self._liveness.needs[name].items()
+        }
+        return _Summary(dict.fromkeys(leaks, _SHARED) if is_entry else dict(leaks), leaks)
+
+    def sites(self) -> dict[str, Sites]:
+        while self._pending:
+            self._name, _ = self._pending.popitem()
+            own = self._summaries[self._name]
+            before = own.result, dict(own.leaks)
+            self._run(self._flows[self._name].steps, own)
+            if before != (own.result, own.leaks):
+                # Last, for they may call many others.
+                self._pending = own.callers | self._pending
+        return {name: summary.sites for name, summary in self._summaries.items()}
+
+    def _run(self, steps: list[Step], own: _Summary) -> None:
+        states = {steps[0]: {name: s for name, s in own.parameters.items() if () not in s}}
+        changed = {steps[0]}
+        while changed:
+            for step in steps:
+                if step not in changed:
+                    continue
+                changed.remove(step)
+                state = dict(states[step])
+                result = self._step(step, state, own)
+                if step.target is not None:
+                    _set(state, step.target, result)
+                for following in step.after:
+                    if isinstance(step, Fork) and following is step.after[1]:
+                        state = state | {step.variable: _failed(_of(state, (step.variable,)))}
+                    known = states.get(following)
+                    both = state if known is None else _either(known, state)
+                    if both != known:
+                        states[following] = both
+                        changed.add(following)
+
+    def _step(self, step: Step, state: State, own: _Summary) -> Sharing:
+        """Do a step: what its target gets."""
+        live = self._liveness.behind[step]
+        match step:
+            case Take(is_lent=True):
+                return _of(state, step.path)
+            case Take():
+                return self._taken(state, step.path, live)
+            case Look(site=ast.AST() as site):
+                self._decide(site, step.path, _of(state, step.path))
+            case Make():
+                if step.donor is not None and step.site is not None:
+                    donor = (step.donor,)
+                    is_free = not is_live(donor, live)
+                    self._decide(step.site, donor, _moved(state, donor) if is_free else _SHARED)
+                return _made(state, step.parts)
+            case Get():
+                self._decide(step.site, step.path, _of(state, step.path))
+                values = (*step.path, VALUES)
+                if not step.is_lent and is_entry_live(values, step.key, live):
+                    self._leak(state, values, _SHARED)
+                return _of(state, values) | _used(state, step.default)
+            case GiveBack() if is_entry_live(step.path, step.key, live):
+                holder = (step.holder,)
+                taken = self._taken(state, holder, [holder] if step.is_early else live)
+                self._leak(state, step.path, taken)
+            case Change():
+                before = self._taken(state, step.path, live)
+                if self._decide(step.site, step.path, before):
+                    return before | _made(state, step.parts)
+            case Call():
+                return self._call(step, state, live)
+            case Return():
+                own.result = _bounded(own.result | _used(state, step.value))
+        return _SHARED
+
+    def _decide(self, site: ast.AST, path: Path, sharing: Sharing) -> bool:
+        """Whether a site has the value at a path for itself."""
+        own = self._summaries[self._name]
+        if () not in sharing and site not in own.refused:
+            own.sites[site] = path[0]
+            return True
+        own.refused.add(site)
+        if own.sites.pop(site, None) is not None:
+            self._pending[self._name] = None
+        return False
+
+    def _taken(self, state: State, path: Path, live: Iterable[Path]) -> Sharing:
+        if not is_live(path, live):
+            return _moved(state, path)
+        self._leak(state, path, _SHARED)
+        return _SHARED
+
+    def _leak(self, state: State, path: Path, parts: Sharing) -> None:
+        """Others get parts of what is at a path, and will be read again."""
+        variable, below = path[0], {path[1:] + part for part in parts}
+        _set(state, variable, state.get(variable, _SHARED) | below)
+        if self._liveness.needs[self._name].get(variable):
+            leaks = self._summaries[self._name].leaks
+            leaks[variable] = _bounded(leaks[variable] | below)
+
+    def _call(self, call: Call, state: State, live: Iterable[Path]) -> Sharing:
+        callee = self._summaries.get(call.function)
+        if callee is None:
+            for argument in filter(None, call.arguments):
+                self._taken(state, argument, live)
+            return _SHARED
+        callee.callers[self._name] = None
+        paths = dict(zip(callee.parameters, call.arguments, strict=False))
+        for name, before in callee.parameters.items():
+            path = paths.get(name)
+            if path is None:
+                given = _SHARED
+            elif is_live(path, live):
+                given = _of(state, path)
+                self._leak(state, path, callee.leaks[name])
+            else:
+                given = _moved(state, path)
+            callee.parameters[name] = _bounded(before | given)
+            if callee.parameters[name] != before:
+                self._pending[call.function] = None
+        return callee.result
+
+
+def _of(state: State, path: Path) -> Sharing:
+    sharing = state.get(path[0], _SHARED)
+    for label in path[1:]:
+        if () in sharing:
+            return _SHARED
+        sharing = frozenset(shared[1:] for shared in sharing if shared[0] == label)
+    return sharing
+
+
+def _failed(outcome: Sharing) -> Sharing:
+    """Of an Option or Result that is a failure: there is no success in it, and nobody changes an `Err`."""
+    return frozenset(path or (ERR.name,) for path in outcome if overlap(path, (ERR.name,)))
+
+
+def _moved(state: State, path: Path) -> Sharing:
+    """The value at a path, which is somebody else's from now on."""
+    sharing = _of(state, path)
+    _set(state, path[0], state.get(path[0], _SHARED) | {path[1:]})
+    return sharing
+
+
+def _used(state: State, temporary: str | None) -> Sharing:
+    return _SHARED if temporary is None else state.pop(temporary, _SHARED)
+
+
+def _made(state: State, parts: Mapping[str, str | None]) -> Sharing:
+    return frozenset((label, *path) for label, part in parts.items() for path in _used(state, part))
+
+
+def _set(state: State, variable: str, sharing: Sharing) -> None:
+    if () in sharing:
+        state.pop(variable, None)
+    else:
+        state[variable] = _bounded(sharing)
+
+
+def _either(one: State, other: State) -> State:
+    return {
+        name: sharing if sharing == other[name] else _bounded(sharing | other[name])
+        for name, sharing in one.items()
+        if name in other
+    }
+
+
+def _bounded(sharing: Sharing) -> Sharing:
+    """The same, or more, said with few and short paths."""
+    depth = _DEEPEST if len(sharing) <= _WIDEST else 1
+    cut = {path[:depth] for path in sharing}
+    return frozenset(path for path in cut if not any(path[:at] in cut for at in range(len(path))))

@@ -1,0 +1,311 @@
+"""The shapes in the statements and expressions of a module's emitted functions."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Hashable, Iterable
+
+from meshc.lower.constructors import constructors
+from meshc.lower.core import ModuleContext, Statements
+from meshc.lower.pyast.builder import Field
+from meshc.lower.pyast.option_result import ERR, tested
+from meshc.lower.pyast.queries import loaded_names
+from meshc.lower.pyast.rewriting import stored_names
+from meshc.lower.pyast.walking import parts_of, walk
+from meshc.modules.naming import ENTRY
+from meshc.optimize.unboxing.operations import Operations
+from meshc.optimize.unboxing.shapes import (
+    AT,
+    CHANGED,
+    EACH,
+    LIST,
+    SEARCHED,
+    UNKNOWN,
+    Shape,
+    Sites,
+    lose,
+    made_of,
+    note,
+    part,
+    sequence,
+    table,
+    unite,
+)
+from meshc.optimize.unboxing.stdlib_summaries import RESULT, argument
+
+
+def infer_shapes(module: ModuleContext, body: Statements) -> Sites:
+    """The sites in the functions among the statements of a module. Its other statements are unknown code."""
+    followed = {*module.private_functions(), *(cycle.name for cycle in module.cycles)}
+    # Of one that nobody calls nothing would be known.
+    followed &= {name for node in body for name in loaded_names(node) - {getattr(node, "name", "")}}
+    # Nobody imports that module, so its top-level `let`s are its own.
+    if module.typed.name == ENTRY:
+        followed |= _lets(module)
+    inference = _Inference(module, {name: Shape() for name in followed})
+    for node in body:
+        if isinstance(node, ast.FunctionDef):
+            inference.top_level(node)
+        else:
+            lose(*map(inference.followed.get, loaded_names(node)))
+    return inference.settled()
+
+
+def _lets(module: ModuleContext) -> set[str]:
+    return {name for key, name in module.own.names.items() if key[0] == "let"}
+
+
+class _Inference(Operations):
+    """The variables of a function, and of all inside it, are told apart by their names alone."""
+
+    def __init__(self, module: ModuleContext, followed: dict[str, Shape]) -> None:
+        super().__init__(module)
+        self.followed = followed
+        self._lets = _lets(module)
+        self._classes = constructors(module)
+        self._empty = {"ABSENT", "NONE", *(n for n, c in self._classes.items() if not c.labels)}
+        self._globals = module.names.used
+        self._variables: dict[str, Shape] = {}
+        self._result: Shape | None = None
+        self._failed: frozenset[str] = frozenset()
+        """Variables that are known to be failures, so that nothing that a success has is in them."""
+
+    def top_level(self, function: ast.FunctionDef) -> None:
+        self._variables = {}
+        for node in walk(function):
+            if isinstance(node, ast.arg):
+                self._declare(node.arg)
+            elif isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store):
+                self._declare(node.id)
+            elif isinstance(node, ast.FunctionDef) and node is not function:
+                self._declare(node.name)
+        unite(self.followed.get(function.name, UNKNOWN), self._function(function))
+
+    def _declare(self, name: str) -> None:
+        if name in self._lets:
+            self._variables[name] = self.followed.get(name, UNKNOWN)
+        elif name in self._globals:
+            # It may mean something else in another part of the function.
+            self._variables[name] = lose(self.followed.get(name))
+        elif name not in self._variables:
+            self._variables[name] = Shape()
+
+    def is_variable(self, name: str) -> bool:
+        return name in self._variables
+
+    def _function(self, node: ast.FunctionDef | ast.Lambda) -> Shape:
+        parameters = node.args
+        parts: dict[Hashable, Shape | None] = {
+            argument(at): self._variables[each.arg] for at, each in enumerate(parameters.args)
+        }
+        defaults = [
+            *zip(reversed(parameters.args), reversed(parameters.defaults), strict=False),
+            *zip(parameters.kwonlyargs, parameters.kw_defaults, strict=True),
+        ]
+        for parameter, default in defaults:
+            unite(self._variables[parameter.arg], self.value(default) if default else UNKNOWN)
+        if isinstance(node, ast.Lambda):
+            parts[RESULT] = self.value(node.body)
+        else:
+            outer, self._result = self._result, Shape()
+            self._block(node.body)
+            parts[RESULT], self._result = self._result, outer
+        shape = made_of(parts)
+        decorators = getattr(node, "decorator_list", ())
+        return lose(shape, *map(self.value, decorators)) if decorators else shape
+
+    def _closure(self, node: ast.FunctionDef | ast.Lambda) -> Shape | None:
+        """What it has captured may travel with it to another process of the operating system."""
+        own = {each.arg for each in node.args.args}
+        names = loaded_names(node).intersection(self._variables) - own
+        captured = made_of({(node, name): self._variables[name] for name in sorted(names)})
+        return unite(self._function(node), captured)
+
+    # ------------------------------------------------------------ statements
+
+    def _block(self, body: Iterable[ast.stmt]) -> None:
+        for node in body:
+            self._statement(node)
+
+    def _statement(self, node: ast.stmt) -> None:
+        match node:
+            case ast.Assign([target], value):
+                self._store(target, self.value(value))
+            case ast.AugAssign(ast.Name(name), _, value):
+                own = self._name(name)
+                note(own, CHANGED)
+                unite(part(own, EACH), part(self.value(value), EACH))
+            case ast.Return(value):
+                unite(self._result, None if value is None else self.value(value))
+            case ast.Expr(value):
+                self.value(value)
+            case ast.If(test, then, orelse):
+                self.value(test)
+                for branch, holds in ((then, True), (orelse, False)):
+                    before = self._knowing(test, holds, branch)
+                    self._block(branch)
+                    self._failed = before
+            case ast.For(target, items, body, orelse):
+                self._store(target, self.items(items))
+                self._block([*body, *orelse])
+            case ast.Delete([ast.Subscript(whole, index)]):
+                note(self.value(whole), CHANGED)
+                lose(self.value(index))
+            case ast.FunctionDef(name):
+                unite(self._variables[name], self._closure(node))
+            case ast.AsyncFunctionDef():
+                outer, self._result = self._result, UNKNOWN
+                self._unknown(node)
+                self._result = outer
+            case _:
+                self._unknown(node)
+
+    def _knowing(self, test: ast.expr, holds: bool, branch: Iterable[ast.AST]) -> frozenset[str]:
+        """Begin a branch. Gives what was known to have failed before."""
+        before = self._failed
+        match tested(test):
+            case ast.Name(name), succeeds if succeeds != holds:
+                if not any(name in stored_names(node) for node in branch):
+                    self._failed = before | {name}
+        return before
+
+    def _store(self, target: ast.expr, value: Shape | None) -> None:
+        match target:
+            case ast.Name(name):
+                unite(self._name(name), value)
+            case ast.Tuple(targets):
+                for at, inner in enumerate(targets):
+                    self._store(inner, part(value, at))
+            case ast.Subscript(whole, index):
+                own = self.value(whole)
+                note(own, CHANGED)
+                lose(self.value(index))
+                unite(part(own, AT), part(value, EACH) if isinstance(index, ast.Slice) else value)
+            case _:
+                unite(self.value(target), value)
+
+    def _unknown(self, node: ast.AST) -> Shape:
+        for inner in parts_of(node):
+            if isinstance(inner, ast.expr):
+                lose(self.value(inner))
+            elif isinstance(inner, ast.stmt):
+                self._statement(inner)
+            else:
+                self._unknown(inner)
+        return UNKNOWN
+
+    # ------------------------------------------------------------ expressions
+
+    def value(self, node: ast.expr) -> Shape | None:
+        match node:
+            case ast.Constant():
+                return None
+            case ast.Name("EMPTY_LIST"):
+                empty = sequence(None, LIST)
+                empty.size = 0
+                return self.site(node, [], empty)
+            case ast.Name(name) if name in self._failed:
+                return made_of({(ERR, "_0"): part(self._name(name), (ERR, "_0"))})
+            case ast.Name(name):
+                return self._name(name)
+            case ast.Call():
+                return self._call(node)
+            case ast.Attribute():
+                return self._attribute(node)
+            case ast.Subscript():
+                return self._subscript(node)
+            case ast.Compare():
+                self._compare(node)
+                return None
+            case ast.IfExp(test, then, orelse):
+                self.value(test)
+                return unite(self.value(then), self.value(orelse))
+            case ast.BinOp(left, ast.Add(), right):
+                both = part(self.value(left), EACH), part(self.value(right), EACH)
+                return None if None in both else sequence(unite(*both))
+            case ast.BinOp(ast.List() as items, ast.Mult(), count):
+                lose(self.value(count))
+                return sequence(self.items(items))
+            case ast.NamedExpr(target, inner):
+                self._store(target, self.value(inner))
+                return self._name(target.id)
+            case ast.BoolOp(_, operands):
+                return unite(*map(self.value, operands))
+            case ast.UnaryOp(ast.Not(), operand):
+                self.value(operand)
+                return None
+            case ast.Tuple(items) if not any(isinstance(item, ast.Starred) for item in items):
+                return made_of(dict(enumerate(map(self.value, items))))
+            case ast.List(items):
+                return sequence(unite(*map(self.value, items)))
+            case ast.Dict(keys, values):
+                lose(*map(self.value, filter(None, keys)))
+                return table(unite(*map(self.value, values)))
+            case ast.ListComp(item, loops):
+                for loop in loops:
+                    self._store(loop.target, self.items(loop.iter))
+                    for condition in loop.ifs:
+                        self.value(condition)
+                return sequence(self.value(item))
+            case ast.Lambda():
+                return self._closure(node)
+            case ast.YieldFrom(call):
+                return self.value(call)
+        return self._unknown(node)
+
+    def _name(self, name: str) -> Shape | None:
+        found = self._variables.get(name) or self.followed.get(name)
+        return found or (None if name in self._empty else UNKNOWN)
+
+    def _attribute(self, node: ast.Attribute) -> Shape | None:
+        whole = self.value(node.value)
+        if isinstance(node, Field):
+            return part(whole, (node.owner, node.attr)) if node.owner else lose(whole)
+        if node.attr in ("items", "entries"):
+            return self.site(node, [whole], whole)
+        if node.attr in ("start", "stop"):
+            self.site(node, [whole], None)
+            return None
+        return None if node.attr in ("__class__", "mesh_tag") else lose(whole)
+
+    def _subscript(self, node: ast.Subscript) -> Shape | None:
+        whole = self.value(node.value)
+        lose(self.value(node.slice))
+        match node.slice:
+            case ast.Slice():
+                return whole and sequence(part(whole, EACH))
+            case ast.Constant(int(at)) if at >= 0:
+                return part(whole, at)
+        return part(whole, AT)
+
+    def _compare(self, node: ast.Compare) -> None:
+        operands = [self.value(each) for each in (node.left, *node.comparators)]
+        match node.ops:
+            case [ast.In() | ast.NotIn()]:
+                lose(operands[0], part(operands[1], EACH))
+                note(operands[1], SEARCHED)
+            case [ast.Eq() | ast.NotEq()]:
+                # It stands only where Python's own equality is right, with boxes or without.
+                self._compared.append(unite(*operands))
+            case [ast.Is() | ast.IsNot()]:
+                pass
+            case _:
+                lose(*operands)
+
+    def _call(self, node: ast.Call) -> Shape | None:
+        if node.keywords or any(isinstance(each, ast.Starred) for each in node.args):
+            return self._unknown(node)
+        function = node.func
+        if isinstance(function, ast.Attribute) and not isinstance(function, Field):
+            return self.method(node, function)
+        if isinstance(function, ast.Name) and not self.is_variable(function.id):
+            made = self._classes.get(function.id)
+            if made is not None:
+                labels = [(made.owner, slot) for slot in made.labels]
+                return made_of(dict(zip(labels, map(self.value, node.args), strict=True)))
+            if function.id not in self.followed:
+                return self.function(node, function.id)
+        called = self.value(function)
+        for at, given in enumerate(node.args):
+            unite(part(called, argument(at)), self.value(given))
+        return part(called, RESULT)

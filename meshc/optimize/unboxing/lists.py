@@ -1,0 +1,326 @@
+"""What emitted code does with a `List`, done with one of Python's; and with a `Queue`, done with a deque."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Sequence
+
+from meshc.lower.checks.bounds import item_at
+from meshc.lower.core import Lowerer, Statements
+from meshc.lower.pyast.builder import METHOD
+from meshc.lower.pyast.queries import is_few, is_stable, is_unnoticed, loaded_names
+from meshc.lower.pyast.rewriting import as_python, contains, is_name, mentions, replace
+from meshc.lower.stdlib_inliner import python_list
+from meshc.optimize.unboxing.operations import CONSUMING, IN_PLACE, SHARING, plain_name
+from meshc.optimize.unboxing.shapes import LIST, Shape, Site, Sites, bare_kind, is_changed, size_of
+from meshc.ranges.intervals import FULL
+
+_COPIES = ("keys", "pairs", "to_python", "values")
+
+
+class Lists:
+    """The part of the writer that has the rules for lists. They take nodes as they were, and give new ones."""
+
+    def __init__(self, f: Lowerer, sites: Sites) -> None:
+        self.f = f
+        self.py = f.py
+        self.sites = sites
+        self.may_name = True
+        """Whether a walrus may stand here."""
+        imports = f.module.names.imports
+        self._askers = {imports.get(("meshrt.std.list", n)): n for n in ("get", "head", "last")}
+
+    def expression(self, node: ast.expr) -> ast.expr:
+        """What becomes of an expression."""
+        raise NotImplementedError
+
+    def helped(self, name: str, args: Sequence[ast.expr]) -> ast.expr:
+        """A call of a function of `meshrt.values.collections.unboxed`."""
+        return self.py.call(self.f.runtime("meshrt.values.collections.unboxed", name), [*args])
+
+    def _reversed(self, items: ast.expr) -> ast.expr:
+        return self.py.subscript(
+            items, ast.Slice(None, None, self.py.constant(-1), **self.py.place)
+        )
+
+    def _sliced(self, items: ast.expr, first: ast.expr | None, last: ast.expr | None) -> ast.expr:
+        if all(bound is None or _is_count(bound) for bound in (first, last)):
+            return self.py.subscript(items, ast.Slice(first, last, None, **self.py.place))
+        assert last is not None
+        return self.helped("items_between", [items, first or self.py.constant(0), last])
+
+    # ------------------------------------------------------------ the attributes of a box
+
+    def attribute(self, whole: ast.expr, name: str) -> ast.expr:
+        py, own = self.py, self.expression(whole)
+        if name == "stop":
+            return py.call("len", [own])
+        if name != "start":
+            return own
+        if contains([whole], (ast.Call, ast.NamedExpr, ast.YieldFrom)):
+            return py.binary(py.call("len", [own]), "*", py.constant(0))
+        return py.constant(0)
+
+    def emptiness(self, node: ast.Compare) -> ast.expr | None:
+        """`items.start == items.stop`, or its opposite."""
+        match node:
+            case ast.Compare(
+                ast.Attribute(items, "start") as start, [op], [ast.Attribute(_, "stop")]
+            ) if start in self.sites and bare_kind(self.sites[start].operands[0]):
+                py, own = self.py, self.expression(items)
+                if isinstance(op, ast.Eq):
+                    return py.not_(own)
+                return py.compare(py.call("len", [own]), ">", py.constant(0))
+        return None
+
+    def simplified(self, node: ast.expr) -> ast.expr:
+        """Without the sums that there is no need for where lists begin at 0."""
+        match node:
+            case ast.BinOp(other, ast.Sub(), ast.Constant(0)) if _is_length(other):
+                return other
+            case ast.Subscript(_, ast.BinOp(ast.Constant(0), ast.Add(), index)):
+                return replace(node, slice=index)
+            case ast.Subscript(
+                ast.Name(name),
+                ast.BinOp(ast.Call(ast.Name("len"), [of]), ast.Sub(), ast.Constant(1)),
+            ) if is_name(of, name):
+                return replace(node, slice=self.py.constant(-1))
+        return node
+
+    # ------------------------------------------------------------ copies that are not made
+
+    def is_copy(self, node: ast.expr) -> int:
+        """The kind of the bare collection of which a node makes a Python list, if it does."""
+        match node:
+            case ast.Call(ast.Attribute(_, name)) if name in _COPIES and node in self.sites:
+                return bare_kind(self.sites[node].operands[0])
+        return 0
+
+    def gone_through(self, items: ast.expr, meanwhile: Sequence[ast.AST] = ()) -> ast.expr:
+        """What somebody goes through, and keeps nothing of but the items, while some code runs. Only by the name
+        of its owner can that change a collection."""
+        match items:
+            case ast.Call(ast.Name("enumerate" | "reversed"), [inner]):
+                return replace(items, args=[self.gone_through(inner, meanwhile)])
+            case ast.Call(ast.Attribute(whole, name)) if self.is_copy(items):
+                shape = self.sites[items].operands[0]
+                if not (is_changed(shape) and mentions(meanwhile, *_owners(whole))):
+                    return self.contents(name, self.expression(whole))
+        return self.expression(items)
+
+    def contents(self, copying: str, own: ast.expr) -> ast.expr:
+        """What has the items of which a method of the box makes a list."""
+        name = {"values": "values", "pairs": "items"}.get(copying)
+        return own if name is None else self.py.method(own, name, [])
+
+    def version(self, items: ast.expr) -> ast.expr | None:
+        """The Python list of another version of a list, which is made for nothing else."""
+        match items:
+            case ast.Call(ast.Attribute(whole, name) as method, args) if (
+                plain_name(name) in SHARING and isinstance(method, METHOD) and items in self.sites
+            ):
+                if bare_kind(self.sites[items].operands[0]) != LIST:
+                    return None
+            case _:
+                return None
+        py, own, values = self.py, self.expression(whole), [*map(self.expression, args)]
+        match plain_name(name), values:
+            case "append", _:
+                return py.binary(own, "+", py.list_(values))
+            case "concat", [other]:
+                return py.binary(own, "+", other)
+            case "between", [first, last]:
+                return self._sliced(own, first, last)
+            case "drop", [count] if _is_count(count):
+                return self._sliced(own, count, None)
+            case "drop", _:
+                return self.helped("items_behind", [own, *values])
+            case "tail", _:
+                return self.helped("without_head", [own])
+        return self.helped("item_prepended", [own, *values])
+
+    # ------------------------------------------------------------ methods
+
+    def new_list(self, name: str, items: ast.expr) -> ast.expr:
+        own = self.expression(items)
+        if name == "of_stack":
+            return self._reversed(own)
+        return own if name == "adopt" else self.py.call("list", [own])
+
+    def grown(self, name: str, whole: ast.expr, more: ast.expr, site: Site) -> ast.expr:
+        """`append` and `concat`, of which the lists may each have a box or not."""
+        py = self.py
+        own, added = self.expression(whole), self.expression(more)
+        is_bare = bare_kind(site.operands[0])
+        is_python = name == "concat" and bare_kind(site.operands[1])
+        if not (is_bare or bare_kind(site.result)):
+            return py.method(own, name, [self.f.adopted(added) if is_python else added])
+        if not is_python:
+            added = py.list_([added]) if name == "append" else python_list(self.f, added)
+        made = py.binary(own if is_bare else python_list(self.f, own), "+", added)
+        return made if bare_kind(site.result) else self.f.adopted(made)
+
+    def of_list(self, name: str, whole: ast.expr, args: list[ast.expr], site: Site) -> ast.expr:
+        own, values = self.expression(whole), [*map(self.expression, args)]
+        match name:
+            case "to_python":
+                is_kept = is_changed(site.operands[0]) or is_changed(site.result)
+                is_new = isinstance(own, ast.List | ast.ListComp)
+                return self.py.method(own, "copy", []) if is_kept and not is_new else own
+            case "front":
+                return self.py.subscript(own, self.py.constant(0))
+            case "whole_stack":
+                return self._reversed(own)
+            case "whole_deque":
+                return self.helped("new_deque", [own])
+            case _ if name in IN_PLACE:
+                return self.helped(IN_PLACE[name], [own, *values])
+            case _ if name in CONSUMING and not bare_kind(site.result):
+                return self.py.method(self.f.adopted(own), name, values)
+            case "prepend_in_place":
+                made = self.helped("item_prepended", [own, *values])
+            case "tail_in_place":
+                made = self.helped("without_head", [own])
+            case "drop_in_place":
+                made = self.helped("items_behind", [own, *values])
+            case "replaced":
+                made = self.helped("with_item", [own, *values])
+            case "take" if is_few(args[0]):
+                made = self._sliced(own, None, values[0])
+            case "take":
+                made = self.helped("first_items", [own, *values])
+            case _:
+                # It is empty, and a variable.
+                made = values[0] if name == "extended" else self._reversed(values[0])
+        return made if bare_kind(site.result) else self.f.adopted(made)
+
+    def popped(self, pair: ast.Tuple) -> ast.expr | None:
+        """The front of a queue and its rest, if a tuple is that."""
+        match pair.elts:
+            case [
+                ast.Call(ast.Attribute(ast.Name(name), "front")),
+                ast.Call(ast.Attribute(queue, "rest_in_place")) as rest,
+            ] if is_name(queue, name) and rest in self.sites and bare_kind(self.sites[rest].result):
+                return replace(pair, elts=[self.py.method(queue, "popleft", []), queue])
+        return None
+
+    def hoisted(self, node: ast.expr, out: Statements) -> ast.expr:
+        """What becomes of the value of a statement; `out` gets the change in place that it is."""
+        site = self.sites.get(node)
+        match node:
+            case ast.Call(ast.Attribute(ast.Name("EMPTY_LIST"))):
+                # That is no variable: it becomes a new list wherever it stands.
+                pass
+            case ast.Call(ast.Attribute(whole, "rest_in_place")) if (
+                site is not None and bare_kind(site.result) and is_stable(whole)
+            ):
+                out.append(self.py.change(whole, "popleft", []))
+                return whole
+            case ast.Call(ast.Attribute(whole, name), [*index, item]) if (
+                name in IN_PLACE
+                and site is not None
+                and bare_kind(site.result)
+                and is_stable(whole)
+            ):
+                if isinstance(whole, ast.Name) or not contains([item], (ast.Call,)):
+                    change = self._change(name, whole, index, item)
+                    if change is not None:
+                        out.append(change)
+                        return whole
+        return self.expression(node)
+
+    def _change(
+        self, name: str, own: ast.expr, index: list[ast.expr], item: ast.expr
+    ) -> ast.stmt | None:
+        py = self.py
+        if not index:
+            method = "append" if IN_PLACE[name] == "item_appended" else "extend"
+            return py.change(own, method, [self.expression(item)])
+        # Python computes what it assigns before the index.
+        if not is_stable(index[0]) or (
+            isinstance(index[0], ast.Attribute) and not is_unnoticed(item)
+        ):
+            return None
+        place = item_at(
+            self.f,
+            py.call("len", [own]),
+            index[0],
+            lambda at: at,
+            lambda at: self.helped("no_item", [own, at]),
+        )
+        return py.assign_item(own, place, self.expression(item))
+
+    # ------------------------------------------------------------ items
+
+    def asked(self, node: ast.Call, site: Site) -> ast.expr | None:
+        """`List.get`, `List.head` and `List.last`; None for a call of another function."""
+        which = self._askers.get(getattr(node.func, "id", ""))
+        if which is None:
+            return None
+        items, shape = node.args[0], site.operands[0]
+        if not bare_kind(shape) or is_name(items, "EMPTY_LIST"):
+            first = items if is_name(items, "EMPTY_LIST") else self.expression(items)
+            return replace(node, args=[first, *map(self.expression, node.args[1:])])
+        own = self.expression(items)
+        if which == "get":
+            index = self.expression(node.args[1])
+            if isinstance(as_python(items), ast.List):
+                # This is what says that there is none, where an item has been looked for.
+                return self.helped("item_of", [own, index])
+            return self._item(own, shape, index)
+        py = self.py
+        at = py.constant(0 if which == "head" else -1)
+        nothing = py.name(self.f.runtime("meshrt.values", "EMPTY_LIST"))
+        match own:
+            case ast.Call(ast.Name("list"), [keys]) if (
+                which == "head" and self.is_copy(as_python(items)) and is_stable(keys)
+            ):
+                first = py.call("next", [py.call("iter", [keys])])
+                return py.choose(keys, first, replace(node, args=[nothing]))
+        if size_of(shape):
+            return py.subscript(own, at)
+        if not (self.may_name or is_stable(own)):
+            return replace(node, args=[self.f.adopted(own)])
+        first, again = self.f.named(own, "items")
+        return py.choose(first, py.subscript(again, at), replace(node, args=[nothing]))
+
+    def _item(self, own: ast.expr, shape: Shape | None, index: ast.expr) -> ast.expr:
+        f, py = self.f, self.py
+        size = size_of(shape)
+        low, high = f.module.positions.get(index, FULL)
+        if size is not None and low >= 0 and high < size:
+            return py.subscript(own, index)
+        if not (self.may_name or (is_stable(own) and is_stable(index))):
+            return self.helped("item_of", [own, index])
+        if is_stable(own):
+            return item_at(
+                f,
+                py.call("len", [own]) if size is None else py.constant(size),
+                index,
+                lambda at: py.subscript(own, at),
+                lambda at: self.helped("item_of", [own, at]),
+            )
+        (first, items), (place, at) = f.named(own, "items"), f.named(index, "at")
+        tests = [py.compare(py.call("len", [first]), ">", place)]
+        tests += [py.compare(at, ">=", py.constant(0))] if low < 0 else []
+        return py.choose(
+            py.all_of(tests), py.subscript(items, at), self.helped("item_of", [items, at])
+        )
+
+
+def _owners(value: ast.expr) -> set[str]:
+    """The variables of which a value may be a part."""
+    match value:
+        case ast.Attribute(whole) | ast.Subscript(whole):
+            return _owners(whole)
+        case ast.Call(ast.Attribute(whole, "get"), [_, default]):
+            return _owners(whole) | _owners(default)
+    return loaded_names(value)
+
+
+def _is_count(value: ast.expr) -> bool:
+    return isinstance(value, ast.Constant) and isinstance(value.value, int) and value.value >= 0
+
+
+def _is_length(value: ast.expr) -> bool:
+    return isinstance(value, ast.Call) and is_name(value.func, "len")

@@ -1,0 +1,118 @@
+"""What emitted code does with a `Map` or a `Set`, done with a dict."""
+
+from __future__ import annotations
+
+import ast
+
+from meshc.lower.pyast.queries import contains_walrus, is_stable, is_unnoticed, loaded_names
+from meshc.lower.pyast.rewriting import mentions, replace
+from meshc.optimize.unboxing.lists import Lists
+from meshc.optimize.unboxing.shapes import Site, bare_kind
+
+_HELPERS = {
+    "put_in_place": "entry_put",
+    "delete_in_place": "entry_deleted",
+    "merge_in_place": "entries_merged",
+    "intersection": "keys_in",
+    "difference": "keys_not_in",
+}
+
+
+class Tables(Lists):
+    """The part of the writer that has the rules for tables."""
+
+    def table_of(self, entries: ast.expr, *, is_map: bool) -> ast.expr:
+        """The box around a dict."""
+        kind = "Map" if is_map else "Set"
+        return self.py.call(
+            self.f.runtime(f"meshrt.values.collections.{kind.lower()}", kind), [entries]
+        )
+
+    def new_table(self, node: ast.Call, site: Site) -> ast.expr | None:
+        """A call that makes a table; None where it stays as it is."""
+        py, is_bare = self.py, bare_kind(site.result)
+        match node:
+            case ast.Call(ast.Attribute(ast.Name(kind), "of_list" | "from_pairs"), [items]) if (
+                node.func in self.f.module.plain_makers
+            ):
+                # The runtime cuts long work into pieces, between which other processes go on.
+                if not self.f.module.effects.uses_processes:
+                    made = self._filled(kind, self.gone_through(items))
+                    return made if is_bare else self.table_of(made, is_map=kind == "Map")
+                call = replace(node, args=[self.expression(items)])
+                return py.attribute(call, "entries") if is_bare else call
+            case _ if not is_bare:
+                return None
+            case ast.Call(_, [entries]):
+                return self.expression(entries)
+            case ast.Call(_, []):
+                return py.dict_()
+        return self.helped("groups_of", [*map(self.expression, node.args)])
+
+    def _filled(self, kind: str, items: ast.expr) -> ast.expr:
+        py = self.py
+        if kind == "Set":
+            return py.method(py.name("dict"), "fromkeys", [items])
+        match items:
+            case ast.ListComp(ast.Tuple([key, value]), loops) if not contains_walrus(key):
+                return ast.DictComp(key, value, loops, **py.place)
+        return py.call("dict", [items])
+
+    def common(self, node: ast.expr) -> ast.expr | None:
+        """What has the elements of an intersection in any order, if a node is one."""
+        match node:
+            case ast.Call(ast.Attribute(one, "intersection"), [other]) if (
+                node in self.sites
+                and bare_kind(self.sites[node].operands[0])
+                and not self.f.module.effects.uses_processes
+            ):
+                left, right = (self.py.method(self.expression(s), "keys", []) for s in (one, other))
+                return ast.BinOp(left, ast.BitAnd(), right, **self.py.place)
+        return None
+
+    def added_to_group(self, target: ast.expr, value: ast.expr) -> ast.stmt | None:
+        """`groups.setdefault(key, []).append(item)`, if an assignment to an entry of a dict comes to that."""
+        match value:
+            case ast.Call(
+                ast.Name("item_appended"),
+                [ast.Call(ast.Attribute(table, "get"), [key, ast.List([])]), item],
+            ):
+                pass
+            case ast.IfExp(
+                ast.Compare(
+                    ast.NamedExpr(ast.Name(name), ast.Call(ast.Attribute(table, "get"), [key, _])),
+                    [ast.IsNot()],
+                    [ast.Name("ABSENT")],
+                ),
+                ast.Call(ast.Name("item_appended"), [ast.Name(same), item]),
+                ast.List([first]),
+            ) if same == name and _is_alike(first, item) and not mentions(item, name):
+                pass
+            case _:
+                return None
+        is_entry = isinstance(target, ast.Subscript) and is_stable(table)
+        if not is_entry or not _is_alike(target.value, table) or not _is_alike(target.slice, key):  # type: ignore[attr-defined]
+            return None
+        # The entry is there before the item is made.
+        if not is_unnoticed(key) or not is_unnoticed(item) or mentions(item, *loaded_names(table)):
+            return None
+        group = self.py.method(table, "setdefault", [key, self.py.list_([])])
+        return self.py.change(group, "append", [item])
+
+    def of_table(self, name: str, whole: ast.expr, args: list[ast.expr], site: Site) -> ast.expr:
+        py = self.py
+        own, values = self.expression(whole), [*map(self.expression, args)]
+        if name == "get":
+            return py.method(own, name, values)
+        if name in ("keys", "pairs", "values"):
+            return py.call("list", [self.contents(name, own)])
+        if name == "with_values":
+            made = py.call("dict", [py.call("zip", [own, *values])])
+        else:
+            made = self.helped(_HELPERS[name], [own, *values])
+        is_map = name == "with_values"
+        return made if bare_kind(site.result) else self.table_of(made, is_map=is_map)
+
+
+def _is_alike(one: ast.expr, other: ast.expr) -> bool:
+    return ast.dump(one) == ast.dump(other)

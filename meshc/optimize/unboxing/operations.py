@@ -1,0 +1,399 @@
+"""The shapes in calls of the methods and functions that emitted code has for collections."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Sequence
+
+from meshc.lower.core import ModuleContext
+from meshc.lower.pyast.builder import CHANGING, INSPECTING, METHOD
+from meshc.lower.pyast.queries import is_few
+from meshc.lower.pyast.rewriting import as_python, is_name
+from meshc.optimize.unboxing.shapes import (
+    ANY_SIZE,
+    AT,
+    BOXED,
+    CHANGED,
+    EACH,
+    LIST,
+    MAP,
+    QUEUE,
+    SEEN,
+    SET,
+    UNKNOWN,
+    WALKED,
+    Shape,
+    Site,
+    Sites,
+    bare_kind,
+    has,
+    lose,
+    made_of,
+    note,
+    on_cycles,
+    part,
+    sequence,
+    size_of,
+    table,
+    unite,
+    with_all_parts,
+)
+from meshc.optimize.unboxing.stdlib_summaries import library_call, library_functions
+
+ASKERS = ("List.get", "List.head", "List.last")
+
+SHARING = frozenset({"append", "between", "concat", "drop", "prepend", "tail"})
+"""Methods of a list whose result shares its buffer, also with `_owned` or `_in_place` behind their names."""
+
+IN_PLACE = {
+    "append_in_place": "item_appended",
+    "concat_in_place": "items_appended",
+    "extended_in_place": "items_appended",
+    "push_in_place": "item_appended",
+    "replaced_in_place": "item_set",
+    "rest_in_place": "front_dropped",
+}
+"""Methods that change a list or a queue, and what does that to a list or a deque of Python's."""
+
+CONSUMING = frozenset({"drop_in_place", "prepend_in_place", "tail_in_place"})
+"""Methods that change the front of a list, which takes one of Python's as long as a copy."""
+
+_TABLES = {"Map": MAP, "Set": SET}
+
+
+def plain_name(method: str) -> str:
+    return method.removesuffix("_owned").removesuffix("_in_place")
+
+
+def is_of_python(method: ast.expr) -> bool:
+    """Whether it is a method of something that is Python's in any case."""
+    return isinstance(method, ast.Attribute) and (
+        isinstance(method, CHANGING) or not isinstance(method, METHOD) or method.attr == "pop"
+    )
+
+
+class Operations:
+    """The part of the inference that knows the runtime."""
+
+    def __init__(self, module: ModuleContext) -> None:
+        self._module = module
+        self._library = library_functions(module)
+        # A loop over a value of the program's own type hands it to an impl.
+        self._loops_call = module.has_impl("Iterable") or module.has_impl("Iterator")
+        self._sites: Sites = {}
+        self._following: list[tuple[Shape | None, Shape | None]] = []
+        """Unless the first is bare, the second is boxed."""
+        self._extended: list[tuple[Shape | None, Shape]] = []
+        """Both are boxed, unless the first is always empty."""
+        self._copied: list[tuple[Shape | None, Shape]] = []
+        """The second is another version of the first, of which a box would make no more than one without a copy: the
+        first is used up, or grows at its end. So to copy is as good, unless the first is made of the second again."""
+        self._lent: list[tuple[Shape | None, Shape]] = []
+        """If the first may be what a box has lent, the second is boxed."""
+        self._compared: list[Shape | None] = []
+        """Python's `==` goes through these, and through all that is in them."""
+
+    def value(self, node: ast.expr) -> Shape | None:
+        """The shape of what an expression gives."""
+        raise NotImplementedError
+
+    def site(
+        self, node: ast.AST, operands: Sequence[Shape | None], result: Shape | None
+    ) -> Shape | None:
+        """Remember the shapes at a node, which may stand in several places. Gives `result`."""
+        known = self._sites.get(node)
+        if known is not None:
+            operands = [unite(*pair) for pair in zip(known.operands, operands, strict=True)]
+            result = unite(known.result, result)
+        self._sites[node] = Site(operands, result)
+        return result
+
+    def settled(self) -> Sites:
+        """The sites, once all shapes have been united."""
+        for shape in with_all_parts(self._compared):
+            note(shape, WALKED)
+        for shape in on_cycles(self._copied):
+            note(shape, BOXED)
+        while True:
+            boxed = [made for of, made in self._following if not bare_kind(of)]
+            boxed += [made for of, made in self._lent if has(of, BOXED)]
+            boxed += [each for pair in self._extended if size_of(pair[0]) != 0 for each in pair]
+            boxed = [shape for shape in boxed if shape and not has(shape, BOXED)]
+            if not boxed:
+                return self._sites
+            for each in boxed:
+                note(each, BOXED)
+
+    def items(self, node: ast.expr) -> Shape | None:
+        """The shape of what a loop gets of an expression."""
+        whole = self.value(node)
+        if self._loops_call and not _is_python_list(node):
+            return lose(whole)
+        note(whole, WALKED)
+        return part(whole, EACH)
+
+    # ------------------------------------------------------------ functions
+
+    def function(self, node: ast.Call, name: str) -> Shape | None:
+        """A call of a global that is neither a private function nor a constructor."""
+        match name, node.args:
+            case (("len" | "no_item"), [whole, *index]):
+                self.value(whole)
+                lose(*map(self.value, index))
+                return None
+            case "place_in", [whole, item]:
+                return lose(part(self.value(whole), EACH), self.value(item))
+            case "panic", [text]:
+                lose(self.value(text))
+                return None
+            case (("list" | "listed" | "reversed"), [items, *length]):
+                lose(*map(self.value, length))
+                return sequence(self.items(items))
+            case "enumerate", [items]:
+                return sequence(made_of({1: self.items(items)}))
+            case "zip", lists:
+                return sequence(made_of(dict(enumerate(map(self.items, lists)))))
+            case (
+                (
+                    (
+                        "sum"
+                        | "float_sum"
+                        | "min"
+                        | "max"
+                        | "ascending"
+                        | "sorted"
+                        | "frequencies_of"
+                    ),
+                    [items],
+                )
+                | ("place_of", [_, items])
+                | ("text_of_codes", [items])
+            ):
+                lose(self.items(items))
+                return table(UNKNOWN) if name == "frequencies_of" else UNKNOWN
+            case (("by_keys" | "by_plain_keys"), [values, keys]):
+                lose(self.items(keys))
+                return sequence(self.items(values))
+            case "grouped", [values, keys]:
+                lose(self.items(keys))
+                group = sequence(self.items(values), LIST)
+                groups = self._maker(node, table(group, MAP))
+                self._following += [(group, groups), (groups, group)]
+                return groups
+            case (("Map" | "Set"), []):
+                return self._maker(node, table(None, _TABLES[name]))
+            case (("Map" | "Set"), [entries]):
+                return self._boxed_dict(node, name, entries)
+            case "view", [items, *bounds]:
+                lose(*map(self.value, bounds))
+                own = self.value(items)
+                note(own, BOXED)
+                return own
+        return self._of_library(node, name)
+
+    def _of_library(self, node: ast.Call, name: str) -> Shape | None:
+        operands = [self.value(each) for each in node.args]
+        function = self._library.get(name)
+        if function is not None and function.name in ASKERS:
+            lose(*operands[1:])
+            return self.site(node, operands, part(operands[0], AT))
+        if function is not None and function.name == "Queue.new":
+            return self.site(node, [], sequence(None, QUEUE))
+        if isinstance(node.func, INSPECTING):
+            for operand in operands:
+                note(operand, SEEN)
+            return self.site(node, operands, UNKNOWN)
+        found = None if function is None else library_call(function, operands)
+        if found is None:
+            return lose(*operands)
+        site, result = found
+        self._maker(node, site.result, site.operands)
+        return result
+
+    def _maker(
+        self, node: ast.Call, made: Shape | None, operands: Sequence[Shape | None] = ()
+    ) -> Shape | None:
+        """A call that gives something new, which may be a table."""
+        if has(made, MAP | SET) and node.func not in self._module.plain_makers:
+            note(made, BOXED)
+        return self.site(node, operands, made)
+
+    def _boxed_dict(self, node: ast.Call, kind: str, entries: ast.expr) -> Shape | None:
+        own = self.value(entries)
+        note(own, _TABLES[kind])
+        return self.site(node, [own], own)
+
+    # ------------------------------------------------------------ methods
+
+    def method(self, node: ast.Call, method: ast.Attribute) -> Shape | None:
+        """A call of an attribute that is no field."""
+        name, args = method.attr, node.args
+        if is_name(method.value, "List"):
+            return self._new_list(node, name)
+        if isinstance(method.value, ast.Name) and method.value.id in _TABLES:
+            return self._new_table(node, method.value.id, name)
+        if name == "to_python":
+            return self._copy(node, method.value)
+        if name in ("fromkeys", "join") and len(args) == 1:
+            return lose(self.value(method.value), self.items(args[0]))
+        own = self.value(method.value)
+        if is_of_python(method):
+            return self.site(node, [own], self._of_python(own, name, args))
+        operands = [own, *map(self.value, args)]
+        if name == "append" or (name == "concat" and isinstance(as_python(args[0]), ast.List)):
+            item = operands[1] if name == "append" else part(operands[1], EACH)
+            made = sequence(unite(part(own, EACH), item), LIST)
+            self._copied.append((own, made))
+            return self.site(node, operands, made)
+        if name == "take" and len(args) == 1 and not is_few(args[0]):
+            # It may give the list itself, which takes no time however long that is.
+            lose(operands[1])
+            return self.site(node, operands, unite(own, sequence(None, LIST)))
+        for rules in (self._of_list, self._of_table):
+            result = rules(name, operands)
+            if result is not None:
+                return self.site(node, operands, result)
+        return lose(*operands)
+
+    def _of_python(self, own: Shape | None, name: str, args: list[ast.expr]) -> Shape | None:
+        """A method of a list, a deque or a dict that is Python's in any case."""
+        note(own, CHANGED)
+        match name, args:
+            case (("append" | "appendleft"), [item]):
+                unite(part(own, EACH), self.value(item))
+            case (("extend" | "extendleft"), [items]):
+                unite(part(own, EACH), self.items(items))
+            case (("pop" | "popleft"), _):
+                lose(*map(self.value, args))
+                return part(own, AT)
+            case _:
+                return lose(own, *map(self.value, args))
+        return None if own is None or own.found() is not UNKNOWN else UNKNOWN
+
+    def _new_list(self, node: ast.Call, name: str) -> Shape | None:
+        if name not in ("adopt", "of_deque", "of_stack"):
+            return lose(*map(self.value, node.args))
+        (items,) = node.args
+        given = self.value(items)
+        note(given, CHANGED)
+        made = sequence(part(given, EACH), LIST)
+        if name != "adopt":
+            self._lent.append((given, made))
+        elif isinstance(items, ast.List):
+            is_known = not any(isinstance(item, ast.Starred) for item in items.elts)
+            made.size = len(items.elts) if is_known else ANY_SIZE
+        return self.site(node, [given], made)
+
+    def _new_table(self, node: ast.Call, kind: str, name: str) -> Shape | None:
+        if name == "closed":
+            return self._boxed_dict(node, kind, node.args[0])
+        if name not in ("of_list", "from_pairs"):
+            return lose(*map(self.value, node.args))
+        item = self.items(node.args[0])
+        lose(part(item, 0) if kind == "Map" else item)
+        return self._maker(node, table(part(item, 1) if kind == "Map" else None, _TABLES[kind]))
+
+    def _copy(self, node: ast.Call, items: ast.expr) -> Shape | None:
+        """`items.to_python()`. A version that is only made for this does not outlive it."""
+        match items:
+            case ast.Call(ast.Attribute(of, name) as method, args) if (
+                isinstance(method, METHOD) and plain_name(name) in SHARING
+            ):
+                operands = [self.value(of), *map(self.value, args)]
+                self._put_into(plain_name(name), operands)
+                self.site(items, operands, None)
+                return sequence(part(operands[0], EACH))
+        own = self.value(items)
+        return self.site(node, [own], sequence(part(own, EACH)))
+
+    @staticmethod
+    def _put_into(name: str, operands: list[Shape | None]) -> None:
+        """The arguments of a method that gives another version of a list."""
+        own, *args = operands
+        if name == "concat":
+            unite(own, *args)
+        elif name == "extended":
+            unite(part(own, EACH), part(args[0], EACH))
+        elif name in ("append", "prepend", "push", "replaced"):
+            lose(*args[:-1])
+            unite(part(own, EACH), args[-1])
+        else:
+            lose(*args)
+
+    def _of_list(self, name: str, operands: list[Shape | None]) -> Shape | None:
+        own = operands[0]
+        if name == "extended_in_place":
+            note(operands[1], CHANGED)
+        if name in IN_PLACE:
+            self._put_into(plain_name(name), operands)
+            note(own, CHANGED)
+            return own
+        if name in CONSUMING:
+            self._put_into(plain_name(name), operands)
+            note(own, CHANGED)
+            made = sequence(part(own, EACH), LIST)
+            self._following.append((own, made))
+            self._copied.append((own, made))
+            return made
+        if name == "front":
+            return part(own, EACH)
+        if plain_name(name) in SHARING or name in ("push", "replaced_owned", "rest"):
+            self._put_into(plain_name(name), operands)
+            note(own, BOXED)
+            return own
+        if name in ("replaced", "take"):
+            self._put_into(name, operands)
+            made = sequence(part(own, EACH), LIST)
+            self._following.append((own, made))
+            return made
+        if name in ("extended", "prepended"):
+            note(operands[1], CHANGED)
+            made = sequence(unite(part(own, EACH), part(operands[1], EACH)), LIST)
+            self._extended.append((own, made))
+            return made
+        if name in ("stack", "deque"):
+            note(own, BOXED)
+            return sequence(part(own, EACH), BOXED)
+        if name in ("whole_stack", "whole_deque"):
+            return sequence(part(own, EACH))
+        return None
+
+    def _of_table(self, name: str, operands: list[Shape | None]) -> Shape | None:
+        own, *args = operands
+        match plain_name(name), args:
+            case "get", [key, default]:
+                lose(key)
+                return unite(part(own, AT), default)
+            case (("keys" | "values" | "pairs"), []):
+                note(own, WALKED)
+                value = part(own, AT)
+                pair = made_of({0: UNKNOWN, 1: value})
+                return sequence({"keys": UNKNOWN, "values": value, "pairs": pair}[name])
+            case "with_values", [values]:
+                note(own, WALKED)
+                made = table(part(values, EACH), MAP)
+                self._following.append((own, made))
+                return made
+            case (("intersection" | "difference"), [other]):
+                note(unite(own, other), WALKED)
+                made = table(None, SET)
+                self._following.append((own, made))
+                return made
+            case (("put" | "add" | "delete" | "remove"), [key, *value]):
+                lose(key)
+                unite(part(own, AT), *value)
+            case (("merge" | "union"), [other]):
+                note(unite(own, other), WALKED)
+            case "open", []:
+                pass
+            case _:
+                return None
+        note(own, CHANGED if name.endswith("_in_place") else BOXED)
+        return own
+
+
+def _is_python_list(node: ast.expr) -> bool:
+    """Whether a loop over it is sure to run no code of the program."""
+    if isinstance(node, ast.Call):
+        return isinstance(node.func, METHOD) and node.func.attr in ("pairs", "to_python", "values")
+    return isinstance(node, ast.List | ast.ListComp)

@@ -1,0 +1,139 @@
+"""The shapes in calls of the library, which its signatures tell: what a function that does not look into a value of a
+type parameter gives of that type, it has been given (Wadler, "Theorems for free!", 1989)."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Sequence
+
+from meshc.lower.core import ModuleContext
+from meshc.lower.pyast.option_result import ERR, OK, SOME
+from meshc.optimize.unboxing.shapes import (
+    BOXED,
+    LIST,
+    MAP,
+    SET,
+    UNKNOWN,
+    Shape,
+    Site,
+    made_of,
+    sequence,
+    table,
+    unite,
+)
+from meshc.types.constraints.stdlib_signatures import library, library_function
+from meshc.types.terms.term import Scheme, TCon, TFun, TTuple, TVar, Type
+from meshrt.library import LibraryFunction
+
+RESULT = "result"
+"""The label of what a function gives."""
+
+_COPYING = frozenset(
+    {
+        *(f"List.{name}" for name in (
+            "all", "any", "chunk", "count", "dedup", "enumerate", "filter", "filter_map", "find", "find_index",
+            "find_map", "flat_map", "flatten", "frequencies", "group_by", "index_of", "map", "max", "max_by", "min",
+            "min_by", "partition", "reduce", "sort", "sort_by", "sum", "uniq_by", "unzip", "windows", "zip",
+        )),
+        *("Range.step", "Regex.find_all", "Regex.split", "Result.all", "Set.is_subset"),
+        *("String.chars", "String.codes", "String.from_codes", "String.split"),
+    }
+)  # fmt: skip
+"""Functions that keep nothing of the collections that are their arguments but the items, so that a box may be put
+around those for the call; and whose result, if that is a collection, is a new one that fills its buffer, so that the box may be dropped."""
+
+_MOVING = frozenset(
+    {
+        *(f"List.{name}" for name in (
+            "all", "any", "chunk", "count", "drop_while", "enumerate", "filter", "filter_map", "find", "find_index",
+            "find_map", "flat_map", "flatten", "map", "partition", "reduce", "take_while", "unzip", "windows", "zip",
+        )),
+        *("Option.and_then", "Option.map", "Option.ok_or", "Option.unwrap_or", "Result.all", "Result.and_then"),
+        *("Result.map", "Result.map_err", "Result.ok", "Result.unwrap_or"),
+    }
+)  # fmt: skip
+"""Functions that look into no value of a type parameter. The others hash, compare or show them."""
+
+_FIRST_MOVING = frozenset(
+    {
+        *(f"List.{name}" for name in ("group_by", "max_by", "min_by", "sort_by", "uniq_by")),
+        *("Result.expect", "Result.unwrap"),
+    }
+)
+"""Those that do not look into values of their first one."""
+
+_FOLLOWED = _COPYING | _MOVING | _FIRST_MOVING
+_PAYLOADS = {"Option": (SOME,), "Result": (OK, ERR)}
+
+
+def argument(at: int) -> Hashable:
+    """The label of what a function gets."""
+    return "argument", at
+
+
+def library_functions(module: ModuleContext) -> dict[str, LibraryFunction]:
+    """Those of which something is known here, by their names in a module."""
+    imports = module.names.imports
+    functions = (
+        library()[name] for name in (*_FOLLOWED, "List.get", "List.head", "List.last", "Queue.new")
+    )
+    return {
+        imports[key]: function
+        for function in functions
+        if (key := (function.python_module, function.python_name)) in imports
+    }
+
+
+def library_call(
+    function: LibraryFunction, operands: Sequence[Shape | None]
+) -> tuple[Site, Shape] | None:
+    """The shapes of those arguments, and of such a result, that may do without a box; and that of the result in any
+    case. None if it is a call of unknown code."""
+    info = library_function(function.name)
+    type_ = info and (info.type.type if isinstance(info.type, Scheme) else info.type)
+    if not isinstance(type_, TFun) or len(type_.params) != len(operands):
+        return None
+    shapes = _Instance(function.name)
+    outermost = 0 if function.name in _COPYING else BOXED
+    for wanted, given in zip(type_.params, operands, strict=True):
+        unite(shapes.of(wanted, outermost, is_given=True), given)
+    result = shapes.of(type_.result, outermost)
+    *arguments, made = (
+        shape if isinstance(of, TCon) and of.name in ("List", "Map", "Set") else None
+        for of, shape in zip((*type_.params, type_.result), (*operands, result), strict=True)
+    )
+    return Site(arguments, made), result
+
+
+class _Instance:
+    """The shapes for the types of one call."""
+
+    def __init__(self, name: str) -> None:
+        self._name = name
+        self._variables: dict[TVar, Shape] = {}
+
+    def of(self, type_: Type, facts: int = BOXED, *, is_given: bool = False) -> Shape:
+        """`facts` are about a collection that it is the type of."""
+        match type_:
+            case TVar():
+                is_first = not self._variables
+                moves = self._name in _MOVING or (is_first and self._name in _FIRST_MOVING)
+                return self._variables.setdefault(type_, Shape() if moves else UNKNOWN)
+            case TTuple(items):
+                return made_of(dict(enumerate(map(self.of, items))))
+            case TFun(params, result):
+                parts = {argument(at): self.of(each) for at, each in enumerate(params)}
+                return made_of({**parts, RESULT: self.of(result)})
+            case TCon("List", [item], None):
+                shape = sequence(self.of(item), facts | LIST)
+            case TCon("Map", [_, value], None):
+                shape = table(self.of(value), facts | MAP)
+            case TCon("Set", _, None):
+                shape = table(None, facts | SET)
+            case TCon("Option" | "Result" as name, args, None):
+                payloads = zip(_PAYLOADS[name], args, strict=True)
+                return made_of({(owner, "_0"): self.of(of) for owner, of in payloads})
+            case _:
+                return UNKNOWN
+        if is_given:
+            shape.size = None
+        return shape

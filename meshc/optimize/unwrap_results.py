@@ -1,0 +1,264 @@
+"""A private function whose callers take its Option or Result apart returns a success as it is:
+
+    def evaluate(term):                             def evaluate(term):
+        …                                               …
+        left = evaluate(term._0)                        left = evaluate(term._0)
+        if left.__class__ is Err:                       if left.__class__ is Err:
+            return left                                     return left
+        return Ok(-left._0)                             return -left
+
+To make an `Ok` takes as long as three calls. Failures stay what they are, so this is for functions whose payload
+cannot be taken for one. Who wants the value whole makes it, by `as_result` or `as_option`. So it is with
+variables that get nothing but such values, or Options that the library has found.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections import Counter
+from collections.abc import Mapping
+
+from meshc.lower.checks.overflow import checks_as_statements
+from meshc.lower.core import Lowerer, ModuleContext, Statements
+from meshc.lower.inlining.search_combinators import distinct_kind
+from meshc.lower.pyast.builder import Field
+from meshc.lower.pyast.option_result import DISTINCT, ERR, OK, succeeds, tested
+from meshc.lower.pyast.queries import loaded_names
+from meshc.lower.pyast.rewriting import N, is_name, replace, with_parts
+from meshc.lower.pyast.walking import walk
+from meshc.types.terms.term import TFun, prune
+
+Kinds = Mapping[str, str]
+"""`Option` or `Result`, by the names of functions or variables."""
+
+_HERE = "."
+
+
+def return_bare(module: ModuleContext, body: Statements) -> None:
+    """Give the functions among the statements of a module such bodies."""
+    bare = _candidates(module)
+    if not bare and ("meshrt.values", "Some") not in module.names.imports:
+        return
+    functions = [node for node in body if isinstance(node, ast.FunctionDef)]
+    for node in body if bare else ():
+        for name in _used_otherwise(node):
+            bare.pop(name, None)
+    bare = {name: bare[name] for name in _taken_apart(functions, bare)} if bare else {}
+    for function in functions:
+        if function.name in bare or any(
+            isinstance(node, ast.Name) and (node.id in bare or isinstance(node, DISTINCT))
+            for node in walk(function)
+        ):
+            writer = _Writer(module.reopened(function), bare, function)
+            function.body = writer.block(function.body)
+
+
+def _candidates(module: ModuleContext) -> dict[str, str]:
+    found: dict[str, str] = {}
+    for name, function in module.private_functions().items():
+        type_ = prune(function.scheme.type)
+        if isinstance(type_, TFun) and (kind := distinct_kind(module, type_.result)):
+            found[name] = kind
+    # These return what the loop of their cycle gives.
+    for cycle in module.cycles:
+        for name in cycle.members.values():
+            found.pop(name, None)
+    return found
+
+
+def _used_otherwise(node: ast.stmt) -> set[str]:
+    """The globals that a statement of the module does more with than to call them, and wait for that."""
+    if not isinstance(node, ast.FunctionDef):
+        return loaded_names(node)
+    if node.decorator_list:
+        return {node.name, *loaded_names(node)}
+    uses: Counter[str] = Counter()
+    for part in walk(node):
+        if isinstance(part, ast.Name):
+            uses[part.id] += 1
+        elif isinstance(part, ast.Call) and isinstance(part.func, ast.Name):
+            uses[part.func.id] -= 1
+        elif isinstance(part, ast.Lambda | ast.FunctionDef) and part is not node:
+            uses.update(loaded_names(part))
+    return {name for name, count in uses.items() if count}
+
+
+def _called(value: ast.AST | None) -> str:
+    """The function of which a value is the result, if it is one."""
+    match value:
+        case ast.Call(ast.Name(name)) | ast.YieldFrom(ast.Call(ast.Name(name))):
+            return name
+    return ""
+
+
+def _holders(function: ast.FunctionDef, bare: Kinds) -> dict[str, set[str]]:
+    """The variables that get nothing but what can be bare, and are asked for their variants; each with
+    the functions that it comes from."""
+    sources: dict[str, set[str]] = {}
+    others: Counter[str] = Counter(arg.arg for arg in function.args.args)
+    asked: set[str] = set()
+    for node in walk(function):
+        match node:
+            case ast.Assign([ast.Name(name)], value) | ast.NamedExpr(ast.Name(name), value):
+                sources.setdefault(name, set()).update(_sources(value))
+                others[name] -= 1
+            case ast.Name(name, ast.Store()):
+                others[name] += 1
+            case ast.Lambda() | ast.FunctionDef() if node is not function:
+                others.update(loaded_names(node))
+            case ast.Compare() if question := tested(node):
+                asked.add(_variable(question[0]))
+    return {
+        name: called
+        for name, called in sources.items()
+        if name in asked and not others[name] and _common_kind(called, bare)
+    }
+
+
+def _sources(value: ast.expr) -> set[str]:
+    """The functions whose results a value may be. An Option that is made here is from `_HERE`."""
+    match value:
+        case ast.IfExp(_, then, orelse):
+            return _sources(then) | _sources(orelse)
+        case ast.Call(ast.Name("Some") as name) if isinstance(name, DISTINCT):
+            return {_HERE}
+        case ast.Name("NONE"):
+            return {_HERE}
+    return {_called(value)}
+
+
+def _common_kind(sources: set[str], bare: Kinds) -> str:
+    """Empty unless all of them give bare values of one kind."""
+    kinds = {"Option" if source == _HERE else bare.get(source, "") for source in sources}
+    return kinds.pop() if len(kinds) == 1 else ""
+
+
+def _variable(value: ast.expr) -> str:
+    """The variable that has a value, if one has."""
+    named = value.target if isinstance(value, ast.NamedExpr) else value
+    return named.id if isinstance(named, ast.Name) else ""
+
+
+def _taken_apart(functions: list[ast.FunctionDef], bare: Kinds) -> set[str]:
+    """Those whose results somebody takes apart, and those whose results these return."""
+    by_name = {function.name: function for function in functions}
+    waiting = [n for each in functions for called in _holders(each, bare).values() for n in called]
+    found: set[str] = set()
+    for name in waiting:
+        if name in bare and name not in found:
+            found.add(name)
+            ends = (node for node in walk(by_name[name]) if isinstance(node, ast.Return))
+            waiting += [other for end in ends if (other := _called(end.value)) in bare]
+    return found
+
+
+def _shortened(value: ast.expr) -> ast.expr:
+    """`entries.get(key, NONE)`, where that is what a choice comes to."""
+    match value:
+        case ast.IfExp(
+            ast.Compare(
+                ast.NamedExpr(found, ast.Call(_, [key, _]) as get), [ast.Is()], [ast.Name("ABSENT")]
+            ),
+            ast.Name("NONE") as nothing,
+            ast.Name(name),
+        ) if name == found.id:
+            return replace(get, args=[key, nothing])
+    return value
+
+
+class _Writer:
+    """Rewrites one function."""
+
+    def __init__(self, f: Lowerer, bare: Kinds, function: ast.FunctionDef) -> None:
+        self._f = f
+        self._bare = bare
+        self._own = bare.get(function.name)
+        self._holders = {
+            name: _common_kind(of, bare) for name, of in _holders(function, bare).items()
+        }
+
+    def block(self, body: Statements, failed: str = "") -> Statements:
+        """`failed` is a variable that is a failure where the statements begin."""
+        py = self._f.py
+        out: Statements = []
+        for node in body:
+            before = py.beside(node)
+            match node:
+                case ast.Return(ast.expr() as value) if not out and is_name(value, failed):
+                    out.append(node)
+                case ast.Return(ast.expr() as value) if self._own:
+                    out += checks_as_statements(py, [py.return_(self._unwrapped(value))])
+                case ast.If(test, then, orelse):
+                    asked = tested(test)
+                    then = self.block(then, _variable(asked[0]) if asked and not asked[1] else "")
+                    out.append(py.if_(self._whole(test), then, self.block(orelse)))
+                case ast.For() | ast.While() | ast.Try():
+                    head = self._whole(replace(node, body=[]))
+                    out.append(replace(head, body=self.block(node.body)))
+                case _:
+                    out.append(self._whole(node))
+            py.back(before)
+        return out
+
+    def _kind(self, value: ast.expr) -> str | None:
+        """Of which a value is the bare form, if it is one."""
+        return self._bare.get(_called(value)) or self._holders.get(_variable(value))
+
+    def _as_it_is(self, value: ast.expr) -> ast.expr:
+        if isinstance(value, ast.NamedExpr):
+            return replace(value, value=self._unwrapped(value.value))
+        if isinstance(value, ast.YieldFrom):
+            return replace(value, value=self._as_it_is(value.value))
+        return with_parts(value, self._whole)
+
+    def _unwrapped(self, value: ast.expr) -> ast.expr:
+        py = self._f.py
+        if self._kind(value):
+            return self._as_it_is(value)
+        if isinstance(value, ast.IfExp):
+            branches = self._unwrapped(value.body), self._unwrapped(value.orelse)
+            return _shortened(py.choose(self._whole(value.test), *branches))
+        value = self._whole(value)
+        known = succeeds(value)
+        if known is not None:
+            return value.args[0] if known and isinstance(value, ast.Call) else value
+        first, again = self._f.named(value, "outcome")
+        return py.choose(self._fails(first, self._own), again, py.attribute(again, "_0"))
+
+    def _fails(self, value: ast.expr, kind: str | None) -> ast.expr:
+        f = self._f
+        if kind == "Option":
+            return f.py.compare(value, "is", f.py.name(f.runtime("meshrt.values", "NONE")))
+        return f.py.class_is(value, f.runtime("meshrt.values", "Err"))
+
+    def _whole(self, node: N) -> N:
+        """Code that means what it meant."""
+        if isinstance(node, ast.Assign) and _variable(node.targets[0]) in self._holders:
+            return replace(node, value=self._unwrapped(node.value))
+        if isinstance(node, ast.Lambda | ast.FunctionDef):
+            return node
+        found = None
+        if isinstance(node, ast.expr):
+            before = self._f.py.beside(node)
+            found = self._use(node)
+            self._f.py.back(before)
+        return found or with_parts(node, self._whole)  # type: ignore[return-value]
+
+    def _use(self, node: ast.expr) -> ast.expr | None:
+        """What is done with a bare value; None if the node is about none."""
+        py = self._f.py
+        asked = tested(node)
+        if asked is not None and (kind := self._kind(asked[0])):
+            fails = self._fails(self._as_it_is(asked[0]), kind)
+            return py.negated(fails) if asked[1] else fails
+        if isinstance(node, ast.Attribute) and node.attr == "_0":
+            kind = self._kind(node.value)
+            owner = node.owner if isinstance(node, Field) else None
+            if kind == "Option" or (kind and owner == OK):
+                return self._as_it_is(node.value)
+            if kind and owner == ERR:
+                return replace(node, value=self._as_it_is(node.value))
+        if kind := self._kind(node):
+            whole = self._f.runtime("meshrt.values.builtin", f"as_{kind.lower()}")
+            return py.call(whole, [self._as_it_is(node)])
+        return None

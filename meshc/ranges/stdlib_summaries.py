@@ -1,0 +1,174 @@
+"""What functions of the library give, for the analysis of `meshc.ranges.analysis`: which
+arguments the Ints in their results come from, and what they call a closure with.
+
+A function that is in none of the tables can give anything.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import NamedTuple
+
+from meshc.ranges.domain import ANYTHING, Known, Value, join, negative
+from meshc.ranges.intervals import SIZE
+from meshrt.library_types import LIBRARY_TYPES
+
+_A_SIZE = Known(*SIZE)
+
+RESULTS = {
+    # They count what is in memory, as the items of a range are not, or count one by one.
+    **dict.fromkeys(
+        (
+            f"{owner}.{name}"
+            for owner in LIBRARY_TYPES
+            if owner != "Range"
+            for name in ("length", "size", "count")
+        ),
+        _A_SIZE,
+    ),
+    **dict.fromkeys(("List.index_of", "List.find_index", "String.index_of"), _A_SIZE),
+    "String.codes": Known(0, 0x10FFFF),
+    **dict.fromkeys(("Bytes.at", "Bytes.to_list"), Known(0, 255)),
+    # Of an instant that may be any number of milliseconds.
+    "DateTime.year": Known(-(2**32), 2**32),
+    **dict.fromkeys(
+        (f"DateTime.{part}" for part in ("month", "day", "weekday", "hour", "minute", "second")),
+        Known(0, 59),
+    ),
+}
+"""Functions whose results are within the same bounds, whatever the arguments are."""
+
+INDEXED = frozenset({"List.get", "List.nth"})
+"""Functions that panic where the second argument is no index of the list."""
+
+SOURCES: dict[str, tuple[int, ...]] = {
+    "List.new": (),
+    "List.append": (0, 1),
+    "List.concat": (0, 1),
+    "List.zip": (0, 1),
+    "List.find": (0,),
+    "List.sort": (0,),
+    "List.sort_by": (0,),
+    "List.filter": (0,),
+    **dict.fromkeys(
+        (
+            *("List.head", "List.tail", "List.last", "List.get", "List.nth", "List.reverse"),
+            *("List.sort/1", "List.flatten", "List.take", "List.drop", "List.at", "List.chunk"),
+            *("List.dedup", "List.max", "List.min", "List.repeat", "List.slice", "List.uniq"),
+            *("List.unzip", "List.windows", "head", "tail", "filter"),
+        ),
+        (0,),
+    ),
+    "List.prepend": (0, 1),
+    "List.set": (0, 2),
+    "Map.new": (),
+    "Map.put": (0, 1, 2),
+    "Map.merge": (0, 1),
+    "Map.get_or": (0, 2),
+    **dict.fromkeys(
+        (
+            *("Map.get", "Map.find", "Map.delete", "Map.keys", "Map.values", "Map.to_list"),
+            *("Map.from_list", "Map.take"),
+        ),
+        (0,),
+    ),
+    "Set.new": (),
+    **dict.fromkeys(("Set.add", "Set.insert", "Set.union"), (0, 1)),
+    **dict.fromkeys(
+        ("Set.remove", "Set.intersection", "Set.difference", "Set.to_list", "Set.from_list"), (0,)
+    ),
+    "Queue.new": (),
+    "Queue.push": (0, 1),
+    **dict.fromkeys(("Queue.pop", "Queue.try_pop", "Queue.peek"), (0,)),
+    "Range.new": (0, 1),
+    "Range.filter": (0,),
+    "Range.step": (0,),
+    **dict.fromkeys(("Option.expect", "Option.unwrap", "Result.expect", "Result.unwrap"), (0,)),
+    **dict.fromkeys(("Option.unwrap_or", "Result.unwrap_or", "Option.ok_or"), (0, 1)),
+    "Tuple.first": (0,),
+    "Tuple.second": (0,),
+    "Tuple.nth": (0,),
+}
+"""By function: the arguments, by place, that all Ints in the result come from."""
+
+
+def or_zero(name: str, result: Value) -> Value:
+    """`Map.get` gives 0 for a key that the map has not."""
+    return join(result, Known(0, 0)) if name == "Map.get" else result
+
+
+def _with_sizes(values: list[Known]) -> Value:
+    return join(_A_SIZE, values[0])
+
+
+def _absolute(values: list[Known]) -> Value:
+    (of,) = values
+    if of.low >= 0:
+        return of
+    both = join(of, negative(of))
+    assert both is not None
+    if both.high == ANYTHING.high and of.low == ANYTHING.low:
+        return ANYTHING  # The least number has no absolute value.
+    return Known(0, both.high)
+
+
+def _minimum(values: list[Known]) -> Value:
+    a, b = values
+    both = join(a, b)
+    assert both is not None
+    return both._replace(high=min(a.high, b.high))
+
+
+def _maximum(values: list[Known]) -> Value:
+    a, b = values
+    both = join(a, b)
+    assert both is not None
+    return both._replace(low=max(a.low, b.low))
+
+
+def _modulo(values: list[Known]) -> Value:
+    """It has the sign of the divisor."""
+    _, by = values
+    return Known(min(by.low + 1, 0), max(by.high - 1, 0))
+
+
+PARTS: dict[str, Callable[[list[Known]], Value]] = {
+    "Int.modulo": _modulo,
+    "List.enumerate": _with_sizes,
+    "List.frequencies": _with_sizes,
+    "Math.abs": _absolute,
+    "Math.min": _minimum,
+    "Math.max": _maximum,
+}
+"""Functions with results of their own, by what is known of the arguments."""
+
+
+class Takes(NamedTuple):
+    """A function of `arity` arguments, the last of which is called with `items` items of the
+    first. `gives` is what the result holds: `items`, the `results` of the calls, `both`, an
+    `accumulator` that starts as the second argument, or anything (``)."""
+
+    arity: int
+    items: int
+    gives: str
+
+
+TAKES: dict[str, Takes] = {
+    **dict.fromkeys(
+        ("List.map", "map", "List.flat_map", "List.filter_map", "List.find_map"),
+        Takes(2, 1, "results"),
+    ),
+    **dict.fromkeys(
+        (
+            *("List.filter", "filter", "List.find", "List.sort_by", "List.max_by", "List.min_by"),
+            *("List.uniq_by", "List.partition", "List.take_while", "List.drop_while"),
+        ),
+        Takes(2, 1, "items"),
+    ),
+    "List.group_by": Takes(2, 1, "both"),
+    "List.sort": Takes(2, 2, "items"),
+    **dict.fromkeys(("List.any", "List.all", "Iter.any", "Iter.all"), Takes(2, 1, "")),
+    **dict.fromkeys(("List.reduce", "Iter.reduce", "reduce"), Takes(3, 1, "accumulator")),
+    "Range.map": Takes(2, 1, "results"),
+    "Range.filter": Takes(2, 1, "items"),
+}

@@ -1,0 +1,38 @@
+"""Pages of a program's modules: what is public, or has a `##` comment."""
+
+from __future__ import annotations
+
+from html import escape
+
+from meshc.tools.docsite.highlight import framed
+from meshc.tools.docsite.markdown import rendered
+from meshc.tools.docsite.page import Entry, Page, Section
+from meshc.tools.ide.doc_items import documented
+from meshc.types.typed import TypedModule
+
+
+def project_section(title: str, modules: list[TypedModule]) -> Section:
+    """The modules that have something to show, in alphabetical order, the entry first."""
+    pages = [page for module in modules if (page := _page(module)) is not None]
+    return Section(title, sorted(pages, key=lambda page: (page.title != "Main", page.title)))
+
+
+def _page(module: TypedModule) -> Page | None:
+    page = Page(f"project/{module.name}.html", module.name, "")
+    about = module.tree.doc or ""
+    parts = [_rendered(about)] if about else []
+    page.entries.append(Entry(module.name, about.partition("\n")[0] or "module"))
+    for name, header, doc in documented(module):
+        page.entries.append(Entry(f"{module.name}.{name}", doc.partition("\n")[0], name))
+        parts.append(
+            f'<section id="{escape(name)}">\n<h2><a href="#{escape(name)}">{escape(name)}</a></h2>\n'
+            f"{framed(header)}{_rendered(doc) if doc else ''}</section>\n"
+        )
+    if not parts:
+        return None
+    page.content = f"<h1>{escape(module.name)}</h1>\n{''.join(parts)}"
+    return page
+
+
+def _rendered(text: str) -> str:
+    return rendered(text, lambda target: target).html

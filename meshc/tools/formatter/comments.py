@@ -1,0 +1,149 @@
+"""Comments, each attached to a token: a line's comments to the token before them, comments on
+lines of their own to the token that follows.
+
+The rules print a token together with its comments, so that none can be lost.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import NamedTuple
+
+from meshc.syntax.delimiter_stack import Tokens
+from meshc.syntax.token_kinds import CODE
+
+_SEPARATORS = frozenset((CODE["NL"], CODE[";"]))
+# These join the line before them, if no comment keeps them from it.
+_JOINING = frozenset(CODE[text] for text in ")]},")
+_PIECE = re.compile(r"\r\n?|\n|\#=|\#[^\r\n]*")
+_BLOCK_EDGE = re.compile(r"#=|=#")
+_LINE_END = re.compile(r"\r\n?")
+
+
+class CommentLine(NamedTuple):
+    """The comments of one line that has nothing else, or stands before a token.
+
+    `blank` tells of an empty line above, `start` and `end` are character offsets.
+    """
+
+    text: str
+    start: int
+    end: int
+    blank: bool
+
+
+class Behind(NamedTuple):
+    """A comment behind a token; `ends_line` unless it is a word among others."""
+
+    text: str
+    end: int
+    ends_line: bool
+
+
+class Comments:
+    """All comments of a file, to be taken by the tokens that they belong to."""
+
+    def __init__(self, text: str, tokens: Tokens) -> None:
+        self.above: dict[int, list[CommentLine]] = {}
+        """Comments on lines of their own above a token."""
+        self.before: dict[int, str] = {}
+        """Comments directly before a token that is the first in its line."""
+        self.behind: dict[int, list[Behind]] = {}
+        self.blank: set[int] = set()
+        """Tokens with an empty line between them and what precedes them, be it a comment."""
+        self.last = len(tokens.kinds) - 1
+        """The end of the file, which is a token."""
+        previous = -1
+        end = 0
+        kinds, starts, ends = tokens.kinds, tokens.starts, tokens.ends
+        for index, kind in enumerate(kinds):
+            if kind in _SEPARATORS:
+                continue
+            if starts[index] > end:
+                gap = text[end : starts[index]]
+                if gap == " ":
+                    pass
+                elif "#" in gap:
+                    self._attach(gap, end, previous, index, kind)
+                elif _has_blank_line(gap):
+                    self.blank.add(index)
+            previous = index
+            end = ends[index]
+
+    def _attach(self, gap: str, offset: int, previous: int, following: int, kind: str) -> None:
+        """Give the comments of a gap to the tokens around it; `kind` is that of the second."""
+        line: list[tuple[str, int, int]] = []  # the comments of the line that is read
+        behind_token = previous >= 0
+        newlines = 0 if behind_token else 1
+        at = 0
+
+        def finish(*, at_token: bool) -> None:
+            nonlocal behind_token, newlines
+            if not line:
+                return
+            texts = [text for text, _, _ in line]
+            if behind_token:
+                ends_line = [text.startswith("#") and not text.startswith("#=") for text in texts]
+                self.behind[previous] = [
+                    Behind(text, end, ends)
+                    for (text, _, end), ends in zip(line, ends_line, strict=True)
+                ]
+            elif at_token:
+                self.before[following] = " ".join(texts)
+                if newlines > 1:
+                    self.blank.add(following)
+                newlines = 0
+            else:
+                own = CommentLine(" ".join(texts), line[0][1], line[-1][2], newlines > 1)
+                self.above.setdefault(following, []).append(own)
+            if not at_token:
+                newlines = 0
+            line.clear()
+
+        while (found := _PIECE.search(gap, at)) is not None:
+            at = found.end()
+            piece = found.group()
+            if piece[0] != "#":
+                finish(at_token=False)
+                behind_token = False
+                newlines += 1
+                continue
+            if piece == "#=":
+                at = _block_end(gap, found.start())
+            text = _LINE_END.sub("\n", gap[found.start() : at]).rstrip(" \t")
+            line.append((text, offset + found.start(), offset + at))
+        finish(at_token=self.last != following and kind not in _JOINING)
+        if newlines > 1:
+            self.blank.add(following)
+
+    def near(self, index: int) -> bool:
+        """Whether a comment above or behind a token needs a line for itself, or the rest of one."""
+        return index in self.above or any(one.ends_line for one in self.behind.get(index, ()))
+
+    def drop(self, index: int, following: int) -> None:
+        """Give the comments of a token that is left out, a comma at the end of a list, to the one
+        before it and to that which closes the list."""
+        if not (index in self.above or index in self.behind):
+            return
+        above = self.above.pop(index, [])
+        behind = self.behind.pop(index, [])
+        if above or self.near(index - 1):
+            above += [CommentLine(one.text, one.end, one.end, False) for one in behind]
+        else:
+            self.behind.setdefault(index - 1, []).extend(behind)
+        if above:
+            self.above[following] = above + self.above.get(following, [])
+
+
+def _has_blank_line(gap: str) -> bool:
+    return gap.count("\n") > 1 or len(_LINE_END.findall(gap)) > 1
+
+
+def _block_end(gap: str, start: int) -> int:
+    depth, at = 1, start + 2
+    while depth:
+        edge = _BLOCK_EDGE.search(gap, at)
+        assert edge is not None, "an unterminated block comment is a syntax error"
+        depth += 1 if edge.group() == "#=" else -1
+        at = edge.end()
+    return at

@@ -1,0 +1,46 @@
+"""Whether two trees are the same program."""
+
+from __future__ import annotations
+
+from dataclasses import fields
+from typing import Any
+
+from meshc.syntax import tree
+from meshc.syntax.soft_keywords import RECEIVE_MISSED
+
+_FIELDS: dict[type, tuple[str, ...]] = {}
+
+
+def same(one: Any, other: Any) -> bool:
+    """Whether two trees, or parts of them, differ only in their places in the text."""
+    todo = [(one, other)]
+    while todo:
+        one, other = todo.pop()
+        class_ = one.__class__
+        if class_ is not other.__class__:
+            return False
+        if class_ is tree.Span:
+            continue
+        if class_ is tuple:
+            if len(one) != len(other):
+                return False
+            todo.extend(zip(one, other, strict=True))
+        elif isinstance(one, tree.Node):
+            if _quotes_source(one):
+                continue
+            names = _FIELDS.get(class_)
+            if names is None:
+                names = _FIELDS[class_] = tuple(
+                    field.name for field in fields(class_) if "span" not in field.name
+                )
+            todo += [(getattr(one, name), getattr(other, name)) for name in names]
+        elif one != other and not (one != one and other != other):
+            return False
+    return True
+
+
+def _quotes_source(node: tree.Node) -> bool:
+    """Whether it is the report of `assert_receive`, which holds the pattern as it is written."""
+    if not isinstance(node, tree.Call) or not isinstance(node.callee, tree.Name):
+        return False
+    return node.callee.name == RECEIVE_MISSED

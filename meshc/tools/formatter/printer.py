@@ -1,0 +1,114 @@
+"""Prints documents: a loop over a stack, so that deep ones cost no more than their length."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from meshc.tools.formatter.document import (
+    Comment,
+    Group,
+    IfSpread,
+    Line,
+    Nest,
+    Part,
+    Raw,
+    Seq,
+)
+
+# How a part is printed: on one line, over several, or over several behind a comment that broke
+# its line.
+_FLAT: Final = 0
+_SPREAD: Final = 1
+_CONTINUED: Final = 2
+
+_Entry = tuple[int, int, Part]
+
+
+def printed(document: Part, *, width: int, indent: int) -> str:
+    """The text of a document, in lines of `width` characters where groups allow it, and with
+    `indent` blanks a level."""
+    pieces: list[str] = []
+    write = pieces.append
+    column = 0
+    margin = 0  # of a line that has no text yet, which would only be trailing blanks
+    todo: list[_Entry] = [(0, _SPREAD, document)]
+    while todo:
+        level, mode, part = todo.pop()
+        if isinstance(part, str):
+            if part:
+                if margin:
+                    write(" " * margin)
+                    margin = 0
+                write(part)
+                column += len(part)
+        elif isinstance(part, Seq):
+            todo += [(level, mode, inner) for inner in reversed(part.parts)]
+        elif isinstance(part, Line):
+            if mode == _FLAT:
+                todo.append((level, mode, part.flat or ""))
+            else:
+                write("\n\n" if part.blank else "\n")
+                column = margin = level * indent
+        elif isinstance(part, Nest):
+            if not part.once:
+                todo.append((level + 1, min(mode, _SPREAD), part.content))
+            elif mode == _CONTINUED:
+                todo.append((level, mode, part.content))
+            else:
+                todo.append((level + 1, _CONTINUED, part.content))
+        elif isinstance(part, Group):
+            fits = not part.wraps or column + part.width <= width
+            if mode == _FLAT or (fits and not part.hard):
+                todo.append((level, _FLAT, part.content))
+            elif part.hugged and _begins_within(width - column, part.hugged):
+                first, spread, last = part.hugged
+                todo += [
+                    (level, _FLAT, last),
+                    (level, mode, _spread(spread)),
+                    (level, _FLAT, first),
+                ]
+            else:
+                todo.append((level, mode, part.content))
+        elif isinstance(part, IfSpread):
+            if mode != _FLAT:
+                todo.append((level, mode, part.content))
+        elif isinstance(part, Raw | Comment):
+            if margin:
+                write(" " * margin)
+                margin = 0
+            write(part.text)
+            _, newline, after = part.text.rpartition("\n")
+            column = len(after) if newline else column + len(after)
+    return "".join(pieces)
+
+
+def _begins_within(room: int, hugged: tuple[Part, Part, Part]) -> bool:
+    """Whether the first line of a group fits whose second part is spread."""
+    first, spread, _ = hugged
+    todo: list[tuple[bool, Part]] = [(False, _spread(spread)), (True, first)]
+    while todo and room >= 0:
+        flat, part = todo.pop()
+        if isinstance(part, str):
+            room -= len(part)
+        elif flat or (isinstance(part, Group) and not part.hard):
+            room -= part.width
+        elif isinstance(part, Line):
+            return True
+        elif isinstance(part, Seq):
+            todo += [(False, inner) for inner in reversed(part.parts)]
+        elif isinstance(part, Group) and part.hugged:
+            first, spread, _ = part.hugged
+            todo += [(False, _spread(spread)), (True, first)]
+        elif isinstance(part, Nest | Group):
+            todo.append((False, part.content))
+        elif isinstance(part, Raw):
+            text, newline, _ = part.text.partition("\n")
+            room -= len(text)
+            if newline:
+                return room >= 0
+    return room >= 0
+
+
+def _spread(part: Part) -> Part:
+    """A part that shall not stand on one line."""
+    return part.content if isinstance(part, Group) and not part.hard else part

@@ -1,0 +1,36 @@
+"""What the words of Mesh count as where programs are coloured."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from meshc.syntax.token_kinds import FIELDS, KEYWORDS
+
+CONSTANTS: Final = ("true", "false", "nil")
+CONTROL: Final = (
+    *("if", "else", "case", "match", "when", "do", "end", "return", "import", "for", "while"),
+    *("cond", "break", "continue"),
+)
+OPERATORS: Final = (
+    *("and", "or", "not", "in", "where", "with", "spawn", "send", "receive", "self", "link"),
+    *("monitor", "terminate", "trap", "after"),
+)
+DECLARATIONS: Final = tuple(
+    word for word in KEYWORDS if word not in (*CONSTANTS, *CONTROL, *OPERATORS)
+)
+
+KEYS: Final = tuple(sorted(FIELDS))
+"""Keywords that can be names of fields."""
+
+TESTS: Final = ("test", "describe")
+AROUND_TESTS: Final = ("setup", "teardown")
+TYPES: Final = (
+    *("Int", "Float", "String", "Bool", "Unit", "Pid", "Option", "Result", "List", "Map", "Set"),
+    *("Queue", "Json"),
+)
+VARIANTS: Final = ("Some", "None", "Ok", "Err")
+
+
+def one_of(words: tuple[str, ...]) -> str:
+    """A regular expression for any of the words."""
+    return rf"\b(?:{'|'.join(words)})\b"

@@ -1,0 +1,73 @@
+"""What the Tree-sitter grammar takes from the lexer's tables, and its query for colours."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from meshc.syntax.token_kinds import KEYWORDS, OPERATORS
+from meshc.tools.highlighting import token_classes as words
+
+_STRUCTURE: Final = frozenset(("(", ")", "[", "]", "{", "}", "%{", "@", ":", ".", "=", "->"))
+"""Operators that rules of the grammar name."""
+
+_BY_PLACE: Final = {
+    "(parentheses) . (block)": (*words.TESTS, *words.AROUND_TESTS),
+    "(block)": words.AROUND_TESTS,
+    "(identifier) . (block)": ("child",),
+    "(parentheses)": ("deriving",),
+    "(type)": ("from",),
+    "(identifier)": ("as",),
+}
+"""What stands behind words that mean something there only."""
+
+
+def tables() -> dict[str, list[str]]:
+    """The value of `words.json`, which `grammar.js` reads."""
+    return {
+        "keywords": list(KEYWORDS),
+        "fields": list(words.KEYS),
+        "operators": [each for each in OPERATORS if each not in _STRUCTURE],
+    }
+
+
+def highlights() -> str:
+    """The text of `highlights.scm`. Of patterns for one place the last one counts."""
+    quoted = {
+        "keyword": (*words.CONTROL, *words.DECLARATIONS),
+        "keyword.operator": words.OPERATORS,
+        "constant.builtin": words.CONSTANTS,
+    }
+    lines = [
+        "; Made from the tables of the lexer by meshc.tools.highlighting.treesitter.",
+        "(identifier) @variable",
+        "(type) @type",
+        *(
+            f"((type) @{name} (#any-of? @{name} {' '.join(_quoted(group))}))"
+            for name, group in (("type.builtin", words.TYPES), ("constructor", words.VARIANTS))
+        ),
+        "(function name: (identifier) @function)",
+        "(definition name: (identifier) @function)",
+        "(member (identifier) @property)",
+        "((member (identifier) @function.call) . (parentheses))",
+        "(key (identifier) @property)",
+        "(annotated annotation: (identifier) @attribute)",
+        "(atom) @string.special.symbol",
+        "(number) @number",
+        "(regex) @string.regexp",
+        "(string) @string",
+        "(escape) @string.escape",
+        "(interpolation) @embedded",
+        '(interpolation ["${" "#{" "}"] @punctuation.special)',
+        *(f"[{' '.join(_quoted(group))}] @{name}" for name, group in quoted.items()),
+        *(
+            f"((identifier) @keyword . {behind} (#any-of? @keyword {' '.join(_quoted(group))}))"
+            for behind, group in _BY_PLACE.items()
+        ),
+        "(comment) @comment",
+        "(block_comment) @comment",
+    ]
+    return "\n".join(lines) + "\n"
+
+
+def _quoted(group: tuple[str, ...]) -> list[str]:
+    return [f'"{word}"' for word in group]

@@ -1,0 +1,82 @@
+"""The syntax file of Vim and Neovim."""
+
+from __future__ import annotations
+
+from meshc.tools.highlighting import token_classes as words
+
+LINKS = {
+    "Comment": "Comment",
+    "BlockComment": "Comment",
+    "Documentation": "SpecialComment",
+    "String": "String",
+    "Text": "String",
+    "Escape": "SpecialChar",
+    "HoleEdge": "Special",
+    "Regex": "String",
+    "Atom": "Constant",
+    "Number": "Number",
+    "Annotation": "PreProc",
+    "Control": "Statement",
+    "Declaration": "Keyword",
+    "Operator": "Operator",
+    "Constant": "Boolean",
+    "BuiltIn": "Type",
+    "Variant": "Constant",
+    "Type": "Type",
+    "Function": "Function",
+}
+"""What each group looks like."""
+
+
+def _any(group: tuple[str, ...]) -> str:
+    return rf"\<\%({_or(group)}\)\>"
+
+
+def _or(group: tuple[str, ...]) -> str:
+    return r"\|".join(group)
+
+
+def syntax() -> str:
+    """The file's text. Of matches at one place the last one counts."""
+    matches = [
+        ("Type", r"\<\u\w*\>"),
+        ("BuiltIn", _any(words.TYPES)),
+        ("Variant", _any(words.VARIANTS)),
+        ("Control", _any(words.CONTROL)),
+        ("Declaration", _any(words.DECLARATIONS)),
+        ("Operator", _any(words.OPERATORS)),
+        ("Constant", _any(words.CONSTANTS)),
+        ("Control", r"^\s*\zsfrom\ze\s\+\u"),
+        ("Declaration", r"\<deriving\ze\s*("),
+        ("Declaration", rf"^\s*\zs\%({_or(words.TESTS)}\)\ze\s*(.*)\s*do\>"),
+        ("Declaration", rf"^\s*\zs\%({_or(words.AROUND_TESTS)}\)\ze\s\+do\>"),
+        ("Key", rf"{_any(words.KEYS)}\ze\s*::"),
+        ("Key", r"\<[a-z_]\w*\ze:\%(\s\|$\)"),
+        ("Function", r"\%(\<\%(fn\|def\)\s\+\)\@<=[a-z_]\w*\ze\%(\s*[(<=]\|\s\+do\>\)"),
+        ("Member", r"\.\@1<!\.[a-z_]\w*"),
+        ("Atom", r":\@1<!:[a-z_]\w*"),
+        ("Number", r"\<\d[0-9_]*\%(\.\d[0-9_]*\)\=\%([eE][+-]\=\d\+\)\="),
+        ("Number", r"\<0\%([xX][0-9a-fA-F_]*\|[bB][01_]*\|[oO][0-7_]*\)"),
+        ("Annotation", r"@\w\+"),
+        ("Regex", r"\~r/\%([^/\\]\|\\.\)*/\a*"),
+        ("Comment", r"#=\@!.*"),
+        ("Documentation", r"##.*"),
+    ]
+    lines = [
+        '" Made from the tables of the lexer by meshc.tools.highlighting.vim.',
+        'if exists("b:current_syntax")',
+        "  finish",
+        "endif",
+        "syntax case match",
+        *(f"syntax match mesh{group} +{pattern}+" for group, pattern in matches),
+        "syntax region meshBlockComment start=+#=+ end=+=#+ contains=meshBlockComment",
+        "syntax region meshBraces start=+{+ end=+}+ transparent contains=TOP",
+        r"syntax match meshEscape +\\.+ contained",
+        "syntax region meshHole matchgroup=meshHoleEdge start=+[#$]{+ end=+}+ contained contains=TOP",
+        'syntax region meshString start=+"+ end=+"+ contains=meshEscape,meshHole',
+        'syntax region meshText start=+"""+ end=+"""+ contains=meshEscape,meshHole',
+        "syntax sync fromstart",
+        *(f"highlight default link mesh{group} {look}" for group, look in LINKS.items()),
+        'let b:current_syntax = "mesh"',
+    ]
+    return "\n".join(lines) + "\n"

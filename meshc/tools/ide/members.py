@@ -1,0 +1,98 @@
+"""What can stand behind a dot: members of modules, services and types, fields and methods of values."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from meshc.modules.exports import library_modules
+from meshc.tools.ide.symbol_info import header_of, library_signature, signatures
+from meshc.tools.ide.symbols import Symbol
+from meshc.tools.ide.workspace import Analysis
+from meshc.types.declarations.declarations import public_functions
+from meshc.types.environment.declarations import StructInfo, SumInfo
+from meshc.types.environment.traits import head_of
+from meshc.types.terms.print import show
+from meshc.types.terms.term import Scheme, TVar, Type, prune
+from meshrt.library import LIBRARY
+
+
+class Member(NamedTuple):
+    """`kind` is `field`, `method`, `function` or `variant`."""
+
+    name: str
+    kind: str
+    header: str
+    doc: str = ""
+
+
+def members_of_module(analysis: Analysis, name: str) -> list[Member] | None:
+    """What a module, a service or a type has behind its name; None if the name is none of them."""
+    meanings = analysis.meanings
+    found: list[Member] = []
+    is_known = False
+    module = analysis.scope.qualifiers.get(name)
+    if module is not None:
+        is_known = True
+        for function, overloads in meanings.modules[module].functions.items():
+            if public_functions(overloads) is not None and "." not in function:
+                found += _members(analysis, Symbol("function", module, function), "function")
+    service = meanings.service(name)
+    if service is not None:
+        is_known = True
+        clients = meanings.modules[service.module].services[service.name].clients
+        for client in clients:
+            symbol = Symbol("client", service.module, client, service.name)
+            found += _members(analysis, symbol, "function")
+    type_ = meanings.type_named((name,)) if name[:1].isupper() else None
+    interface = meanings.modules.get(type_.module) if type_ is not None else None
+    info = interface.types.get(type_.name) if interface is not None and type_ is not None else None
+    if isinstance(info, SumInfo):
+        is_known = True
+        found += [Member(variant, "variant", name) for variant in info.variants]
+    if name in library_modules() and service is None and module is None:
+        is_known = True
+        found += library_members(name)
+    return found if is_known else None
+
+
+def _members(analysis: Analysis, symbol: Symbol, kind: str) -> Iterator[Member]:
+    for signature in signatures(analysis, symbol)[:1]:
+        yield Member(symbol.name, kind, header_of(signature), signature.doc)
+
+
+def library_members(module: str) -> list[Member]:
+    """The functions of a module of the library."""
+    found = []
+    for name, function in LIBRARY.items():
+        owner, _, short = name.rpartition(".")
+        if owner == module and "/" not in short:
+            doc = library_signature(function).doc
+            found.append(Member(short, "function", function.heading, doc))
+    return found
+
+
+def members_of_value(analysis: Analysis, type_: Type | Scheme | None) -> list[Member]:
+    """The fields of a value, then its methods."""
+    known = prune(type_.type if isinstance(type_, Scheme) else type_) if type_ else None
+    if known is None or isinstance(known, TVar):
+        return []
+    found: list[Member] = []
+    info = analysis.meanings.type_info(known)
+    if isinstance(info, StructInfo):
+        found += [Member(name, "field", show(field)) for name, field in info.fields.items()]
+    head = head_of(known)
+    for interface in analysis.meanings.modules.values():
+        for impl in interface.impls:
+            if impl.head == head:
+                for name in impl.names():
+                    if impl.has_self(name):
+                        symbol = Symbol("method", impl.trait.module or "", name, impl.trait.key)
+                        methods = list(_members(analysis, symbol, "method"))
+                        found += methods or [Member(name, "method", impl.trait.name)]
+    if head is not None and head[0] is None:
+        for member in library_members(head[1]):
+            function = LIBRARY[f"{head[1]}.{member.name}"]
+            if function.signature.startswith(f"({head[1]}"):
+                found.append(member._replace(kind="method"))
+    return found

@@ -1,0 +1,59 @@
+"""What other modules can see of a module, as text: while it stays, they need not be checked again."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from meshc.source import Source
+from meshc.syntax import tree
+from meshc.types.environment.declarations import Interface
+from meshc.types.environment.functions import Functions
+from meshc.types.invalidation import Declared, declared_types
+from meshc.types.terms.print import show_result, show_scheme, show_signature
+from meshc.types.terms.term import Scheme, Type
+
+_DECLARATIONS = (tree.StructDef, tree.SumDef, tree.AliasDef, tree.InterfaceDef, tree.ImplDef)
+
+
+class Face(NamedTuple):
+    """`shape` are the interfaces and impls, `types` the types, which all modules meet; `values` the functions,
+    actors and services, which those meet that import the module. `lost` are names that syntax errors
+    hide: they explain errors of other modules, and mean nothing to those without."""
+
+    shape: tuple[str, ...]
+    types: Declared
+    values: Declared
+    lost: frozenset[str]
+
+
+def face_of(source: Source, module: tree.Module, interface: Interface) -> Face:
+    """The face of a module that has been checked."""
+    text = source.text
+    types, others = declared_types(
+        (item for item in module.items if isinstance(item, _DECLARATIONS)), text
+    )
+    shape = [text[slice(*item.span)] for item in others]
+    shape += [
+        _functions(functions) for impl in interface.impls for functions in impl.methods.values()
+    ]
+    shape += sorted(map(str, interface.dispatched))
+    values = {name: _functions(functions) for name, functions in interface.functions.items()}
+    values |= {name: _type(actor.type) for name, actor in interface.actors.items()}
+    for name, service in interface.services.items():
+        clients = [f"{c.ref.name}{_type(c.type)}" for c in service.clients.values()]
+        values[name] = f"{name}{clients}"
+    return Face(tuple(shape), types, values, module.lost)
+
+
+def _functions(functions: Functions) -> str:
+    parts = [
+        f"{arity}{overload.public}{_type(overload.type)}{len(overload.dictionaries)}"
+        for arity, overload in functions.overloads.items()
+    ]
+    return f"{functions.name}{parts}"
+
+
+def _type(type_: Scheme | Type) -> str:
+    bounds = type_.bounds if isinstance(type_, Scheme) else ()
+    kinds = [type(bound).__name__ for _, bound in bounds]
+    return f"{show_signature(type_)}{show_result(type_)}{show_scheme(type_)}{kinds}"

@@ -1,0 +1,61 @@
+"""The tree of supervisors: who starts and restarts whom."""
+
+from __future__ import annotations
+
+from meshc.syntax import tree
+from meshc.syntax.walk import children
+from meshc.tools.ide.symbols import Symbol
+from meshc.tools.ide.workspace import Workspace
+from meshc.types.environment.refs import SupervisorRef
+from meshc.types.typed import TypedModule
+
+
+def child_summary(child: tree.ChildSpec, text: str) -> str:
+    """`permanent, Till.start(0)`: how a child is restarted, and what starts it."""
+    restart = child.restart.name if child.restart is not None else "permanent"
+    start = " ".join(text[slice(*child.start.span)].split()) if child.start is not None else "?"
+    if isinstance(child.start, tree.Closure):
+        body = child.start.clauses[0].body
+        start = " ".join(text[slice(*body.span)].split())
+    return f"{restart}, {start}"
+
+
+def drawn(workspace: Workspace, symbol: Symbol) -> str:
+    """A supervisor with all that it starts, and what those that are supervisors start."""
+    modules = {a.scope.name: a.typed for a in workspace.analyses().values()}
+    lines = [f"supervisor {symbol.name}"]
+    _draw(modules, (symbol.module, symbol.name), "", lines, set())
+    return "\n".join(lines)
+
+
+def _draw(
+    modules: dict[str, TypedModule],
+    at: tuple[str, str],
+    indent: str,
+    lines: list[str],
+    seen: set[tuple[str, str]],
+) -> None:
+    typed = modules.get(at[0])
+    found = next((s for s in typed.supervisors if s.name == at[1]), None) if typed else None
+    if found is None or typed is None or at in seen:
+        return
+    seen.add(at)
+    for number, child in enumerate(found.children, 1):
+        is_last = number == len(found.children)
+        branch = "└─ " if is_last else "├─ "
+        lines.append(f"{indent}{branch}{child.name} ({child_summary(child, typed.source.text)})")
+        inner = _started(typed, child.start)
+        if inner is not None:
+            _draw(modules, inner, indent + ("   " if is_last else "│  "), lines, seen)
+
+
+def _started(typed: TypedModule, start: tree.Expr | None) -> tuple[str, str] | None:
+    """The supervisor that a child is, if it is one."""
+    stack: list[tree.Node] = [start] if start is not None else []
+    while stack:
+        node = stack.pop()
+        ref = typed.refs.get(node)
+        if isinstance(ref, SupervisorRef):
+            return ref.module, ref.name
+        stack.extend(children(node))
+    return None

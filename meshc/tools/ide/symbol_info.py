@@ -1,0 +1,291 @@
+"""What is said of a symbol: its header as the language writes it, and its documentation."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from meshc.syntax import tree
+from meshc.tools.ide.symbols import TYPES, Occurrence, Symbol
+from meshc.tools.ide.workspace import Analysis
+from meshc.types.environment.declarations import BUILT_IN_SUMS, Interface, StructInfo, SumInfo
+from meshc.types.environment.functions import Overload
+from meshc.types.terms.print import show, show_header, show_scheme
+from meshc.types.terms.term import Scheme, TCon, TFun, Type, prune
+from meshrt.library import LIBRARY, LibraryFunction
+
+
+class Description(NamedTuple):
+    """`header` is Mesh, `doc` text with the markup of comments."""
+
+    header: str
+    doc: str = ""
+
+
+class Signature(NamedTuple):
+    """A function as its callers see it: `parameters` are names with their types."""
+
+    name: str
+    parameters: list[tuple[str, str]]
+    result: str
+    doc: str = ""
+
+
+def describe(analysis: Analysis, name: Occurrence) -> Description | None:
+    """What is known of a name at its place; None of what means nothing."""
+    symbol = name.symbol
+    if symbol.is_local or symbol.kind == "global":
+        if symbol.kind == "parameter_type":
+            return Description(symbol.name)
+        return Description(f"{symbol.name} :: {_type_at(analysis, name)}")
+    if symbol.kind == "module":
+        return _module(analysis, symbol)
+    if symbol.kind == "function" and symbol.is_of_library:
+        return _library(symbol.name)
+    interface = _interface(analysis, symbol.module)
+    if interface is None:
+        return _built_in(symbol)
+    if symbol.kind in TYPES:
+        return _type(analysis, symbol)
+    if symbol.kind == "field":
+        info = interface.types.get(symbol.owner)
+        if isinstance(info, StructInfo) and symbol.name in info.fields:
+            return Description(f"{symbol.name} :: {show(info.fields[symbol.name])}")
+        return None
+    if symbol.kind == "variant":
+        return _variant(interface, symbol)
+    if symbol.kind in ("actor", "service", "supervisor"):
+        return _process(analysis, interface, symbol)
+    if symbol.kind == "client":
+        return _client(analysis, interface, symbol)
+    found = signatures(analysis, symbol)
+    if found:
+        return Description("\n".join(map(header_of, found)), found[0].doc)
+    return None
+
+
+def header_of(signature: Signature) -> str:
+    """`name(a :: A) -> R`."""
+    listed = ", ".join(f"{name} :: {type_}" for name, type_ in signature.parameters)
+    return f"{signature.name}({listed}) -> {signature.result}"
+
+
+def type_of_node(analysis: Analysis, node: tree.Node | None) -> Type | Scheme | None:
+    """The type of a name or expression, general if it is that of a function."""
+    typed = analysis.typed
+    if isinstance(node, tree.FunctionDef) and node in typed.nested:
+        return typed.nested[node].scheme
+    if isinstance(node, tree.Param):
+        node = node.pattern
+    return typed.types.get(node) if node is not None else None
+
+
+def _type_at(analysis: Analysis, name: Occurrence) -> str:
+    """The type of a local name. Where it is bound without a type of its own, a use has it."""
+    found = type_of_node(analysis, name.node)
+    if found is None or isinstance(name.node, tree.For | tree.Handler | tree.Messages):
+        uses = (
+            n for n in analysis.names.occurrences if n.symbol == name.symbol and n.role == "use"
+        )
+        found = next((t for use in uses if (t := type_of_node(analysis, use.node))), None)
+    return show_scheme(found) if found is not None else "?"
+
+
+# ---------------------------------------------------------------- functions
+
+
+def signatures(analysis: Analysis, symbol: Symbol) -> list[Signature]:
+    """A function for each number of its parameters, the fewest first."""
+    if symbol.is_of_library and symbol.kind == "function":
+        return [library_signature(function) for function in library_functions(symbol.name)]
+    interface = _interface(analysis, symbol.module)
+    if interface is None:
+        return []
+    if symbol.kind == "function" and symbol.name in interface.functions:
+        overloads = interface.functions[symbol.name].overloads
+        return [_overload(symbol.name, overloads[arity]) for arity in sorted(overloads)]
+    if symbol.kind == "variant":
+        info = interface.types.get(symbol.owner)
+        variant = info.variants.get(symbol.name) if isinstance(info, SumInfo) else None
+        return [] if variant is None else [_plain(symbol.name, (), variant.scheme)]
+    if symbol.kind == "client":
+        service = interface.services.get(symbol.owner)
+        client = service.clients.get(symbol.name) if service is not None else None
+        if service is None or client is None:
+            return []
+        names = ["service"]
+        if client.handler is not None:
+            names += _names(client.handler.params)
+        else:
+            names = _names(service.init[0].clause.params) if service.init else []
+        doc = service.definition.doc or ""
+        return [_plain(f"{symbol.owner}.{symbol.name}", names, client.type, doc)]
+    if symbol.kind == "actor" and symbol.name in interface.actors:
+        actor = interface.actors[symbol.name]
+        names = _names(actor.definition.params)
+        return [_plain(symbol.name, names, actor.type, actor.definition.doc or "")]
+    if symbol.kind == "method":
+        trait = next((t for t in interface.traits.values() if t.key == symbol.owner), None)
+        method = trait.methods.get(symbol.name) if trait is not None else None
+        if method is None or trait is None or trait.definition is None:
+            return []
+        written = next((m for m in trait.definition.methods if m.name == symbol.name), None)
+        names = _names(written.params) if written is not None else []
+        return [_plain(symbol.name, names, method.type)]
+    return []
+
+
+def _names(params: tuple[tree.Param, ...]) -> list[str]:
+    return [
+        param.pattern.name if isinstance(param.pattern, tree.PName) else f"arg{at}"
+        for at, param in enumerate(params, 1)
+    ]
+
+
+def _overload(name: str, overload: Overload) -> Signature:
+    docs = [clause.doc for clause in overload.clauses if clause.doc]
+    names = _names(overload.clauses[0].clause.params)
+    return _plain(name, names, overload.type, docs[0] if docs else "")
+
+
+def _plain(
+    name: str, names: tuple[str, ...] | list[str], type_: Scheme | Type, doc: str = ""
+) -> Signature:
+    known = prune(type_.type if isinstance(type_, Scheme) else type_)
+    if not isinstance(known, TFun):
+        return Signature(name, [], show_scheme(type_), doc)
+    count = len(known.params)
+    names = [*names, *(f"arg{at}" for at in range(len(names) + 1, count + 1))][:count]
+    return _split(name, show_header(names, type_), doc)
+
+
+def _split(name: str, header: str, doc: str) -> Signature:
+    """A signature from `(a :: A, b :: B) -> R`."""
+    parts: list[str] = []
+    depth = start = at = 0
+    for at, letter in enumerate(header):
+        if letter in "(<":
+            depth += 1
+            start = start or 1
+        elif letter == ")" or (letter == ">" and header[at - 1] != "-"):
+            depth -= 1
+        if depth == 0 or (depth == 1 and letter == ","):
+            parts.append(header[start:at].strip())
+            start = at + 1
+        if depth == 0:
+            break
+    named = [part.partition(" :: ")[::2] for part in parts if part]
+    return Signature(name, named, header[at + 1 :].strip().removeprefix("-> "), doc)
+
+
+# ---------------------------------------------------------------- the library
+
+
+def library_functions(name: str) -> list[LibraryFunction]:
+    """The functions of a full name, one for each number of parameters."""
+    found = [LIBRARY[name]] if name in LIBRARY else []
+    return found + [LIBRARY[full] for n in range(9) if (full := f"{name}/{n}") in LIBRARY]
+
+
+def library_signature(function: LibraryFunction) -> Signature:
+    heading = function.heading
+    name = function.name.partition("/")[0]
+    doc = function.doc + (f"\n\nExample: `{function.example}`" if function.example else "")
+    if heading.startswith(f"{name}("):
+        return _split(name, heading.removeprefix(name), doc)
+    return Signature(name, [], heading.partition(" :: ")[2], doc)
+
+
+def _library(name: str) -> Description | None:
+    functions = library_functions(name)
+    if not functions:
+        return None
+    first = functions[0]
+    doc = first.doc + (f"\n\nExample: `{first.example}`" if first.example else "")
+    return Description("\n".join(function.heading for function in functions), doc)
+
+
+# ---------------------------------------------------------------- types, modules, processes
+
+
+def _interface(analysis: Analysis, module: str) -> Interface | None:
+    if module == analysis.scope.name:
+        return analysis.typed.interface
+    typed = analysis.modules.get(module)
+    return typed.interface if typed is not None else None
+
+
+def _built_in(symbol: Symbol) -> Description | None:
+    if symbol.kind == "variant" and symbol.owner in BUILT_IN_SUMS:
+        scheme = BUILT_IN_SUMS[symbol.owner].variants[symbol.name].scheme
+        return Description(f"{symbol.name} :: {show_scheme(scheme)}")
+    if symbol.kind in TYPES:
+        return Description(("interface " if symbol.kind == "interface" else "type ") + symbol.name)
+    if symbol.kind == "method":
+        return Description(f"{symbol.name}: a method of {symbol.owner}")
+    return None
+
+
+def _source_of(analysis: Analysis, module: str) -> tuple[str, tree.Module] | None:
+    typed = analysis.typed if module == analysis.scope.name else analysis.modules.get(module)
+    return (typed.source.text, typed.tree) if typed is not None else None
+
+
+def _type(analysis: Analysis, symbol: Symbol) -> Description | None:
+    found = _source_of(analysis, symbol.module)
+    for item in found[1].items if found is not None else ():
+        kinds = (tree.StructDef, tree.SumDef, tree.AliasDef, tree.InterfaceDef)
+        if isinstance(item, kinds) and item.name == symbol.name and found is not None:
+            return Description(found[0][slice(*item.span)], item.doc or "")
+    return None
+
+
+def _variant(interface: Interface, symbol: Symbol) -> Description | None:
+    info = interface.types.get(symbol.owner)
+    variant = info.variants.get(symbol.name) if isinstance(info, SumInfo) else None
+    if variant is None:
+        return None
+    payload = f"({', '.join(map(show, variant.payload))})" if variant.payload else ""
+    of = show(TCon(symbol.owner, variant.of.variables, symbol.module))
+    return Description(f"{symbol.name}{payload} :: {of}")
+
+
+def _client(analysis: Analysis, interface: Interface, symbol: Symbol) -> Description | None:
+    service = interface.services.get(symbol.owner)
+    client = service.clients.get(symbol.name) if service is not None else None
+    if client is None:
+        return None
+    handler = client.handler
+    signature = signatures(analysis, symbol)[0]
+    if handler is None:
+        return Description(header_of(signature), signature.doc)
+    listed = ", ".join(f"{name} :: {type_}" for name, type_ in signature.parameters[1:])
+    result = f" :: {signature.result}" if handler.kind == "call" else ""
+    return Description(f"{handler.kind} {handler.name}({listed}){result}", signature.doc)
+
+
+def _process(analysis: Analysis, interface: Interface, symbol: Symbol) -> Description | None:
+    if symbol.kind == "actor":
+        actor = interface.actors.get(symbol.name)
+        if actor is None:
+            return None
+        signature = signatures(analysis, symbol)[0]
+        return Description(f"actor {header_of(signature)}", signature.doc)
+    if symbol.kind == "service":
+        service = interface.services.get(symbol.name)
+        if service is None:
+            return None
+        lines = [f"service {symbol.name}"]
+        for name in service.clients:
+            client = Symbol("client", symbol.module, name, symbol.name)
+            lines += [f"  {header_of(one)}" for one in signatures(analysis, client)]
+        return Description("\n".join(lines), service.definition.doc or "")
+    found = _source_of(analysis, symbol.module)
+    for item in found[1].items if found is not None else ():
+        if isinstance(item, tree.SupervisorDef) and item.name == symbol.name:
+            return Description(f"supervisor {symbol.name}", item.doc or "")
+    return None
+
+
+def _module(analysis: Analysis, symbol: Symbol) -> Description:
+    found = _source_of(analysis, symbol.module) if symbol.module else None
+    return Description(f"module {symbol.name}", (found[1].doc or "") if found is not None else "")

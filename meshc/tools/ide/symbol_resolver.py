@@ -1,0 +1,198 @@
+"""From what the checker knows of names to symbols."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any
+
+from meshc.modules.scope import ModuleScope
+from meshc.tools.ide.symbols import Symbol
+from meshc.types.environment.builtin_traits import KNOWN
+from meshc.types.environment.declarations import (
+    BUILT_IN_STRUCTS,
+    BUILT_IN_SUMS,
+    AliasInfo,
+    Interface,
+    StructInfo,
+    TypeInfo,
+)
+from meshc.types.environment.refs import (
+    ActorRef,
+    ClientRef,
+    FunctionRef,
+    GlobalRef,
+    LibraryRef,
+    MethodRef,
+    Ref,
+    StaticRef,
+    StructRef,
+    SupervisorRef,
+    TraitRef,
+    VariantRef,
+)
+from meshc.types.environment.traits import TraitInfo
+from meshc.types.terms.term import Scheme, TCon, Type, prune
+from meshrt.library_types import LIBRARY_TYPES
+
+
+class Meanings:
+    """What names mean in one module: `scope` tells what its imports bring, `modules` are the
+    declarations of all that it may meet, its own included."""
+
+    def __init__(self, scope: ModuleScope, modules: Mapping[str, Interface]) -> None:
+        self.scope = scope
+        self.modules = modules
+        self._methods: dict[tuple[str, str], Symbol] | None = None
+
+    # ------------------------------------------------------------ what the checker has noted
+
+    def of_ref(self, ref: Ref | None) -> Symbol | None:
+        """The symbol of a reference; None of a local name, and of what has no name."""
+        while ref.__class__ is MethodRef:
+            ref = ref.target
+        symbol = _SYMBOLS.get(ref.__class__)
+        return symbol(self, ref) if symbol is not None else None
+
+    def _of_function(self, ref: FunctionRef) -> Symbol:
+        return self._method(ref) or Symbol("function", ref.module, ref.name)
+
+    def _of_trait(self, key: str, method: str) -> Symbol:
+        trait = self.trait_by_key(key)
+        module = trait.module if trait is not None and trait.module is not None else ""
+        return Symbol("method", module, method, key)
+
+    def _method(self, ref: FunctionRef) -> Symbol | None:
+        """The method that a function is an implementation of."""
+        if self._methods is None:
+            self._methods = dict(_implementations(self.modules.values()))
+        return self._methods.get((ref.module, ref.name))
+
+    # ------------------------------------------------------------ written names
+
+    def trait_by_key(self, key: str) -> TraitInfo | None:
+        for interface in self.modules.values():
+            for trait in interface.traits.values():
+                if trait.key == key:
+                    return trait
+        return None
+
+    def type_named(self, path: tuple[str, ...]) -> Symbol | None:
+        """What a written type, or an interface, is called by: see `find_type` of the checker."""
+        name = path[-1]
+        scope = self.scope
+        if len(path) > 1:
+            module = scope.qualifiers.get(path[-2])
+            interface = self.modules.get(module) if module is not None else None
+            return _declared(interface, name) if interface is not None else None
+        own = _declared(self.modules[scope.name], name)
+        if own is not None:
+            return own
+        modules = list(scope.visible)
+        if name in scope.names:
+            module, name = scope.names[name]
+            modules.append(module)
+        for module in reversed([*self.modules, *modules]):
+            found = _declared(self.modules[module], name)
+            if found is not None and (module in modules or found.kind == "interface"):
+                return found
+        if name in KNOWN:
+            return Symbol("interface", "", name)
+        if name in BUILT_IN_SUMS:
+            return Symbol("sum", "", name)
+        if name in BUILT_IN_STRUCTS or name in LIBRARY_TYPES:
+            return Symbol("struct", "", name)
+        return None
+
+    def imported(self, module: str, name: str) -> Symbol | None:
+        """What `from M import name` brings from a module of the project."""
+        interface = self.modules.get(module)
+        if interface is None:
+            return None
+        if name in interface.functions:
+            return Symbol("function", module, name)
+        if name in interface.actors:
+            return Symbol("actor", module, name)
+        if name in interface.services:
+            return Symbol("service", module, name)
+        return _declared(interface, name)
+
+    def service(self, name: str) -> Symbol | None:
+        """The service that a name means here."""
+        if name in self.modules[self.scope.name].services:
+            return Symbol("service", self.scope.name, name)
+        if name in self.scope.names:
+            module, original = self.scope.names[name]
+            if original in self.modules[module].services:
+                return Symbol("service", module, original)
+        for module in self.scope.qualifiers.values():
+            if name in self.modules[module].services:
+                return Symbol("service", module, name)
+        return None
+
+    def type_info(self, type_: Type | Scheme | None) -> TypeInfo | None:
+        """The declaration of the type of a value."""
+        known = prune(type_.type if isinstance(type_, Scheme) else type_) if type_ else None
+        if not isinstance(known, TCon):
+            return None
+        if known.module is None:
+            return BUILT_IN_SUMS.get(known.name) or BUILT_IN_STRUCTS.get(known.name)
+        interface = self.modules.get(known.module)
+        return interface.types.get(known.name) if interface is not None else None
+
+    def type_symbol(self, type_: Type | Scheme | None) -> Symbol | None:
+        """The symbol of the type of a value."""
+        known = prune(type_.type if isinstance(type_, Scheme) else type_) if type_ else None
+        if not isinstance(known, TCon):
+            return None
+        info = self.type_info(known)
+        return Symbol(_kind(info) if info else "struct", known.module or "", known.name)
+
+    def field(self, type_: Type | Scheme | None, name: str) -> Symbol | None:
+        """The field of a value of this type."""
+        info = self.type_info(type_)
+        if not isinstance(info, StructInfo):
+            return None
+        return Symbol("field", info.module or "", name, info.name)
+
+
+def _kind(info: TypeInfo) -> str:
+    if isinstance(info, StructInfo):
+        return "struct"
+    return "alias" if isinstance(info, AliasInfo) else "sum"
+
+
+def _declared(interface: Interface, name: str) -> Symbol | None:
+    info = interface.types.get(name)
+    if info is not None:
+        return Symbol(_kind(info), interface.name, name)
+    return Symbol("interface", interface.name, name) if name in interface.traits else None
+
+
+def _implementations(
+    modules: Iterable[Interface],
+) -> Iterable[tuple[tuple[str, str], Symbol]]:
+    """The functions of impls, and the defaults of interfaces, with the methods that they are."""
+    for interface in modules:
+        for impl in interface.impls:
+            for name, functions in impl.methods.items():
+                symbol = Symbol("method", impl.trait.module or "", name, impl.trait.key)
+                for overload in functions.overloads.values():
+                    yield (overload.ref.module, overload.ref.name), symbol
+        for trait in interface.traits.values():
+            for name, overload in trait.defaults.items():
+                symbol = Symbol("method", trait.module or "", name, trait.key)
+                yield (overload.ref.module, overload.ref.name), symbol
+
+
+_SYMBOLS: dict[type, Callable[[Meanings, Any], Symbol]] = {
+    FunctionRef: Meanings._of_function,
+    LibraryRef: lambda _, ref: Symbol("function", "", ref.function.name.partition("/")[0]),
+    VariantRef: lambda _, ref: Symbol("variant", ref.module or "", ref.name, ref.type_name),
+    ClientRef: lambda _, ref: Symbol("client", ref.module, ref.name, ref.service),
+    StructRef: lambda _, ref: Symbol("struct", ref.module or "", ref.name),
+    TraitRef: lambda own, ref: own._of_trait(ref.trait, ref.method),
+    StaticRef: lambda _, ref: Symbol("derived", "", ref.name, ref.type_name),
+    ActorRef: lambda _, ref: Symbol("actor", ref.module, ref.name),
+    GlobalRef: lambda _, ref: Symbol("global", ref.module, ref.name),
+    SupervisorRef: lambda _, ref: Symbol("supervisor", ref.module, ref.name),
+}

@@ -1,0 +1,76 @@
+"""The tokens of a text, by their places: for names of which the tree keeps no span."""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+
+from meshc.source import Source, Span
+from meshc.syntax.error_collector import Problems
+from meshc.syntax.lexer import Scan, scan
+from meshc.syntax.token_kinds import CODE, KEYWORDS
+
+_DOT, _NL = CODE["."], CODE["NL"]
+_WORDS = frozenset({CODE["ID"], CODE["FROM"], *(CODE[word] for word in KEYWORDS)})
+
+
+class Words:
+    """The tokens of one file, without comments and what stands in strings. They are `scanned`, if that
+    has been done."""
+
+    def __init__(self, source: Source, scanned: Scan | None = None) -> None:
+        self.text = source.text
+        if scanned is None:
+            scanned = scan(source.text, Problems(source))
+        self.kinds, self.starts, self.ends = scanned
+
+    def index(self, offset: int) -> int:
+        """The first token that begins at an offset or behind it."""
+        return bisect_left(self.starts, offset)
+
+    def span(self, index: int) -> Span:
+        return Span(self.starts[index], self.ends[index])
+
+    def word(self, index: int) -> str:
+        return self.text[self.starts[index] : self.ends[index]]
+
+    def is_word(self, index: int) -> bool:
+        return 0 <= index < len(self.kinds) and self.kinds[index] in _WORDS
+
+    def path(self, offset: int) -> list[Span]:
+        """The names of `A.B.c`, which begins at an offset."""
+        at = self.index(offset)
+        found: list[Span] = []
+        while self.is_word(at):
+            found.append(self.span(at))
+            if at + 1 >= len(self.kinds) or self.kinds[at + 1] != _DOT:
+                break
+            at += 2
+        return found
+
+    def find(self, word: str, start: int, end: int) -> Span | None:
+        """The first token between two offsets that is this word."""
+        for at in range(self.index(start), len(self.starts)):
+            if self.starts[at] >= end:
+                break
+            if self.word(at) == word:
+                return self.span(at)
+        return None
+
+    def listed(self, start: int, end: int, closing: str) -> list[Span]:
+        """The words from an offset to the next `closing` bracket."""
+        found: list[Span] = []
+        for at in range(self.index(start), len(self.starts)):
+            if self.starts[at] >= end or self.word(at) == closing:
+                break
+            if self.is_word(at):
+                found.append(self.span(at))
+        return found
+
+    def before(self, offset: int, count: int = 1) -> int:
+        """The index of the token that stands `count` places before the one at an offset, lines
+        not counted."""
+        at = self.index(offset)
+        while at > 0 and count:
+            at -= 1
+            count -= self.kinds[at] != _NL
+        return at

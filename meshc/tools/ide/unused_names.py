@@ -1,0 +1,101 @@
+"""Names that nothing uses: imports, `let`s, private functions, parameters of closures.
+
+They are hints, no warnings: somebody is about to write the use. An editor shows them faded.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from meshc.diagnostics.diagnostic import Diagnostic
+from meshc.syntax import tree
+from meshc.syntax.soft_keywords import is_test_file
+from meshc.tools.ide.name_table import DEFINITION, IMPORT
+from meshc.tools.ide.symbols import Occurrence, Symbol
+from meshc.tools.ide.workspace import Analysis
+
+UNUSED = "H0001"
+"""The code of these hints."""
+
+
+def unused_names(analysis: Analysis) -> list[Diagnostic]:
+    """The names of a module that nothing uses; none in a file that does not parse, where a use may
+    be what is missing."""
+    if analysis.mistakes or analysis.module.tree.lost:
+        return []
+    names = analysis.names.occurrences
+    used = {name.symbol for name in names if name.role not in (DEFINITION, IMPORT)}
+    found = [*_imports(analysis, names, used), *_definitions(analysis, names, used)]
+    found.sort(key=lambda hint: hint.span)
+    return found
+
+
+def _hint(analysis: Analysis, name: Occurrence, what: str) -> Diagnostic:
+    text = analysis.source.text[name.span.start : name.span.end]
+    return Diagnostic(
+        UNUSED, f"{what} `{text}` is never used", analysis.source, name.span, severity="hint"
+    )
+
+
+def _imports(
+    analysis: Analysis, names: Iterable[Occurrence], used: set[Symbol]
+) -> Iterator[Diagnostic]:
+    """An import of any name brings the types of its module along, and their variants: what they are
+    needed for is a use of the import."""
+    owners = {(symbol.module, symbol.owner or symbol.name) for symbol in used}
+    modules = {
+        symbol.module for symbol in used if symbol.kind in ("variant", "field", "sum", "struct")
+    }
+    modules |= {symbol.module for symbol in used if symbol.kind in ("alias", "interface", "method")}
+    imports = [item for item in analysis.module.tree.items if isinstance(item, tree.Import)]
+    by_path = {item.path_span: item for item in imports}
+    at = {name.span: name for name in names if name.role == IMPORT}
+    for span, item in by_path.items():
+        module = at.get(span)
+        if module is None or not module.symbol.module:
+            continue
+        if item.names is None:
+            qualified = module.symbol in used
+            clients = any(s.module == module.symbol.module for s in used if s.kind == "client")
+            if not qualified and not clients and module.symbol.module not in modules:
+                yield _hint(analysis, module, "import")
+            continue
+        unused = [
+            at[place]
+            for _, place in item.names
+            if place in at
+            and at[place].symbol not in used
+            and (at[place].symbol.module, at[place].symbol.name) not in owners
+        ]
+        if len(unused) == len(item.names) and module.symbol.module in modules:
+            continue
+        yield from (_hint(analysis, name, "import") for name in unused)
+
+
+def _definitions(
+    analysis: Analysis, names: Iterable[Occurrence], used: set[Symbol]
+) -> Iterator[Diagnostic]:
+    told = {d.span for d in analysis.diagnostics}
+    closures = analysis.names.closures
+    functions = {
+        item.name_span: item
+        for item in analysis.module.tree.items
+        if isinstance(item, tree.FunctionDef)
+    }
+    seen: set[Symbol] = set()
+    for name in names:
+        symbol = name.symbol
+        if name.role != DEFINITION or symbol in used or symbol in seen or name.span in told:
+            continue
+        seen.add(symbol)
+        if symbol.name.startswith("_"):
+            continue
+        if symbol.kind == "variable" or (symbol.kind == "parameter" and name.node in closures):
+            yield _hint(analysis, name, "name")
+        elif symbol.kind == "function":
+            function = functions.get(name.span)
+            is_entry = function is not None and (
+                function.public or function.cluster is not None or function.name == "main"
+            )
+            if not is_entry and not is_test_file(analysis.source.path):
+                yield _hint(analysis, name, "function")

@@ -1,0 +1,75 @@
+"""Changes that an editor offers at a place. Each is offered only where its result compiles.
+
+nodes        finding nodes
+offer        what a change is, and the proof of it
+mending      quick fixes of diagnostics
+rewriting    other ways to write what is written
+services     actors that become services
+states       a further field for the state of a service
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from meshc.source import Span
+from meshc.tools.ide.unused_names import UNUSED
+from meshc.tools.lsp.actions.code_action import ORGANISE, Edit, Offer, compiles
+from meshc.tools.lsp.actions.quick_fixes import import_removals, mending
+from meshc.tools.lsp.actions.refactorings import rewriting
+from meshc.tools.lsp.features.diagnostics import findings
+from meshc.tools.lsp.projects import View
+
+
+def actions(view: View, span: Span, context: dict[str, Any]) -> list[dict[str, Any]]:
+    """The changes for a place or a selection, quick fixes first. `context` may say which kinds are
+    wanted."""
+    wanted = context.get("only")
+    kinds = [kind for kind in wanted if isinstance(kind, str)] if isinstance(wanted, list) else None
+    found: list[dict[str, Any]] = []
+    titles: set[str] = set()
+    for offer in _offers(view, span, kinds):
+        if kinds is not None and not any(
+            offer.kind == kind or offer.kind.startswith(f"{kind}.") for kind in kinds
+        ):
+            continue
+        if offer.title not in titles and compiles(view, offer):
+            titles.add(offer.title)
+            found.append(_shown(view, offer))
+    return found
+
+
+def _offers(view: View, span: Span, kinds: list[str] | None) -> Iterator[Offer]:
+    said = findings(view)
+    for diagnostic in said:
+        if diagnostic.span.start <= span.end and span.start <= diagnostic.span.end:
+            yield from mending(view, diagnostic)
+    yield from rewriting(view, span)
+    if kinds is not None and any(kind.startswith("source") for kind in kinds):
+        unused = [d.span for d in said if d.code == UNUSED and d.message.startswith("import")]
+        edits = import_removals(view, unused)
+        if edits:
+            yield Offer("Remove unused imports", ORGANISE, edits)
+
+
+def _shown(view: View, offer: Offer) -> dict[str, Any]:
+    changes = {}
+    if offer.edits:
+        changes[view.uri] = _edits(view.positions, offer.edits)
+    for relative, edits in offer.others.items():
+        analysis = view.project.workspace.analysis(relative)
+        assert analysis is not None
+        positions = view.projects.positions(analysis.source)
+        changes[view.projects.uri_of(analysis.source)] = _edits(positions, edits)
+    shown: dict[str, Any] = {
+        "title": offer.title,
+        "kind": offer.kind,
+        "edit": {"changes": changes},
+    }
+    return shown
+
+
+def _edits(positions: Any, edits: Any) -> list[dict[str, Any]]:
+    found: list[Edit] = list(edits)
+    return [{"range": positions.range(span), "newText": text} for span, text in found]

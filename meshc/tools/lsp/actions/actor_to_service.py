@@ -1,0 +1,291 @@
+"""Actors that become services, and states of services that get a field."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import pairwise
+
+from meshc.source import Source, Span
+from meshc.syntax import tree
+from meshc.tools.formatter import formatted
+from meshc.tools.ide.symbols import Symbol
+from meshc.tools.lsp.actions.code_action import REWRITE, Edit, Offer, edited, indent_at
+from meshc.tools.lsp.actions.nodes import below
+from meshc.tools.lsp.actions.quick_fixes import whole_lines, written_type
+from meshc.tools.lsp.projects import View
+from meshc.types.declarations.services import client_name
+
+
+def to_service(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[Offer]:
+    """An actor that only takes messages becomes a service, and all that is sent to it a call or cast."""
+    actor = next((n for n in nodes if isinstance(n, tree.ActorDef)), None)
+    if actor is None or span.start > actor.name_span.end:
+        return
+    edits = _Conversion(view, actor).edits()
+    if edits is not None:
+        yield Offer(f"Make `{actor.name}` a service", REWRITE, edits)
+
+
+class _NotPossible(Exception):
+    """The actor does something that services do in another way, or not at all."""
+
+
+class _Conversion:
+    """One actor and the program around it."""
+
+    def __init__(self, view: View, actor: tree.ActorDef) -> None:
+        self.view = view
+        self.text = view.text
+        self.actor = actor
+        self.name = "".join(part[:1].upper() + part[1:] for part in actor.name.split("_"))
+        self.handlers: dict[Symbol, _Handler] = {}
+
+    def edits(self) -> list[Edit] | None:
+        """The changes of the file; None if there is no such service."""
+        try:
+            service = self._service()
+            edits = self._uses()
+        except _NotPossible:
+            return None
+        made = formatted(Source("service.mpl", service))
+        if made is None:
+            return None
+        edits = [*edits, *self._message_type(edits), (self.actor.span, made.rstrip("\n"))]
+        edits.sort()
+        is_apart = all(one.end <= other.start for (one, _), (other, _) in pairwise(edits))
+        return edits if is_apart else None
+
+    def written(self, node: tree.Node) -> str:
+        return self.text[slice(*node.span)]
+
+    # ------------------------------------------------------------ the definition
+
+    def _service(self) -> str:
+        statements = self.actor.body.statements
+        receive = statements[0] if len(statements) == 1 else None
+        if not isinstance(receive, tree.Receive) or receive.timeout or self.actor.terminate:
+            raise _NotPossible
+        names = [p.pattern.name for p in self.actor.params if isinstance(p.pattern, tree.PName)]
+        if len(names) != len(self.actor.params):
+            raise _NotPossible
+        params = ", ".join(map(self.written, self.actor.params))
+        parts = [f"fn init({params}) do\n{_tuple(names)}\nend"]
+        end = self.text.index("do", receive.span.start) + len("do")
+        if "#" in self.text[self.actor.name_span.end : end]:
+            raise _NotPossible
+        for arm in receive.arms:
+            handler = _Handler(self, arm, names)
+            self.handlers[handler.symbol] = handler
+            comments = self.text[end : arm.span.start].strip()
+            parts.append(f"{comments}\n{handler.text()}" if comments else handler.text())
+            end = arm.span.end
+        members = "\n\n".join([*parts, self.text[end : receive.span.end - len("end")].strip()])
+        return f"service {self.name} do\n{members}\nend\n"
+
+    # ------------------------------------------------------------ who uses it
+
+    def _uses(self) -> list[Edit]:
+        """What starts the actor, and what sends to it."""
+        names = self.view.analysis.names.occurrences
+        module = self.view.analysis.scope.name
+        here = Symbol("actor", module, self.actor.name)
+        outside = [n for n in names if not _within(n.span, self.actor.span)]
+        open_ = {n.span for n in outside if n.symbol == here}
+        open_ |= {n.span for n in outside if n.symbol in self.handlers and n.role != "definition"}
+        edits: list[Edit] = []
+        for node in below(*self.view.analysis.module.tree.items):
+            if isinstance(node, tree.Spawn) and node.target.span in open_:
+                open_.discard(node.target.span)
+                args = ", ".join(map(self.written, node.args))
+                edits.append((node.span, f"{self.name}.start({args})"))
+            elif isinstance(node, tree.Block):
+                for at, statement in enumerate(node.statements):
+                    following = node.statements[at + 1 : at + 2]
+                    edits += self._sent(statement, following, open_)
+        if open_:
+            raise _NotPossible
+        return edits
+
+    def _sent(
+        self, statement: tree.Statement, following: tuple[tree.Statement, ...], open_: set[Span]
+    ) -> Iterator[Edit]:
+        if not isinstance(statement, tree.Send) or len(statement.args) != 2:
+            return
+        pid, message = statement.args
+        name = message.callee if isinstance(message, tree.Call) else message
+        found = self.view.analysis.names.at(name.span.end)
+        handler = self.handlers.get(found.symbol) if found is not None else None
+        if found is None or handler is None or found.span not in open_:
+            return
+        open_.discard(found.span)
+        args = list(message.args) if isinstance(message, tree.Call) else []
+        if handler.customer is None:
+            yield statement.span, handler.call(pid, args)
+            return
+        receive = following[0] if following else None
+        customer = args.pop(handler.customer)
+        if (
+            not isinstance(customer, tree.SelfPid)
+            or not isinstance(receive, tree.Receive)
+            or receive.timeout is not None
+        ):
+            raise _NotPossible
+        call = handler.call(pid, args)
+        arm = receive.arms[0]
+        body = arm.body.statements
+        written = self.text[slice(*_statements(arm.body))]
+        refs = self.view.analysis.typed.refs
+        is_named = isinstance(arm.pattern, tree.PName) and arm.pattern not in refs
+        if len(receive.arms) == 1 and is_named and len(body) == 1 and "\n" not in written:
+            indent = indent_at(self.text, statement.span.start)
+            name_ = self.written(arm.pattern)
+            rest = call if written == name_ else f"let {name_} = {call}\n{indent}{written}"
+            yield Span(statement.span.start, receive.span.end), rest
+        else:
+            head = Span(statement.span.start, receive.span.start + len("receive"))
+            yield head, f"case {call}"
+
+    def _message_type(self, edits: list[Edit]) -> Iterator[Edit]:
+        """The type of the messages goes if nothing else is left that names it."""
+        gone = [self.actor.span, *(span for span, _ in edits)]
+        for item in self.view.analysis.module.tree.items:
+            if not isinstance(item, tree.SumDef) or item.public or item.doc:
+                continue
+            owned = {s for s in self.handlers if s.owner == item.name}
+            if len(owned) != len(item.variants):
+                continue
+            type_ = Symbol("sum", self.view.analysis.scope.name, item.name)
+            if not any(
+                name.symbol in {type_, *owned}
+                and not any(_within(name.span, span) for span in (*gone, item.span))
+                for name in self.view.analysis.names.occurrences
+            ):
+                start, end = whole_lines(self.text, item.span)
+                while self.text[end : end + 1] == "\n":
+                    end += 1
+                yield Span(start, end), ""
+
+
+class _Handler:
+    """What an arm of the `receive` becomes. `customer` is the place of the pid, in the message, that gets an
+    answer."""
+
+    def __init__(self, conversion: _Conversion, arm: tree.Arm, state: list[str]) -> None:
+        self.conversion = conversion
+        self.arm = arm
+        self.state = state
+        self.customer: int | None = None
+        pattern = arm.pattern
+        if arm.guard is not None or not isinstance(pattern, tree.PConstructor | tree.PName):
+            raise _NotPossible
+        analysis = conversion.view.analysis
+        found = analysis.names.at(pattern.span.start + len(pattern.name))
+        if found is None or found.symbol.kind != "variant" or found.symbol in conversion.handlers:
+            raise _NotPossible
+        self.symbol = found.symbol
+        self.args = list(pattern.args or ()) if isinstance(pattern, tree.PConstructor) else []
+        bound = {n.name for n in below(*self.args) if isinstance(n, tree.PName)}
+        if bound & set(state):
+            raise _NotPossible
+        self.answers: set[tree.Send] = set()
+        sends = [n for n in below(arm.body) if isinstance(n, tree.Send) and len(n.args) == 2]
+        for at, arg in enumerate(self.args):
+            uses = {
+                n.span
+                for n in analysis.names.occurrences
+                if n.symbol.place == arg.span.start and n.role == "use"
+            }
+            own = {n for n in sends if n.args[0].span in uses}
+            if own and len(own) == len(uses):
+                self.customer, self.answers = at, own
+                break
+
+    def call(self, pid: tree.Expr, args: list[tree.Expr]) -> str:
+        """The call of its client function."""
+        conversion = self.conversion
+        listed = ", ".join(map(conversion.written, (pid, *args)))
+        return f"{conversion.name}.{client_name(self.symbol.name)}({listed})"
+
+    def text(self) -> str:
+        """The handler."""
+        written = self.conversion.written
+        typed = self.conversion.view.analysis.typed
+        params = []
+        for at, arg in enumerate(self.args):
+            if at != self.customer:
+                type_ = written_type(typed.types.get(arg))
+                params.append(f"{written(arg)} :: {type_}" if type_ else written(arg))
+        edits: list[Edit] = []
+        left = set(self.answers)
+        self._finish(self.arm.body, None, edits, left)
+        if left:
+            raise _NotPossible
+        kind, result = "cast", ""
+        if self.customer is not None:
+            kind = "call"
+            first = min(self.answers, key=lambda n: n.span)
+            type_ = written_type(typed.types.get(first.args[1]))
+            result = f" :: {type_}" if type_ else ""
+        inside = _statements(self.arm.body)
+        if "#" in self.conversion.text[self.arm.pattern.span.end : inside.start]:
+            raise _NotPossible
+        moved = [(Span(a - inside.start, b - inside.start), new) for (a, b), new in edits]
+        body = edited(self.conversion.text[slice(*inside)], moved)
+        head = f"{kind} {self.symbol.name}({', '.join(params)}){result} do"
+        if len(self.state) == 1:
+            head += f" |{self.state[0]}|"
+        elif self.state:
+            head += f" |state|\nlet {_tuple(self.state)} = state"
+        return f"{head}\n{body}\nend"
+
+    def _finish(
+        self, block: tree.Block, reply: str | None, edits: list[Edit], left: set[tree.Send]
+    ) -> None:
+        """Let a block give the new state, and the reply, instead of going on with the actor's own call."""
+        written = self.conversion.written
+        if not block.statements:
+            raise _NotPossible
+        *before, last = block.statements
+        for at, statement in enumerate(before):
+            if not isinstance(statement, tree.Send) or statement not in left:
+                continue
+            if reply is not None:
+                raise _NotPossible
+            left.discard(statement)
+            if at == len(before) - 1 and isinstance(last, tree.Call):
+                reply = written(statement.args[1])
+                edits.append((Span(statement.span.start, last.span.start), ""))
+            else:
+                reply = "reply"
+                edits.append((statement.span, f"let reply = {written(statement.args[1])}"))
+        if isinstance(last, tree.If) and last.orelse is not None:
+            for branch in (last.then, last.orelse):
+                self._finish(branch, reply, edits, left)
+        elif isinstance(last, tree.Case):
+            for arm in last.arms:
+                self._finish(arm.body, reply, edits, left)
+        elif (
+            isinstance(last, tree.Call)
+            and isinstance(last.callee, tree.Name)
+            and last.callee.name == self.conversion.actor.name
+            and (reply is None) == (self.customer is None)
+        ):
+            state = _tuple([written(arg) for arg in last.args])
+            edits.append((last.span, state if reply is None else f"({state}, {reply})"))
+        else:
+            raise _NotPossible
+
+
+def _statements(block: tree.Block) -> Span:
+    """The place of the statements of a block, without its `do` and `end`."""
+    if not block.statements:
+        raise _NotPossible
+    return Span(block.statements[0].span.start, block.statements[-1].span.end)
+
+
+def _tuple(parts: list[str]) -> str:
+    return parts[0] if len(parts) == 1 else f"({', '.join(parts)})"
+
+
+def _within(inner: Span, outer: Span) -> bool:
+    return outer[0] <= inner[0] and inner[1] <= outer[1]

@@ -1,0 +1,46 @@
+"""Nodes around a place, below a node, and those that give a block its value."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from meshc.source import Span
+from meshc.syntax import tree
+from meshc.syntax.walk import children
+from meshc.tools.ide.workspace import Analysis
+
+
+def nodes_at(analysis: Analysis, span: Span) -> list[tree.Node]:
+    """The nodes around a place, the innermost first."""
+    found: list[tree.Node] = []
+    stack: list[tree.Node] = list(analysis.module.tree.items)
+    while stack:
+        node = stack.pop()
+        if node.span.start <= span.start and span.end <= node.span.end:
+            found.append(node)
+            stack = list(children(node))
+    return found[::-1]
+
+
+def below(*roots: tree.Node) -> Iterator[tree.Node]:
+    """All nodes in the order of the text, each before those in it."""
+    stack = list(reversed(roots))
+    while stack:
+        node = stack.pop()
+        yield node
+        stack.extend(reversed(list(children(node))))
+
+
+def results(block: tree.Block) -> Iterator[tree.Node]:
+    """The expressions whose values a block may have."""
+    stack: list[tree.Node] = [block]
+    while stack:
+        node = stack.pop()
+        if isinstance(node, tree.Block) and node.statements:
+            stack.append(node.statements[-1])
+        elif isinstance(node, tree.If) and node.orelse is not None:
+            stack += [node.orelse, node.then]
+        elif isinstance(node, tree.Case):
+            stack += [arm.body for arm in reversed(node.arms)]
+        else:
+            yield node

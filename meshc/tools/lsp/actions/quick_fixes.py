@@ -1,0 +1,337 @@
+"""Quick fixes: what mends a diagnostic."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator
+
+from meshc.diagnostics.diagnostic import Diagnostic
+from meshc.diagnostics.suggest import Change
+from meshc.source import Span
+from meshc.syntax import tree
+from meshc.tools.lsp.actions.code_action import NOT_WRITTEN, QUICK_FIX, Offer, indent_at
+from meshc.tools.lsp.actions.nodes import below, nodes_at, results
+from meshc.tools.lsp.features.auto_import import import_edit
+from meshc.tools.lsp.projects import View
+from meshc.types.constraints.errors import TAKE_OUT
+from meshc.types.environment.declarations import StructInfo
+from meshc.types.terms.print import show
+from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, prune
+
+
+def mending(view: View, found: Diagnostic) -> Iterator[Offer]:
+    """The changes that may mend a diagnostic, the likeliest first."""
+    for fix in found.fixes:
+        yield Offer(fix.title, QUICK_FIX, fix.edits, found)
+    yield from _advised(view, found)
+    for rule in _RULES.get(found.code, ()):
+        yield from rule(view, found)
+
+
+def _advised(view: View, found: Diagnostic) -> Iterator[Offer]:
+    """What the help of a diagnostic says, done."""
+    written = view.text[slice(*found.span)]
+    for advice in found.helps:
+        if isinstance(advice, Change):
+            new = advice.template.replace("{}", written)
+            if re.fullmatch(r"[\w.\"]+", written):
+                new = new.replace(f"({written}).", f"{written}.")
+            yield Offer(f"Replace with `{new}`", QUICK_FIX, [(found.span, new)], found)
+            if advice is TAKE_OUT:
+                yield from _taken_out(view, found, written)
+
+
+def _taken_out(view: View, found: Diagnostic, written: str) -> Iterator[Offer]:
+    """The value in an Option or a Result, by a `case`; one of them compiles."""
+    indent = indent_at(view.text, found.span.start)
+    for has, has_none in (("Some(value)", "None"), ("Ok(value)", "Err(_)")):
+        arms = f"{indent}  {has} -> value\n{indent}  {has_none} -> {NOT_WRITTEN}\n"
+        new = f"case {written} do\n{arms}{indent}end"
+        yield Offer("Take the value out with `case`", QUICK_FIX, [(found.span, new)], found)
+
+
+# ---------------------------------------------------------------- names that are not known
+
+
+def _import(view: View, found: Diagnostic) -> Iterator[Offer]:
+    """What another module exports under the name."""
+    name = view.text[slice(*found.span)]
+    analysis = view.analysis
+    for path, module in analysis.paths.items():
+        if module == analysis.scope.name or module not in analysis.modules:
+            continue
+        symbol = analysis.meanings.imported(module, name)
+        if symbol is not None:
+            edit = import_edit(analysis, path, name)
+            yield Offer(f"Import `{name}` from `{path}`", QUICK_FIX, [edit], found)
+
+
+def _write_function(view: View, found: Diagnostic) -> Iterator[Offer]:
+    """The function that a call takes for granted, behind the one that calls it."""
+    nodes = nodes_at(view.analysis, found.span)
+    call = next(
+        (n for n in nodes if isinstance(n, tree.Call) and n.callee.span == found.span), None
+    )
+    if call is None or not isinstance(call.callee, tree.Name) or call.callee.name[:1].isupper():
+        return
+    types = [view.analysis.typed.types.get(arg) for arg in call.args]
+    names = _names_for(call.args)
+    params = ", ".join(
+        name if (text := written_type(type_)) is None else f"{name} :: {text}"
+        for name, type_ in zip(names, types, strict=True)
+    )
+    around = nodes[-1]
+    wanted = _wanted(view, nodes, call)
+    arrow = f" -> {wanted}" if wanted else ""
+    text = f"\n\nfn {call.callee.name}({params}){arrow} do\n  {NOT_WRITTEN}\nend"
+    end = around.span.end
+    yield Offer(f"Write function `{call.callee.name}`", QUICK_FIX, [(Span(end, end), text)], found)
+
+
+def _wanted(view: View, nodes: list[tree.Node], call: tree.Call) -> str | None:
+    """The type that the place of a call wants, as it is written there."""
+    for node in nodes:
+        if isinstance(node, tree.Let) and node.value is call and node.annotation is not None:
+            return view.text[slice(*node.annotation.span)]
+        if isinstance(node, tree.FunctionDef):
+            if node.result is None or call not in results(node.clause.body):
+                return None
+            return view.text[slice(*node.result.span)]
+    return None
+
+
+def _names_for(args: tuple[tree.Expr, ...]) -> list[str]:
+    """Names for parameters: those of the arguments, if they have any."""
+    found: list[str] = []
+    for at, arg in enumerate(args):
+        name = (
+            arg.name
+            if isinstance(arg, tree.Name) and arg.name[:1].islower()
+            else "abcdefgh"[at % 8]
+        )
+        found.append(name if name not in found else f"{name}{at}")
+    return found
+
+
+def written_type(type_: Type | None) -> str | None:
+    """A type as an annotation; None where part of it is not known."""
+    if type_ is None:
+        return None
+    stack = [type_]
+    while stack:
+        part = prune(stack.pop())
+        if isinstance(part, TVar) or (isinstance(part, TCon) and part.name == "<error>"):
+            return None
+        if isinstance(part, TCon):
+            stack.extend(part.args)
+        elif isinstance(part, TTuple):
+            stack.extend(part.items)
+        elif isinstance(part, TFun):
+            stack.extend((*part.params, part.result))
+    return re.sub(r"\b(?:[A-Z]\w*\.)+(?=[A-Z])", "", show(type_))
+
+
+def _write_handler(view: View, found: Diagnostic) -> Iterator[Offer]:
+    """The handler that a call of a service takes for granted."""
+    nodes = nodes_at(view.analysis, found.span)
+    call = next((n for n in nodes if isinstance(n, tree.Call)), None)
+    if call is None or not isinstance(call.callee, tree.Field):
+        return
+    owner = call.callee.object
+    services = [i for i in view.analysis.module.tree.items if isinstance(i, tree.ServiceDef)]
+    service = next(
+        (s for s in services if isinstance(owner, tree.Name) and s.name == owner.name), None
+    )
+    if service is None or not call.args:
+        return
+    name = "".join(part[:1].upper() + part[1:] for part in call.callee.name.split("_"))
+    args = call.args[1:]
+    typed = [written_type(view.analysis.typed.types.get(arg)) for arg in args]
+    params = ", ".join(
+        f"{n} :: {t}" if t else n for n, t in zip(_names_for(args), typed, strict=True)
+    )
+    wanted = _wanted(view, nodes, call)
+    result = f" :: {wanted}" if wanted else ""
+    text = f"\n  call {name}({params}){result} do |state|\n    (state, {NOT_WRITTEN})\n  end\n"
+    end = service.span.end - len("end")
+    yield Offer(f"Write handler `{name}`", QUICK_FIX, [(Span(end, end), text)], found)
+
+
+# ---------------------------------------------------------------- declarations that lack something
+
+
+def _write_methods(view: View, found: Diagnostic) -> Iterator[Offer]:
+    """All methods that an impl lacks, with the types of the interface."""
+    analysis = view.analysis
+    for impl in analysis.typed.interface.impls:
+        if impl.header != found.span:
+            continue
+        methods = []
+        for method in impl.trait.methods.values():
+            if not method.required or method.name in impl.methods:
+                continue
+            params = ["self"] * method.has_self
+            params += [f"arg{at}" for at in range(1, len(method.type.params) - method.has_self + 1)]
+            result = written_type(method.type.result)
+            arrow = f" -> {result}" if result else ""
+            methods.append(
+                f"  fn {method.name}({', '.join(params)}){arrow} do\n    {NOT_WRITTEN}\n  end\n"
+            )
+        end = impl.definition.span.end - len("end")
+        text = "\n".join(methods)
+        if view.text[view.text.rfind("\n", 0, end) + 1 : end].strip():
+            text = "\n" + text
+        yield Offer("Write the missing methods", QUICK_FIX, [(Span(end, end), text)], found)
+
+
+_ZEROS = {
+    "Int": "0",
+    "Float": "0.0",
+    "String": '""',
+    "Bool": "false",
+    "List": "[]",
+    "Map": "%{}",
+    "Option": "None",
+}
+
+
+def _write_fields(view: View, found: Diagnostic) -> Iterator[Offer]:
+    """The fields that a struct literal lacks."""
+    analysis = view.analysis
+    literal = next(
+        (n for n in nodes_at(analysis, found.span) if isinstance(n, tree.StructLiteral)), None
+    )
+    if literal is None:
+        return
+    info = analysis.meanings.type_info(analysis.typed.types.get(literal))
+    if not isinstance(info, StructInfo):
+        return
+    written = {field.name for field in literal.fields}
+    missing = []
+    for name, type_ in info.fields.items():
+        if name not in written:
+            head = prune(type_)
+            zero = _ZEROS.get(head.name, NOT_WRITTEN) if isinstance(head, TCon) else NOT_WRITTEN
+            missing.append(f"{name}: {zero}")
+    at = literal.fields[-1].span.end if literal.fields else literal.span.end - 1
+    before = ", " if literal.fields else " "
+    after = "" if literal.fields else " "
+    edit = (Span(at, at), before + ", ".join(missing) + after)
+    yield Offer("Add the missing fields", QUICK_FIX, [edit], found)
+
+
+def _add_pub(view: View, found: Diagnostic) -> Iterator[Offer]:
+    """`pub` at the definition that is private, in its own file."""
+    name = view.text[slice(*found.span)]
+    for relative, analysis in view.project.workspace.analyses().items():
+        for item in analysis.module.tree.items:
+            is_private = getattr(item, "public", None) is False
+            if getattr(item, "name", None) == name and is_private and analysis is not view.analysis:
+                edit = (Span(item.span.start, item.span.start), "pub ")
+                title = f"Add `pub` to `{name}` in `{analysis.module.path_name}`"
+                yield Offer(title, QUICK_FIX, [], found, {relative: [edit]})
+
+
+def _derive(view: View, found: Diagnostic) -> Iterator[Offer]:
+    """The trait that a type of the file would have if it derived it."""
+    said = " ".join([found.message, found.label, *found.helps])
+    match = re.search(r"\b(Json|Eq|Ord|Display|Debug|Hash|Row|Schema)\b", said)
+    if match is None:
+        return
+    trait = match[1]
+    for item in view.analysis.module.tree.items:
+        if not isinstance(item, tree.StructDef | tree.SumDef):
+            continue
+        if item.name not in said or trait in (item.deriving or ()):
+            continue
+        traits = [*(item.deriving or ()), trait]
+        if trait == "Ord" and "Eq" not in traits:
+            traits.insert(0, "Eq")
+        start = view.text.rfind("deriving", item.span.start, item.span.end)
+        clause = f"deriving({', '.join(traits)})"
+        edit = (Span(start, item.span.end), clause)
+        if item.deriving is None:
+            edit = (Span(item.span.end, item.span.end), f" {clause}")
+        yield Offer(f"Derive `{trait}` for `{item.name}`", QUICK_FIX, [edit], found)
+
+
+def _remove_arm(view: View, found: Diagnostic) -> Iterator[Offer]:
+    """An arm that nothing reaches."""
+    nodes = nodes_at(view.analysis, found.span)
+    arm = next((n for n in nodes if isinstance(n, tree.Arm)), None)
+    if arm is not None:
+        yield Offer("Remove this arm", QUICK_FIX, [(whole_lines(view.text, arm.span), "")], found)
+
+
+def whole_lines(text: str, span: Span) -> Span:
+    """The lines of a place, if nothing else stands in them."""
+    start = text.rfind("\n", 0, span.start) + 1
+    end = text.find("\n", span.end)
+    end = len(text) if end < 0 else end
+    if text[start : span.start].strip() or text[span.end : end].strip():
+        return span
+    return Span(start, min(end + 1, len(text)))
+
+
+def _handle_message(view: View, found: Diagnostic) -> Iterator[Offer]:
+    """An arm for a message that nobody takes, which goes on with the actor's own call."""
+    name = view.text[slice(*found.span)]
+    for item in view.analysis.module.tree.items:
+        if not isinstance(item, tree.ActorDef):
+            continue
+        receive = next((n for n in below(item) if isinstance(n, tree.Receive)), None)
+        if receive is None or not receive.arms or all(r.span != receive.span for r in found.labels):
+            continue
+        ref = next(
+            (
+                r
+                for n, r in view.analysis.typed.refs.items()
+                if getattr(r, "name", "") == name and hasattr(r, "tag")
+            ),
+            None,
+        )
+        count = getattr(ref, "arity", 0)
+        pattern = f"{name}({', '.join('_' * count)})" if count else name
+        again = ", ".join(p.pattern.name for p in item.params if isinstance(p.pattern, tree.PName))
+        last = receive.arms[-1]
+        indent = indent_at(view.text, receive.arms[0].span.start)
+        text = f"\n{indent}{pattern} -> {item.name}({again})"
+        edit = (Span(last.span.end, last.span.end), text)
+        yield Offer(f"Handle `{name}` in `{item.name}`", QUICK_FIX, [edit], found)
+
+
+def _remove_import(view: View, found: Diagnostic) -> Iterator[Offer]:
+    edits = import_removals(view, [found.span])
+    if edits:
+        yield Offer("Remove this import", QUICK_FIX, edits, found)
+
+
+def import_removals(view: View, unused: list[Span]) -> list[tuple[Span, str]]:
+    """The edits that take names, or whole modules, out of the imports."""
+    edits: list[tuple[Span, str]] = []
+    for item in view.analysis.module.tree.items:
+        if not isinstance(item, tree.Import):
+            continue
+        names = item.names or ()
+        left = [name for name, span in names if span not in unused]
+        if item.path_span in unused or (names and not left):
+            edits.append((whole_lines(view.text, item.span), ""))
+        elif len(left) < len(names):
+            listed = Span(names[0][1].start, names[-1][1].end)
+            edits.append((listed, ", ".join(left)))
+    return edits
+
+
+_Rule = Callable[[View, Diagnostic], Iterator[Offer]]
+_RULES: dict[str, tuple[_Rule, ...]] = {
+    "E0004": (_import, _write_function, _write_handler),
+    "E0045": (_import,),
+    "E0010": (_import,),
+    "E0007": (_write_methods,),
+    "E0035": (_add_pub,),
+    "E0006": (_derive,),
+    "E0009": (_write_fields,),
+    "W0001": (_remove_arm,),
+    "H0001": (_remove_import,),
+    "H0002": (_handle_message,),
+}

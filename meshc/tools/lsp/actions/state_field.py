@@ -1,0 +1,145 @@
+"""A further field for the state of a service: in `init` and every handler."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from meshc.source import Span
+from meshc.syntax import tree
+from meshc.tools.lsp.actions.code_action import REWRITE, Edit, Offer, indent_at
+from meshc.tools.lsp.actions.nodes import below, results
+from meshc.tools.lsp.actions.quick_fixes import written_type
+from meshc.tools.lsp.projects import View
+from meshc.types.terms.term import TCon, prune
+
+_NEW = "added"
+_STATE = "state"
+
+
+def add_state_field(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[Offer]:
+    """`added :: Int`, with 0 at the beginning. A state that is no struct becomes one."""
+    service = next((n for n in nodes if isinstance(n, tree.ServiceDef)), None)
+    if service is None or not _is_about_state(service, span):
+        return
+    values = [value for init in service.functions for value in results(init.clause.body)]
+    type_ = view.analysis.typed.types.get(values[0]) if values else None
+    if type_ is None:
+        return
+    head = prune(type_)
+    structs = (i for i in view.analysis.module.tree.items if isinstance(i, tree.StructDef))
+    struct = next((s for s in structs if isinstance(head, TCon) and s.name == head.name), None)
+    if struct is not None:
+        edits = _more_fields(view, service, struct)
+    else:
+        edits = _as_struct(view, service, values, written_type(type_))
+    if edits:
+        yield Offer(f"Add a field to the state of `{service.name}`", REWRITE, sorted(edits))
+
+
+def _is_about_state(service: tree.ServiceDef, span: Span) -> bool:
+    """Whether a place is in the first line of a service, at `init` or at a name of the state."""
+    places = [init.name_span for init in service.functions]
+    places += [part.state_span for part in _parts(service) if part.state_span is not None]
+    return span.start <= service.name_span.end or any(
+        place.start <= span.start <= place.end for place in places
+    )
+
+
+def _parts(service: tree.ServiceDef) -> list[tree.Handler | tree.Messages]:
+    """All that is given the state."""
+    messages = [service.messages] if service.messages is not None else []
+    return [*service.handlers, *messages]
+
+
+# ---------------------------------------------------------------- a state that is a struct
+
+
+def _more_fields(view: View, service: tree.ServiceDef, struct: tree.StructDef) -> list[Edit]:
+    """One more field in the definition, and wherever such a struct is written out."""
+    if not struct.fields:
+        return []
+    taken = {field.name for field in struct.fields}
+    name = next(n for n in (_NEW, *(f"{_NEW}{at}" for at in range(2, 99))) if n not in taken)
+    last = struct.fields[-1].span
+    indent = indent_at(view.text, last.start)
+    edits = [(Span(last.end, last.end), f"\n{indent}{name} :: Int")]
+    states = {
+        literal: part.state
+        for part in service.handlers
+        for literal in below(part.body)
+        if part.state not in (None, "_")
+    }
+    for node in below(*view.analysis.module.tree.items):
+        if isinstance(node, tree.StructLiteral) and _is_called(node.name, struct.name):
+            state = states.get(node)
+            value = f"{state}.{name}" if state is not None else "0"
+            at = node.fields[-1].span.end if node.fields else node.span.end - 1
+            before = ", "
+            if len(node.fields) > 1 and "\n" in view.text[node.fields[-2].span.end : at]:
+                before = f",\n{indent_at(view.text, node.fields[-1].span.start)}"
+            edits.append((Span(at, at), f"{before if node.fields else ''}{name}: {value}"))
+    return edits
+
+
+def _is_called(node: tree.Expr, name: str) -> bool:
+    return isinstance(node, tree.Name) and node.name == name
+
+
+# ---------------------------------------------------------------- a state that is none
+
+
+def _as_struct(
+    view: View, service: tree.ServiceDef, values: list[tree.Node], type_: str | None
+) -> list[Edit]:
+    """A struct of what the state was, and the new field."""
+    parts = _parts(service)
+    if type_ is None or any(part.state is None for part in parts):
+        return []
+    named = [part.state for part in parts if part.state not in (None, "_", _STATE)]
+    own = named[0] if named else "value"
+    struct = f"{service.name}State"
+    start = _beginning(view.text, service.span.start)
+    definition = f"struct {struct} do\n  {own} :: {type_}\n  {_NEW} :: Int\nend\n\n"
+    edits: list[Edit] = [(Span(start, start), definition)]
+    for value in values:
+        edits += _around(value, f"{struct} {{ {own}: ", f", {_NEW}: 0 }}")
+    for init in service.functions:
+        if init.result is not None:
+            edits.append((init.result.span, struct))
+    for part in parts:
+        assert part.state_span is not None
+        if part.state != _STATE:
+            edits.append((part.state_span, _STATE))
+        bodies = [part.body] if isinstance(part, tree.Handler) else [a.body for a in part.arms]
+        kept: set[Span] = set()
+        for value in (value for body in bodies for value in results(body)):
+            if isinstance(part, tree.Handler) and part.kind == "call":
+                if not isinstance(value, tree.Tuple) or len(value.items) != 2:
+                    return []
+                value = value.items[0]
+            if isinstance(value, tree.Name) and value.name == part.state:
+                kept.add(value.span)
+                edits += [(value.span, _STATE)] if part.state != _STATE else []
+            else:
+                edits += _around(value, f"%{{{_STATE} | {own}: ", "}")
+        for name in view.analysis.names.occurrences:
+            is_state = name.symbol.place == part.state_span.start and name.role == "use"
+            if is_state and name.span not in kept:
+                edits.append((name.span, f"{_STATE}.{own}"))
+    return edits
+
+
+def _around(node: tree.Node, before: str, after: str) -> list[Edit]:
+    start, end = node.span
+    return [(Span(start, start), before), (Span(end, end), after)]
+
+
+def _beginning(text: str, offset: int) -> int:
+    """Where the comment above a definition begins, or the definition."""
+    start = text.rfind("\n", 0, offset) + 1
+    while start:
+        above = text.rfind("\n", 0, start - 1) + 1
+        if not text[above:start].lstrip().startswith("#"):
+            break
+        start = above
+    return start

@@ -1,0 +1,109 @@
+"""From the methods of the protocol to what answers them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+from meshc.source import Span
+from meshc.tools.lsp.actions import actions
+from meshc.tools.lsp.features.code_lens import lenses
+from meshc.tools.lsp.features.completion import completion
+from meshc.tools.lsp.features.formatting import formatted
+from meshc.tools.lsp.features.hover import hover
+from meshc.tools.lsp.features.inlay_hints import inlay_hints
+from meshc.tools.lsp.features.navigation import (
+    definition,
+    highlights,
+    references,
+    type_definition,
+    workspace_symbols,
+)
+from meshc.tools.lsp.features.on_type_formatting import indented
+from meshc.tools.lsp.features.outline import document_symbols, folding_ranges
+from meshc.tools.lsp.features.renaming import prepare_rename, rename
+from meshc.tools.lsp.features.semantic_tokens import semantic_tokens
+from meshc.tools.lsp.features.signature_help import signature_help
+from meshc.tools.lsp.projects import Projects, View
+from meshc.tools.lsp.protocol import INVALID_PARAMS, UNKNOWN_METHOD, Refused
+
+
+class Request:
+    """The parameters of a request, and the file that it is about."""
+
+    def __init__(self, projects: Projects, params: Any) -> None:
+        self.params: dict[str, Any] = params if isinstance(params, dict) else {}
+        self.projects = projects
+        self._view: View | None = None
+
+    def get(self, *path: str, of: type = dict) -> Any:
+        """A parameter by its path. Raises Refused if it is missing, or is no `of`."""
+        found: Any = self.params
+        for name in path:
+            found = found.get(name) if isinstance(found, dict) else None
+        if not isinstance(found, of):
+            raise Refused(f"`{'.'.join(path)}` is missing", INVALID_PARAMS)
+        return found
+
+    @property
+    def view(self) -> View:
+        if self._view is None:
+            self._view = self.projects.view(self.get("textDocument", "uri", of=str))
+        return self._view
+
+    @property
+    def offset(self) -> int:
+        self.get("position", "line", of=int)
+        self.get("position", "character", of=int)
+        return self.view.positions.offset(self.params["position"])
+
+    @property
+    def span(self) -> Span:
+        for end in ("start", "end"):
+            self.get("range", end, "line", of=int)
+            self.get("range", end, "character", of=int)
+        return self.view.positions.span(self.params["range"])
+
+
+def _references(request: Request) -> Any:
+    context = request.params.get("context")
+    declared = not isinstance(context, dict) or context.get("includeDeclaration", True)
+    return references(request.view, request.offset, with_definition=bool(declared))
+
+
+def _symbols(request: Request) -> Any:
+    query = request.get("query", of=str)
+    found = []
+    for project in request.projects.all():
+        found += workspace_symbols(request.projects, project, query)
+    return found
+
+
+_ANSWERS: dict[str, Callable[[Request], Any]] = {
+    "textDocument/completion": lambda r: completion(r.view, r.offset),
+    "textDocument/hover": lambda r: hover(r.view, r.offset),
+    "textDocument/definition": lambda r: definition(r.view, r.offset),
+    "textDocument/typeDefinition": lambda r: type_definition(r.view, r.offset),
+    "textDocument/references": _references,
+    "textDocument/documentHighlight": lambda r: highlights(r.view, r.offset),
+    "textDocument/prepareRename": lambda r: prepare_rename(r.view, r.offset),
+    "textDocument/rename": lambda r: rename(r.view, r.offset, r.get("newName", of=str)),
+    "textDocument/signatureHelp": lambda r: signature_help(r.view, r.offset),
+    "textDocument/documentSymbol": lambda r: document_symbols(r.view),
+    "textDocument/foldingRange": lambda r: folding_ranges(r.view),
+    "textDocument/semanticTokens/full": lambda r: semantic_tokens(r.view),
+    "textDocument/inlayHint": lambda r: inlay_hints(r.view, r.span),
+    "textDocument/codeLens": lambda r: lenses(r.view),
+    "textDocument/codeAction": lambda r: actions(r.view, r.span, r.get("context")),
+    "textDocument/formatting": lambda r: formatted(r.view),
+    "textDocument/onTypeFormatting": lambda r: indented(r.view, r.offset),
+    "workspace/symbol": _symbols,
+}
+
+
+def answer(projects: Projects, method: str, params: Any) -> Any:
+    """The result of a request. Raises Refused."""
+    found = _ANSWERS.get(method)
+    if found is None:
+        raise Refused(f"there is no method {method}", UNKNOWN_METHOD)
+    return found(Request(projects, params))

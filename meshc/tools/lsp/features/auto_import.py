@@ -1,0 +1,26 @@
+"""Where an import goes."""
+
+from __future__ import annotations
+
+from meshc.source import Span
+from meshc.syntax import tree
+from meshc.tools.ide.workspace import Analysis
+
+
+def import_edit(analysis: Analysis, path: str, name: str) -> tuple[Span, str]:
+    """What to write where, so that a file imports a name from a module: into the list of that module
+    if there is one, else behind the last import, or at the top."""
+    written = analysis.module.written or analysis.module.tree
+    imports = [item for item in written.items if isinstance(item, tree.Import)]
+    for item in imports:
+        if ".".join(item.path) == path and item.names:
+            end = item.names[-1][1].end
+            return Span(end, end), f", {name}"
+    line = f"from {path} import {name}\n"
+    if imports:
+        end = analysis.source.text.find("\n", imports[-1].span.end) + 1
+        if end:
+            return Span(end, end), line
+        end = len(analysis.source.text)
+        return Span(end, end), f"\n{line}"
+    return Span(0, 0), f"{line}\n"

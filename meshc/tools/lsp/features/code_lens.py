@@ -1,0 +1,55 @@
+"""Lines above the code that say who sends to an actor, and who takes what is sent."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from meshc.tools.ide.message_flow import mailboxes, receivers, senders, sendings
+from meshc.tools.lsp.projects import View
+from meshc.types.environment.refs import VariantRef
+
+
+def lenses(view: View) -> list[dict[str, Any]]:
+    """At each arm of an actor's `receive` its senders, at each `send` the actors that it may be for."""
+    modules = [analysis.typed for analysis in view.project.workspace.analyses().values()]
+    sent = senders(view.analysis, modules)
+    known = [box for typed in modules for box in mailboxes(typed)]
+    found = []
+    refs = view.analysis.typed.refs
+    for box in mailboxes(view.analysis.typed):
+        for arm in (arm for receive in box.receives for arm in receive.arms):
+            ref = refs.get(arm.pattern)
+            symbol = view.analysis.meanings.of_ref(ref)
+            if not isinstance(ref, VariantRef) or symbol is None:
+                continue
+            places = [
+                view.projects.location(sending.typed.source, sending.variant.span)
+                for sending in sent.get(symbol, ())
+                if box in receivers(sending, [box])
+            ]
+            count = f"{len(places)} sender" + ("" if len(places) == 1 else "s")
+            found.append(_lens(view, arm.span, count, places))
+    for sending in sendings(view.analysis.typed):
+        boxes = receivers(sending, known)
+        if boxes:
+            places = [
+                view.projects.location(box.typed.source, box.definition.name_span) for box in boxes
+            ]
+            names = " or ".join(f"`{box.definition.name}`" for box in boxes)
+            found.append(_lens(view, sending.node.span, f"to {names}", places))
+    return found
+
+
+def _lens(
+    view: View, span: tuple[int, int], title: str, places: list[dict[str, object]]
+) -> dict[str, Any]:
+    """`editor.action.showReferences` is what editors call the list of places."""
+    start = view.positions.position(span[0])
+    command: dict[str, Any] = {"title": title, "command": ""}
+    if places:
+        command = {
+            "title": title,
+            "command": "mesh.showPlaces",
+            "arguments": [view.uri, start, places],
+        }
+    return {"range": {"start": start, "end": start}, "command": command}

@@ -1,0 +1,323 @@
+"""What may stand at a place.
+
+Everything is read from the tree and the types that are there: what is half typed has kept its place
+in them (`meshc.syntax.recovery.repairs`).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from typing import Any
+
+from meshc.modules.desugar_tests import TEST_NAMES
+from meshc.modules.exports import exports_of, library_modules
+from meshc.syntax import tree
+from meshc.syntax.soft_keywords import TEST_WORDS, is_test_file
+from meshc.syntax.token_kinds import CODE, KEYWORDS, kind_set
+from meshc.syntax.walk import children
+from meshc.tools.ide.members import Member, members_of_module, members_of_value
+from meshc.tools.ide.symbol_info import Signature, header_of, library_signature, signatures
+from meshc.tools.ide.symbols import Symbol
+from meshc.tools.ide.token_index import Words
+from meshc.tools.lsp.features.auto_import import import_edit
+from meshc.tools.lsp.projects import View
+from meshc.types.environment.declarations import BUILT_IN_SUMS, StructInfo, SumInfo
+from meshrt.library import LIBRARY
+from meshrt.library_types import LIBRARY_TYPES
+
+_STRINGS = kind_set("STR STEXT REGEX")
+_DOT, _NL = CODE["."], CODE["NL"]
+_METHOD, _FUNCTION, _FIELD, _VARIABLE, _MODULE, _VARIANT, _KEYWORD, _STRUCT = (
+    2,
+    3,
+    5,
+    6,
+    9,
+    20,
+    14,
+    22,
+)
+_KINDS = {"field": _FIELD, "method": _METHOD, "variant": _VARIANT}
+
+
+def completion(view: View, offset: int) -> list[dict[str, Any]]:
+    """The items for a place; the editor keeps those that fit what is typed."""
+    words = view.analysis.names.words
+    start = offset
+    while start > 0 and (view.text[start - 1].isalnum() or view.text[start - 1] == "_"):
+        start -= 1
+    if _is_text(words, start):
+        return []
+    typed = view.text[start:offset]
+    found = list(_items(view, words, start))
+    if typed:
+        found = [item for item in found if _fits(typed, item["label"])]
+    return list({item["label"]: item for item in reversed(found)}.values())[::-1]
+
+
+def _fits(typed: str, label: str) -> bool:
+    """Whether the letters that are typed are in a name, in their order."""
+    letters = iter(label.lower())
+    return all(letter in letters for letter in typed.lower())
+
+
+def _is_text(words: Words, offset: int) -> bool:
+    """Whether an offset is in a string or a comment."""
+    at = words.index(offset) - 1
+    if at >= 0 and words.kinds[at] in _STRINGS and offset < words.ends[at]:
+        return True
+    before = words.text.rfind("\n", 0, offset) + 1
+    last = words.ends[at] if at >= 0 and words.kinds[at] != _NL else before
+    return "#" in words.text[max(before, last) : offset]
+
+
+def _items(view: View, words: Words, start: int) -> Iterator[dict[str, Any]]:
+    before = words.index(start) - 1
+    line = view.text[view.text.rfind("\n", 0, start) + 1 : start]
+    if (
+        before >= 0
+        and words.kinds[before] == _DOT
+        and not line.lstrip().startswith(("import", "from"))
+    ):
+        yield from map(_member, _members(view, words, before))
+        return
+    if line.lstrip().startswith(("from ", "import ")):
+        yield from _imports(view, line)
+        return
+    missing = _missing_fields(view, words, start, before)
+    if missing is not None:
+        yield from missing
+        return
+    yield from _variants_left(view, start, before)
+    if words.word(before) == "::" if before >= 0 else False:
+        yield from _types(view)
+        return
+    yield from _locals(view, start)
+    yield from _module(view)
+    yield from _library(view)
+    yield from _elsewhere(view)
+    yield from ({"label": word, "kind": _KEYWORD, "sortText": f"8{word}"} for word in KEYWORDS)
+
+
+def _item(label: str, kind: int, rank: int, detail: str = "", doc: str = "") -> dict[str, Any]:
+    found: dict[str, Any] = {"label": label, "kind": kind, "sortText": f"{rank}{label}"}
+    if detail:
+        found["detail"] = detail
+    if doc:
+        found["documentation"] = {"kind": "markdown", "value": doc}
+    return found
+
+
+# ---------------------------------------------------------------- behind a dot
+
+
+def _member(member: Member) -> dict[str, Any]:
+    rank = 0 if member.kind == "field" else 1
+    return _item(member.name, _KINDS.get(member.kind, _FUNCTION), rank, member.header, member.doc)
+
+
+def _members(view: View, words: Words, dot: int) -> Iterable[Member]:
+    """Those of the value, module, service or type before a dot."""
+    analysis = view.analysis
+    place = words.starts[dot]
+    node = next((n for n in _around(analysis.module.tree, place) if _is_object(n, place)), None)
+    subject = node.object if isinstance(node, tree.Field) else None
+    if words.is_word(dot - 1) and not isinstance(subject, tree.Field):
+        name = words.word(dot - 1)
+        if name not in analysis.names.local(place):
+            found = members_of_module(analysis, name)
+            if found is not None:
+                return found
+    return members_of_value(analysis, analysis.typed.types.get(subject)) if subject else ()
+
+
+def _is_object(node: tree.Node, dot: int) -> bool:
+    """Whether a node is what a dot belongs to."""
+    return (
+        isinstance(node, tree.Field) and node.object.span.end <= dot and node.name_span.start > dot
+    )
+
+
+def _around(root: tree.Node, offset: int) -> Iterator[tree.Node]:
+    """All nodes that an offset is in, or at the end of."""
+    stack: list[tree.Node] = [root]
+    while stack:
+        node = stack.pop()
+        if node.span.start <= offset <= node.span.end:
+            yield node
+            stack.extend(children(node))
+
+
+# ---------------------------------------------------------------- in lists and literals
+
+
+def _imports(view: View, line: str) -> Iterator[dict[str, Any]]:
+    """Modules, or what the module exports whose import list this is."""
+    parts = line.split()
+    if parts[0] == "from" and len(parts) > 2:
+        path = parts[1]
+        name = view.analysis.paths.get(path)
+        if name in view.analysis.modules:
+            for export in sorted(exports_of(view.analysis.modules[name].tree).public):
+                symbol = view.analysis.meanings.imported(name, export)
+                yield _symbol_item(view, export, symbol, 0)
+        for function in sorted(library_modules().get(path, ())):
+            yield _item(function, _FUNCTION, 1)
+        return
+    own = view.analysis.module.path_name
+    yield from (_item(path, _MODULE, 0) for path in view.analysis.paths if path != own)
+    yield from (_item(module, _MODULE, 1) for module in library_modules())
+
+
+def _missing_fields(
+    view: View, words: Words, start: int, before: int
+) -> Iterator[dict[str, Any]] | None:
+    """The fields that a struct literal still lacks, where the name of one may stand."""
+    at = before
+    while at >= 0 and words.kinds[at] == _NL:
+        at -= 1
+    if at < 0 or words.word(at) not in ("{", ","):
+        return None
+    literals = [
+        n for n in _around(view.analysis.module.tree, start) if isinstance(n, tree.StructLiteral)
+    ]
+    if not literals:
+        return None
+    literal = literals[-1]
+    if any(field.value.span.start < start < field.value.span.end for field in literal.fields):
+        return None
+    name = literal.name.name if isinstance(literal.name, tree.Name) else ""
+    symbol = view.analysis.meanings.type_named((name,)) if name else None
+    interface = view.analysis.meanings.modules.get(symbol.module) if symbol else None
+    info = interface.types.get(name) if interface is not None else None
+    if not isinstance(info, StructInfo):
+        return None
+    written = {field.name for field in literal.fields if field.name_span.start != start}
+    return (_field_item(view, info, field) for field in info.fields if field not in written)
+
+
+def _field_item(view: View, info: StructInfo, name: str) -> dict[str, Any]:
+    from meshc.types.terms.print import show
+
+    return {**_item(name, _FIELD, 0, show(info.fields[name])), "insertText": f"{name}: "}
+
+
+def _variants_left(view: View, start: int, before: int) -> Iterator[dict[str, Any]]:
+    """At the beginning of an arm, the variants that no other arm takes."""
+    analysis = view.analysis
+    line = view.text[view.text.rfind("\n", 0, start) + 1 : start]
+    if line.strip():
+        return
+    for node in reversed(list(_around(analysis.module.tree, start))):
+        if not isinstance(node, tree.Case):
+            continue
+        if any(a.body.span.start <= start <= a.body.span.end for a in node.arms):
+            continue
+        info = analysis.meanings.type_info(analysis.typed.types.get(node.subject))
+        if isinstance(info, SumInfo):
+            taken = {getattr(arm.pattern, "name", "") for arm in node.arms}
+            for name, variant in info.variants.items():
+                if name not in taken:
+                    holes = ", ".join("_" for _ in variant.payload)
+                    text = f"{name}({holes}) -> " if holes else f"{name} -> "
+                    yield {**_item(name, _VARIANT, 0), "insertText": text}
+        return
+
+
+# ---------------------------------------------------------------- names
+
+
+def _symbol_item(view: View, name: str, symbol: Symbol | None, rank: int) -> dict[str, Any]:
+    if symbol is None:
+        return _item(name, _VARIABLE, rank)
+    found = signatures(view.analysis, symbol)
+    kind = _FUNCTION if found else _STRUCT
+    return _item(name, kind, rank, _detail(found), found[0].doc if found else "")
+
+
+def _detail(found: list[Signature]) -> str:
+    return header_of(found[0]) if found else ""
+
+
+def _locals(view: View, offset: int) -> Iterator[dict[str, Any]]:
+    names = view.analysis.names
+    types = {}
+    for name in names.occurrences:
+        if name.symbol.is_local and name.node in view.analysis.typed.types:
+            types[name.symbol] = view.analysis.typed.types[name.node]
+    from meshc.types.terms.print import show
+
+    for label, symbol in names.local(offset).items():
+        yield _item(label, _VARIABLE, 0, show(types[symbol]) if symbol in types else "")
+
+
+def _module(view: View) -> Iterator[dict[str, Any]]:
+    """What the module defines, and what it imports."""
+    analysis = view.analysis
+    interface = analysis.typed.interface
+    name = interface.name
+    for function in interface.functions:
+        if "." not in function:
+            yield _symbol_item(view, function, Symbol("function", name, function), 1)
+    for actor in interface.actors:
+        yield _symbol_item(view, actor, Symbol("actor", name, actor), 1)
+    for label, (module, original) in analysis.scope.names.items():
+        yield _symbol_item(view, label, analysis.meanings.imported(module, original), 1)
+    for service in interface.services:
+        yield _item(service, _MODULE, 2)
+    for qualifier in analysis.scope.qualifiers:
+        yield _item(qualifier, _MODULE, 2)
+    for module in (name, *analysis.scope.visible):
+        other = analysis.meanings.modules[module]
+        for info in other.types.values():
+            if info.public or module == name:
+                yield _item(info.name, _STRUCT, 2)
+                yield from _variants(info)
+    for built_in in BUILT_IN_SUMS.values():
+        yield from _variants(built_in)
+    for item in analysis.module.tree.items:
+        if isinstance(item, tree.Let) and isinstance(item.pattern, tree.PName):
+            yield _item(item.pattern.name, _VARIABLE, 1)
+
+
+def _variants(info: object) -> Iterator[dict[str, Any]]:
+    if isinstance(info, SumInfo):
+        yield from (_item(variant, _VARIANT, 2, info.name) for variant in info.variants)
+
+
+def _types(view: View) -> Iterator[dict[str, Any]]:
+    analysis = view.analysis
+    for module in (analysis.scope.name, *analysis.scope.visible):
+        for info in analysis.meanings.modules[module].types.values():
+            if info.public or module == analysis.scope.name:
+                yield _item(info.name, _STRUCT, 0)
+    yield from (_item(name, _STRUCT, 1) for name in (*LIBRARY_TYPES, *BUILT_IN_SUMS))
+
+
+def _library(view: View) -> Iterator[dict[str, Any]]:
+    for name, function in LIBRARY.items():
+        if "." not in name and "/" not in name:
+            yield _item(name, _FUNCTION, 3, function.heading, library_signature(function).doc)
+    yield from (_item(module, _MODULE, 4) for module in library_modules() if module)
+    if is_test_file(view.analysis.source.path):
+        for name, known in TEST_NAMES.items():
+            if " " not in name:
+                function = LIBRARY[known]
+                yield _item(name, _FUNCTION, 3, function.heading, library_signature(function).doc)
+        yield from (
+            {"label": word, "kind": _KEYWORD, "sortText": f"8{word}"} for word in TEST_WORDS
+        )
+
+
+def _elsewhere(view: View) -> Iterator[dict[str, Any]]:
+    """What other modules export, which brings its import along."""
+    analysis = view.analysis
+    known = {*analysis.scope.names, *analysis.typed.interface.functions}
+    for path, name in analysis.paths.items():
+        if name == analysis.scope.name or name not in analysis.modules:
+            continue
+        for export in sorted(exports_of(analysis.modules[name].tree).public - known):
+            item = _symbol_item(view, export, analysis.meanings.imported(name, export), 5)
+            span, text = import_edit(analysis, path, export)
+            edit = {"range": view.positions.range(span), "newText": text}
+            yield {**item, "additionalTextEdits": [edit], "labelDetails": {"description": path}}

@@ -1,0 +1,65 @@
+"""Diagnostics as the editor takes them."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+from meshc.diagnostics import catalogue
+from meshc.diagnostics.diagnostic import Diagnostic
+from meshc.diagnostics.text import clamp
+from meshc.tools.ide.call_deadlocks import circular_calls
+from meshc.tools.ide.message_flow import lost_messages
+from meshc.tools.ide.unused_names import unused_names
+from meshc.tools.lsp.projects import View
+
+_SEVERITIES = {"error": 1, "warning": 2, "hint": 4}
+_UNNECESSARY = 1
+_FADED = frozenset({"W0001", "H0001"})
+_PAGES = Path(catalogue.__file__).parent / "pages"
+
+
+def findings(view: View) -> list[Diagnostic]:
+    """All that is to be said of a file."""
+    analysis = view.analysis
+    hints = [*unused_names(analysis), *lost_messages(analysis), *circular_calls(analysis)]
+    return [*analysis.diagnostics, *hints]
+
+
+def published(view: View) -> list[dict[str, Any]]:
+    """The diagnostics of a file; what is wrong with its project is told at its beginning."""
+    found = [_diagnostic(view, each) for each in findings(view)]
+    workspace = view.project.workspace
+    problem = view.project.problem or (None if workspace.circular else workspace.problem)
+    if problem is not None:
+        nowhere = view.positions.range((0, 0))
+        found.insert(0, {"range": nowhere, "severity": 1, "source": "mesh", "message": problem})
+    return found
+
+
+def _diagnostic(view: View, found: Diagnostic) -> dict[str, Any]:
+    lines = [found.message]
+    if found.label and found.label not in found.message:
+        lines.append(found.label)
+    lines += [*found.notes, *found.helps]
+    shown: dict[str, Any] = {
+        "range": view.positions.range(clamp(found.span, view.text)),
+        "severity": _SEVERITIES[found.severity],
+        "source": "mesh",
+        "code": found.code,
+        "message": "\n".join(lines),
+    }
+    page = _PAGES / f"{found.code}.md"
+    if page.exists():
+        shown["codeDescription"] = {"href": f"{page.as_uri()}#{found.code}"}
+    if found.code in _FADED:
+        shown["tags"] = [_UNNECESSARY]
+    if found.labels:
+        shown["relatedInformation"] = [
+            {
+                "location": view.projects.location(label.source or found.source, label.span),
+                "message": label.text,
+            }
+            for label in found.labels
+        ]
+    return shown

@@ -1,0 +1,33 @@
+"""What is shown of the name under the pointer."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from meshc.tools.ide.supervision import drawn
+from meshc.tools.ide.symbol_info import describe
+from meshc.tools.lsp.projects import View
+
+
+def hover(view: View, offset: int) -> dict[str, Any] | None:
+    """Type and documentation of the name at an offset."""
+    name = view.analysis.names.at(offset)
+    if name is None:
+        return None
+    found = describe(view.analysis, name)
+    if found is None:
+        return None
+    header = found.header
+    if name.symbol.kind == "supervisor":
+        header = drawn(view.project.workspace, name.symbol)
+    text = f"```mesh\n{header}\n```"
+    if found.doc:
+        text += f"\n\n{found.doc}"
+    life = view.projects.life
+    if life is not None and name.symbol.kind in ("actor", "service", "supervisor"):
+        known = life.of(name.symbol.module, name.symbol.name)
+        text += f"\n\n{known}" if known else ""
+    return {
+        "contents": {"kind": "markdown", "value": text},
+        "range": view.positions.range(name.span),
+    }

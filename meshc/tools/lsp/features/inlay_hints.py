@@ -1,0 +1,77 @@
+"""Types that nobody wrote, beside the names that have them."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from meshc.source import Span
+from meshc.syntax import tree
+from meshc.syntax.walk import children
+from meshc.tools.lsp.projects import View
+from meshc.types.environment.functions import Functions
+from meshc.types.terms.print import show
+from meshc.types.terms.term import Scheme, TFun, prune
+
+_PLAIN = (
+    *(tree.Int, tree.Float, tree.String, tree.Interpolation, tree.Bool, tree.Atom, tree.Unit),
+    *(tree.StructLiteral, tree.Regex, tree.Json),
+)
+_TYPE = 1
+
+
+def inlay_hints(view: View, within: Span) -> list[dict[str, Any]]:
+    """The type of each `let` whose value does not show it, and the result of each function."""
+    found = []
+    stack: list[tree.Node] = [
+        item
+        for item in view.analysis.module.tree.items
+        if item.span.start < within.end and item.span.end > within.start
+    ]
+    while stack:
+        node = stack.pop()
+        if isinstance(node, tree.Let) and node.annotation is None:
+            found.append(_let(view, node))
+        elif isinstance(node, tree.FunctionDef) and node.result is None:
+            found.append(_result(view, node))
+        stack.extend(children(node))
+    hints = [hint for hint in found if hint is not None]
+    # Tests have copies of the setups around them.
+    unique = {(h["position"]["line"], h["position"]["character"]): h for h in hints}
+    return [unique[place] for place in sorted(unique)]
+
+
+def _hint(view: View, offset: int, label: str) -> dict[str, Any]:
+    return {"position": view.positions.position(offset), "label": label, "kind": _TYPE}
+
+
+def _let(view: View, node: tree.Let) -> dict[str, Any] | None:
+    type_ = view.analysis.typed.types.get(node.pattern)
+    if not isinstance(node.pattern, tree.PName) or isinstance(node.value, _PLAIN) or type_ is None:
+        return None
+    text = show(type_)
+    if "?" in text or "<error>" in text:
+        return None
+    return _hint(view, node.pattern.span.end, f" :: {text}")
+
+
+def _result(view: View, node: tree.FunctionDef) -> dict[str, Any] | None:
+    functions = view.analysis.typed.interface.functions.get(node.name)
+    if node.name == "main" or not isinstance(functions, Functions):
+        return None
+    overload = functions.overloads.get(len(node.clause.params))
+    if overload is None or overload.clauses[0] is not node:
+        return None
+    type_ = overload.type
+    known = prune(type_.type if isinstance(type_, Scheme) else type_)
+    text = show(known.result) if isinstance(known, TFun) else "?"
+    if "?" in text or "<error>" in text:
+        return None
+    return _hint(view, _end_of_parameters(view.text, node), f" -> {text}")
+
+
+def _end_of_parameters(text: str, node: tree.FunctionDef) -> int:
+    """Behind the closing parenthesis of the parameters, or behind the name without any."""
+    params = node.clause.params
+    at = params[-1].span.end if params else node.name_span.end
+    closing = text.find(")", at, node.clause.body.span.start)
+    return closing + 1 if closing >= 0 else at

@@ -1,0 +1,148 @@
+"""From a name to where it is defined and used."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from meshc.tools.ide.name_table import DEFINITION
+from meshc.tools.ide.symbol_info import library_functions, type_of_node
+from meshc.tools.ide.symbols import Occurrence, Symbol
+from meshc.tools.ide.workspace import Analysis
+from meshc.tools.lsp.projects import Project, Projects, View
+from meshrt.library import LIBRARY
+
+_KINDS = {
+    "module": 2,
+    "service": 5,
+    "actor": 5,
+    "supervisor": 5,
+    "method": 6,
+    "field": 8,
+    "sum": 10,
+    "interface": 11,
+    "function": 12,
+    "global": 13,
+    "client": 12,
+    "variant": 22,
+    "struct": 23,
+    "alias": 26,
+}
+_WRITE, _READ = 3, 2
+
+
+def definition(view: View, offset: int) -> list[dict[str, Any]] | None:
+    """Where the name at an offset is defined."""
+    name = view.analysis.names.at(offset)
+    return _locations(view, name.symbol) if name is not None else None
+
+
+def type_definition(view: View, offset: int) -> list[dict[str, Any]] | None:
+    """Where the type of the value at an offset is defined."""
+    name = view.analysis.names.at(offset)
+    if name is None:
+        return None
+    symbol = view.analysis.meanings.type_symbol(type_of_node(view.analysis, name.node))
+    return _locations(view, symbol) if symbol is not None else None
+
+
+def _locations(view: View, symbol: Symbol) -> list[dict[str, Any]] | None:
+    projects = view.projects
+    if symbol.kind == "module" and symbol.module:
+        for analysis in view.project.workspace.analyses().values():
+            if analysis.scope.name == symbol.module:
+                return [projects.location(analysis.source, (0, 0))]
+    found = list(places(view, symbol))
+    for roles in ((DEFINITION,), ("implementation",)):
+        defined = [(a, name) for a, name in found if name.role in roles]
+        if defined:
+            return [projects.location(a.source, name.span) for a, name in defined]
+    return _documentation(symbol)
+
+
+def places(view: View, symbol: Symbol) -> Iterator[tuple[Analysis, Occurrence]]:
+    """All names of a project that mean this; those of one file if it is local to that."""
+    if symbol.is_local:
+        found = (name for name in view.analysis.names.occurrences if name.symbol == symbol)
+        yield from ((view.analysis, name) for name in found)
+        return
+    yield from view.project.workspace.occurrences(symbol)
+
+
+def references(view: View, offset: int, *, with_definition: bool) -> list[dict[str, Any]] | None:
+    """All places of the name at an offset, in tests too."""
+    name = view.analysis.names.at(offset)
+    if name is None:
+        return None
+    view.projects.with_tests(view.project)
+    return [
+        view.projects.location(analysis.source, found.span)
+        for analysis, found in places(view, name.symbol)
+        if with_definition or found.role != DEFINITION
+    ]
+
+
+def highlights(view: View, offset: int) -> list[dict[str, Any]] | None:
+    """The places in the same file."""
+    name = view.analysis.names.at(offset)
+    if name is None:
+        return None
+    return [
+        {
+            "range": view.positions.range(found.span),
+            "kind": _WRITE if found.role == DEFINITION else _READ,
+        }
+        for found in view.analysis.names.occurrences
+        if found.symbol == name.symbol
+    ]
+
+
+def workspace_symbols(projects: Projects, project: Project, query: str) -> list[dict[str, Any]]:
+    """The definitions of a project with a part of their names."""
+    found = []
+    for analysis in project.workspace.analyses().values():
+        for name in analysis.names.occurrences:
+            symbol = name.symbol
+            if name.role != DEFINITION or symbol.is_local or symbol.kind not in _KINDS:
+                continue
+            if query.lower() in symbol.name.lower():
+                found.append(
+                    {
+                        "name": analysis.source.text[slice(*name.span)],
+                        "kind": _KINDS[symbol.kind],
+                        "location": projects.location(analysis.source, name.span),
+                        "containerName": symbol.owner or symbol.module,
+                    }
+                )
+    return found
+
+
+def _documentation(symbol: Symbol) -> list[dict[str, Any]] | None:
+    """The page of a library function, as a file of its module."""
+    if not symbol.is_of_library or symbol.kind not in ("function", "module"):
+        return None
+    module = symbol.name if symbol.kind == "module" else symbol.name.rpartition(".")[0]
+    lines: list[str] = []
+    line = 0
+    for full, function in LIBRARY.items():
+        if full.rpartition(".")[0] != module:
+            continue
+        if function in library_functions(symbol.name) and not line:
+            line = len(lines)
+        lines += [f"fn {function.heading}", f"  # {function.doc}"]
+        lines += [f"  # Example: {function.example}", ""] if function.example else [""]
+    if not lines:
+        return None
+    directory = Path(
+        os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "mesh-py", "library"
+    )
+    page = directory / f"{module or 'prelude'}.txt"
+    text = "\n".join(lines)
+    if not page.exists() or page.read_text() != text:
+        directory.mkdir(parents=True, exist_ok=True)
+        page.write_text(text)
+    start = {"line": line, "character": 3}
+    end = {"line": line, "character": len(lines[line])}
+    return [{"uri": page.as_uri(), "range": {"start": start, "end": end}}]

@@ -1,0 +1,60 @@
+"""Where the `end` or `else` belongs that has just been typed, also in a text with errors."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from meshc.source import Source
+from meshc.syntax.error_collector import Problems
+from meshc.syntax.lexer import scan
+from meshc.syntax.token_kinds import NAME
+from meshc.tools.lsp.projects import View
+
+CLOSING = ("end", "else")
+"""By their last letters an editor asks: `meshc.tools.lsp.protocol` has them."""
+
+
+def indented(view: View, offset: int) -> list[dict[str, Any]] | None:
+    """The edit that puts the word before `offset` below the line that it closes; None if it is no such
+    word, is not alone in its line, or stands there already."""
+    start = view.text.rfind("\n", 0, offset) + 1
+    line = view.text[start:offset]
+    word = line.lstrip()
+    if word not in CLOSING:
+        return None
+    opener = _open_block(view.text[:start])
+    if opener is None:
+        return None
+    opening = view.text[view.text.rfind("\n", 0, opener) + 1 :]
+    wanted = opening[: len(opening) - len(opening.lstrip())]
+    present = line.removesuffix(word)
+    if wanted == present:
+        return None
+    positions = view.positions
+    span = {"start": positions.position(start), "end": positions.position(start + len(present))}
+    return [{"range": span, "newText": wanted}]
+
+
+def _open_block(text: str) -> int | None:
+    """Where the innermost block begins that has no `end` yet: at its `do`, or the `fn` of a function value."""
+    kinds, starts, _ = scan(text, Problems(Source("", text)))
+    names = [NAME[kind] for kind in kinds]
+    blocks: list[int] = []
+    values: list[int] = []
+    for at, name in enumerate(names):
+        if name == "fn" and not _is_named(text, names, starts, at):
+            values.append(starts[at])
+        elif name in ("->", "ARROW_NL") and values:
+            blocks.append(values.pop())
+        elif name in ("do", "DO_TC"):
+            blocks.append(values.pop() if values else starts[at])
+        elif name == "end" and blocks:
+            blocks.pop()
+    return blocks[-1] if blocks else None
+
+
+def _is_named(text: str, names: list[str], starts: Sequence[int], at: int) -> bool:
+    """Whether an `fn` defines a function, as `fn area(…)` does, and `fn Some(n) -> n end` does not."""
+    following = names[at + 1 : at + 3]
+    return following[:1] == ["ID"] and following[1] in "(<" and text[starts[at + 1]].islower()

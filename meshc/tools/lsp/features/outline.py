@@ -1,0 +1,124 @@
+"""The symbols of a file as a tree, and what can be folded."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from typing import Any
+
+from meshc.source import Span
+from meshc.syntax import tree
+from meshc.syntax.walk import children
+from meshc.tools.ide.supervision import child_summary
+from meshc.tools.lsp.projects import View
+
+_NAMED: dict[type, int] = {
+    tree.FunctionDef: 12,
+    tree.StructDef: 23,
+    tree.SumDef: 10,
+    tree.AliasDef: 26,
+    tree.ModuleDef: 2,
+    tree.InterfaceDef: 11,
+    tree.ActorDef: 5,
+    tree.ServiceDef: 5,
+    tree.SupervisorDef: 5,
+    tree.MethodSignature: 12,
+    tree.Handler: 12,
+    tree.Variant: 22,
+    tree.ChildSpec: 12,
+}
+_IMPL, _CONSTANT, _FIELD, _TEST = 19, 13, 8, 12
+
+
+def document_symbols(view: View) -> list[dict[str, Any]]:
+    """The definitions of a file, tests in their groups, handlers in services, variants in types."""
+    written = view.analysis.module.written or view.analysis.module.tree
+    return list(_symbols(view, written.items))
+
+
+def _symbols(view: View, nodes: Iterable[tree.Node]) -> Iterator[dict[str, Any]]:
+    for node in nodes:
+        if type(node) in _NAMED:
+            name = getattr(node, "name", "")
+            span = getattr(node, "name_span", node.span)
+            yield _symbol(view, node, name, _NAMED[type(node)], span)
+        elif isinstance(node, tree.ImplDef):
+            header = Span(node.span.start, node.span.start + len("impl"))
+            yield _symbol(view, node, f"impl {'.'.join(node.trait)}", _IMPL, header)
+        elif isinstance(node, tree.TestBlock):
+            label = view.text[slice(*node.label.span)].strip('"') or node.word
+            yield _symbol(view, node, label, _TEST, node.label.span)
+        elif isinstance(node, tree.StructField):
+            place = Span(node.span.start, node.span.start + len(node.name))
+            yield _symbol(view, node, node.name, _FIELD, place)
+        elif isinstance(node, tree.Let):
+            for pattern in (node.pattern,):
+                if isinstance(pattern, tree.PName):
+                    yield _symbol(view, node, pattern.name, _CONSTANT, pattern.span)
+
+
+def _symbol(view: View, node: tree.Node, name: str, kind: int, selection: Span) -> dict[str, Any]:
+    if selection.end == selection.start or not name:
+        selection = Span(node.span.start, node.span.start)
+    found: dict[str, Any] = {
+        "name": name or "?",
+        "kind": kind,
+        "range": view.positions.range(node.span),
+        "selectionRange": view.positions.range(selection),
+        "children": list(_symbols(view, _members(node))),
+    }
+    if isinstance(node, tree.ChildSpec):
+        found["detail"] = child_summary(node, view.text)
+    return found
+
+
+def _members(node: tree.Node) -> Iterable[tree.Node]:
+    match node:
+        case tree.SumDef():
+            return node.variants
+        case tree.StructDef():
+            return node.fields
+        case tree.ServiceDef():
+            return (*node.functions, *node.handlers)
+        case tree.SupervisorDef():
+            return node.children
+        case tree.InterfaceDef() | tree.ImplDef():
+            return node.methods
+        case tree.ModuleDef():
+            return node.body.statements
+        case tree.TestBlock() if node.word == "describe":
+            return node.body.statements
+    return ()
+
+
+def folding_ranges(view: View) -> list[dict[str, Any]]:
+    """Blocks of several lines, runs of imports and of comments."""
+    written = view.analysis.module.written or view.analysis.module.tree
+    found: dict[int, dict[str, Any]] = {}
+
+    def fold(start: int, end: int, kind: str | None = None) -> None:
+        first, last = (view.positions.position(at)["line"] for at in (start, end))
+        if last > first and first not in found:
+            found[first] = {"startLine": first, "endLine": last}
+            if kind is not None:
+                found[first]["kind"] = kind
+
+    stack: list[tree.Node] = list(reversed(written.items))
+    while stack:
+        node = stack.pop()
+        if not isinstance(node, tree.Block | tree.Clause):
+            fold(*node.span)
+        stack.extend(reversed(list(children(node))))
+    imports = [item for item in written.items if isinstance(item, tree.Import)]
+    if len(imports) > 1:
+        fold(imports[0].span.start, imports[-1].span.end, "imports")
+    start: int | None = None
+    offset = 0
+    for line in [*view.text.splitlines(keepends=True), ""]:
+        is_comment = line.lstrip().startswith("#")
+        if is_comment and start is None:
+            start = offset
+        elif not is_comment and start is not None:
+            fold(start, offset - 1, "comment")
+            start = None
+        offset += len(line)
+    return [found[line] for line in sorted(found)]

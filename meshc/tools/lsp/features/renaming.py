@@ -1,0 +1,113 @@
+"""New names, in all files at once."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+from meshc.syntax.token_kinds import KEYWORDS
+from meshc.tools.ide.symbols import TYPES, Occurrence, Symbol
+from meshc.tools.ide.workspace import Analysis
+from meshc.tools.lsp.features.navigation import places
+from meshc.tools.lsp.projects import View
+from meshc.tools.lsp.protocol import Refused
+from meshc.types.declarations.services import client_name
+
+_UPPER = TYPES | {"variant", "service", "supervisor", "parameter_type"}
+
+
+def prepare_rename(view: View, offset: int) -> dict[str, Any]:
+    """The place of the name that would be renamed. Raises Refused if there is none."""
+    name = _name(view, offset)
+    text = view.text[slice(*name.span)]
+    return {"range": view.positions.range(name.span), "placeholder": text}
+
+
+def rename(view: View, offset: int, new: str) -> dict[str, Any]:
+    """The edits that give what is at an offset another name, tests and imports included."""
+    name = _name(view, offset)
+    symbol = name.symbol
+    old = view.text[slice(*name.span)]
+    if not re.fullmatch(r"[A-Za-z_]\w*", new):
+        raise Refused(f"`{new}` is no name")
+    if new in KEYWORDS:
+        raise Refused(f"`{new}` is a reserved word")
+    is_handler = symbol.kind == "client" and old[:1].isupper()
+    if (symbol.kind in _UPPER or is_handler) != new[:1].isupper():
+        wanted = "an upper-case" if symbol.kind in _UPPER or is_handler else "a lower-case"
+        raise Refused(f"this name begins with {wanted} letter")
+    view.projects.with_tests(view.project)
+    found = list(places(view, symbol))
+    _check_free(found, symbol, client_name(new) if is_handler else new)
+    changes: dict[str, list[dict[str, Any]]] = {}
+    for analysis, place in found:
+        written = analysis.source.text[slice(*place.span)]
+        text = new
+        if symbol.kind == "client":
+            text = _pascal(new) if written[:1].isupper() else client_name(new)
+        elif written != old:
+            # `self`, or `x` of an inline module under its full name.
+            continue
+        changes.setdefault(view.projects.uri_of(analysis.source), []).append(
+            {"range": view.projects.positions(analysis.source).range(place.span), "newText": text}
+        )
+    return {"changes": changes}
+
+
+def _name(view: View, offset: int) -> Occurrence:
+    name = view.analysis.names.at(offset)
+    if name is None:
+        raise Refused("there is no name here")
+    symbol = name.symbol
+    if symbol.is_of_library:
+        raise Refused(f"`{symbol.name}` is of the library")
+    if symbol.kind in ("keyword", "module", "derived", "unknown"):
+        raise Refused(f"`{symbol.name}` cannot be renamed")
+    if symbol.kind == "client" and symbol.name == "start":
+        raise Refused("the function that starts a service is always `start`")
+    if symbol.kind == "function" and symbol.name == "main":
+        raise Refused("a program begins in `main`")
+    return name
+
+
+def _pascal(name: str) -> str:
+    if name[:1].isupper():
+        return name
+    return "".join(part[:1].upper() + part[1:] for part in name.split("_"))
+
+
+def _check_free(found: list[tuple[Analysis, Occurrence]], symbol: Symbol, new: str) -> None:
+    """Refuse a name that means something else where it would stand."""
+    if symbol.kind in ("field", "client", "method"):
+        taken = {
+            name.symbol.name
+            for analysis, _ in found
+            for name in analysis.names.occurrences
+            if name.symbol.kind == symbol.kind and name.symbol.owner == symbol.owner
+        }
+        if new in taken:
+            raise Refused(f"`{new}` is taken: `{symbol.owner.rpartition('.')[2]}` has one")
+        return
+    for analysis in {id(a): a for a, _ in found}.values():
+        interface = analysis.typed.interface
+        scopes = (interface.functions, interface.actors, interface.services, interface.types)
+        is_taken = any(new in names for names in (*scopes, analysis.scope.names))
+        is_taken |= any(
+            name.symbol.name == new and name.symbol.kind in ("global", "variant", "supervisor")
+            for name in analysis.names.occurrences
+        )
+        if is_taken:
+            raise Refused(f"`{new}` is taken in {analysis.scope.name}")
+    for analysis, place in found:
+        if new in analysis.names.local(place.span.start):
+            raise Refused(f"`{new}` is taken in that scope")
+        if symbol.is_local and any(
+            name.symbol.name == new and name.symbol.is_local and _reaches(analysis, name, place)
+            for name in analysis.names.occurrences
+        ):
+            raise Refused(f"`{new}` is taken in that scope")
+
+
+def _reaches(analysis: Analysis, other: Occurrence, place: Occurrence) -> bool:
+    """Whether another local name is bound where the one at `place` is known."""
+    return analysis.names.local(other.span.start).get(place.symbol.name) == place.symbol

@@ -1,0 +1,76 @@
+"""The function that is being called, and which argument comes next."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from meshc.syntax.token_kinds import CODE, kind_set
+from meshc.tools.ide.symbol_info import signatures
+from meshc.tools.ide.token_index import Words
+from meshc.tools.lsp.projects import View
+
+_OPENING = kind_set("( [ { %{ IOPEN")
+_CLOSING = kind_set(") ] } ICLOSE")
+_PAREN, _COMMA = CODE["("], CODE[","]
+_PIPES = kind_set("|> SLOT")
+_BEGINS = kind_set("do end let fn")
+
+
+def signature_help(view: View, offset: int) -> dict[str, Any] | None:
+    """The signature of the innermost call around an offset."""
+    words = view.analysis.names.words
+    call = _call(words, offset)
+    if call is None:
+        return None
+    callee, commas = call
+    name = view.analysis.names.at(words.ends[callee])
+    if name is None:
+        return None
+    found = signatures(view.analysis, name.symbol)
+    if not found:
+        return None
+    active = commas + _is_piped(words, callee)
+    chosen = next((at for at, one in enumerate(found) if len(one.parameters) > active), 0)
+    return {
+        "signatures": [
+            {
+                "label": f"{one.name}({', '.join(f'{n}: {t}' for n, t in one.parameters)}) -> {one.result}",
+                "parameters": [{"label": f"{n}: {t}"} for n, t in one.parameters],
+                **({"documentation": {"kind": "markdown", "value": one.doc}} if one.doc else {}),
+            }
+            for one in found
+        ],
+        "activeSignature": chosen,
+        "activeParameter": active,
+    }
+
+
+def _call(words: Words, offset: int) -> tuple[int, int] | None:
+    """The token of the function that is called at an offset, and the commas before that."""
+    depth = commas = 0
+    at = words.index(offset) - 1
+    while at >= 0:
+        kind = words.kinds[at]
+        if kind in _CLOSING:
+            depth += 1
+        elif kind in _OPENING:
+            if depth:
+                depth -= 1
+            elif kind == _PAREN and words.is_word(at - 1):
+                return at - 1, commas
+            else:
+                commas = 0
+        elif kind == _COMMA and not depth:
+            commas += 1
+        elif kind in _BEGINS and not depth:
+            return None
+        at -= 1
+    return None
+
+
+def _is_piped(words: Words, callee: int) -> bool:
+    """Whether a pipe gives the call its first argument."""
+    at = callee
+    while at > 1 and words.word(at - 1) == ".":
+        at -= 2
+    return words.kinds[words.before(words.starts[at])] in _PIPES

@@ -1,0 +1,217 @@
+"""The texts that an editor has open, and the projects that they belong to."""
+
+from __future__ import annotations
+
+import os
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+from urllib.parse import quote, unquote, urlsplit
+
+from meshc.discovery import TEST_SUFFIX, InputFile, Inputs, ProjectError, discover, project_root
+from meshc.source import Source
+from meshc.tools.ide.workspace import Analysis, Workspace
+from meshc.tools.lsp.positions import UTF_16, Positions
+from meshc.tools.lsp.protocol import INVALID_PARAMS, Refused
+
+if TYPE_CHECKING:
+    from meshc.tools.lsp.live_node_info import Life
+
+
+def path_of(uri: str) -> str:
+    """The file of a URI; a text without a file is called by its URI."""
+    parts = urlsplit(uri)
+    return unquote(parts.path) if parts.scheme == "file" else uri
+
+
+def _root(path: str) -> str | None:
+    """The directory of the project that a file is in. A text without a file is in none."""
+    return project_root(os.path.dirname(path)) if os.path.isabs(path) else None
+
+
+@dataclass(slots=True)
+class Document:
+    """A text as the editor has it."""
+
+    uri: str
+    path: str
+    version: int | None
+    text: str
+    changed: int = 0
+
+
+@dataclass(slots=True, eq=False)
+class Project:
+    """A workspace, and what could not be read of it. `root` is empty for a file by itself."""
+
+    root: str
+    workspace: Workspace
+    problem: str | None = None
+    has_tests: bool = False
+
+    def relative(self, path: str) -> str:
+        return os.path.relpath(path, self.root).replace(os.sep, "/") if self.root else path
+
+
+@dataclass(slots=True, eq=False)
+class View:
+    """A file as a request sees it."""
+
+    projects: Projects
+    project: Project
+    analysis: Analysis
+    positions: Positions
+
+    @property
+    def text(self) -> str:
+        return self.positions.text
+
+    @property
+    def uri(self) -> str:
+        return self.projects.uri_of(self.analysis.source)
+
+
+class Projects:
+    """`encoding` is that of positions. Projects are found by their directories, and read once."""
+
+    def __init__(self, encoding: str = UTF_16) -> None:
+        self.encoding = encoding
+        self.open: dict[str, Document] = {}
+        self.life: Life | None = None
+        self._projects: dict[str, Project] = {}
+        self._changes = 0
+        self._positions: dict[str, Positions] = {}
+
+    # ------------------------------------------------------------ texts
+
+    def opened(self, uri: str, version: int | None, text: str) -> None:
+        """The editor shows a text."""
+        path = path_of(uri)
+        self._changes += 1
+        self.open[path] = Document(uri, path, version, text, self._changes)
+        self._put(path, text)
+
+    def changed(self, uri: str, version: int | None, text: str) -> None:
+        """The text of an open document is another one."""
+        document = self.open[path_of(uri)]
+        self._changes += 1
+        document.version, document.text, document.changed = version, text, self._changes
+        self._put(document.path, text)
+
+    def closed(self, uri: str) -> None:
+        """From now on the file counts, not the editor."""
+        path = path_of(uri)
+        self.open.pop(path, None)
+        project = self.project(path)
+        try:
+            with open(path, "rb") as file:
+                self._put(path, file.read().decode("utf-8", "replace"))
+        except OSError:
+            project.workspace.remove(project.relative(path))
+            if not project.root:
+                self._projects.pop(path, None)
+
+    def reload(self) -> None:
+        """Files on disk have changed: read all projects again when they are next asked for."""
+        self._projects = {}
+        for document in self.open.values():
+            self._put(document.path, document.text)
+
+    def _put(self, path: str, text: str) -> None:
+        project = self.project(path)
+        project.workspace.change(project.relative(path), path, text)
+
+    # ------------------------------------------------------------ a running node
+
+    def look_at(self, node: object, cookie_file: object) -> None:
+        """The settings name a node to be asked what lives there, or none, and perhaps the file with its cookie."""
+        if self.life is not None:
+            self.life.close()
+            self.life = None
+        if isinstance(node, str) and node:
+            from meshc.tools.lsp.live_node_info import Life
+
+            self.life = Life(node, cookie_file if isinstance(cookie_file, str) else "")
+
+    # ------------------------------------------------------------ projects
+
+    def project(self, path: str) -> Project:
+        """The project of a file, which need not be on disk yet. One that is in none is one by itself."""
+        root = _root(path)
+        key = root or path
+        project = self._projects.get(key)
+        if project is None:
+            project = self._projects[key] = self._read(root) if root else self._alone(path)
+            for document in self.open.values():
+                if document.path != path and self._key(document.path) == key:
+                    relative = project.relative(document.path)
+                    project.workspace.change(relative, document.path, document.text)
+        return project
+
+    def _key(self, path: str) -> str:
+        return _root(path) or path
+
+    def _alone(self, path: str) -> Project:
+        return Project("", Workspace(Inputs(path, True, None, [InputFile(path, path, b"")])))
+
+    def _read(self, root: str) -> Project:
+        try:
+            return Project(root, Workspace(discover(root)))
+        except ProjectError as problem:
+            found = str(problem)
+        try:
+            return Project(root, Workspace(discover(root, packages=False)), found)
+        except ProjectError:
+            return Project(root, Workspace(Inputs(root, False, None, [])), found)
+
+    def with_tests(self, project: Project) -> None:
+        """Let the project know all its test files: what is renamed, say, has to be so in them too."""
+        if project.has_tests or not project.root:
+            return
+        project.has_tests = True
+        known = set(project.workspace.files)
+        for directory, names, files in os.walk(project.root):
+            names[:] = [name for name in names if name != "target" and not name.startswith(".")]
+            for name in files:
+                path = os.path.join(directory, name)
+                relative = project.relative(path)
+                if name.endswith(TEST_SUFFIX) and relative not in known:
+                    with open(path, "rb") as file:
+                        text = file.read().decode("utf-8", "replace")
+                    project.workspace.change(relative, path, text)
+
+    def all(self) -> list[Project]:
+        """The projects that have been asked for."""
+        return list(self._projects.values())
+
+    # ------------------------------------------------------------ views
+
+    def view(self, uri: str) -> View:
+        """A file and what is known of it. Raises Refused if there is none."""
+        path = path_of(uri)
+        if path not in self.open and not os.path.isfile(path):
+            raise Refused(f"there is no file {path}", INVALID_PARAMS)
+        project = self.project(path)
+        relative = project.relative(path)
+        if project.workspace.text(relative) is None:
+            with open(path, "rb") as file:
+                self._put(path, file.read().decode("utf-8", "replace"))
+        analysis = project.workspace.analysis(relative)
+        if analysis is None:
+            raise Refused(f"{path} is in no program", INVALID_PARAMS)
+        return View(self, project, analysis, self.positions(analysis.source))
+
+    def positions(self, source: Source) -> Positions:
+        """Positions in the text of a file."""
+        known = self._positions.get(source.path)
+        if known is None or known.text is not source.text:
+            known = self._positions[source.path] = Positions(source.text, self.encoding)
+        return known
+
+    def uri_of(self, source: Source) -> str:
+        """The URI of a file, as the editor writes it if it has the file open."""
+        document = self.open.get(source.path)
+        return document.uri if document is not None else f"file://{quote(source.path)}"
+
+    def location(self, source: Source, span: tuple[int, int]) -> dict[str, object]:
+        """A place in a file, for the editor."""
+        return {"uri": self.uri_of(source), "range": self.positions(source).range(span)}

@@ -1,0 +1,138 @@
+"""Compares the declarations of Python code in a program with what Python says: `meshc check --python`.
+
+Signatures can be wrong too, so findings are warnings (W0006). They are kept as long as the packages are those
+that they were found with.
+"""
+
+from __future__ import annotations
+
+import ast
+import json
+import os
+import sys
+from collections.abc import Iterator
+from hashlib import blake2b
+from importlib.util import find_spec
+from typing import Any, NamedTuple
+
+from meshc.build.cache import directory
+from meshc.diagnostics.diagnostic import Diagnostic
+from meshc.source import Source
+from meshc.syntax import tree
+from meshc.tools.python_signatures.inspector_client import PATIENCE, ask
+from meshc.types.foreign.expressions import expression_of
+from meshc.types.typed import TypedModule
+
+
+class _Declared(NamedTuple):
+    """A declaration and the question about it."""
+
+    source: Source
+    code: tree.PythonCode
+    question: list[Any]
+
+
+class TookTooLong(Exception):
+    """Nothing can be said, because the packages are not imported in time, or end the process."""
+
+    def __init__(self) -> None:
+        super().__init__(f"the Python packages could not be imported within {PATIENCE:.0f} seconds")
+
+
+def check_signatures(modules: list[TypedModule], root: str) -> list[Diagnostic]:
+    """A warning for everything that does not fit, in the order of the program. `root` is the directory of the
+    project. Raises `TookTooLong`."""
+    declared = list(_declarations(modules))
+    questions = [each.question for each in declared]
+    if not questions:
+        return []
+    path = _kept(questions, root)
+    answers = _read(path)
+    if answers is None:
+        answers = ask(root, questions)
+        if answers is None:
+            raise TookTooLong
+        _write(path, answers)
+    return [
+        Diagnostic("W0006", message, each.source, each.code.span, severity="warning")
+        for each, found in zip(declared, answers, strict=True)
+        for message in dict.fromkeys(found)
+    ]
+
+
+def _declarations(modules: list[TypedModule]) -> Iterator[_Declared]:
+    for module in modules:
+        types = [sum_.definition.python for sum_ in module.sums if sum_.definition.python]
+        for code in sorted([*module.foreign, *types], key=lambda code: code.span):
+            expression = expression_of(code)
+            # Parameters may have names that are words of Python.
+            names = {name: f"parameter{at}" for at, name in enumerate(code.parameters or ())}
+            for part in ast.walk(expression):
+                if isinstance(part, ast.Name):
+                    part.id = names.get(part.id, part.id)
+            text = ast.unparse(expression)
+            question = [
+                "check",
+                text,
+                list(names.values()),
+                list(code.options),
+                code in types,
+            ]
+            yield _Declared(module.source, code, question)
+
+
+def _kept(questions: list[Any], root: str) -> str | None:
+    """The file that holds the answers, if they have been given: its name is made of the questions and of the
+    packages as they are now."""
+    folder = directory()
+    if folder is None:
+        return None
+    names = {
+        part.id
+        for question in questions
+        for part in ast.walk(ast.parse(question[1]))
+        if isinstance(part, ast.Name) and part.id not in question[2]
+    }
+    known = [sys.version, sys.prefix, *(_state_of(name, root) for name in sorted(names))]
+    text = json.dumps([questions, known])
+    return os.path.join(folder, f"signatures-{blake2b(text.encode(), digest_size=20).hexdigest()}")
+
+
+def _state_of(name: str, root: str) -> str:
+    """Changes when the package does: where it is, and since when."""
+    own = os.path.join(root, f"{name}.py")
+    origin: str | None = own
+    if not os.path.exists(own):
+        try:
+            spec = find_spec(name)
+        except (ImportError, ValueError):
+            spec = None
+        origin = spec.origin if spec is not None else None
+    if origin is None or not os.path.exists(origin):
+        return f"{name}: {origin}"
+    return f"{name}: {origin} {os.stat(origin).st_mtime_ns}"
+
+
+def _read(path: str | None) -> list[Any] | None:
+    if path is None:
+        return None
+    try:
+        with open(path, encoding="utf-8") as file:
+            found: list[Any] = json.load(file)
+            return found
+    except (OSError, ValueError):
+        return None
+
+
+def _write(path: str | None, answers: list[Any]) -> None:
+    if path is None:
+        return
+    temporary = f"{path}.{os.getpid()}"
+    try:
+        os.makedirs(os.path.dirname(path), mode=0o700, exist_ok=True)
+        with open(temporary, "w", encoding="utf-8") as file:
+            json.dump(answers, file)
+        os.replace(temporary, path)
+    except OSError:
+        # A cache that cannot be written is as good as none.
+        return

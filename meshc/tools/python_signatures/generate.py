@@ -1,0 +1,267 @@
+"""A declaration to start from: `meshc python requests.get`.
+
+It is text to be kept and edited. Types come from annotations, from the `.pyi` files beside a package, or from those
+that mypy brings for the standard library, where it is installed.
+"""
+
+from __future__ import annotations
+
+import ast
+import os
+import re
+import sys
+from collections.abc import Iterator
+from importlib.util import find_spec
+from typing import Any, NamedTuple
+
+from meshc.syntax.token_kinds import KEYWORDS
+from meshc.tools.python_signatures.inspector_client import ask
+
+_SCALARS = {
+    "int": "Int",
+    "float": "Float",
+    "str": "String",
+    "bool": "Bool",
+    "None": "()",
+    "bytes": "Bytes",
+    "datetime": "DateTime",
+    "Decimal": "Decimal",
+    # As typeshed writes them.
+    "SupportsFloat": "Float",
+    "_SupportsFloatOrIndex": "Float",
+    "SupportsIndex": "Int",
+    **dict.fromkeys(("StrPath", "StrOrBytesPath", "LiteralString", "AnyStr"), "String"),
+}
+_COLLECTIONS = {
+    **dict.fromkeys(("list", "List", "Sequence", "Iterable", "Collection", "Sized"), "List"),
+    **dict.fromkeys(("dict", "Dict", "Mapping", "MutableMapping"), "Map"),
+    **dict.fromkeys(("set", "Set", "frozenset", "FrozenSet", "AbstractSet"), "Set"),
+}
+# Their names say what a value can do, and not what it is.
+_ABSTRACT = frozenset({"typing", "collections", "types", "abc"})
+_ITERATORS = frozenset({"Iterator", "Generator"})
+
+
+class Unknown(Exception):
+    """There is nothing of that name; the text says why."""
+
+
+def propose(name: str, root: str) -> str:
+    """The lines of a declaration for a function, class or value of Python. Raises `Unknown`."""
+    answers = ask(root, [["propose", name]])
+    if answers is None:
+        raise Unknown(f"`{name.partition('.')[0]}` could not be imported in time")
+    (found,) = answers
+    if isinstance(found, str):
+        raise Unknown(found)
+    return _Proposal(found, root).text()
+
+
+class _Parameter(NamedTuple):
+    """A parameter by its Python name; `by_name`: it is not given by its place."""
+
+    name: str
+    by_name: bool
+    type: str
+
+    @property
+    def argument(self) -> str:
+        """How the call gives it."""
+        return f"{self.name}={_name(self.name)}" if self.by_name else _name(self.name)
+
+
+class _Proposal:
+    """The declaration while it is written. `types` are declarations that it needs, by their names."""
+
+    def __init__(self, found: dict[str, Any], root: str) -> None:
+        self.found = found
+        self.types: dict[str, str] = {}
+        self.stub = _stub_of(found["module"], found["qualname"], [root, *sys.path])
+
+    def text(self) -> str:
+        """The declaration, behind those of the types in it."""
+        found = self.found
+        owner, _, own = found["name"].rpartition(".")
+        if found["parameters"] is None:
+            result = self.mesh_type(found["class"], result=True)
+            return self.lines(f'@python("{found["name"]}", :here) fn {_name(own)} -> {result}')
+        parameters = list(self.parameters())
+        called = found["name"]
+        is_method = bool(parameters) and parameters[0].name == "self"
+        if is_method:
+            # A method is called on its object.
+            of = owner.rpartition(".")[2]
+            receiver = _name(of)
+            known_class = owner.removeprefix("builtins.") in ("str", "bytes", "int", "float")
+            type_ = self.mesh_type(of, result=False) if known_class else self.declared(owner, of)
+            parameters[0] = _Parameter(receiver, False, type_)
+            called = f"{receiver}.{own}"
+        arguments = [each.argument for each in parameters]
+        text = called
+        if is_method:
+            text = f"{called}({', '.join(arguments[1:])})"
+        elif any(each.by_name for each in parameters):
+            text = f"{called}({', '.join(arguments)})"
+        result = self.result(own)
+        place = ""
+        if found["is_async"]:
+            is_of_trio = found["name"].partition(".")[0] in ("anyio", "trio")
+            place = ", :trio" if is_of_trio else ", :asyncio"
+        arrow = "" if result == "()" else f" -> {result}"
+        declared = ", ".join(f"{_name(each.name)} :: {each.type}" for each in parameters)
+        known = found["has_signature"] or self.stub is not None
+        remark = [] if known else ["# Python does not say what its parameters are."]
+        return self.lines(*remark, f'@python("{text}"{place}) fn {_name(own)}({declared}){arrow}')
+
+    def lines(self, *lines: str) -> str:
+        return "\n".join([*self.types.values(), *lines])
+
+    def parameters(self) -> Iterator[_Parameter]:
+        """Those that have to be given."""
+        found = self.found["parameters"]
+        if not self.found["has_signature"] and self.stub is not None:
+            arguments = self.stub.args
+            plain = [*arguments.posonlyargs, *arguments.args]
+            optional = len(plain) - len(arguments.defaults)
+            found = [[each.arg, "", at >= optional, None] for at, each in enumerate(plain)]
+        for name, kind, is_optional, annotation in found:
+            if not is_optional and not kind.startswith("VAR_"):
+                written = annotation or self.annotation(name)
+                type_ = self.mesh_type(written, result=False)
+                yield _Parameter(name.strip("_"), kind == "KEYWORD_ONLY", type_)
+
+    def result(self, own: str) -> str:
+        """The result type; a class makes its instances."""
+        found = self.found
+        if found["is_type"]:
+            return self.declared(found["name"], own)
+        written = found["result"]
+        if written is None and self.stub is not None and self.stub.returns is not None:
+            written = ast.unparse(self.stub.returns)
+        return self.mesh_type(written, result=True)
+
+    def annotation(self, name: str) -> str | None:
+        """What a `.pyi` file says of a parameter."""
+        if self.stub is None:
+            return None
+        arguments = self.stub.args
+        for each in (*arguments.posonlyargs, *arguments.args, *arguments.kwonlyargs):
+            if each.arg.strip("_") == name.strip("_") and each.annotation is not None:
+                return ast.unparse(each.annotation)
+        return None
+
+    # ------------------------------------------------------------------ types
+
+    def mesh_type(self, written: str | None, *, result: bool) -> str:
+        """The Mesh type for an annotation; `Python`, which is any object, where nothing fits."""
+        try:
+            return self._of(ast.parse(written or "object", mode="eval").body, result)
+        except SyntaxError:
+            return "Python"
+
+    def _of(self, node: ast.expr, result: bool) -> str:
+        if isinstance(node, ast.Constant):
+            return "()" if node.value is None else self.mesh_type(str(node.value), result=result)
+        if isinstance(node, ast.BinOp):
+            return self._union([node.left, node.right], result)
+        if isinstance(node, ast.Subscript):
+            items = node.slice.elts if isinstance(node.slice, ast.Tuple) else [node.slice]
+            return self._generic(ast.unparse(node.value).rpartition(".")[2], items, result)
+        full = ast.unparse(node)
+        name = full.rpartition(".")[2]
+        if name in _SCALARS:
+            return _SCALARS[name]
+        if name in _COLLECTIONS:
+            inner = "Python, Python" if _COLLECTIONS[name] == "Map" else "Python"
+            return f"{_COLLECTIONS[name]}<{inner}>"
+        known = full if "." in full else self.found["classes"].get(name)
+        # What is given may be of many classes; what comes back is of one.
+        is_class = (
+            known is not None and name[0].isupper() and known.partition(".")[0] not in _ABSTRACT
+        )
+        return self.declared(known, name) if is_class and result else "Python"
+
+    def _union(self, parts: list[ast.expr], result: bool) -> str:
+        """`T | None` is an option; of other unions nobody knows which it is."""
+        flat: list[ast.expr] = []
+        while parts:
+            part = parts.pop(0)
+            if isinstance(part, ast.BinOp):
+                parts = [part.left, part.right, *parts]
+            else:
+                flat.append(part)
+        others = [part for part in flat if ast.unparse(part) != "None"]
+        if len(others) != 1:
+            # What is given may be any of them.
+            known = [self._of(part, result) for part in others]
+            return (
+                "Python" if result else next((each for each in known if each != "Python"), "Python")
+            )
+        some = self._of(others[0], result)
+        return some if len(flat) == 1 else f"{some}?"
+
+    def _generic(self, name: str, items: list[ast.expr], result: bool) -> str:
+        if name == "Optional":
+            return f"{self._of(items[0], result)}?"
+        if name == "Union":
+            return self._union(items, result)
+        if name in ("tuple", "Tuple"):
+            if len(items) == 2 and ast.unparse(items[1]) == "...":
+                return f"List<{self._of(items[0], result)}>"
+            return f"({', '.join(self._of(item, result) for item in items)})"
+        if name in _ITERATORS and result:
+            return f"Iter<{self._of(items[0], result)}>"
+        if name == "Callable" and len(items) == 2 and isinstance(items[0], ast.List):
+            params = ", ".join(self._of(item, result) for item in items[0].elts)
+            return f"Fun({params}) -> {self._of(items[1], result)}"
+        kind = _COLLECTIONS.get(name)
+        if kind is None:
+            return "Python"
+        return f"{kind}<{', '.join(self._of(item, result) for item in items)}>"
+
+    def declared(self, full: str, name: str) -> str:
+        """An opaque type for a class, with its declaration."""
+        own = "".join(part[:1].upper() + part[1:] for part in name.split("_"))
+        self.types[own] = f'@python("{full}") type {own}'
+        return own
+
+
+def _name(name: str) -> str:
+    """A Python name as one of a function or parameter."""
+    name = re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "_", name).lower()
+    return f"{name}_" if name in KEYWORDS else name
+
+
+def _stub_of(
+    module: str, qualname: str, places: list[str]
+) -> ast.FunctionDef | ast.AsyncFunctionDef | None:
+    """What a `.pyi` file says of a function, if there is one."""
+    for path in _stub_files(module, [place for place in places if place]):
+        try:
+            with open(path, encoding="utf-8") as file:
+                body = ast.parse(file.read()).body
+        except (OSError, SyntaxError):
+            continue
+        *classes, name = qualname.split(".")
+        for part in classes:
+            inside = [
+                each.body for each in body if isinstance(each, ast.ClassDef) and each.name == part
+            ]
+            body = inside[0] if inside else []
+        for each in body:
+            if isinstance(each, ast.FunctionDef | ast.AsyncFunctionDef) and each.name == name:
+                return each
+    return None
+
+
+def _stub_files(module: str, places: list[str]) -> list[str]:
+    """Where the stubs of a module may be."""
+    inside = module.replace(".", os.sep)
+    package, _, rest = inside.partition(os.sep)
+    roots = [os.path.join(path, name) for path in places for name in (package, f"{package}-stubs")]
+    mypy = find_spec("mypy")
+    if mypy is not None and mypy.origin is not None:
+        typeshed = os.path.join(os.path.dirname(mypy.origin), "typeshed", "stdlib")
+        roots.append(os.path.join(typeshed, package))
+    below = [os.path.join(root, rest) if rest else root for root in roots]
+    return [path for base in below for path in (f"{base}.pyi", os.path.join(base, "__init__.pyi"))]

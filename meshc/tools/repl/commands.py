@@ -1,0 +1,239 @@
+"""Inputs that begin with a colon."""
+
+from __future__ import annotations
+
+import os
+import shlex
+import subprocess
+import tempfile
+import time
+from collections.abc import Awaitable, Callable
+
+import trio
+
+from meshc.build.pipeline import CompilationFailed
+from meshc.discovery import ProjectError
+from meshc.source import Source, SourceError, decode_source
+from meshc.tools.repl.documentation import documentation
+from meshc.tools.repl.input_parsing import SHOWN, as_expression
+from meshc.tools.repl.shell import Leave, Shell, seconds_of
+from meshrt.system.stdio import write_out
+
+HELP = """\
+Mesh REPL: type an expression to see its value, or a definition to use it later.
+
+  :type E        the type of an expression, which is not evaluated
+  :doc NAME      the documentation of a function, module or definition
+  :time E        evaluate, and tell how long it took
+  :load FILE     add the definitions of a file
+  :reload        compile the changed modules of the project again
+  :edit          change the last input in $EDITOR
+  :save FILE     write what was entered to a file, which `meshc repl < FILE` enters again
+  :reset         forget all definitions and values
+  :ps            the processes, with their mailboxes and places
+  :inbox         the messages that wait for this session
+  :flush         drop them
+  :links PID     what a process is linked with
+  :trace PID     show the messages that it gets from now on; once more ends that
+  :kill PID      end a process
+  :connect NODE  let the next inputs run on a node, name@host:port; without NODE, here again
+  :clear         clear the screen
+  :quit          leave; so does Ctrl-D
+
+`it` is the last value. Ctrl-C ends what runs; actors that were started go on.
+"""
+
+
+async def command(shell: Shell, text: str) -> None:
+    """Do what an input says that begins with a colon. Raises `Leave`."""
+    name, _, argument = text[1:].partition(" ")
+    action = _COMMANDS.get(name)
+    if action is None:
+        shell.error(f"Unknown command: :{name}\nType :help for the commands.")
+        return
+    await action(shell, argument.strip())
+
+
+async def _help(shell: Shell, _argument: str) -> None:
+    write_out(HELP)
+
+
+async def _quit(shell: Shell, _argument: str) -> None:
+    raise Leave
+
+
+async def _clear(shell: Shell, _argument: str) -> None:
+    write_out("\x1b[2J\x1b[H")
+
+
+async def _reset(shell: Shell, _argument: str) -> None:
+    shell.session.forget()
+    shell.entered.clear()
+    write_out("All definitions and values are forgotten.\n")
+
+
+async def _type(shell: Shell, argument: str) -> None:
+    if not argument:
+        shell.error("usage: :type EXPRESSION")
+        return
+    source = as_expression(Source(SHOWN, argument))
+    try:
+        parts = shell.session.parts(source)
+        prepared = shell.session.prepare(source, parts[-1])
+    except (CompilationFailed, ProjectError) as failure:
+        shell.report(failure)
+        return
+    if prepared.type:
+        write_out(f"{argument} :: {prepared.type}\n")
+    else:
+        shell.error(":type takes an expression")
+
+
+async def _doc(shell: Shell, argument: str) -> None:
+    if not argument:
+        shell.error("usage: :doc NAME")
+        return
+    try:
+        page = documentation(shell.session, argument)
+    except (CompilationFailed, ProjectError) as failure:
+        shell.report(failure)
+        return
+    if page:
+        write_out(page)
+    elif not shell.documentation(argument):
+        shell.failed = True
+
+
+async def _time(shell: Shell, argument: str) -> None:
+    if not argument:
+        shell.error("usage: :time EXPRESSION")
+        return
+    start = time.perf_counter()
+    if await shell.evaluate(argument):
+        write_out(f"{seconds_of(start)}\n")
+
+
+async def load(shell: Shell, argument: str) -> None:
+    """Let the definitions of a file join the session."""
+    if not argument:
+        shell.error("usage: :load FILE")
+        return
+    try:
+        with open(os.path.expanduser(argument), "rb") as file:
+            source = decode_source(file.read(), argument)
+    except OSError as error:
+        shell.error(f"Failed to read '{argument}': {error.strerror or error}")
+        return
+    except SourceError as error:
+        shell.error(str(error))
+        return
+    try:
+        prepared = shell.session.prepare_file(source)
+    except (CompilationFailed, ProjectError) as failure:
+        shell.report(failure)
+        return
+    if await shell.perform(prepared, f":load {argument}", quiet=True):
+        write_out(f"Loaded '{argument}'\n")
+
+
+async def _reload(shell: Shell, _argument: str) -> None:
+    try:
+        changed = shell.session.project(shell.files())
+        job = shell.session.check_project()
+    except (CompilationFailed, ProjectError) as failure:
+        shell.report(failure)
+        return
+    if not changed:
+        write_out("Nothing has changed.\n")
+        return
+    old = await shell.machine.ask("running", " ".join(changed))
+    job.renewed = changed
+    await shell.machine.run(job, ":reload")
+    write_out(f"Reloaded {len(changed)} module{'s' * (len(changed) != 1)}.\n")
+    if old != "0":
+        write_out(f"Processes that go on with old code: {old}\n")
+
+
+async def _edit(shell: Shell, _argument: str) -> None:
+    editor = os.environ.get("VISUAL") or os.environ.get("EDITOR")
+    if not editor:
+        shell.error("set EDITOR to the editor that :edit is to start")
+        return
+    with tempfile.NamedTemporaryFile("w+", suffix=".mpl", encoding="utf-8") as file:
+        file.write(shell.last)
+        file.flush()
+        try:
+            await trio.to_thread.run_sync(
+                lambda: subprocess.run([*shlex.split(editor), file.name], check=True)
+            )
+        except (OSError, subprocess.CalledProcessError) as error:
+            shell.error(f"{editor}: {error}")
+            return
+        with open(file.name, encoding="utf-8") as changed:
+            text = changed.read().rstrip("\n")
+    if text.strip():
+        shell.last = text
+        write_out(text + "\n")
+        await shell.evaluate(text)
+
+
+async def _save(shell: Shell, argument: str) -> None:
+    if not argument:
+        shell.error("usage: :save FILE")
+        return
+    try:
+        with open(os.path.expanduser(argument), "w", encoding="utf-8") as file:
+            file.write("\n".join(f"{text.strip()}\n" for text in shell.entered))
+    except OSError as error:
+        shell.error(f"Failed to write '{argument}': {error.strerror or error}")
+        return
+    count = len(shell.entered)
+    write_out(f"Saved {count} input{'s' * (count != 1)} to '{argument}'\n")
+
+
+async def _connect(shell: Shell, argument: str) -> None:
+    try:
+        await shell.connect(argument)
+    except ProjectError as failure:
+        shell.report(failure)
+        return
+    if argument:
+        write_out(f"Inputs run on {argument} now. `:connect` leads back.\n")
+    else:
+        write_out("Inputs run where this session has begun.\n")
+
+
+def _asked(name: str, *, of_process: bool = False) -> Callable[[Shell, str], Awaitable[None]]:
+    async def ask(shell: Shell, argument: str) -> None:
+        if of_process and not argument:
+            shell.error(f"usage: :{name} PID")
+            return
+        answer = await shell.machine.ask(name, argument)
+        if answer.startswith("Error: "):
+            shell.error(answer.removeprefix("Error: ").rstrip("\n"))
+        else:
+            write_out(answer)
+
+    return ask
+
+
+_COMMANDS: dict[str, Callable[[Shell, str], Awaitable[None]]] = {
+    "help": _help,
+    "h": _help,
+    "type": _type,
+    "t": _type,
+    "doc": _doc,
+    "time": _time,
+    "load": load,
+    "reload": _reload,
+    "edit": _edit,
+    "save": _save,
+    "reset": _reset,
+    "connect": _connect,
+    "clear": _clear,
+    "quit": _quit,
+    "q": _quit,
+    **{name: _asked(name) for name in ("ps", "inbox", "flush")},
+    **{name: _asked(name, of_process=True) for name in ("links", "kill", "trace")},
+}
+NAMES = tuple(f":{name}" for name in _COMMANDS if len(name) > 1)

@@ -1,0 +1,62 @@
+"""What the word before the cursor could become."""
+
+from __future__ import annotations
+
+import re
+
+from meshc.modules.exports import exports_of, library_modules
+from meshc.modules.naming import module_name
+from meshc.source import Source
+from meshc.syntax import parse
+from meshc.syntax.token_kinds import KEYWORDS
+from meshc.tools.ide.members import library_members
+from meshc.tools.repl.commands import NAMES
+from meshc.tools.repl.session import Session
+from meshrt.library import LIBRARY
+
+_WORD = re.compile(r"(?:(\w+)\.)?(\w*)$")
+
+
+def complete(session: Session, before: str) -> tuple[int, list[tuple[str, str]]]:
+    """How long the word is that the text ends with, and the words that begin with it, each with its
+    type or the like."""
+    command = re.fullmatch(r"\s*(:\w*)", before)
+    if command is not None:
+        return len(command[1]), [(name, "") for name in NAMES if name.startswith(command[1])]
+    match = _WORD.search(before)
+    assert match is not None
+    owner, word = match.groups()
+    found = _names(session) if owner is None else _members(session, owner)
+    return len(word), sorted((name, about) for name, about in found if name.startswith(word))
+
+
+def _names(session: Session) -> list[tuple[str, str]]:
+    own = [(name, known.type) for name, known in session.names.items()]
+    prelude = [(name, f.heading) for name, f in LIBRARY.items() if "." not in name]
+    modules = [name.rpartition(".")[2] for name in session.modules]
+    others = {*modules, *library_modules(), *KEYWORDS} - {name for name, _ in own}
+    return own + prelude + [(name, "") for name in others if name.isidentifier()]
+
+
+def _members(session: Session, owner: str) -> list[tuple[str, str]]:
+    known = session.names.get(owner)
+    if known is not None and known.members:
+        return [(name, "") for name in known.members]
+    if known is not None:
+        head = re.match(r"\w+", known.type)
+        if head is None:
+            return []
+        of_type = session.names.get(head[0])
+        if of_type is not None:
+            return [(name, "") for name in of_type.members]
+        return [
+            (member.name, member.header)
+            for member in library_members(head[0])
+            if LIBRARY[f"{head[0]}.{member.name}"].signature.startswith(f"({head[0]}")
+        ]
+    for name, file in session.modules.items():
+        if name.rpartition(".")[2] == owner:
+            text = file.data.decode("utf-8", "replace")
+            exports = exports_of(parse(Source(module_name(file.relative), text))[0])
+            return [(public, "") for public in exports.public]
+    return [(member.name, member.header) for member in library_members(owner)]

@@ -1,0 +1,46 @@
+"""What `:doc` says of the names that a session and its project have."""
+
+from __future__ import annotations
+
+import re
+
+from meshc.tools.ide.doc_items import documented
+from meshc.tools.repl.session import Session
+
+_DEFINED = rb"\b(?:fn|def|struct|type|interface|actor|service|supervisor)\s+%s\b"
+
+
+def documentation(session: Session, name: str) -> str:
+    """The page of a name: of something that was entered, of a module of the project, or of a definition
+    there, with or without its module before it. Empty if it is none of these. Raises CompilationFailed and
+    ProjectError."""
+    known = session.names.get(name)
+    if known is not None and known.module in session.modules:
+        name = f"{known.module}.{known.name}".rstrip(".")
+    elif known is not None:
+        return _page(f"{name}{' :: ' + known.type if known.type else ''}", known.doc)
+    definition = re.compile(_DEFINED % re.escape(name.rpartition(".")[2]).encode())
+    modules = [
+        module
+        for module, file in session.modules.items()
+        if _is_called(module, name) or definition.search(file.data)
+    ]
+    pages = []
+    for module in session.typed(modules) if modules else ():
+        entries = list(documented(module))
+        if _is_called(module.name, name):
+            pages.append(_page(f"module {module.name}", module.tree.doc or ""))
+            pages += [_page(e.header, e.doc.partition("\n")[0], "  ") for e in entries]
+        pages += [
+            _page(e.header, e.doc) for e in entries if _is_called(f"{module.name}.{e.name}", name)
+        ]
+    return "".join(pages)
+
+
+def _is_called(full: str, name: str) -> bool:
+    return full == name or full.endswith(f".{name}")
+
+
+def _page(header: str, doc: str, indent: str = "") -> str:
+    lines = [*header.splitlines(), *(f"  {line}" for line in doc.splitlines())]
+    return "".join(f"{indent}{line}".rstrip() + "\n" for line in lines)

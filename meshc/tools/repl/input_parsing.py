@@ -1,0 +1,85 @@
+"""Inputs as texts: whether one is complete, and what it consists of."""
+
+from __future__ import annotations
+
+import re
+
+from meshc.diagnostics.diagnostic import Diagnostic
+from meshc.source import Source
+from meshc.syntax import parse, tree
+from meshc.syntax.error_collector import Problems
+from meshc.syntax.lexer import scan
+from meshc.syntax.newlines import NO_NL_BEFORE
+from meshc.types.declarations.declarations import continues
+
+SHOWN = "<repl>"
+"""The file name of all inputs."""
+
+NAMED = (
+    *(tree.FunctionDef, tree.StructDef, tree.SumDef, tree.AliasDef, tree.InterfaceDef),
+    *(tree.ActorDef, tree.ServiceDef, tree.SupervisorDef, tree.ModuleDef),
+)
+DEFINITIONS = (*NAMED, tree.ImplDef)
+
+# What is said of something that a later line can close.
+_OPEN = ("is never closed", "unterminated")
+
+
+def is_complete(text: str) -> bool:
+    """Whether an input can be run, or has an error that no further line could mend."""
+    if text.lstrip().startswith(":"):
+        return True
+    _, found = parse(as_expression(Source(SHOWN, text)))
+    if not found:
+        return True
+    first = found[0]
+    at_end = first.span.start >= len(text.rstrip()) or not text[first.span.start :].strip()
+    return not (at_end or any(said in first.message for said in _OPEN))
+
+
+def goes_on(text: str, line: str) -> bool:
+    """Whether the line behind a complete input belongs to it: `|> f()` goes on with an expression, and
+    a function may have one more clause, if no empty line is in between. `text` ends with a newline."""
+    if text.lstrip().startswith(":") or line.lstrip().startswith(":"):
+        return False
+    before, found = parse(Source(SHOWN, text))
+    if found or not before.items:
+        return False
+    if scan(line, Problems(Source(SHOWN, line))).kinds[0] in NO_NL_BEFORE:
+        return True
+    if text.endswith("\n\n"):
+        return False
+    after = parse(Source(SHOWN, text + line))[0].items[len(before.items) :]
+    return bool(after) and is_next_clause(before.items[-1], after[0])
+
+
+def is_next_clause(item: tree.Statement | None, following: tree.Statement) -> bool:
+    """Whether these are clauses of one function."""
+    return (
+        isinstance(item, tree.FunctionDef)
+        and isinstance(following, tree.FunctionDef)
+        and continues(item, following)
+    )
+
+
+def as_expression(source: Source) -> Source:
+    """An input that begins with a closure, in parentheses: there `fn x -> …` defines no function."""
+    text = source.text.strip()
+    if re.match(r"fn\b", text) and parse(source)[1]:
+        closed = Source(source.path, f"({text})")
+        if not parse(closed)[1]:
+            return closed
+    return source
+
+
+def parts_of(source: Source) -> tuple[list[tuple[tree.Statement, ...]], list[Diagnostic]]:
+    """What is run one after the other: definitions that stand together, each other statement by
+    itself; or the syntax errors."""
+    module, found = parse(source)
+    parts: list[tuple[tree.Statement, ...]] = []
+    for item in module.items:
+        if isinstance(item, DEFINITIONS) and parts and isinstance(parts[-1][0], DEFINITIONS):
+            parts[-1] = (*parts[-1], item)
+        else:
+            parts.append((item,))
+    return parts, found

@@ -1,0 +1,407 @@
+"""The names that a session knows, and its inputs as modules of a program.
+
+Each input is a module of its own, `Repl1`, `Repl2` …, that imports the names that occur in it from the
+newest module that has them. So a later definition shadows an earlier one, and whatever uses the
+earlier one keeps it. An expression, or the value of a `let`, is the body of a function; a module that
+uses the value has a top-level `let` for it, which gives it its type, and whose value the runtime fills in.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable, Sequence
+from dataclasses import dataclass, replace
+
+from meshc.build.module_cache import Shared
+from meshc.build.pipeline import Analysis, CompilationFailed, analyse_program, program_of
+from meshc.build.program import ENTRY_MODULE
+from meshc.diagnostics.diagnostic import Diagnostic
+from meshc.discovery import InputFile, Inputs, ProjectError, imported_by
+from meshc.lower.pyast.global_names import bound_names, plan
+from meshc.modules.lifting import lift_definitions
+from meshc.modules.naming import INPUT, module_name, python_name
+from meshc.modules.project import ProjectModule
+from meshc.source import Source
+from meshc.syntax import tree
+from meshc.tools.repl.input_parsing import DEFINITIONS, NAMED, SHOWN, is_next_clause, parts_of
+from meshc.types.terms.print import show_scheme
+from meshc.types.terms.term import Scheme, TFun, TTuple, Type, prune
+from meshc.types.typed import TypedModule
+from meshrt.repl.evaluation import Job
+
+LAST = "it"
+"""The name of the last value."""
+
+_ENTRY = "repl_session.mpl"
+_NOWHERE = tree.Span(0, 0)
+
+
+@dataclass(frozen=True, slots=True)
+class Known:
+    """What a name stands for: something that `module` exports, or, if `size` is not 0, one of so many
+    values of an input. `type` and `doc` are for people. What is not `is_defined` has come with something
+    else: a variant with its type, the last value. `members` can stand behind its dot; `is_function`: it
+    was written with `fn`."""
+
+    module: str
+    name: str
+    type: str = ""
+    which: int = 0
+    size: int = 0
+    doc: str = ""
+    is_defined: bool = True
+    members: tuple[str, ...] = ()
+    is_function: bool = False
+
+
+@dataclass(slots=True)
+class Prepared:
+    """An input that has no errors, and can be run. When it has been, `Session.accept` takes over what it
+    `defines`. `type` is that of the value, which is `shown` unless it is `()`, and `arity` the
+    number of its parameters if it is a function. `everywhere`: later inputs see it, whatever they name."""
+
+    job: Job
+    defines: dict[str, Known]
+    warnings: list[Diagnostic]
+    file: InputFile
+    type: str = ""
+    shown: bool = False
+    arity: int | None = None
+    everywhere: bool = False
+
+
+class Session:
+    """What has been entered so far. `files` are the modules of a project that inputs may use. Inputs are
+    numbered from behind `first`: on a node they must not be those of another session."""
+
+    def __init__(self, files: Sequence[InputFile] = (), first: int = 0) -> None:
+        self.names: dict[str, Known] = {}
+        self._count = first
+        self._files: list[InputFile] = []
+        self._everywhere: list[str] = []
+        self._shared = Shared()
+        self.project(files)
+
+    def project(self, files: Sequence[InputFile]) -> tuple[str, ...]:
+        """Use these modules of a project from now on; gives the Python names of those that differ
+        from what they were."""
+        known = {file.relative: file for file in getattr(self, "_project", ())}
+        kept = [
+            known[file.relative]
+            if file.relative in known and known[file.relative].data == file.data
+            else file
+            for file in files
+        ]
+        self._project = kept
+        self.modules = {module_name(file.relative): file for file in kept}
+        return tuple(
+            python_name(module_name(file.relative))
+            for file in kept
+            if file.relative in known and known[file.relative] is not file
+        )
+
+    def forget(self) -> None:
+        """Know nothing but the project."""
+        self.names.clear()
+        self._files.clear()
+        self._everywhere.clear()
+
+    def parts(self, source: Source) -> list[tuple[tree.Statement, ...]]:
+        """What an input consists of, to be prepared and run one after the other. Raises
+        CompilationFailed for syntax errors."""
+        parts, found = parts_of(source)
+        if found:
+            raise CompilationFailed(found)
+        return parts
+
+    def prepare(self, source: Source, part: tuple[tree.Statement, ...]) -> Prepared:
+        """Check and compile a part of an input. Raises CompilationFailed and ProjectError."""
+        first = part[0]
+        if isinstance(first, DEFINITIONS):
+            return self._definitions(source, part)
+        if isinstance(first, tree.Import):
+            return self._import(source, first)
+        return self._evaluation(source, first)
+
+    def prepare_file(self, source: Source) -> Prepared:
+        """As `prepare`, for a file all of whose definitions are to join the session."""
+        parts = self.parts(source)
+        return self._definitions(source, tuple(i for part in parts for i in part), is_file=True)
+
+    def check_project(self) -> Job:
+        """All of the project, to be loaded. Raises CompilationFailed and ProjectError."""
+        return self._compiled(self._importing(self.modules), {}).job
+
+    def typed(self, names: Collection[str]) -> list[TypedModule]:
+        """These modules of the project. Raises as `check_project` does."""
+        return [m for m in self._importing(names).analysis.modules if m.name in names]
+
+    def _importing(self, names: Iterable[str]) -> _Made:
+        imports = [_import(tuple(name.split("."))) for name in names]
+        return self._analyse(Source(SHOWN, ""), imports, ())
+
+    def accept(self, prepared: Prepared) -> None:
+        """An input has been run: what it defines is known from now on."""
+        self.names.update(prepared.defines)
+        if prepared.everywhere:
+            self._everywhere.append(self._shared.parsed[prepared.file][0].name)
+        self._files.append(prepared.file)
+        self._drop_unused()
+
+    def _drop_unused(self) -> None:
+        """Values and definitions that have been shadowed, and that nothing uses, are no longer compiled."""
+        needed = {known.module for known in self.names.values()} | set(self._everywhere)
+        for file in reversed(self._files):
+            module, _ = self._shared.parsed[file]
+            if module.name in needed:
+                needed.update(".".join(item.path) for item in module.imports())
+        for file in self._files:
+            if self._shared.parsed[file][0].name not in needed:
+                del self._shared.parsed[file]
+        self._files = [file for file in self._files if file in self._shared.parsed]
+
+    # ------------------------------------------------------------------- kinds of input
+
+    def _definitions(
+        self, source: Source, items: tuple[tree.Statement, ...], *, is_file: bool = False
+    ) -> Prepared:
+        # What a function is said to be stands at its first clause.
+        first = [
+            item
+            for at, item in enumerate(items)
+            if not at or not is_next_clause(items[at - 1], item)
+        ]
+        public = [_public(item) if item in first else item for item in items]
+        own = {str(item.name) for item in items if isinstance(item, NAMED)}
+        used = self._used(source.text, own)
+        if is_file:
+            # Its own `let`s are evaluated when it is loaded, and those of others would be with them.
+            used = {name: known for name, known in used.items() if not known.size}
+        made = self._analyse(source, self._imports(source.text, used), public)
+        defines: dict[str, Known] = {}
+        for item in first:
+            if isinstance(item, NAMED):
+                defines[item.name] = Known(
+                    made.name,
+                    item.name,
+                    _type_of(made.typed, item),
+                    doc=getattr(item, "doc", "") or "",
+                    members=_members(item),
+                    is_function=isinstance(item, tree.FunctionDef),
+                )
+            if isinstance(item, tree.SumDef):
+                for variant in item.variants:
+                    known = Known(made.name, item.name, is_defined=False)
+                    defines.setdefault(variant.name, known)
+        prepared = self._compiled(made, defines, used)
+        prepared.everywhere = any(
+            isinstance(item, tree.ImplDef | tree.InterfaceDef) for item in items
+        )
+        return prepared
+
+    def _import(self, source: Source, item: tree.Import) -> Prepared:
+        module = ".".join(item.path)
+        names = {name: Known(module, name) for name, _ in item.names or ()}
+        return self._compiled(
+            self._analyse(source, [item], ()), names or {module: Known(module, "")}
+        )
+
+    def _evaluation(self, source: Source, statement: tree.Statement) -> Prepared:
+        body: tuple[tree.Statement, ...] = (statement,)
+        bound = [LAST]
+        if isinstance(statement, tree.Let):
+            end = tree.Span(statement.span.end, statement.span.end)
+            bound = list(dict.fromkeys(bound_names(statement.pattern)))
+            values = tuple(tree.Name(end, name) for name in bound)
+            if values:
+                body = (statement, values[0] if len(values) == 1 else tree.Tuple(end, values))
+        used = self._used(source.text, set())
+        function = _function(statement.span, body)
+        made = self._analyse(source, self._imports(source.text, used), (function,))
+        scheme = next(f.scheme for f in made.typed.functions if f.name == INPUT)
+        whole = prune(scheme.type if isinstance(scheme, Scheme) else scheme)
+        assert isinstance(whole, TFun)
+        result = prune(whole.result)
+        types = result.items if isinstance(result, TTuple) and len(bound) > 1 else (result,)
+        is_unit = _shown_type(result) == "()"
+        defines: dict[str, Known] = {}
+        if isinstance(statement, tree.Let) or not is_unit:
+            for at, (own, type_) in enumerate(zip(bound, types, strict=False)):
+                defines[own] = Known(
+                    made.name,
+                    INPUT,
+                    _shown_type(type_),
+                    at,
+                    len(bound),
+                    is_defined=isinstance(statement, tree.Let),
+                )
+        prepared = self._compiled(made, defines, used)
+        prepared.job.module = python_name(made.name)
+        prepared.job.function = plan(made.typed).names["fn", INPUT, 0]
+        prepared.type = _shown_type(result)
+        prepared.shown = not isinstance(statement, tree.Let) and not is_unit
+        prepared.arity = len(result.params) if isinstance(result, TFun) else None
+        return prepared
+
+    # ------------------------------------------------------------------- modules
+
+    def _used(self, text: str, own: set[str]) -> dict[str, Known]:
+        """The names of the session that occur in a text, but for those that it defines."""
+        words = set(re.findall(r"\w+", text)) - own
+        return {name: known for name, known in sorted(self.names.items()) if name in words}
+
+    def _imports(self, text: str, used: dict[str, Known]) -> list[tree.Statement]:
+        """Imports of names, and a `let` for each that is a value."""
+        words = set(re.findall(r"\w+", text))
+        found = [
+            _import(tuple(name.split(".")))
+            for name in self.modules
+            if name.rpartition(".")[2] in words
+        ]
+        found += [_import((name,)) for name in self._everywhere]
+        lets: list[tree.Statement] = []
+        for name, known in used.items():
+            path = tuple(known.module.split("."))
+            if known.size:
+                lets.append(_let(name, known))
+            found.append(_import(path, known.name if known.name and not known.size else None))
+        return [*found, *lets]
+
+    def _analyse(
+        self, source: Source, needed: Sequence[tree.Statement], items: Iterable[tree.Statement]
+    ) -> _Made:
+        """The program with one more module, and an empty entry module that imports it."""
+        self._count += 1
+        name = f"Repl{self._count}"
+        file = InputFile(f"repl{self._count}.mpl", source.path, b"")
+        written = tree.Module(tree.Span(0, len(source.text)), (*needed, *items), None)
+        lifted, found = lift_definitions(source, written)
+        module = ProjectModule(name, name, file.relative, source, lifted, False, found, written)
+        self._shared.parsed[file] = module, []
+        start = InputFile(_ENTRY, _ENTRY, f"import {name}\n".encode())
+        files = [*self._files, file, start]
+        try:
+            analysis = self._analysed([*self._project, *files])
+        except (CompilationFailed, ProjectError) as failure:
+            found = failure.diagnostics if isinstance(failure, CompilationFailed) else []
+            used = self._used_modules(module)
+            own = bool(found) and all(each.source is source for each in found)
+            if own or len(used) == len(self._project):
+                raise
+            # What is wrong with the others is no matter of this input.
+            analysis = self._analysed([*used, *files])
+        typed = next(module for module in analysis.modules if module.name == name)
+        return _Made(name, file, analysis, typed)
+
+    def _analysed(self, files: list[InputFile]) -> Analysis:
+        inputs = Inputs(".", False, None, files, _ENTRY)
+        return analyse_program(inputs, needs_main=False, shared=self._shared)
+
+    def _used_modules(self, module: ProjectModule) -> list[InputFile]:
+        """The modules of the project that a new module and the session import, directly or not."""
+        session = [module, *(self._shared.parsed[file][0] for file in self._files)]
+        pending = [".".join(item.path) for each in session for item in each.imports()]
+        used: set[InputFile] = set()
+        while pending:
+            file = self.modules.get(pending.pop())
+            if file is not None and file not in used:
+                used.add(file)
+                pending += map(".".join, imported_by(file.data))
+        return [file for file in self._project if file in used]
+
+    def _compiled(
+        self, made: _Made, defines: dict[str, Known], used: dict[str, Known] | None = None
+    ) -> Prepared:
+        codes = program_of(made.analysis, shared=self._shared).codes
+        # The program that runs has an entry module of its own.
+        codes = {name: code for name, code in codes.items() if name != ENTRY_MODULE}
+        names = plan(made.typed).names
+        lets = [
+            (
+                python_name(made.name),
+                names["let", name],
+                python_name(known.module),
+                known.which if known.size > 1 else -1,
+            )
+            for name, known in (used or {}).items()
+            if known.size
+        ]
+        warnings = [d for d in made.analysis.warnings if d.source is made.typed.source]
+        return Prepared(Job(codes, lets=lets), defines, warnings, made.file)
+
+
+@dataclass(slots=True)
+class _Made:
+    """An input as a module of a program without errors."""
+
+    name: str
+    file: InputFile
+    analysis: Analysis
+    typed: TypedModule
+
+
+def _public(item: tree.Statement) -> tree.Statement:
+    """A definition as later inputs can import it."""
+    if isinstance(item, tree.FunctionDef | tree.StructDef | tree.SumDef | tree.AliasDef):
+        return replace(item, public=True)
+    return item
+
+
+def _shown_type(type_: Scheme | Type) -> str:
+    """A type without the modules that inputs are."""
+    return re.sub(r"\bRepl\d+\.", "", show_scheme(type_))
+
+
+def _members(item: tree.Statement) -> tuple[str, ...]:
+    if isinstance(item, tree.StructDef):
+        return tuple(field.name for field in item.fields)
+    if isinstance(item, tree.SumDef):
+        return tuple(variant.name for variant in item.variants)
+    if isinstance(item, tree.ServiceDef):
+        return ("start", *(handler.name.lower() for handler in item.handlers))
+    return ()
+
+
+def _type_of(typed: TypedModule, item: tree.Statement) -> str:
+    if isinstance(item, tree.FunctionDef):
+        count = len(item.clause.params)
+        for function in typed.functions:
+            if (function.name, function.arity) == (item.name, count):
+                return _shown_type(function.scheme)
+    if isinstance(item, tree.ActorDef):
+        for actor in typed.actors:
+            if actor.definition.name == item.name:
+                return _shown_type(actor.scheme)
+    return ""
+
+
+def _import(path: tuple[str, ...], name: str | None = None) -> tree.Import:
+    return tree.Import(_NOWHERE, path, _NOWHERE, None if name is None else ((name, _NOWHERE),))
+
+
+def _let(name: str, known: Known) -> tree.Let:
+    """`let name = Repl1.repl_input()`, or with a pattern `(_, name, _)`."""
+    pattern: tree.Pattern = tree.PName(_NOWHERE, name)
+    if known.size > 1:
+        parts: list[tree.Pattern] = [tree.PWildcard(_NOWHERE) for _ in range(known.size)]
+        parts[known.which] = pattern
+        pattern = tree.PTuple(_NOWHERE, tuple(parts))
+    function = tree.Field(_NOWHERE, tree.Name(_NOWHERE, known.module), INPUT, _NOWHERE)
+    return tree.Let(_NOWHERE, pattern, None, tree.Call(_NOWHERE, function, (), (), False))
+
+
+def _function(span: tree.Span, body: tuple[tree.Statement, ...]) -> tree.FunctionDef:
+    clause = tree.Clause(span, (), None, tree.Block(span, body))
+    return tree.FunctionDef(
+        span,
+        INPUT,
+        span,
+        True,
+        (),
+        None,
+        (),
+        clause,
+        expression_body=False,
+        cluster=None,
+        doc=None,
+    )

@@ -1,0 +1,53 @@
+"""All declarations that a module can meet: its own, those of other modules, the language's."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from meshc.types.environment.builtin_traits import KNOWN
+from meshc.types.environment.declarations import (
+    BUILT_IN_STRUCTS,
+    BUILT_IN_SUMS,
+    Interface,
+    StructInfo,
+    SumInfo,
+    TypeInfo,
+)
+from meshc.types.environment.traits import Traits
+from meshc.types.terms.term import TCon
+
+
+class World:
+    """All declarations that the module being checked can meet: `modules` are its own and those
+    of the `others`, by name."""
+
+    def __init__(self, own: Interface, others: Mapping[str, Interface]) -> None:
+        self.own = own
+        self.others = others
+        self.modules = {own.name: own, **others}
+        self.traits = Traits()
+        for trait in KNOWN.values():
+            self.traits.add_trait(trait)
+        for interface in others.values():
+            for trait in interface.traits.values():
+                self.traits.add_trait(trait)
+            for impl in interface.impls:
+                self.traits.add_impl(impl)
+
+    def type_of(self, con: TCon) -> TypeInfo | None:
+        """The declaration of a project type, or of a struct or sum type of the language."""
+        if con.module is None:
+            return BUILT_IN_SUMS.get(con.name) or BUILT_IN_STRUCTS.get(con.name)
+        module = self.modules.get(con.module)
+        return module.types.get(con.name) if module is not None else None
+
+    def struct(self, con: TCon) -> StructInfo | None:
+        info = self.type_of(con)
+        return info if isinstance(info, StructInfo) else None
+
+    def derives(self, con: TCon) -> frozenset[str] | None:
+        """The derived traits of a project type; None for any other."""
+        if con.module is None:
+            return None
+        info = self.type_of(con)
+        return info.derives if isinstance(info, StructInfo | SumInfo) else None

@@ -1,0 +1,319 @@
+"""What was inferred of a module before it changed.
+
+A group of declarations that are inferred together (`declarations.call_graph`) is taken over from the last
+time when its trees are the same objects, what it mentions prints the same types, and nothing else that
+it could meet is different: the declared types that it touches, all interfaces and impls, and what imports bring. A group about
+which anything is to be reported is inferred anew, and so is one whose types later uses decide, or that
+has something to ask of its callers. Reports are then the same as of a module that is seen for the
+first time.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+from meshc.syntax import tree
+from meshc.syntax.tree import Span
+from meshc.syntax.walk import children
+from meshc.types.constraints.solver import Context
+from meshc.types.declarations.call_graph import Mention, mentions
+from meshc.types.environment.declarations import ActorInfo, ServiceInfo
+from meshc.types.environment.functions import Overload
+from meshc.types.environment.refs import Dictionary
+from meshc.types.invalidation import Declared, changed_names, declared_types, type_names, words
+from meshc.types.terms.print import show_result, show_scheme, show_signature
+from meshc.types.terms.term import GENERIC, Scheme, TVar, Type, free_variables
+from meshc.types.terms.term import children as parts
+
+_TABLES = (
+    *(
+        "types",
+        "refs",
+        "nested",
+        "generic_lets",
+        "remote_starts",
+        "clustered_routes",
+        "dictionaries",
+    ),
+    *("interpolated", "conversions", "endings", "linked_spawns", "instances"),
+)
+_SETS = ("open_sends", "time_limits", "bodies")
+_GROUPED = (tree.FunctionDef, tree.ActorDef, tree.ServiceDef, tree.Let)
+
+Subject = Overload | ActorInfo | ServiceInfo
+"""What can be taken over."""
+
+_Place = tuple[int, int, int]
+"""A span in one of the definitions of a group: its number, and offsets from its start."""
+
+
+@dataclass(slots=True, eq=False)
+class _Known:
+    """The types of one declaration, as they were when its group was done, and the places that decided
+    them."""
+
+    types: list[Scheme | Type]
+    dictionaries: list[Dictionary]
+    because: list[_Place | None]
+    reasons: list[tuple[TVar, _Place]]
+
+
+@dataclass(slots=True, eq=False)
+class _Group:
+    roots: tuple[tree.Node, ...]
+    needs: tuple[object, ...]
+    shown: list[str]
+    known: list[_Known]
+    tables: dict[str, dict[Any, Any]] = field(default_factory=dict)
+    sets: dict[str, set[Any]] = field(default_factory=dict)
+    names: set[str] | None = None
+
+    def touches(self, changed: set[str], text: str) -> bool:
+        """Whether a group can tell that declarations with these names are not as they were: it writes one of
+        them, or has a value of such a type. `text` is that of the module."""
+        if self.names is None:
+            self.names = type_names(self.tables["types"].values())
+            for root in self.roots:
+                self.names |= words(text[root.span.start : root.span.end])
+        return not self.names.isdisjoint(changed)
+
+
+class KeptGroups:
+    """The groups of one module. `environment` and the `imported` names are all that they could meet of other
+    modules; whoever checks the module says what that is."""
+
+    def __init__(self) -> None:
+        self.environment: object = None
+        self.imported: Declared = {}
+        self._last: tuple[object, list[tree.Statement]] = None, []
+        self._names: tuple[Declared, Declared] = {}, {}
+        self._groups: dict[tree.Node, _Group] = {}
+        self._pending: list[_Group] = []
+        self._types: list[dict[Any, Any]] = []
+        self._mentions: dict[tree.Node, set[Mention]] = {}
+        self._shown: dict[int, object] = {}
+        self.taken = 0
+
+    def begin(self, cx: Context) -> None:
+        """A module is checked, whose declarations are known."""
+        text, items = cx.source.text, cx.scope.tree.items
+        types, others = declared_types(
+            (item for item in items if not isinstance(item, _GROUPED)), text
+        )
+        changed = set[str]().union(*map(changed_names, self._names, (types, self.imported)))
+        if self._last != (self.environment, others):
+            self._groups = {}
+        elif changed:
+            present = set(items)
+            self._groups = {
+                root: group
+                for root, group in self._groups.items()
+                if present.issuperset(group.roots) and not group.touches(changed, text)
+            }
+        self._last = self.environment, others
+        self._names = types, self.imported
+        self._pending, self._types, self._shown = [], [], {}
+        self.taken = 0
+        bodies = self._mentions
+        self._mentions = {}
+        self._earlier = bodies
+
+    def mentioned(self, roots: Sequence[tree.Node]) -> set[Mention]:
+        """What the code of a declaration mentions."""
+        found: set[Mention] = set()
+        for root in roots:
+            known = self._earlier.get(root)
+            if known is None:
+                known = mentions([root])
+            self._mentions[root] = known
+            found |= known
+        return found
+
+    # ------------------------------------------------------------ one group after the other
+
+    def infer(
+        self,
+        cx: Context,
+        numbers: Sequence[int],
+        members: Sequence[object],
+        outer: Iterable[int],
+        infer: Callable[[], None],
+    ) -> None:
+        """Take a group over, or let `infer` do it. `numbers` are those of its members in the graph,
+        `outer` those of what it depends on."""
+        subjects = [member for member in members if isinstance(member, Subject)]
+        if len(subjects) < len(members):
+            infer()
+            self._shown.update((number, object()) for number in numbers)
+            return
+        roots = tuple(root for subject in subjects for root in _roots(subject))
+        needs = (
+            *(self._shown.get(number) for number in outer),
+            *(getattr(subject, "apart", False) for subject in subjects),
+        )
+        group = self._groups.get(roots[0]) if roots else None
+        if group is not None and group.roots == roots and group.needs == needs:
+            self._take_over(cx, group, subjects)
+        else:
+            errors = cx.errors + len(cx.diagnostics)
+            infer()
+            group = _noted(roots, needs, subjects)
+            if group is not None and cx.errors + len(cx.diagnostics) == errors:
+                self._pending.append(group)
+        if group is None:
+            shown: list[object] = [_shown(subject) for subject in subjects]
+        else:
+            shown = [*group.shown]
+        self._shown.update(zip(numbers, shown, strict=True))
+
+    def _take_over(self, cx: Context, group: _Group, subjects: Sequence[Subject]) -> None:
+        self.taken += 1
+        typed = cx.typed
+        for name, table in group.tables.items():
+            if name == "types":
+                # They are resolved: `end` adds them to the others.
+                self._types.append(table)
+            else:
+                getattr(typed, name).update(table)
+        for name, found in group.sets.items():
+            getattr(typed, name).update(found)
+        starts = [root.span.start for root in group.roots]
+
+        def moved(place: _Place) -> Span:
+            start = starts[place[0]]
+            return Span(start + place[1], start + place[2])
+
+        for subject, known in zip(subjects, group.known, strict=True):
+            for variable, place in known.reasons:
+                variable.why = moved(place)
+            if isinstance(subject, ServiceInfo):
+                for client, type_ in zip(subject.clients.values(), known.types, strict=True):
+                    client.type = type_
+                continue
+            subject.type = known.types[0]
+            if isinstance(subject, Overload):
+                subject.dictionaries = known.dictionaries
+                subject.because = tuple(
+                    moved(place) if place is not None else None for place in known.because
+                )
+
+    def end(self, cx: Context) -> None:
+        """The module is done, and all its types are resolved."""
+        wrong = [found.span.start for found in cx.diagnostics if found.source is cx.source]
+        typed = cx.typed
+        kept = {group.roots[0]: group for group in self._groups.values()}
+        for group in self._pending:
+            spans = [root.span for root in group.roots]
+            if any(span.start <= at <= span.end for at in wrong for span in spans):
+                kept.pop(group.roots[0], None)
+                continue
+            nodes = _below(group.roots)
+            for name in _TABLES:
+                table = getattr(typed, name)
+                group.tables[name] = {node: table[node] for node in nodes if node in table}
+            for name in _SETS:
+                group.sets[name] = getattr(typed, name).intersection(nodes)
+            kept[group.roots[0]] = group
+        for table in self._types:
+            typed.types.update(table)
+        present = set(cx.scope.tree.items)
+        self._groups = {root: group for root, group in kept.items() if root in present}
+        self._earlier = {}
+
+
+def _roots(subject: Subject) -> tuple[tree.Node, ...]:
+    return subject.clauses if isinstance(subject, Overload) else (subject.definition,)
+
+
+def _types(subject: Subject) -> list[Scheme | Type]:
+    if isinstance(subject, ServiceInfo):
+        return [client.type for client in subject.clients.values()]
+    return [subject.type]
+
+
+def _below(roots: Iterable[tree.Node]) -> list[tree.Node]:
+    found: list[tree.Node] = []
+    stack = list(roots)
+    while stack:
+        node = stack.pop()
+        found.append(node)
+        stack.extend(children(node))
+    return found
+
+
+def _shown(subject: Subject) -> object:
+    """All that the users of a declaration can tell of its type, as text; something that is like nothing
+    else if they may decide the type."""
+    texts = []
+    for type_ in _types(subject):
+        known = set(type_.variables) if isinstance(type_, Scheme) else set()
+        free = free_variables([type_.type if isinstance(type_, Scheme) else type_])
+        if any(variable not in known and variable.level != GENERIC for variable in free):
+            return object()
+        bounds = type_.bounds if isinstance(type_, Scheme) else ()
+        kinds = [type(bound).__name__ for _, bound in bounds]
+        texts.append(f"{show_signature(type_)}{show_result(type_)}{show_scheme(type_)}{kinds}")
+    told = len(subject.dictionaries) if isinstance(subject, Overload) else 0
+    names = list(subject.clients) if isinstance(subject, ServiceInfo) else _roots(subject)[0].name  # type: ignore[attr-defined]
+    return f"{names}{texts}{told}"
+
+
+def _noted(
+    roots: tuple[tree.Node, ...], needs: tuple[object, ...], subjects: Sequence[Subject]
+) -> _Group | None:
+    """A group that has just been inferred; None if it cannot be taken over."""
+    shown = [_shown(subject) for subject in subjects]
+    texts = [text for text in shown if isinstance(text, str)]
+    if len(texts) < len(shown):
+        return None
+    spans = [root.span for root in roots]
+
+    def place(span: Span) -> _Place | None:
+        for number, around in enumerate(spans):
+            if around.start <= span.start and span.end <= around.end:
+                return number, span.start - around.start, span.end - around.start
+        return None
+
+    known = []
+    for subject in subjects:
+        types = _types(subject)
+        if any(isinstance(type_, Scheme) and type_.bounds for type_ in types):
+            return None
+        reasons = []
+        for variable in _decided(types):
+            assert variable.why is not None
+            where = place(variable.why)
+            if where is None:
+                return None
+            reasons.append((variable, where))
+        because: list[_Place | None] = []
+        for span in subject.because if isinstance(subject, Overload) else ():
+            where = place(span) if span is not None else None
+            if where is None and span is not None:
+                return None
+            because.append(where)
+        told = subject.dictionaries if isinstance(subject, Overload) else []
+        known.append(_Known(types, told, because, reasons))
+    return _Group(roots, needs, texts, known)
+
+
+def _decided(types: Sequence[Scheme | Type]) -> list[TVar]:
+    """The variables in types that know what decided them."""
+    found: dict[TVar, None] = {}
+    seen: set[int] = set()
+    stack: list[Type] = [type_.type if isinstance(type_, Scheme) else type_ for type_ in types]
+    while stack:
+        type_ = stack.pop()
+        if id(type_) in seen:
+            continue
+        seen.add(id(type_))
+        if isinstance(type_, TVar):
+            if type_.why is not None:
+                found[type_] = None
+            if type_.ref is not None:
+                stack.append(type_.ref)
+        else:
+            stack.extend(parts(type_))
+    return list(found)

@@ -1,0 +1,182 @@
+"""Instants from texts, by a pattern.
+
+Numbers may lack their leading zeros; names may be in capitals or not. What the text does not say is that of
+1970-01-01T00:00:00.
+"""
+
+from __future__ import annotations
+
+from meshrt.calendar.civil import DAY, FIRST, LAST, days_from_civil, is_date
+from meshrt.calendar.format_codes import MONTHS, NUMBERS, WEEKDAYS, pieces
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any
+
+    from meshrt.calendar.zones import Zone
+
+__mesh_preemptible__ = True
+
+_DIGITS = "0123456789"
+_YEAR_DIGITS = 6
+_NAMES = {
+    "a": tuple(name[:3] for name in WEEKDAYS),
+    "A": WEEKDAYS,
+    "b": tuple(name[:3] for name in MONTHS),
+    "B": MONTHS,
+    "p": ("AM", "PM"),
+}
+
+
+class Unreadable(ValueError):
+    """The text does not have the form of the pattern, or says what does not exist."""
+
+
+def read(text: str, pattern: str, zone: Zone | None = None) -> int:
+    """The instant that a text tells, by clocks of `zone`, or UTC, unless it gives an offset itself. Raises
+    Unreadable, UnknownCode."""
+    found: dict[str, Any] = {}
+    at = 0
+    for piece in pieces(pattern):
+        if piece.code:
+            at = _read_code(text, at, piece.code, piece.short, found)
+        elif text.startswith(piece.text, at):
+            at += len(piece.text)
+        else:
+            at = -1
+        if at < 0:
+            break
+    if at != len(text):
+        raise Unreadable(f'"{text}" is not of the form "{pattern}"')
+    local = _date(found) * DAY + _time(found)
+    instant = _instant(local, found, zone)
+    if not FIRST <= instant <= LAST:
+        raise Unreadable("no such date")
+    return instant
+
+
+def _read_code(text: str, at: int, code: str, short: bool, found: dict[str, Any]) -> int:
+    """Enter what a code stands for in the text at an index. Where it ends; -1 if it is not there."""
+    if code in NUMBERS:
+        return _read_number(text, at, code, short, found)
+    if code in _NAMES:
+        for number, name in enumerate(_NAMES[code]):
+            if text[at : at + len(name)].lower() == name.lower():
+                found[code.lower()] = number
+                return at + len(name)
+        return -1
+    return _read_offset(text, at, found) if code == "z" else _read_zone(text, at, found)
+
+
+def _read_number(text: str, at: int, code: str, short: bool, found: dict[str, Any]) -> int:
+    width = NUMBERS[code]
+    sign = ""
+    if code == "Y" and text[at : at + 1] in ("+", "-"):
+        sign, width = text[at], _YEAR_DIGITS
+        at += 1
+    digits = _digits(text, at, width)
+    if not digits:
+        return -1
+    if code in "Lf" and not short:
+        # They stand behind a point: `.5` is half a second.
+        found["L"] = int(digits.ljust(3, "0")[:3])
+    elif code == "f":
+        found["L"] = int(digits) // 1000
+    else:
+        found[code] = int(sign + digits)
+    return at + len(digits)
+
+
+def _digits(text: str, at: int, most: int) -> str:
+    stop = at
+    while stop < min(at + most, len(text)) and text[stop] in _DIGITS:
+        stop += 1
+    return text[at:stop]
+
+
+def _read_offset(text: str, at: int, found: dict[str, Any]) -> int:
+    """`+0200`, `+02:00`, perhaps with seconds, or `Z`."""
+    if text[at : at + 1] in ("Z", "z"):
+        found["z"] = 0
+        return at + 1
+    sign = text[at : at + 1]
+    at += 1
+    colon = ":" if text[at + 2 : at + 3] == ":" else ""
+    parts = [_digits(text, at, 2)]
+    at += 2
+    while len(parts) < 3 and text.startswith(colon, at):
+        part = _digits(text, at + len(colon), 2)
+        if len(part) < 2:
+            break
+        parts.append(part)
+        at += len(colon) + 2
+    if sign not in ("+", "-") or len(parts) < 2 or len(parts[0]) < 2:
+        return -1
+    hours, minutes, seconds = (int(part) for part in (*parts, "0")[:3])
+    if hours > 23 or minutes > 59 or seconds > 59:
+        return -1
+    offset = hours * 3600 + minutes * 60 + seconds
+    found["z"] = -offset if sign == "-" else offset
+    return at
+
+
+def _read_zone(text: str, at: int, found: dict[str, Any]) -> int:
+    """`CEST`, or `-03` where a zone's time has no name."""
+    stop = at
+    while (
+        stop < len(text) and text[stop].isascii() and (text[stop].isalnum() or text[stop] in "+-")
+    ):
+        stop += 1
+    found["Z"] = text[at:stop]
+    return stop if stop > at else -1
+
+
+def _date(found: dict[str, Any]) -> int:
+    """The days since 1970."""
+    year = found.get("Y")
+    if year is None:
+        # As POSIX has it: two digits are a year from 1969 to 2068.
+        short = found.get("y", 70)
+        year = short + (1900 if short >= 69 else 2000)
+    month = found.get("m", found.get("b", 0) + 1)
+    day = found.get("d", 1)
+    if not is_date(year, month, day):
+        raise Unreadable("no such date")
+    if "j" not in found or found.keys() & {"m", "b", "d"}:
+        return days_from_civil(year, month, day)
+    first = days_from_civil(year, 1, 1)
+    day_of_year: int = found["j"]
+    if not 1 <= day_of_year <= days_from_civil(year + 1, 1, 1) - first:
+        raise Unreadable("no such date")
+    return first + day_of_year - 1
+
+
+def _time(found: dict[str, Any]) -> int:
+    """The milliseconds since midnight."""
+    hour = found.get("H")
+    if hour is None:
+        hour = found.get("I", 12)
+        if not 1 <= hour <= 12:
+            raise Unreadable("no such time")
+        hour = hour % 12 + 12 * found.get("p", 0)
+    minute, second, millisecond = found.get("M", 0), found.get("S", 0), found.get("L", 0)
+    if hour > 23 or minute > 59 or second > 60:
+        raise Unreadable("no such time")
+    if second == 60:
+        # A leap second is taken for the begin of the next minute.
+        millisecond = 0
+    return int(((hour * 60 + minute) * 60 + second) * 1000 + millisecond)
+
+
+def _instant(local: int, found: dict[str, Any], zone: Zone | None) -> int:
+    name = found.get("Z")
+    if "z" in found:
+        return int(local - found["z"] * 1000)
+    if zone is None:
+        if name not in (None, "UTC", "GMT"):
+            raise Unreadable(f'"{name}" does not say which zone is meant')
+        return local
+    instant = zone.instant(local, name)
+    if instant is None:
+        raise Unreadable(f'"{name}" is not the time of {zone.name} then')
+    return instant

@@ -1,0 +1,85 @@
+"""What `Continuity` does for programs."""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from typing import TYPE_CHECKING, Any, Final
+
+from meshrt.continuity.driver import Member, current_member
+from meshrt.continuity.state_machine import Deliver
+from meshrt.continuity.status import authority_of, record_of
+from meshrt.process.cluster_functions import DECLARED
+from meshrt.values import Err, Ok
+from meshrt.values.structs.continuity import ContinuitySubmitDecision
+
+if TYPE_CHECKING:
+    from meshrt.process.core.process import Process
+
+Later = Generator[Any, Any, Any]
+
+_NO_NODE: Final = Err("this program is no node")
+_COPIES: Final = 2
+
+
+def submit(me: Process, key: str, digest: str, work: str, payload: str) -> Later:
+    """`Ok(ContinuitySubmitDecision)`, or `Err` if nobody can do it or answers."""
+    member = current_member()
+    if member is None:
+        return _NO_NODE
+    _, copies = DECLARED.works.get(work, (0, _COPIES))
+    if work:
+        digest = _digest(work, payload)
+    answer = yield from member.outcome(me, member.ledger.submit(key, digest, work, payload, copies))
+    if answer is None or answer.record is None:
+        return Err("timeout")
+    if answer.outcome == "rejected":
+        return Err(answer.record.error)
+    return Ok(ContinuitySubmitDecision(answer.outcome, record_of(member.ledger, answer.record)))
+
+
+def _digest(work: str, payload: str) -> str:
+    from hashlib import sha256
+
+    return sha256(f"{work}\0{payload}".encode("utf-8", "replace")).hexdigest()
+
+
+def status(me: Process, key: str) -> Later:
+    """`Ok(ContinuityRecord)`, or `Err`."""
+    member = current_member()
+    if member is None:
+        return _NO_NODE
+    return _told(member, (yield from member.outcome(me, member.ledger.status(key))))
+
+
+def mark_completed(me: Process, key: str, attempt: str) -> Later:
+    """`Ok(ContinuityRecord)`, or `Err`."""
+    member = current_member()
+    if member is None:
+        return _NO_NODE
+    return _told(member, (yield from member.outcome(me, member.ledger.complete(key, attempt))))
+
+
+def acknowledge_replica(me: Process, key: str, attempt: str) -> Later:
+    """`Ok(ContinuityRecord)`, or `Err`."""
+    told = yield from status(me, key)
+    if told.__class__ is Err:
+        return told
+    if told._0.attempt_id != attempt:
+        return Err("stale attempt")
+    return told if told._0.replica_node else Err("no other node has it")
+
+
+def authority_status() -> Any:
+    """`Ok(ContinuityAuthorityStatus)`, or `Err`."""
+    member = current_member()
+    return _NO_NODE if member is None else Ok(authority_of(member.ledger))
+
+
+def _told(member: Member, answer: Deliver | None) -> Any:
+    if answer is None:
+        return Err("timeout")
+    if answer.record is None:
+        return Err("unknown key")
+    if answer.outcome == "stale":
+        return Err("stale attempt")
+    return Ok(record_of(member.ledger, answer.record))

@@ -1,0 +1,96 @@
+"""What is told of clustered work: to the program by `Continuity`, to operators by `meshc cluster`."""
+
+from __future__ import annotations
+
+import json
+from itertools import islice
+from typing import TYPE_CHECKING, Any
+
+from meshrt.continuity.event_log import CAPACITY
+from meshrt.continuity.placement import ranked
+from meshrt.continuity.record import COMPLETED, LOST, REJECTED, SUBMITTED, Record, node_of
+from meshrt.values.structs.continuity import ContinuityAuthorityStatus, ContinuityRecord
+
+if TYPE_CHECKING:
+    from meshrt.continuity.state_machine import Ledger
+
+_PHASES = {
+    SUBMITTED: ("submitted", "pending"),
+    LOST: ("submitted", "pending"),
+    REJECTED: ("rejected", "rejected"),
+    COMPLETED: ("completed", "succeeded"),
+}
+
+
+def record_of(ledger: Ledger, record: Record) -> ContinuityRecord:
+    """A record in the words of programs and operators."""
+    executor = node_of(record.executor)
+    if record.home:
+        owner, others = executor, [record.home] if record.home != executor else []
+    else:
+        owner, *others = ranked(record.key, ledger.nodes)[: record.copies]
+    if record.phase == REJECTED:
+        replicas = "rejected"
+    elif record.phase == LOST:
+        replicas = "owner_lost"
+    elif others:
+        replicas = "mirrored"
+    else:
+        replicas = "unassigned" if record.copies == 1 else "degraded_continuing"
+    return ContinuityRecord(
+        *(record.key, record.digest, record.attempt_id, *_PHASES[record.phase]),
+        *(record.ingress, owner, others[0] if others else "", record.copies, replicas),
+        *("primary" if owner == ledger.node else "standby", record.attempt - 1),
+        *("healthy" if others else "local_only" if record.copies == 1 else "degraded", executor),
+        *(record.work, executor not in ("", record.ingress)),
+        *(record.attempt > 1 and executor == record.ingress, record.error),
+    )
+
+
+def authority_of(ledger: Ledger) -> ContinuityAuthorityStatus:
+    """How this node stands: it is the primary of the work that falls to it, as each node is."""
+    health = "healthy" if len(ledger.nodes) > 1 else "local_only"
+    return ContinuityAuthorityStatus("primary", ledger.takeovers, health)
+
+
+def fields_of(record: ContinuityRecord) -> dict[str, Any]:
+    """The fields by name."""
+    return {name: getattr(record, name) for name in record.__slots__}
+
+
+def records_as_json(ledger: Ledger, key: str, limit: int) -> str:
+    """The records that this node keeps, the latest first; with a `key` the one of that."""
+    if key:
+        found = ledger.records.get(("", key)) or ledger.records.get((ledger.node, key))
+        return json.dumps(
+            {"record": None if found is None else fields_of(record_of(ledger, found))}
+        )
+    latest = islice(reversed(ledger.records.values()), max(limit, 0))
+    records = [fields_of(record_of(ledger, record)) for record in latest]
+    total = len(ledger.records)
+    return json.dumps(
+        {"total_records": total, "truncated": total > len(records), "records": records}
+    )
+
+
+def journal_as_json(ledger: Ledger, _key: str, limit: int) -> str:
+    """What has happened of late, the latest first."""
+    journal = ledger.journal
+    entries = [
+        {
+            "number": entry.number,
+            "transition": entry.what,
+            "request_key": entry.key,
+            "metadata": [{"key": name, "value": value} for name, value in entry.metadata],
+        }
+        for entry in islice(reversed(journal.entries), max(limit, 0))
+    ]
+    return json.dumps(
+        {
+            "total_entries": journal.total,
+            "dropped_entries": journal.total - len(journal.entries),
+            "buffer_capacity": CAPACITY,
+            "truncated": len(journal.entries) > len(entries),
+            "entries": entries,
+        }
+    )

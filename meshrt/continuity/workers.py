@@ -1,0 +1,107 @@
+"""The processes that do clustered work on this node."""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from types import GeneratorType
+from typing import TYPE_CHECKING, Any, Final, Protocol
+
+import trio
+
+from meshrt.process.cluster_functions import DECLARED
+from meshrt.process.core.process import Process
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import FUNCTIONS, spawn
+from meshrt.values import Err
+from meshrt.values.preemption_marks import transparent
+
+if TYPE_CHECKING:
+    from meshrt.continuity.record import Record
+    from meshrt.continuity.state_machine import Effects, Ledger
+
+
+class Host(Protocol):
+    """This program's part in clustered work, as far as work needs it."""
+
+    ledger: Ledger
+
+    def carry_out(self, effects: Effects, /) -> None:
+        """Do what the ledger wants done."""
+
+
+def start_work(host: Host, record: Record) -> None:
+    """Do the work of a record in a process of its own."""
+    task = _Task(host, record)
+    process = spawn(_work, task)
+    process.at_exit(task.ended)
+    if record.home:
+        _answering.add(process)
+        process.at_exit(_answering.discard)
+        if _finish_requests not in scheduler.last_hooks:
+            scheduler.before_shutdown(_finish_requests)
+
+
+# The processes of clustered routes.
+_answering: Final[set[Process]] = set()
+
+
+async def _finish_requests() -> None:
+    """The program is to end: answer the requests that are under way, as servers do."""
+    for process in list(_answering):
+        await _ended(process)
+
+
+async def _ended(process: Process) -> None:
+    ended = trio.Event()
+    process.at_exit(lambda _process: ended.set())
+    await ended.wait()
+
+
+class _Task:
+    """One piece of work."""
+
+    def __init__(self, host: Host, record: Record) -> None:
+        self.host = host
+        self.record = record
+        self._over = False
+
+    def call(self, me: Process) -> Any:
+        """What the function returns, or the generator of one that may wait."""
+        record = self.record
+        if record.home:
+            from meshrt.continuity.http_codec import request_of
+
+            return FUNCTIONS[record.work, 1][0](me, request_of(record.payload))
+        arity, _ = DECLARED.works[record.work]
+        arguments = (record.payload,) if arity else ()
+        return FUNCTIONS[record.work, arity][0](me, *arguments)
+
+    def returned(self, value: Any) -> None:
+        """The function has returned."""
+        result: Any = ()
+        if self.record.home:
+            from meshrt.continuity.http_codec import response_to_wire
+
+            result = response_to_wire(value)
+        self.host.carry_out(self.host.ledger.finished(self.record, "", result))
+        self._over = True
+
+    def ended(self, process: Process) -> None:
+        """The process has ended, by itself or not. What ends with the program has not failed: the others
+        will miss this node, and go on with it."""
+        reason = process.exit_reason
+        if not self._over and reason is not None and not scheduler.ending:
+            error = f"{'panic' if reason.kind == 'error' else 'exit'}: {reason.text}"
+            self.host.carry_out(self.host.ledger.finished(self.record, error))
+
+
+@transparent
+def _work(me: Process, task: _Task) -> Generator[Any, Any, Any]:
+    value = task.call(me)
+    if value.__class__ is GeneratorType:
+        value = yield from value
+    if value.__class__ is Err:
+        # The process fails with it.
+        return value
+    task.returned(value)
+    return None

@@ -1,0 +1,268 @@
+"""The one-line report of a failure: `Mesh panic at FILE:LINE: MESSAGE`.
+
+The position is that of the innermost frame of emitted code, which its globals tell: they
+contain `__mesh__`. Frames of the library and the runtime further in are left out, so the
+line is the one of the call in the Mesh program.
+
+With MESH_CRASH=full in the environment the report goes on: every frame of emitted code, the
+innermost first, and the last message that the process received.
+
+A process that ends with `Err(e)` has failed too, for there is nobody else to see it. The line is that
+of the `?`, or else of the function that it ran; of `main` the report is `Error: e`.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+from typing import TYPE_CHECKING, TypeVar
+
+from meshrt.system.stdio import write_error
+from meshrt.values.builtin import Err
+from meshrt.values.collections.map import KeyNotFound
+from meshrt.values.panic import Panic
+from meshrt.values.preemption_marks import FOREIGN, transparent
+from meshrt.values.to_string import display
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from types import CodeType, FrameType
+
+_T = TypeVar("_T")
+
+EXAMINE: list[Callable[[BaseException], object]] = []
+"""Called with each failure that is reported: a debugger."""
+
+# How many frames of a deep stack are shown at either end.
+_FIRST, _LAST = 20, 5
+
+
+class Unseen(Panic):
+    """The `Err` that a process ended with. `code` is the function of the program that it ran, None if the
+    stack tells the place."""
+
+    def __init__(self, message: str, code: CodeType | None, of_main: bool) -> None:
+        super().__init__(message)
+        self.code = code
+        self.of_main = of_main
+
+
+class Told(Panic):
+    """A failure that happened in another process of the operating system, which has told its position and,
+    if they were asked for, its details."""
+
+    def __init__(self, message: str, position: tuple[str, int], details: str) -> None:
+        super().__init__(message)
+        self.position = position
+        self.details = details
+
+
+def tell(failure: BaseException) -> tuple[str, tuple[str, int], str]:
+    """What `Told` takes."""
+    details = _details(failure, None) if _wants_details() else ""
+    return message_of(failure), position_of(failure), details
+
+
+def _wants_details() -> bool:
+    return os.environ.get("MESH_CRASH") == "full"
+
+
+@transparent
+def check_end(value: object, code: CodeType | None, *, of_main: bool) -> None:
+    """Raise `Unseen` if the value that a process ended with is an `Err`."""
+    if value.__class__ is Err:
+        raise Unseen(display(value._0), code, of_main)
+
+
+@transparent
+def end_process(found: _T) -> _T:
+    """What a process ends with where the program says `?`: an `Err` is a failure, `None` is not."""
+    check_end(found, None, of_main=False)
+    return found
+
+
+@transparent
+def report(failure: BaseException, mailbox: object = None, *, title: str = "Mesh panic") -> str:
+    """Write the line of a failure on standard error; gives its message.
+
+    `mailbox` is that of the process that failed. `title`: how the line begins."""
+    message = message_of(failure)
+    file, line = position_of(failure)
+    text = f"{title} at {file}:{line}: {message}\n"
+    if isinstance(failure, Unseen) and failure.of_main:
+        text = f"Error: {message}\n"
+    if _wants_details():
+        text += _details(failure, mailbox)
+    write_error(text, report=True)
+    for examine in EXAMINE:
+        examine(failure)
+    return message
+
+
+def message_of(failure: BaseException) -> str:
+    """What went wrong, in the words of the language."""
+    if isinstance(failure, Panic):
+        return failure.message
+    if isinstance(failure, ZeroDivisionError):
+        return "division by zero"
+    if isinstance(failure, RecursionError):
+        return "stack overflow"
+    if isinstance(failure, MemoryError) or _too_long(failure):
+        return "out of memory"
+    if isinstance(failure, ValueError) and str(failure) == "generator already executing":
+        # An adapter of an iterator is a Python generator.
+        return "Iter: two processes pull from one iterator"
+    if isinstance(failure, KeyError) and _is_key_of_map(failure):
+        return KeyNotFound.of(failure.args[0]).message
+    let = _let_without_value(failure)
+    if let is not None:
+        return f"`{let}` has no value yet: top-level `let`s are evaluated in order"
+    if _is_wrong_type(failure):
+        return (
+            "a value of the wrong type: what is sent to an untyped Pid or is a Ptr is not checked"
+        )
+    return f"internal error: {type(failure).__name__}: {failure}"
+
+
+def system_text(error: OSError | ValueError | OverflowError) -> str:
+    """How Mesh words a failure of the operating system, as native programs do; a ValueError
+    is what Python makes of a path with a NUL in it."""
+    if isinstance(error, OSError) and error.errno is not None:
+        return f"{os.strerror(error.errno)} (os error {error.errno})"
+    return str(error)
+
+
+def _too_long(failure: BaseException) -> bool:
+    """Whether a sequence was to be made of more elements than an address has numbers for."""
+    text = str(failure)
+    return isinstance(failure, OverflowError) and any(
+        part in text for part in ("C ssize_t", "too long", "index-sized")
+    )
+
+
+def _is_key_of_map(failure: KeyError) -> bool:
+    """Whether emitted code has looked for it in the dict of a map. In its other dicts it looks for classes."""
+    frame = _innermost(failure)
+    is_emitted = frame is not None and "__mesh__" in frame.f_globals and frame.f_code not in FOREIGN
+    return is_emitted and not isinstance(failure.args[0], type)
+
+
+def _innermost(failure: BaseException) -> FrameType | None:
+    step = failure.__traceback__
+    while step is not None and step.tb_next is not None:
+        step = step.tb_next
+    return None if step is None else step.tb_frame
+
+
+def _let_without_value(failure: BaseException) -> str | None:
+    """The top-level `let` that was read before its value was made, if that is the failure."""
+    frame = _innermost(failure)
+    if not isinstance(failure, NameError) or frame is None:
+        return None
+    names, name = frame.f_globals, str(failure.name)
+    make = names.get("__mesh_init__")
+    if make is None or name not in make.__code__.co_names:
+        return None
+    renamed: dict[str, str] = names.get("__mesh_lets__", {})
+    return renamed.get(name, name)
+
+
+def _is_wrong_type(failure: BaseException) -> bool:
+    """Whether a value of the program has another type than the checker counted on. That can
+    only have come as a message, through a Pid whose message type is not known, or as a `Ptr`."""
+    if not {"meshrt.process", "meshrt.sql"} & sys.modules.keys():
+        return False
+    innermost = emitted = False
+    step = failure.__traceback__
+    while step is not None:
+        innermost = "__mesh__" in step.tb_frame.f_globals
+        emitted = emitted or innermost
+        step = step.tb_next
+    if isinstance(failure, TypeError | AttributeError | LookupError):
+        return emitted
+    # A tuple of another length. Further in, a ValueError is the library's own.
+    return innermost and isinstance(failure, ValueError)
+
+
+@transparent
+def _details(failure: BaseException, mailbox: object) -> str:
+    """The Mesh stack and the last message; for a defect of the runtime Python's traceback."""
+    if isinstance(failure, Told):
+        return failure.details
+    if message_of(failure).startswith("internal error"):
+        from traceback import format_exception
+
+        return "".join(format_exception(failure))
+    lines = [f"  in {name} at {file}:{line}" for name, file, line in _stack(failure)]
+    left_out = len(lines) - _FIRST - _LAST
+    if left_out > 0:
+        lines[_FIRST : _FIRST + left_out] = [f"  … {left_out} more"]
+    if failure.__cause__ is not None:
+        # The exception of Python code that the panic was made of.
+        from traceback import format_exception
+
+        lines += "".join(format_exception(failure.__cause__)).splitlines()
+    # Only a program that was started with MESH_CRASH=full keeps it.
+    if hasattr(mailbox, "last"):
+        from meshrt.values.to_string import inspect
+
+        try:
+            lines.append(f"  last message: {inspect(mailbox.last)}")
+        except Exception:
+            # The program's own text form of it fails.
+            lines.append("  last message: (it has no text form)")
+    return "".join(line + "\n" for line in lines)
+
+
+def _stack(failure: BaseException) -> list[tuple[str, str, int]]:
+    """Function, file and line of every frame of emitted code, the innermost first."""
+    found = []
+    step = failure.__traceback__
+    while step is not None:
+        code = step.tb_frame.f_code
+        if "__mesh__" in step.tb_frame.f_globals and code not in FOREIGN:
+            if not is_part(code):
+                found.append((title(code, step.tb_lineno), code.co_filename, step.tb_lineno))
+            elif found and code.co_filename == found[-1][1]:
+                found[-1] = (*found[-1][:2], step.tb_lineno)
+        step = step.tb_next
+    found.reverse()
+    return found
+
+
+def is_part(code: CodeType) -> bool:
+    """Whether it is only a part of the function that calls it: the body of a comprehension,
+    which has a frame of its own before Python 3.12, or what starts the program."""
+    return code.co_name != "<lambda>" and code.co_name.startswith(("<", "__mesh_"))
+
+
+def title(code: CodeType, line: int = 0) -> str:
+    """What a function of emitted code is called in Mesh. Several may have become one loop, which
+    names them all with their first lines: of these the one that `line` is in."""
+    if code.co_name == "<lambda>":
+        return "closure"
+    if "<locals>" in code.co_qualname:
+        return code.co_name
+    name = ""
+    for part in code.co_qualname.split(" "):
+        own, _, first = part.partition(":")
+        if not name or int(first) <= line:
+            name = own
+    return name
+
+
+def position_of(failure: BaseException) -> tuple[str, int]:
+    """File and line of the innermost frame of emitted code; `("<unknown>", 0)` if none."""
+    if isinstance(failure, Unseen) and failure.code is not None:
+        return failure.code.co_filename, failure.code.co_firstlineno
+    if isinstance(failure, Told):
+        return failure.position
+    position = ("<unknown>", 0)
+    step = failure.__traceback__
+    while step is not None:
+        frame = step.tb_frame
+        # A declaration of Python code counts only where nothing of the program has called it.
+        if "__mesh__" in frame.f_globals and (frame.f_code not in FOREIGN or not position[1]):
+            position = (frame.f_code.co_filename, step.tb_lineno)
+        step = step.tb_next
+    return position

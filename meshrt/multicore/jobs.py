@@ -1,0 +1,133 @@
+"""`Job.async` of functions that travel: by a worker when that is worth it.
+
+For the program nothing differs: a job is a process of its own, here, which waits for its worker. When it
+is killed the worker stops; when it fails, its report is written here.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator
+from time import thread_time
+from typing import Any, Final
+
+from meshrt.crash_report import Told
+from meshrt.multicore.cost_model import BRIEF, LEAST, Experience, experience_of
+from meshrt.multicore.driver import Cores, program_cores
+from meshrt.multicore.pool import Piece, new_key
+from meshrt.multicore.portable_functions import travels
+from meshrt.process.behaviours import job
+from meshrt.process.core.process import Process
+from meshrt.process.core.reason import ExitSignal
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.suspending import Suspending, call
+from meshrt.values.preemption_marks import transparent
+
+
+def start(owner: Process, function: Callable[..., Any]) -> Process:
+    """Start a job of `owner` that calls a function value: its pid."""
+    if not travels(function) or experience_of(function).is_brief():
+        return job.start(owner, function)
+    cores = program_cores()
+    if not cores.count:
+        return job.start(owner, function)
+    cores.jobs += 1
+    process = job.start(owner, _ONE, cores, function)
+    process.at_exit(cores.job_ended)
+    return process
+
+
+@transparent
+def _run(me: Process, cores: Cores, function: Callable[..., Any]) -> Generator[Any, Any, Any]:
+    """What a job does whose function travels."""
+    known = experience_of(function)
+    if known.is_brief():
+        # That has turned out since the job was started.
+        return (yield from call(me, function))
+    asked = known.seconds > LEAST and known.is_worth(cores, cores.jobs) and not cores.wants_probe()
+    if asked:
+        outcome = yield from _ask(me, cores, known, function)
+        if outcome is not None:
+            if len(outcome) == 1:
+                return outcome[0]
+            raise Told(*outcome)
+    known.began = began = thread_time()
+    try:
+        return (yield from call(me, function))
+    finally:
+        seconds = thread_time() - began
+        known.note(seconds)
+        known.began = None
+        if seconds > LEAST:
+            cores.missed += seconds
+        if asked:
+            cores.done_here()
+
+
+_ONE: Final = Suspending(_run)
+
+
+class _Reply:
+    """What has become of a piece that a process waits for."""
+
+    __slots__ = ("asker", "has_come", "known", "value")
+
+    def __init__(self, asker: Process, known: Experience) -> None:
+        self.asker = asker
+        self.known = known
+        self.value: Any = None
+        self.has_come = False
+
+    def deliver(self, reply: Any) -> None:
+        """The piece is done, or is to be done here."""
+        self.value = reply
+        self.has_come = True
+        if self.is_outcome:
+            # At once: thousands of such jobs may have their turns before the asker.
+            self.known.learn(reply[0], self.known.sending)
+        self.asker.answer(self, None)
+
+    @property
+    def is_outcome(self) -> bool:
+        """Whether a worker has done it."""
+        return self.value is not None and self.value[1] is not None
+
+
+def _ask(
+    me: Process, cores: Cores, known: Experience, function: Callable[..., Any]
+) -> Generator[Any, Any, tuple[Any, ...] | None]:
+    """The outcome of a call that a worker makes; None if it has to be made here, and `done_here` called
+    then."""
+    from meshrt.multicore.serialization import Stays, decode, encode
+
+    began = thread_time()
+    reply = _Reply(me, known)
+    try:
+        written = encode(function), encode([()])
+        piece = Piece(new_key(), *written, reply.deliver, brief=known.seconds < BRIEF)
+    except Stays:
+        known.stays = True
+        cores.pool.here += 1
+        return None
+    sending = thread_time() - began
+    scheduler.operations += 1
+    try:
+        cores.submit(piece)
+        while not reply.has_come:
+            me.awaiting = reply
+            yield
+    except ExitSignal:
+        if not reply.has_come:
+            cores.withdraw(piece)
+        elif not reply.is_outcome:
+            cores.done_here()
+        raise
+    finally:
+        scheduler.operations -= 1
+    if not reply.is_outcome:
+        known.stays |= reply.value is not None
+        return None
+    seconds, outcomes = reply.value
+    began = thread_time()
+    outcome: tuple[Any, ...] = decode(outcomes)[0]
+    known.learn(seconds, sending + thread_time() - began)
+    return outcome

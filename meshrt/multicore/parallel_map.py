@@ -1,0 +1,211 @@
+"""`Job.map` and `Job.map_chunks`: on all cores when that is worth it.
+
+The first items are done here, by a job each. Is there much left, then workers get the rest: long calls one by
+one, short ones many at a time.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator, Iterable
+from time import monotonic, thread_time
+from typing import Any, Final
+
+from meshrt.crash_report import Told, report
+from meshrt.multicore.cost_model import BRIEF, LEAST, experience_of
+from meshrt.multicore.driver import program_cores
+from meshrt.multicore.pool import Piece, new_key
+from meshrt.multicore.portable_functions import travels
+from meshrt.process.behaviours import job
+from meshrt.process.core.process import Process
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.suspending import Suspending
+from meshrt.values import Err, Ok
+from meshrt.values.collections.list import List
+
+# Seconds that a piece with many calls should take, and what it should take at least.
+_PIECE: Final = 0.02
+_LEAST_PIECE: Final = 0.003
+
+# Seconds for which this process may be busy with one piece.
+_SENDING: Final = 0.005
+
+# How many calls a piece has at most, as long as it is not known what sending them takes.
+_FIRST_CALLS: Final = 500
+
+# How many chunks `Job.map_chunks` makes, whatever the number of cores: nothing depends on the machine.
+_CHUNKS: Final = 64
+
+
+def map_jobs(
+    me: Process, items: Iterable[Any], function: Callable[..., Any]
+) -> Generator[Any, Any, List]:
+    """The outcomes of one job for each item, in order."""
+    if not (travels(function) and program_cores().count):
+        return (yield from job.map_jobs(me, items, function))
+    return (yield from _Mapping(me, list(items), function).run())
+
+
+def map_chunks(me: Process, items: List, function: Callable[..., Any]) -> Generator[Any, Any, Any]:
+    """`Ok` of the lists that the function gives for the chunks of `items`, joined; or the first `Err`."""
+    size = -(-len(items) // _CHUNKS) or 1
+    chunks = [items.drop(at).take(size) for at in range(0, len(items), size)]
+    joined: list[Any] = []
+    for outcome in (yield from map_jobs(me, chunks, function)):
+        if isinstance(outcome, Err):
+            return outcome
+        joined += outcome._0
+    return Ok(List.adopt(joined))
+
+
+class _Mapping:
+    """One `Job.map`. The items before `next` are done or under way: `pieces` of them are done by workers, or
+    by jobs here in their place; `late` are jobs that take long, with their places."""
+
+    def __init__(self, me: Process, items: list[Any], function: Callable[..., Any]) -> None:
+        self.me = me
+        self.items = items
+        self.function = function
+        self.known = experience_of(function)
+        self.cores = program_cores()
+        self.outcomes: list[Any] = [None] * len(items)
+        self.next = 0
+        self.late: list[tuple[int, Process]] = []
+        self.pieces: set[Piece] = set()
+        self.key = new_key()
+
+    def run(self) -> Generator[Any, Any, List]:
+        """All outcomes."""
+        while self.next < len(self.items):
+            if self.is_worth_sharing():
+                yield from self.share()
+            else:
+                yield from self.do_some()
+        for at, pid in self.late:
+            self.outcomes[at] = yield from job.wait(self.me, pid)
+        return List.adopt(self.outcomes)
+
+    def is_worth_sharing(self) -> bool:
+        """Whether workers are to do what is left."""
+        return self.known.is_worth(self.cores, len(self.items) - self.next)
+
+    def do_some(self) -> Generator[Any, Any, None]:
+        """Do the next items here, as many as should take no longer than a piece."""
+        known = self.known
+        size = min(int(_PIECE / known.here), job.MOST_AT_ONCE) if known.here else 1
+        first = self.next
+        last = self.next = min(first + max(1, size), len(self.items))
+        began, due = thread_time(), monotonic() + _PIECE
+        jobs = [job.start(self.me, self.function, item) for item in self.items[first:last]]
+        for at, pid in enumerate(jobs, first):
+            outcome = yield from job.wait(self.me, pid, int((due - monotonic()) * 1000))
+            if pid.role is None:
+                self.outcomes[at] = outcome
+            else:
+                # It goes on, beside those that workers do.
+                self.late.append((at, pid))
+        seconds = thread_time() - began
+        known.here = seconds / (last - first)
+        if seconds > LEAST:
+            self.cores.missed += seconds
+
+    def share(self) -> Generator[Any, Any, None]:
+        """Hand out pieces as long as that is worth it, and wait for them."""
+        from meshrt.multicore.serialization import Stays, encode
+
+        try:
+            function = encode(self.function)
+        except Stays:
+            self.known.stays = True
+            return
+        scheduler.operations += 1
+        try:
+            while True:
+                while (
+                    len(self.pieces) <= 3 * self.cores.count
+                    and self.next < len(self.items)
+                    and self.is_worth_sharing()
+                ):
+                    self.submit(function)
+                    # It may take a while to write down so many calls.
+                    yield self.me.breathe()
+                if not self.pieces:
+                    return
+                self.me.awaiting = self
+                yield
+        finally:
+            scheduler.operations -= 1
+            for piece in self.pieces:
+                self.cores.withdraw(piece)
+
+    def submit(self, function: bytes) -> None:
+        """Hand out the next piece."""
+        from meshrt.multicore.serialization import Stays, encode
+
+        first, left = self.next, len(self.items) - self.next
+        seconds = self.known.seconds
+        # Towards the end pieces become smaller, so that all workers are done at the same time.
+        size = max(left // (2 * self.cores.count or 1), int(_LEAST_PIECE / seconds), 1)
+        most = int(_SENDING / self.known.sending) if self.known.sending else _FIRST_CALLS
+        last = first + min(size, max(1, int(_PIECE / seconds)), max(1, most), left)
+        began = thread_time()
+        try:
+            calls = encode([(item,) for item in self.items[first:last]])
+        except Stays:
+            self.known.stays = True
+            return
+        sending = thread_time() - began
+
+        def deliver(reply: Any) -> None:
+            self.take(piece, first, last, sending, reply)
+
+        brief = seconds * (last - first) < BRIEF
+        piece = Piece(self.key, function, calls, deliver, brief=brief)
+        self.next = last
+        self.pieces.add(piece)
+        self.cores.submit(piece)
+
+    def take(self, piece: Piece, first: int, last: int, sending: float, reply: Any) -> None:
+        """What a worker says to the items from `first` to `last`."""
+        if reply is None or reply[1] is None:
+            self.known.stays |= reply is not None
+            self.do_here(piece, first, last)
+            return
+        from meshrt.multicore.serialization import decode
+
+        seconds, outcomes = reply
+        began = thread_time()
+        self.outcomes[first:last] = [_result(outcome) for outcome in decode(outcomes)]
+        calls = last - first
+        self.known.learn(seconds / calls, (sending + thread_time() - began) / calls)
+        self.finish(piece)
+
+    def do_here(self, piece: Piece, first: int, last: int) -> None:
+        """Let jobs here do what a worker was to do."""
+        process = job.start(self.me, _HERE, self.items[first:last], self.function)
+        group = process.role
+        assert isinstance(group, job.Job)
+
+        def ended(_process: Process) -> None:
+            result = group.outcome
+            if isinstance(result, Ok):
+                self.outcomes[first:last] = result._0
+            else:
+                self.outcomes[first:last] = [result] * (last - first)
+            self.cores.done_here()
+            self.finish(piece)
+
+        process.at_exit(ended)
+
+    def finish(self, piece: Piece) -> None:
+        """A piece is done."""
+        self.pieces.discard(piece)
+        self.me.answer(self, None)
+
+
+_HERE: Final = Suspending(job.map_jobs)
+
+
+def _result(outcome: tuple[Any, ...]) -> Any:
+    if len(outcome) == 1:
+        return Ok(outcome[0])
+    return Err(report(Told(*outcome)))

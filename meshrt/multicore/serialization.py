@@ -1,0 +1,181 @@
+"""What can go to another process of the same program: values, and functions that the compiler has
+marked as travelling.
+
+Python's pickle does it, in C, since both ends are the same program and trust each other. Functions go as
+their code with what they capture. What belongs to a process (a pid, a connection, an iterator) does not
+travel; nor does what takes too long to write down, for nothing else happens here meanwhile.
+"""
+
+from __future__ import annotations
+
+import marshal
+import pickle
+import sys
+from collections.abc import Callable
+from time import thread_time
+from types import BuiltinFunctionType, CellType, CodeType, FunctionType
+from typing import Any, Final
+
+from meshrt.library import LIBRARY
+from meshrt.multicore.portable_functions import travels
+from meshrt.multicore.portable_stdlib import can_travel
+from meshrt.process.core.suspending import Suspending
+from meshrt.values import Struct, Variant
+from meshrt.values.collections.list import List
+from meshrt.values.collections.map import Map
+from meshrt.values.collections.queue import Queue
+from meshrt.values.collections.range import Range
+from meshrt.values.collections.set import Set
+from meshrt.values.decimal import Decimal, decimal_of
+
+# Seconds that it may take to write something down here.
+_PATIENCE: Final = 0.02
+
+
+class Stays(Exception):
+    """Something cannot go to another process."""
+
+
+class _Sheet:
+    """What a pickler writes on. Raises `Stays` when the time is up."""
+
+    __slots__ = ("due", "parts")
+
+    def __init__(self, patience: float) -> None:
+        self.parts: list[bytes] = []
+        self.due = thread_time() + patience
+
+    def write(self, data: bytes) -> None:
+        self.parts.append(bytes(data))
+        if thread_time() > self.due:
+            raise Stays("it takes too long to write down")
+
+
+class _Pickler(pickle.Pickler):
+    def reducer_override(self, value: Any) -> Any:
+        reduce = _REDUCERS.get(value.__class__)
+        if reduce is None:
+            reduce = _reducer(value)
+        return reduce(value)
+
+
+def encode(value: object, patience: float = _PATIENCE) -> bytes:
+    """The bytes of a value. Raises `Stays`, also when that takes longer than `patience`, in seconds."""
+    sheet = _Sheet(patience)
+    try:
+        _Pickler(sheet, pickle.HIGHEST_PROTOCOL).dump(value)
+    except (pickle.PicklingError, AttributeError, RecursionError, TypeError, ValueError) as error:
+        raise Stays(str(error)) from None
+    return b"".join(sheet.parts)
+
+
+# Made by `encode`, at the other end of a connection between two processes of one program.
+decode: Final = pickle.loads
+
+
+def _reducer(value: Any) -> Callable[[Any], Any]:
+    cls = value.__class__
+    if isinstance(value, Struct | Variant):
+        reduce = _REDUCERS[cls] = _composite(cls)
+        return reduce
+    if issubclass(cls, type) or cls is BuiltinFunctionType:
+        return _as_usual
+    if cls.__module__.startswith("meshrt.") and "__reduce__" in cls.__dict__:
+        return _as_usual
+    raise Stays(f"a value of type {cls.__name__}")
+
+
+def _composite(cls: type[Struct] | type[Variant]) -> Callable[[Any], Any]:
+    parts_of = cls.mesh_parts
+    return lambda value: (cls, tuple(parts_of(value)))
+
+
+def _as_usual(_value: object) -> Any:
+    # By its name, or as its class says.
+    return NotImplemented
+
+
+def _function(function: FunctionType) -> Any:
+    module = function.__module__
+    if module == __name__:
+        return NotImplemented
+    if getattr(sys.modules.get(module), function.__name__, None) is function:
+        if "__mesh__" in function.__globals__:
+            if not travels(function):
+                raise Stays(f"the function {function.__name__}")
+        elif not _library_travels(function):
+            raise Stays(f"{module}.{function.__name__}")
+        return _global_function, (module, function.__name__)
+    if not travels(function):
+        raise Stays(f"the function {function.__qualname__}")
+    code = function.__code__
+    written = _written.get(id(code))
+    if written is None:
+        written = _written[id(code)] = code, marshal.dumps(code)
+    cells = function.__closure__
+    # What it captures may refer to the function itself, so it is filled in afterwards.
+    made = written[1], module, 0 if cells is None else len(cells)
+    captured = [cell.cell_contents for cell in cells or ()]
+    state = captured, function.__defaults__, function.__kwdefaults__
+    return _new_function, made, state, None, None, _complete
+
+
+def _library_travels(function: FunctionType) -> bool:
+    """Whether a function of the runtime does: of the library, or a writer or reader of values."""
+    if function.__module__.startswith(("meshrt.json.", "meshrt.values.")):
+        return True
+    return any(known.function is function and can_travel(known) for known in LIBRARY.values())
+
+
+# By the identity of the code, since equal code may be of different files.
+_written: dict[int, tuple[CodeType, bytes]] = {}
+_read: dict[bytes, CodeType] = {}
+
+
+def _global_function(module: str, name: str) -> Any:
+    return getattr(sys.modules[module], name)
+
+
+def _new_function(written: bytes, module: str, cells: int) -> FunctionType:
+    # The same code each time, which the interpreter has specialised.
+    code = _read.get(written)
+    if code is None:
+        code = _read[written] = marshal.loads(written)
+    names = sys.modules[module].__dict__
+    return FunctionType(code, names, None, None, tuple(CellType() for _ in range(cells)))
+
+
+def _complete(function: FunctionType, state: tuple[Any, ...]) -> None:
+    captured, function.__defaults__, function.__kwdefaults__ = state
+    for cell, value in zip(function.__closure__ or (), captured, strict=True):
+        cell.cell_contents = value
+
+
+def _map(parts: list[Any]) -> Map:
+    halves = iter(parts)
+    return Map.from_pairs(zip(halves, halves, strict=True))
+
+
+def _list(items: list[Any]) -> List:
+    return List.adopt(items)
+
+
+def _set(members: list[Any]) -> Set:
+    return Set.from_iterable(members)
+
+
+def _queue(items: list[Any]) -> Queue:
+    return Queue(List.adopt(items))
+
+
+_REDUCERS: Final[dict[type, Callable[[Any], Any]]] = {
+    List: lambda value: (_list, (value.to_python(),)),
+    Map: lambda value: (_map, ([part for pair in value.pairs() for part in pair],)),
+    Set: lambda value: (_set, (value.to_python(),)),
+    Queue: lambda value: (_queue, (value.items.to_python(),)),
+    Range: lambda value: (Range, (value.start, value.stop)),
+    Decimal: lambda value: (decimal_of, (value.text(),)),
+    FunctionType: _function,
+    Suspending: lambda value: (Suspending, (value.generator,)),
+    type: _as_usual,
+}

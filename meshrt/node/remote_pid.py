@@ -1,0 +1,189 @@
+"""Processes of other nodes, as the process core and programs see them.
+
+A pid is the triple (node name, creation, number): it may be stored, compared, sent to third
+nodes and home again. On its own node, and in its own incarnation, it is the local process; of an
+earlier incarnation of this node it is a process that has ended.
+"""
+
+from __future__ import annotations
+
+from functools import lru_cache
+from typing import TYPE_CHECKING, Any, Protocol, cast
+
+from meshrt.node.wire.messages import PidTriple, WireReason
+from meshrt.node.wire.outbox import NO_OUTBOX, SMALL_TERM
+from meshrt.process.core.pid import Pid
+from meshrt.process.core.process import NULL_PID, Process, local
+from meshrt.process.core.reason import KINDS, PROGRAM_END, Kind, Reason
+
+if TYPE_CHECKING:
+    from collections.abc import Generator
+
+    from meshrt.node.state.cluster import Cluster
+
+LONGEST_REASON = 4096
+"""Characters of an exit reason that go to, or count from, another node. Each process that hears of
+an end gets its text, and there may be thousands."""
+
+
+class Router(Protocol):
+    """The node, as far as a remote pid needs it."""
+
+    cluster: Cluster
+
+    def send(self, pid: RemotePid, message: object) -> None:
+        """Send a message of the running process."""
+
+    def check(self, pid: RemotePid, message: object) -> None:
+        """Fail the running process if that message could not be sent."""
+
+    def cast(self, pid: RemotePid, handler: tuple[str, str, str], args: tuple[Any, ...]) -> None:
+        """Send a cast of the running process."""
+
+    def ask(
+        self,
+        me: Process,
+        pid: RemotePid,
+        handler: tuple[str, str, str],
+        args: tuple[Any, ...],
+        ms: int | None,
+    ) -> Generator[Any, Any, tuple[Any, str | None]]:
+        """Make a call: as `Pid.call`."""
+
+    def flush(self) -> None:
+        """Carry out what the cluster wants done."""
+
+
+class RemotePid(Pid):
+    """A process of another node, or of an earlier incarnation of this one.
+
+    `outbox`: of the connection over which the last message went.
+    """
+
+    __slots__ = ("outbox", "router", "triple")
+
+    def __init__(self, triple: PidTriple, router: Router) -> None:
+        self.triple = triple
+        self.router = router
+        self.outbox = NO_OUTBOX
+
+    def __str__(self) -> str:
+        triple = self.triple
+        return f"<{triple.node}.{triple.number}.{triple.creation}>"
+
+    __repr__ = __str__
+
+    def __eq__(self, other: object) -> bool:
+        return other.__class__ is RemotePid and other.triple == self.triple
+
+    def __hash__(self) -> int:
+        return hash(self.triple)
+
+    @property
+    def maybe_alive(self) -> bool:
+        return self.router.cluster.session_with(self.triple) is not None
+
+    def send(self, message: object) -> None:
+        outbox = self.outbox
+        if outbox.room:
+            try:
+                data = outbox.pack(message)
+            except Exception:
+                # The router says what is wrong with it.
+                self.router.send(self, message)
+                return
+            if len(data) < SMALL_TERM:
+                outbox.room -= 1
+                if outbox.to is not self:
+                    outbox.turn(self, self.triple.number)
+                outbox.add(data)
+                return
+        self.router.send(self, message)
+
+    def check(self, message: object) -> None:
+        self.router.check(self, message)
+
+    def cast(self, handler: tuple[str, str, str], arguments: tuple[Any, ...]) -> None:
+        self.router.cast(self, handler, arguments)
+
+    def call(
+        self, me: Process, handler: tuple[str, str, str], arguments: tuple[Any, ...], ms: int | None
+    ) -> Generator[Any, Any, tuple[Any, str | None]]:
+        return self.router.ask(me, self, handler, arguments, ms)
+
+    def link(self, other: Process) -> None:
+        self.router.cluster.links.link(other.number, self.triple)
+        self.router.flush()
+
+    def unlink(self, other: Process) -> None:
+        self.router.cluster.links.unlink(other.number, self.triple)
+        self.router.flush()
+
+    def exit(self, sender: Pid, reason: Reason, *, linked: bool) -> None:
+        if isinstance(sender, Process):
+            wire = reason_to_wire(reason, self.router.cluster)
+            self.router.cluster.links.exit(sender.number, self.triple, wire, linked)
+            self.router.flush()
+
+    def monitor(self, ref: int, watcher: Pid) -> None:
+        if isinstance(watcher, Process):
+            self.router.cluster.links.monitor(watcher.number, ref, self.triple)
+            self.router.flush()
+
+    def demonitor(self, ref: int, watcher: Pid) -> None:
+        if isinstance(watcher, Process):
+            self.router.cluster.links.demonitor(watcher.number, ref, self.triple)
+            self.router.flush()
+
+    def down(self, ref: int, target: Pid, reason: Reason) -> None:
+        if isinstance(target, Process):
+            wire = reason_to_wire(reason, self.router.cluster)
+            self.router.cluster.links.down(target.number, ref, self.triple, wire)
+            self.router.flush()
+
+
+def pid_to_triple(pid: object, cluster: Cluster) -> PidTriple | None:
+    """The triple of a pid, None for anything else."""
+    if pid.__class__ is RemotePid:
+        return pid.triple
+    if isinstance(pid, Process):
+        return cluster.own_pid(pid.number)
+    return None
+
+
+def triple_to_pid(triple: PidTriple, router: Router) -> Pid:
+    """The pid of a triple."""
+    cluster = router.cluster
+    if triple.number == 0:
+        return NULL_PID
+    if triple.node == cluster.name and triple.creation == cluster.creation:
+        return local(triple.number)
+    return RemotePid(triple, router)
+
+
+def reason_to_wire(reason: Reason, cluster: Cluster) -> WireReason:
+    """An exit reason for another node."""
+    pid = None if reason.pid is None else pid_to_triple(reason.pid, cluster)
+    # Its process did not end in order for those elsewhere: they lose it with its node.
+    kind = "noconnection" if reason is PROGRAM_END else reason.kind
+    return WireReason(kind, text_to_wire(reason.text), pid)
+
+
+def text_to_wire(text: str) -> str:
+    """The text of an exit reason for another node: not too long, and valid Unicode."""
+    return text if text.isascii() and len(text) <= LONGEST_REASON else _fitting(text)
+
+
+@lru_cache(maxsize=1)
+def _fitting(text: str) -> str:
+    # One for all who hear of an end.
+    if len(text) > LONGEST_REASON:
+        text = text[: LONGEST_REASON - 1] + "…"
+    return text.encode(errors="replace").decode()
+
+
+def reason_from_wire(reason: WireReason, router: Router) -> Reason:
+    """An exit reason from another node; a kind that is not known is an error."""
+    kind = reason.kind if reason.kind in KINDS else "error"
+    pid = None if reason.pid is None else triple_to_pid(reason.pid, router)
+    return Reason(cast(Kind, kind), reason.text[:LONGEST_REASON], pid)

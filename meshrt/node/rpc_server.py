@@ -1,0 +1,186 @@
+"""What this node does for others: processes that they start here, functions and services that they
+call.
+
+A called function runs in a process of its own, which answers when the function has returned, or
+when it has ended without that. Its answer waits, like any message of a process, while the
+connection is full.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator
+from types import GeneratorType
+from typing import TYPE_CHECKING, Any, Protocol
+
+from meshrt.node.remote_pid import text_to_wire
+from meshrt.node.state.effects import StartCall, StartProcess
+from meshrt.node.state.spawns import find_function
+from meshrt.node.wire.messages import Call, CallReply, PidTriple, Request
+from meshrt.process.behaviours.call_worker import Errand
+from meshrt.process.behaviours.service import accept
+from meshrt.process.core.process import Process, local
+from meshrt.process.core.reason import NOPROC
+from meshrt.process.core.spawning import FUNCTIONS, spawn
+from meshrt.values.preemption_marks import transparent
+
+if TYPE_CHECKING:
+    from meshrt.node.state.cluster import Cluster
+    from meshrt.node.wire.connection import Connection
+    from meshrt.process.core.pid import Pid
+
+
+class Host(Protocol):
+    """The node, as far as what runs for others needs it."""
+
+    cluster: Cluster
+
+    def pid(self, triple: PidTriple) -> Pid:
+        """The pid of a triple."""
+
+    def flush(self) -> None:
+        """Carry out what the cluster wants done."""
+
+    def find(self, number: int, /) -> Process | None:
+        """The local process, if it lives."""
+
+    def answer_call(
+        self, connection: Connection | None, reply: CallReply, number: int
+    ) -> str | None:
+        """Send the answer of a process, or give it to this program itself. Why its value cannot be
+        sent; None if it was."""
+
+    def wait_for_room(self, connection: Connection, /) -> bool:
+        """Park the running process while the connection is full."""
+
+    def report(self, text: str, /) -> None:
+        """One line for the people who run the node."""
+
+
+def start_process(host: Host, effect: StartProcess) -> None:
+    """Start a process for a peer, already linked if that is wanted."""
+    request = effect.spawn
+    cluster = host.cluster
+    found = find_function(FUNCTIONS, request.name, request.arity, request.signature)
+    if isinstance(found, str) or len(request.args) != request.arity:
+        text = found if isinstance(found, str) else "wrong number of arguments"
+        cluster.process_started(effect.connection, request, None, text)
+        return
+    process = spawn(found, *request.args)
+    if request.linked:
+        process.add_link(host.pid(request.requester))
+        cluster.link_before_start(effect.connection, request, process.number)
+    cluster.process_started(effect.connection, request, process.number, "")
+
+
+def start_call(host: Host, effect: StartCall) -> None:
+    """Run a function for a peer, or for this program itself."""
+    call, connection = effect.call, effect.connection
+    found = find_function(FUNCTIONS, call.name, call.arity, call.signature, call.result)
+    if isinstance(found, str) or len(call.args) != call.arity:
+        text = found if isinstance(found, str) else "wrong number of arguments"
+        refuse_call(host, connection, call, text)
+        return
+    task = _CallTask(host, effect)
+    process = spawn(_perform, task, found, call.args)
+    process.role = Errand(_caller(host, connection, call))
+    process.at_exit(task.ended)
+
+
+def _caller(host: Host, connection: Connection | None, call: Call) -> Pid:
+    if connection is None:
+        return local(call.requester)
+    peer = connection.peer
+    return host.pid(PidTriple(peer.name, peer.creation, call.requester))
+
+
+def refuse_call(host: Host, connection: Connection | None, call: Call, text: str) -> None:
+    """Answer that the function cannot be called, and why."""
+    if connection is not None:
+        host.report(f"call from {connection.peer.name} refused: {text}")
+    host.answer_call(connection, CallReply(call.request, False, None, f"refused: {text}"), 0)
+    host.flush()
+
+
+def serve(host: Host, connection: Connection, request: Request) -> None:
+    """Give a call or a cast of a peer to the service that it is for."""
+    process = host.find(request.number) if request.creation == host.cluster.creation else None
+    client = None
+    if request.request:
+        client = _Asker(host, connection, request.request, request.number)
+    why: str | None = NOPROC.text
+    if process is not None:
+        name = (request.service, request.handler, request.types)
+        why = accept(process, name, request.args, client)
+    if why is None:
+        return
+    if client is not None:
+        client.fail(why)
+    elif process is not None:
+        # Nobody waits who could be told.
+        host.report(f"cast from {connection.peer.name} dropped: {why}")
+
+
+class _Asker:
+    """Who waits for an answer: at the other end of `connection`, or here if that is None. `number`
+    is that of the process which gives the answer."""
+
+    def __init__(
+        self, host: Host, connection: Connection | None, request: int, number: int
+    ) -> None:
+        self._host = host
+        self._connection = connection
+        self._request = request
+        self._number = number
+
+    def reply(self, value: Any) -> None:
+        """Give it a value, in the turn of that process; if the value cannot be sent, say so."""
+        if self._connection is not None:
+            self._host.wait_for_room(self._connection)
+        why = self._answer(CallReply(self._request, True, value, ""))
+        if why is not None:
+            self.fail(f"refused: {why}")
+
+    def fail(self, text: str) -> None:
+        """Say why there is no value."""
+        self._answer(CallReply(self._request, False, None, text_to_wire(text)))
+
+    def _answer(self, reply: CallReply) -> str | None:
+        why = self._host.answer_call(self._connection, reply, self._number)
+        self._host.flush()
+        return why
+
+
+class _CallTask:
+    """What a process does that runs one called function."""
+
+    def __init__(self, host: Host, effect: StartCall) -> None:
+        self._host = host
+        self._effect = effect
+        self._answered = False
+
+    def returned(self, me: Process, value: object) -> None:
+        """The function has returned."""
+        self._asker(me).reply(value)
+        self._answered = True
+
+    def ended(self, process: Process) -> None:
+        """The process has ended, by itself or not."""
+        reason = process.exit_reason
+        if not self._answered and reason is not None:
+            word = "panic" if reason.kind == "error" else "exit"
+            self._asker(process).fail(f"{word}: {reason.text}")
+
+    def _asker(self, process: Process) -> _Asker:
+        effect = self._effect
+        return _Asker(self._host, effect.connection, effect.call.request, process.number)
+
+
+@transparent
+def _perform(
+    me: Process, task: _CallTask, entry: Callable[..., Any], args: tuple[Any, ...]
+) -> Generator[Any, Any, None]:
+    value = entry(me, *args)
+    if value.__class__ is GeneratorType:
+        # A function that may suspend.
+        value = yield from value
+    task.returned(me, value)

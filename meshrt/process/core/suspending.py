@@ -1,0 +1,59 @@
+"""Function values that may suspend."""
+
+from __future__ import annotations
+
+import types
+from collections.abc import Callable, Generator
+from typing import Any, Final
+
+from meshrt.process.core.process import Process, current
+from meshrt.process.core.reason import ExitSignal
+from meshrt.values.panic import Panic
+from meshrt.values.preemption_marks import transparent
+
+_GENERATOR: Final = types.GeneratorType
+
+
+class Suspending:
+    """A function that may suspend, as a value.
+
+    Suspending code that has one calls `generator(process, …)` and iterates. Plain code, such
+    as a sort that was given a comparison, just calls it: then each wait parks the greenlet
+    with the whole stack of that code in it, and others go on meanwhile.
+    """
+
+    __slots__ = ("generator",)
+
+    def __init__(self, generator: Callable[..., Any]) -> None:
+        self.generator = generator
+
+    def __call__(self, *arguments: Any) -> Any:
+        process = current()
+        steps = self.generator(process, *arguments)
+        if steps.__class__ is not _GENERATOR:
+            return steps
+        process.nested += 1
+        try:
+            yielded = steps.send(None)
+            while True:
+                try:
+                    value = process.block(yielded)
+                except (ExitSignal, Panic) as failure:
+                    yielded = steps.throw(failure)
+                else:
+                    yielded = steps.send(value)
+        except StopIteration as end:
+            return end.value
+        finally:
+            process.nested -= 1
+
+
+@transparent
+def call(me: Process, function: Callable[..., Any], *arguments: Any) -> Generator[Any, Any, Any]:
+    """What a function value gives, which may wait. To be iterated by the process `me`."""
+    if function.__class__ is not Suspending:
+        return function(*arguments)
+    result = function.generator(me, *arguments)
+    if result.__class__ is _GENERATOR:
+        result = yield from result
+    return result

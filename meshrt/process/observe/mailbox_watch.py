@@ -1,0 +1,80 @@
+"""Instruments that cost something and are off unless the environment asks for them.
+
+`MESH_CRASH=full`: each mailbox keeps the last message that its process looked at, for the
+report of a failure. `MESH_MAILBOX_WARN=n`: a process in whose mailbox `n` messages wait is
+reported, once.
+
+They replace `Process.send` while a program runs, so that without them sending costs nothing
+more.
+"""
+
+from __future__ import annotations
+
+import os
+from collections import deque
+from typing import Any, Final
+
+from meshrt.process.core.mailbox import CLOSED, EMPTY
+from meshrt.process.core.process import DIRECT, Process
+from meshrt.process.core.scheduler import ready
+from meshrt.process.observe.process_info import position
+from meshrt.system.stdio import write_error
+
+_plain_send: Final = Process.send
+_most: int | None = None
+
+
+class WatchedMailbox(deque[Any]):
+    """A mailbox that remembers: `last` is the message looked at last, once there is one."""
+
+    __slots__ = ("last", "warned")
+
+    last: Any
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.warned = False
+
+    def popleft(self) -> Any:
+        self.last = message = super().popleft()
+        return message
+
+
+def _send(self: Process, message: object) -> None:
+    mailbox = self.mailbox
+    if mailbox is CLOSED:
+        return
+    if mailbox is EMPTY:
+        mailbox = self.mailbox = WatchedMailbox()
+    if self.waiting:
+        self.waiting = False
+        self.out = mailbox.last = message
+        ready(self)
+        return
+    mailbox.append(message)
+    if _most is not None and self.unread >= _most and not mailbox.warned:
+        mailbox.warned = True
+        _warn(self)
+
+
+def _warn(process: Process) -> None:
+    function, file, line = position(process)
+    where = f" in {function} at {file}:{line}" if function else ""
+    waiting = process.unread
+    write_error(f"Mesh warning: {process}{where} has {waiting} messages waiting\n", report=True)
+
+
+def install() -> None:
+    """Use what the environment asks for."""
+    global _most
+    limit = os.environ.get("MESH_MAILBOX_WARN", "")
+    _most = int(limit) if limit.isdecimal() and int(limit) > 0 else None
+    if _most is not None or os.environ.get("MESH_CRASH") == "full":
+        Process.send = _send  # type: ignore[assignment, method-assign]
+        DIRECT.clear()
+
+
+def remove() -> None:
+    """As if `install` had not been called."""
+    Process.send = _plain_send  # type: ignore[method-assign]
+    DIRECT[:] = [None]

@@ -1,0 +1,84 @@
+"""The messages of single processes, while somebody looks at them: as they come, or the last ones.
+
+Sending costs more meanwhile, for everyone: `Process.send` is another function, and nothing goes past it.
+"""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Callable
+from itertools import chain, islice
+from typing import Any, Final
+
+from meshrt.process.behaviours.service import Request
+from meshrt.process.core.mailbox import CLOSED
+from meshrt.process.core.process import DIRECT, Process
+
+MOST: Final = 20
+"""How many messages are kept of a process."""
+
+RECORDS: Final[dict[Process, deque[object]]] = {}
+"""By process, the oldest first."""
+
+_keepers: Final[dict[Process, Callable[[object], object]]] = {}
+
+_listeners: Final[dict[Process, list[Callable[[object], object]]]] = {}
+_plain: Final[dict[str, Any]] = {}
+
+
+def listen(process: Process, hear: Callable[[object], object]) -> None:
+    """From now on, call `hear` with each message that `process` is sent, before it gets it."""
+    if not _listeners:
+        _plain.update(send=Process.send, send_all=Process.send_all, direct=list(DIRECT))
+        Process.send = _send  # type: ignore[assignment, method-assign]
+        Process.send_all = _send_all  # type: ignore[assignment, method-assign]
+        DIRECT.clear()
+    _listeners.setdefault(process, []).append(hear)
+
+
+def leave(process: Process, hear: Callable[[object], object]) -> None:
+    """Call `hear` no longer."""
+    heard = _listeners[process]
+    heard.remove(hear)
+    if not heard:
+        del _listeners[process]
+    if not _listeners:
+        Process.send = _plain["send"]  # type: ignore[method-assign]
+        Process.send_all = _plain["send_all"]  # type: ignore[method-assign]
+        DIRECT[:] = _plain["direct"]
+
+
+def _send(self: Process, message: object) -> None:
+    if self in _listeners and self.mailbox is not CLOSED:
+        for hear in [*_listeners[self]]:
+            hear(message)
+    _plain["send"](self, message)
+
+
+def _send_all(self: Process, messages: tuple[Any, ...]) -> None:
+    for message in messages:
+        self.send(message)
+
+
+def keep(process: Process) -> None:
+    """From now on, keep the last messages of `process`, those first that wait at present."""
+    if process in RECORDS:
+        return
+    newest_first = chain(reversed(process.mailbox), reversed(process.passed))
+    waiting = [*islice(newest_first, MOST)]
+    record = RECORDS[process] = deque(map(_kept, reversed(waiting)), MOST)
+    _keepers[process] = lambda message: record.append(_kept(message))
+    listen(process, _keepers[process])
+
+
+def forget(process: Process) -> None:
+    """Keep them no longer."""
+    if RECORDS.pop(process, None) is not None:
+        leave(process, _keepers.pop(process))
+
+
+def _kept(message: object) -> object:
+    """A request is used again for the next one of its caller."""
+    if isinstance(message, Request):
+        return Request(message.handler, message.arguments, None)
+    return message

@@ -1,0 +1,165 @@
+"""What operators see of all processes: those with the longest mailboxes, with most time, with most restarts; the
+tree of supervisors; and how the processes of each definition are.
+
+There may be very many of them, and the program is to go on meanwhile: they are gone through by and by.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import AsyncIterator, Callable, Iterator
+from heapq import nlargest
+from typing import Any, Final
+
+from trio.lowlevel import checkpoint
+
+from meshrt.process.behaviours.restart_policy import Child
+from meshrt.process.behaviours.supervisor import Overseer, overseer_of
+from meshrt.process.core.pid import Pid
+from meshrt.process.core.process import PROCESSES, Process
+from meshrt.process.core.registry import NAMES
+from meshrt.process.core.scheduler import QUEUE, scheduler
+from meshrt.process.observe.cpu_sampler import shares
+from meshrt.process.observe.process_info import definition, position, status
+
+ORDERS: Final = ("mailbox", "time", "restarts")
+
+# How many processes are looked at in one go.
+_PIECE: Final = 2000
+
+
+async def overview(*arguments: Any) -> str:
+    """The answer to a tool, as JSON: to an order and a number, `processes(…)`; to `definitions` and any number,
+    those. Raises ValueError for another question."""
+    match arguments:
+        case ("definitions", int()):
+            return json.dumps(await definitions())
+        case (str(order), int(limit)) if order in ORDERS and limit > 0:
+            return json.dumps(await processes(order, limit))
+    raise ValueError("not a question of meshc observe")
+
+
+async def processes(order: str, limit: int) -> dict[str, Any]:
+    """At most `limit` processes, those first that have most of `order`, and as many children of each supervisor.
+    `time` is a part of a processor, or None if it is not known yet."""
+    used = shares()
+    overseers = _overseers()
+    restarts = dict(_restarts(overseers))
+    keys: dict[str, Callable[[Process], float]] = {
+        "mailbox": lambda process: process.unread,
+        "time": lambda process: used.get(process, 0.0) if used else 0.0,
+        "restarts": lambda process: restarts.get(process, 0),
+    }
+    first: list[Process] = []
+    async for piece in _pieces():
+        first = nlargest(limit, first + piece, keys[order])
+    listed = []
+    for process in filter(_lives, first):
+        _, file, line = position(process)
+        listed.append(
+            {
+                "pid": str(process),
+                "names": NAMES.of(process),
+                "definition": _qualified(process),
+                "status": status(process),
+                "mailbox": process.unread,
+                "time": used.get(process, 0.0) if used is not None else None,
+                "restarts": restarts.get(process, 0),
+                "file": file,
+                "line": line,
+            }
+        )
+    return {
+        "total": len(PROCESSES),
+        "runnable": len(QUEUE) + len(scheduler.background),
+        "processes": listed,
+        "supervisors": _trees(overseers, limit),
+    }
+
+
+async def definitions() -> dict[str, dict[str, int]]:
+    """What each actor, service, supervisor and function has, by its qualified name: how many processes live, the
+    longest mailbox, and how often supervisors have restarted them."""
+    restarts = dict(_restarts(_overseers()))
+    found: dict[str, dict[str, int]] = {}
+    async for piece in _pieces():
+        for process in filter(_lives, piece):
+            known = found.setdefault(_qualified(process), {"live": 0, "mailbox": 0, "restarts": 0})
+            known["live"] += 1
+            known["mailbox"] = max(known["mailbox"], process.unread)
+            known["restarts"] += restarts.get(process, 0)
+    return found
+
+
+async def _pieces() -> AsyncIterator[list[Process]]:
+    everyone = list(PROCESSES.values())
+    for at in range(0, len(everyone), _PIECE):
+        if at:
+            await checkpoint()
+        yield everyone[at : at + _PIECE]
+
+
+def _lives(process: Process) -> bool:
+    return process.alive
+
+
+def _qualified(process: Process) -> str:
+    module, name = definition(process)
+    return f"{module}.{name}" if module else ""
+
+
+# ---------------------------------------------------------------- supervisors
+
+
+def _overseers() -> dict[Process, Overseer]:
+    found = ((process, overseer_of(process)) for process in list(PROCESSES.values()))
+    return {process: overseer for process, overseer in found if overseer is not None}
+
+
+def _restarts(overseers: dict[Process, Overseer]) -> Iterator[tuple[Pid, int]]:
+    """The children that have been started more than once."""
+    for overseer in overseers.values():
+        for child in overseer.supervision.children:
+            if child.starts > 1 and child.pid is not None:
+                yield child.pid, child.starts - 1
+
+
+def _trees(overseers: dict[Process, Overseer], limit: int) -> list[dict[str, Any]]:
+    """The supervisors that no other one has started, with all that they have."""
+    below = {
+        child.pid
+        for overseer in overseers.values()
+        for child in overseer.supervision.children
+        if child.pid in overseers
+    }
+    left = dict(overseers)
+    return [
+        {"name": overseer.name, "pid": str(process), **_below(process, left, limit)}
+        for process, overseer in list(overseers.items())
+        if process not in below
+    ]
+
+
+def _below(pid: Pid | None, left: dict[Process, Overseer], limit: int) -> dict[str, Any]:
+    """What a process has as a supervisor; nothing if it is none. Each is shown once, from `left`."""
+    overseer = left.pop(pid, None) if isinstance(pid, Process) else None
+    if overseer is None:
+        return {}
+    supervision = overseer.supervision
+    children = supervision.children
+    return {
+        "strategy": supervision.strategy,
+        "limit": str(supervision.limit),
+        "children": [_child(child, left, limit) for child in children[:limit]],
+        "left_out": max(0, len(children) - limit),
+    }
+
+
+def _child(child: Child, left: dict[Process, Overseer], limit: int) -> dict[str, Any]:
+    return {
+        "name": child.name,
+        "pid": None if child.pid is None else str(child.pid),
+        "restart": child.restart,
+        "restarts": max(0, child.starts - 1),
+        **_below(child.pid, left, limit),
+    }

@@ -1,0 +1,159 @@
+"""What an operator wants to see of a process: its state, and where in the program it is."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Iterator
+from types import CodeType, FrameType, GeneratorType
+from typing import Any, Final
+
+from meshrt.crash_report import is_part, title
+from meshrt.process.behaviours.service import Server
+from meshrt.process.core.pid import Pid
+from meshrt.process.core.process import Process
+from meshrt.process.core.registry import NAMES
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import code_of
+
+
+def information(pid: Pid) -> list[tuple[str, str]]:
+    """Names and values, as text. Of a process of another node, or one that has ended, there
+    is only `pid` and `status`."""
+    if not isinstance(pid, Process):
+        return [("pid", str(pid)), ("status", "remote")]
+    if not pid.alive:
+        return [("pid", str(pid)), ("status", "ended")]
+    function, file, line = position(pid)
+    return [
+        ("pid", str(pid)),
+        ("status", status(pid)),
+        ("mailbox", str(pid.unread)),
+        ("links", _listing(pid.links)),
+        ("monitors", _listing(pid.watched)),
+        ("watchers", _listing(pid.watchers)),
+        ("names", ", ".join(NAMES.of(pid))),
+        ("function", function),
+        ("file", file),
+        ("line", str(line)),
+    ]
+
+
+def _listing(pids: list[Pid] | frozenset[Pid]) -> str:
+    return ", ".join(sorted(map(str, pids)))
+
+
+def status(process: Process) -> str:
+    """What a living process does: `running`, `starting`, `receiving`, `waiting` (asleep, or for
+    an answer), `operating` (on a file, a socket), `computing` (was pre-empted), `ending` or
+    `runnable`."""
+    if process is scheduler.running:
+        return "running"
+    if process.exit_reason is not None:
+        return "ending"
+    if process.start is not None:
+        return "starting"
+    if process.waiting:
+        return "receiving"
+    if process.awaiting is not None:
+        return "waiting"
+    if process.operation is not None:
+        return "operating"
+    return "computing" if process in scheduler.background else "runnable"
+
+
+def position(process: Process) -> tuple[str, str, int]:
+    """Function, file and line of the innermost frame of emitted code in which the process is.
+    A service that waits for a request is in none: its name and its first handler's line then.
+    Empty strings and 0 for what runs no code of the program."""
+    if process.start is not None:
+        code = code_of(*process.start)
+        return ("", "", 0) if code is None else (title(code), code.co_filename, code.co_firstlineno)
+    if process is scheduler.running:
+        frame = _innermost(sys._getframe())
+    elif process.left_at is not None:
+        frame = _innermost(process.left_at)
+    else:
+        frame = next(reversed([*_waiting(process)]), None)
+    if frame is None:
+        return _of_service(process)
+    whole: FrameType | None = frame
+    while whole is not None and is_part(whole.f_code):
+        whole = whole.f_back
+    whole = whole or frame
+    return title(whole.f_code, whole.f_lineno), frame.f_code.co_filename, frame.f_lineno
+
+
+def _of_service(process: Process) -> tuple[str, str, int]:
+    role = process.role
+    if not isinstance(role, Server) or not role.service.handlers:
+        return "", "", 0
+    codes = [handler.function.__code__ for handler in role.service.handlers.values()]
+    first = min(codes, key=lambda code: code.co_firstlineno)
+    return title(first).rpartition(".")[0], first.co_filename, first.co_firstlineno
+
+
+def definition(process: Process) -> tuple[str, str]:
+    """Module and name of the actor, service, supervisor or function that a process was started as. Empty
+    strings for what runs no code of the program, or has not begun."""
+    role = process.role
+    # The library's own services, such as that of all supervisors, are in no module.
+    if isinstance(role, Server) and "." in role.service.name:
+        module, _, name = role.service.name.rpartition(".")
+        return module, name
+    if process.start is not None:
+        return "", ""
+    if process is scheduler.running or process.left_at is not None:
+        return _outermost(process.left_at or sys._getframe())
+    steps = getattr(process.seat.step, "__self__", None)
+    while isinstance(steps, GeneratorType):
+        known = _NAMES.get(id(steps.gi_code)) or _name_of(steps.gi_frame)
+        if known[0]:
+            return known[:2]
+        steps = steps.gi_yieldfrom
+    return "", ""
+
+
+_NAMES: Final[dict[int, tuple[str, str, CodeType]]] = {}
+"""What the functions are called that processes were in, by the identity of their code, since equal code may be in two
+modules. To ask each process for its frame would cost more, also memory, which it keeps."""
+
+
+def _name_of(frame: FrameType | None) -> tuple[str, str, CodeType]:
+    """Module and name of the function of a frame, empty if it is none of the program, and its code."""
+    assert frame is not None
+    code, module = frame.f_code, frame.f_globals.get("__mesh__", "")
+    if not module or is_part(code):
+        found = _NAMES[id(code)] = "", "", code
+    elif " " in code.co_qualname:
+        # Several that are one loop: the line tells them apart.
+        found = module, title(code, frame.f_lineno), code
+    else:
+        found = _NAMES[id(code)] = module, title(code), code
+    return found
+
+
+def _outermost(frame: FrameType | None) -> tuple[str, str]:
+    found = "", ""
+    while frame is not None:
+        module, name, _ = _NAMES.get(id(frame.f_code)) or _name_of(frame)
+        if module:
+            found = module, name
+        frame = frame.f_back
+    return found
+
+
+def _innermost(frame: FrameType | None) -> FrameType | None:
+    while frame is not None and "__mesh__" not in frame.f_globals:
+        frame = frame.f_back
+    return frame
+
+
+def _waiting(process: Process) -> Iterator[FrameType]:
+    """The frames of emitted code of a process that waits, the outermost first: along the chain of coroutines
+    and generators that wait for one another."""
+    steps: Any = process.seat.task.coro
+    while steps is not None:
+        frame = getattr(steps, "cr_frame", None) or getattr(steps, "gi_frame", None)
+        if frame is not None and "__mesh__" in frame.f_globals:
+            yield frame
+        steps = getattr(steps, "cr_await", None) or getattr(steps, "gi_yieldfrom", None)

@@ -1,0 +1,236 @@
+"""Pre-emption of actors that compute.
+
+A timer signal comes every 5 ms of work, in a program with sockets more often. If its handler finds that a process runs emitted
+code, it leaves the greenlet from inside the handler, with the whole stack in it: the actor
+goes on right there when the handler returns. So emitted code contains nothing for it, and a
+loop without calls can be interrupted like any other code. With sockets, while others wait, a first
+signal spares who has just begun: those that are left wait longer than the others.
+
+CPython runs signal handlers between bytecodes of the main thread, at function entries, after
+calls and at loop back edges. That suits emitted code; it does not suit the runtime in the
+middle of a change. Therefore every frame from the signal down to the step has to be emitted
+(its globals have `__mesh__`), or of library code that has said that it may be interrupted
+(`__mesh_preemptible__` in its globals), or of a function that is `interruptible`,
+`transparent` or `passing` (`meshrt.values.preemption_marks`).
+
+Signals reach Python's main thread only, and there is no such timer on Windows. Elsewhere
+everything works except that an actor that computes keeps the processor.
+"""
+
+from __future__ import annotations
+
+import signal
+import threading
+from collections.abc import Iterator
+from contextlib import contextmanager
+from time import monotonic
+from types import CodeType, FrameType
+
+from greenlet import getcurrent
+
+from meshrt.process.core.carrier import Seat, terminate
+from meshrt.process.core.greenlet_guard import may_switch
+from meshrt.process.core.process import Process
+from meshrt.process.core.reason import ExitSignal
+from meshrt.process.core.scheduler import PREEMPTED, QUEUE, Posted, Sockets, scheduler
+from meshrt.process.core.spawning import call_plain
+from meshrt.process.core.suspending import Suspending
+from meshrt.process.scheduling.stall_detector import note_python_code, note_signal
+from meshrt.values.preemption_marks import FOREIGN, INTERRUPTIBLE, PASSING, TRANSPARENT
+
+# Seconds that an actor may compute before others have a turn.
+TICK = 0.005
+
+# Seconds between two signals of a program with sockets: whoever waits for one has its turn then.
+LOOK = 0.001
+
+# Seconds until the next try when two signals found the same process in code that must not be
+# interrupted: such code is short, but one that calls it all the time is met there nearly always,
+# so it takes many tries.
+_RETRY = 0.00003
+
+# How many times as long as it takes to leave a greenlet there is no signal afterwards.
+_REST = 5
+
+# How far down the frames are looked at. Below so many emitted ones there has been a signal
+# before; and to walk a stack of 100,000 frames at each tick would leave no time to run.
+_DEPTH = 200
+
+TRANSPARENT.update(
+    {
+        Seat.live.__code__,
+        Seat.main.__code__,
+        terminate.__code__,
+        Suspending.__call__.__code__,
+        call_plain.__code__,
+    }
+)
+
+_step: CodeType | None = None
+_available = False
+_armed = False
+_armed_at = 0.0
+_left_at = 0.0
+_looks = 0
+_seen: object = None
+_spared = 0
+_met: Process | None = None
+
+
+def set_step(code: CodeType) -> None:
+    """`code` is the function that steps processes: what is below it is not looked at."""
+    global _step
+    _step = code
+
+
+@contextmanager
+def possible() -> Iterator[None]:
+    """Make use of the timer signal, if there is one. To be left before Trio's loop is: Python
+    tells Trio of signals through a file descriptor that Trio closes when it ends."""
+    global _available, _armed
+    if not hasattr(signal, "setitimer") or (
+        threading.current_thread() is not threading.main_thread()
+    ):
+        yield
+        return
+    previous = signal.signal(signal.SIGALRM, _on_tick)
+    _available = True
+    try:
+        yield
+    finally:
+        _available = _armed = False
+        signal.setitimer(signal.ITIMER_REAL, 0)
+        # The last one may be on its way to another thread, and would end a program that does not
+        # handle it.
+        if previous not in (signal.SIG_DFL, None):
+            signal.signal(signal.SIGALRM, previous)
+
+
+def arm() -> None:
+    """A turn of the dispatcher begins, and there is work. The timer runs until a signal finds none.
+
+    In a program with sockets it is put off while nobody computes: a signal wakes Trio, too, and takes as
+    long as two requests."""
+    global _armed, _armed_at
+    computing = scheduler.background or scheduler.resumed is not None
+    if not _available or (_armed and (computing or scheduler.sockets is None)):
+        return
+    now = monotonic()
+    if not _armed or now - _armed_at > LOOK / 2:
+        _armed = True
+        _armed_at = now
+        signal.setitimer(signal.ITIMER_REAL, _interval(), _interval())
+
+
+def look_after(sockets: Sockets | None) -> None:
+    """From now on, see to it that those who wait for sockets are not late."""
+    global _armed
+    scheduler.sockets = sockets
+    _armed = False
+    arm()
+
+
+def _interval() -> float:
+    return TICK if scheduler.sockets is None else min(LOOK, TICK)
+
+
+def note_left() -> None:
+    """A process was pre-empted, and the dispatcher goes on. Leaving a greenlet and coming back
+    copies its C stack; where that is deep, ticks become rarer, to leave time to compute."""
+    cost = monotonic() - _left_at
+    if cost > TICK / 10:
+        signal.setitimer(signal.ITIMER_REAL, TICK + _REST * cost, _interval())
+
+
+def _pause() -> None:
+    scheduler.running = None
+    scheduler.hub.switch(None)
+
+
+_PAUSE = Posted(_pause)
+"""In the run queue, lets the dispatcher look at timers and sockets before the next process."""
+
+
+def _on_tick(_number: int, frame: FrameType | None) -> None:
+    global _armed, _left_at, _looks, _met, _seen, _spared
+    if not _available:
+        return
+    if FOREIGN:
+        note_signal()
+    process = scheduler.running
+    if process is None:
+        if scheduler.parked is not None:
+            _armed = False
+            signal.setitimer(signal.ITIMER_REAL, 0)
+        _met = _seen = None
+        if FOREIGN:
+            note_python_code(None, 0.0)
+        return
+    if (
+        process.__class__ is not Process
+        # About to wait: a message must not come in between.
+        or process.waiting
+        or process.awaiting is not None
+        or getcurrent() is not scheduler.worker
+    ):
+        return
+    sockets = scheduler.sockets
+    if sockets is not None:
+        if process is not _seen:
+            _seen = process
+            _looks = 0
+            if QUEUE and process is not scheduler.resumed:
+                # Its turn has just begun, and most are over before the next signal. Others wait as
+                # well: left now, it would be late, and nobody much earlier.
+                _spared += 1
+                if _spared * LOOK >= TICK:
+                    _spared = 0
+                    QUEUE.appendleft(_PAUSE)
+                return
+        _looks += 1
+        if _looks * LOOK < TICK and not sockets.pending():
+            return
+    leaves = may_leave(frame) and may_switch()
+    if FOREIGN and note_python_code(None if leaves else frame, _armed_at):
+        return
+    if not leaves:
+        # One that was pre-empted without a budget has had its chance in an earlier turn.
+        if not process.budget and (process is _met or process is scheduler.resumed):
+            signal.setitimer(signal.ITIMER_REAL, _RETRY, _interval())
+            return
+        # It may come to a place where it lets others go on by itself: that gives it a new budget.
+        _met = process
+        process.budget = 0
+        QUEUE.appendleft(_PAUSE)
+        return
+    _looks = 0
+    scheduler.background[process] = None
+    _left_at = monotonic()
+    process.leave(PREEMPTED)
+    if process.pending is not None:
+        raise ExitSignal(process.pending)
+
+
+def may_leave(frame: FrameType | None) -> bool:
+    """Whether other processes may run while the running one is at `frame`."""
+    if frame is None or not (_emitted(frame) or frame.f_code in INTERRUPTIBLE):
+        return False
+    passed = False
+    for _ in range(_DEPTH):
+        if frame is None:
+            return True
+        if _emitted(frame):
+            if not passed and frame.f_code in FOREIGN:
+                return False
+            passed = False
+        elif frame.f_code in TRANSPARENT:
+            passed = True
+        elif not passed or frame.f_code not in PASSING:
+            return frame.f_code is _step
+        frame = frame.f_back
+    return True
+
+
+def _emitted(frame: FrameType) -> bool:
+    names = frame.f_globals
+    return "__mesh__" in names or "__mesh_preemptible__" in names

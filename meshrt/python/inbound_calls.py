@@ -1,0 +1,134 @@
+"""Calls of Mesh functions that need a process, from Python code in other threads.
+
+Each call has a process of its own, which runs the function and converts what comes of it: only the thread
+of the processes may read what they share.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator
+from concurrent.futures import Future, InvalidStateError
+from contextlib import suppress
+from typing import Any, Final, TypeVar
+
+import trio
+from outcome import capture
+from sniffio import current_async_library
+from trio.lowlevel import Abort, current_trio_token, reschedule, wait_task_rescheduled
+
+from meshrt.process.core.process import Process
+from meshrt.process.core.reason import KILLED, ExitSignal
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.spawning import spawn
+from meshrt.process.core.suspending import call
+from meshrt.python.embedding import ensure, not_in_their_thread
+from meshrt.python.errors import MeshPanic
+from meshrt.python.exception_mapping import raised
+from meshrt.values.preemption_marks import transparent
+
+R = TypeVar("R")
+
+_ENDED: Final = "the Mesh processes have ended"
+
+
+def submit(convert: Callable[[Any], R], function: Callable[..., Any], *arguments: Any) -> Future[R]:
+    """What `convert(function(*arguments))` gives in a process of its own. To cancel it ends the process."""
+    future: Future[R] = Future()
+    token = ensure()
+    with suppress(trio.RunFinishedError):
+        token.run_sync_soon(scheduler.in_turn, _begin, future, convert, function, arguments)
+        return future
+    return submit(convert, function, *arguments)
+
+
+def _begin(future: Future[Any], *task: Any) -> None:
+    """In the thread of the processes: start one for the call."""
+    if scheduler.ending:
+        _finish(future, MeshPanic(_ENDED))
+        return
+    process = spawn(_work, future, *task)
+    token = scheduler.token
+    assert token is not None
+
+    def done(future: Future[Any]) -> None:
+        if future.cancelled():
+            with suppress(trio.RunFinishedError):
+                token.run_sync_soon(process.interrupt, KILLED)
+
+    future.add_done_callback(done)
+
+
+@transparent
+def _work(
+    me: Process,
+    future: Future[Any],
+    convert: Callable[[Any], Any],
+    function: Callable[..., Any],
+    arguments: tuple[Any, ...],
+) -> Generator[Any, Any, None]:
+    try:
+        result = convert((yield from call(me, function, *arguments)))
+    except ExitSignal as signal:
+        _finish(future, MeshPanic(signal.reason.text))
+        raise
+    except SystemExit as request:
+        _finish(future, request)
+        raise
+    except Exception as failure:
+        _finish(future, raised(failure))
+    else:
+        with suppress(InvalidStateError):
+            future.set_result(result)
+
+
+def _finish(future: Future[Any], failure: BaseException) -> None:
+    # Unless nobody waits any more.
+    with suppress(InvalidStateError):
+        future.set_exception(failure)
+
+
+def in_process(convert: Callable[[Any], R], function: Callable[..., Any], *arguments: Any) -> R:
+    """As `submit`; waits for the result."""
+    not_in_their_thread()
+    future = submit(convert, function, *arguments)
+    try:
+        return future.result()
+    except BaseException:
+        future.cancel()
+        raise
+
+
+async def in_process_async(
+    convert: Callable[[Any], R], function: Callable[..., Any], *arguments: Any
+) -> R:
+    """As `submit`; awaits the result, in asyncio or in Trio."""
+    return await awaited(submit(convert, function, *arguments))
+
+
+async def awaited(future: Future[R]) -> R:
+    """The result of a future that another thread will set, for code that runs on asyncio or on Trio. Who stops
+    waiting cancels it."""
+    if current_async_library() == "asyncio":
+        import asyncio
+
+        return await asyncio.wrap_future(future)
+    task, token = trio.lowlevel.current_task(), current_trio_token()
+    waits = True
+
+    def wake() -> None:
+        if waits:
+            reschedule(task, capture(future.result))
+
+    def done(_future: Future[R]) -> None:
+        with suppress(trio.RunFinishedError):
+            token.run_sync_soon(wake)
+
+    def leave(_cancel: object) -> Abort:
+        nonlocal waits
+        waits = False
+        future.cancel()
+        return Abort.SUCCEEDED
+
+    future.add_done_callback(done)
+    result: R = await wait_task_rescheduled(leave)
+    return result

@@ -1,0 +1,77 @@
+"""What dotted names of Python mean.
+
+Modules of the project are found, too: its directory is on the module path, behind the standard library and
+before installed packages. So a file called `random.py` replaces nothing.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+from importlib import import_module
+
+from meshrt.python.exception_mapping import text_of
+from meshrt.values.panic import Panic
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+    from typing import Any
+
+
+def package(dotted: str) -> Any:
+    """The module, class or other object of that name: its first part is a module, and each further one an
+    attribute or, failing that, a submodule. For emitted modules.
+
+    Raises Panic if there is none.
+    """
+    _find_project(sys._getframe(1).f_globals)
+    first, *rest = dotted.split(".")
+    found: Any = _module(first)
+    path = first
+    for part in rest:
+        path = f"{path}.{part}"
+        try:
+            found = getattr(found, part)
+        except AttributeError:
+            try:
+                found = import_module(path)
+            except ImportError:
+                before = path.rpartition(".")[0]
+                raise Panic(f"`{before}` has no `{part}`") from None
+    return found
+
+
+def load_program(modules: Sequence[str]) -> None:
+    """Import the modules of a program that Python code uses, and give their top-level `let`s their values. The
+    others follow those that they import."""
+    for name in modules:
+        __import__(name)
+    for name in modules:
+        initialise = sys.modules[name].__dict__.get("__mesh_init__")
+        if initialise is not None:
+            initialise()
+
+
+def _module(name: str) -> Any:
+    try:
+        return import_module(name)
+    except ModuleNotFoundError as error:
+        raise Panic(f"there is no Python package `{error.name}` in {sys.prefix}") from None
+    except Exception as failure:
+        raise Panic(f"cannot import `{name}`: {text_of(failure)}") from failure
+
+
+def _find_project(module: dict[str, Any]) -> None:
+    """Put the directory of the project that an emitted module belongs to on the module path. A built program
+    has it where its runnable file lies."""
+    file: str = module.get("__file__") or ""
+    if file.endswith(".mpl"):
+        root = os.path.dirname(os.path.abspath(file))
+        for _ in range(module["__mesh__"].count(".")):
+            root = os.path.dirname(root)
+    else:
+        root = os.path.dirname(os.path.abspath(sys.argv[0]))
+    if root not in sys.path:
+        installed = (at for at, path in enumerate(sys.path) if path.endswith("-packages"))
+        sys.path.insert(next(installed, len(sys.path)), root)

@@ -1,0 +1,61 @@
+"""Context managers while other processes go on: they are entered and left by the process's thread, and the
+program's function runs in the process between the two."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator
+from contextlib import AbstractContextManager
+from typing import Any, Final
+
+from outcome import capture
+
+from meshrt.process.core.process import Process
+from meshrt.process.core.reason import ExitSignal
+from meshrt.process.core.suspending import call
+from meshrt.python.exception_mapping import own_panic
+from meshrt.python.thread import Site, in_thread, worker_of
+from meshrt.values.preemption_marks import transparent
+
+_site: Final = Site(True)
+
+
+@transparent
+def managed(
+    me: Process,
+    make: Callable[[], AbstractContextManager[Any]],
+    convert: Callable[[Any], Any],
+    body: Callable[[Any], Any],
+) -> Generator[Any, Any, Any]:
+    """What `body` gives for what the manager that `make` gives is entered with, converted for it."""
+
+    entered: list[AbstractContextManager[Any]] = []
+
+    def enter() -> Any:
+        manager = make()
+        value = manager.__enter__()
+        entered.append(manager)
+        return value
+
+    def leave(failure: BaseException | None) -> None:
+        for manager in entered:
+            if failure is None:
+                manager.__exit__(None, None, None)
+            else:
+                manager.__exit__(failure.__class__, failure, failure.__traceback__)
+
+    worker, _ = worker_of(me, keeps=True)
+    try:
+        value = yield from in_thread(me, _site, enter)
+        try:
+            result = yield from call(me, body, convert(value))
+        except Exception as found:
+            failure = own_panic(found)
+            yield from in_thread(me, _site, lambda: leave(failure))
+            raise failure from None
+        yield from in_thread(me, _site, lambda: leave(None))
+    except ExitSignal as signal:
+        # The process ends and waits for nothing any more, not even for what the thread is doing.
+        reason = signal
+        worker.calls.put(lambda: capture(leave, reason))
+        raise
+    return result

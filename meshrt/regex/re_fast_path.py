@@ -1,0 +1,223 @@
+"""Simple patterns on short lines of ASCII, searched by Python's `re`.
+
+To call RE2 takes 2 µs for each match, which is ten times what `re` needs for a word. But `re` backtracks. So it gets
+only patterns that repeat nothing but single characters (any part may be optional), for which the most steps can be counted, and only texts
+for which these are few.
+"""
+
+from __future__ import annotations
+
+import re
+from functools import lru_cache
+
+from meshrt.regex.emit import emit
+from meshrt.regex.nodes import Alternate, Assertion, Chars, Concat, Group, Node, Pattern, Repeat
+from meshrt.regex.re2_binding import compile_pattern, search
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Final
+
+__mesh_preemptible__ = True
+
+_LENGTHS: Final = (1 << 18, 1 << 16, 1 << 14, 1 << 12, 1024, 512, 256, 192, 128, 96, 64, 48, 32)
+
+# Steps for the worst text there is: a few milliseconds.
+_MOST_STEPS: Final = 1_000_000
+
+# Those that an ordinary text may well take: for a pattern that is tried at the start only, and for brackets that stay open.
+_MOST_IN_VAIN: Final = 50_000
+
+_ASSERTIONS: Final = {"start": r"\A", "end": r"\Z", "word": r"\b", "ascii word": r"\b"}
+
+_ANY: Final = frozenset(range(128))
+
+
+class _NotSimple(Exception):
+    """It is left to RE2."""
+
+
+class _Rest:
+    """What remains to be matched: the most `steps` that it takes, and the characters at which it does not fail
+    at once."""
+
+    def __init__(self, steps: int, first: frozenset[int] = _ANY) -> None:
+        self.steps = steps
+        self.first = first
+
+
+class Simple:
+    """`compiled` finds the same as a pattern in texts of ASCII, and is quick for all that are not longer than `longest`.
+    With `brackets`, the opening and closing characters of its choices like `<[^>]*>`, it is for those up to
+    `longest_closed` in which few of these stay open."""
+
+    def __init__(
+        self,
+        compiled: re.Pattern[str],
+        longest: int,
+        longest_closed: int,
+        brackets: list[tuple[str, str]],
+    ) -> None:
+        self.compiled = compiled
+        self.longest = longest
+        self.longest_closed = longest_closed
+        self.brackets = brackets
+
+    def is_quick_for(self, text: str) -> bool:
+        """Whether that is so for a text that is longer than `longest`. A bracket that is closed is matched, and not looked
+        at again; for each of the others the rest of the text is."""
+        if len(text) > self.longest_closed:
+            return False
+        steps = 0
+        for first, last in self.brackets:
+            closed = max(text.rfind(last), 0)
+            steps += text.count(first, closed) * (len(text) - closed)
+        return steps <= _MOST_IN_VAIN
+
+
+def for_lines(pattern: Pattern) -> Simple | None:
+    """What finds the same in texts of ASCII; None if there is nothing."""
+    root = pattern.root
+    try:
+        text = _written(root)
+    except _NotSimple:
+        return None
+    # The two differ in which empty matches count.
+    longest = 0 if _may_be_empty(root) or _begins_optional(root) else _longest(root)
+    if not longest:
+        return None
+    choices = root.choices if isinstance(root, Alternate) else [root]
+    found = [_brackets(choice) for choice in choices]
+    others = [choice for choice, pair in zip(choices, found, strict=True) if pair is None]
+    brackets = [pair for pair in found if pair is not None]
+    closed = _longest(Alternate(others)) if brackets else 0
+    return Simple(re.compile(text, re.ASCII), longest, closed, brackets)
+
+
+def _longest(node: Node) -> int:
+    """How long a text may be, whatever is in it."""
+    for length in _LENGTHS:
+        steps = _before(node, _Rest(0), length).steps
+        if length * steps <= _MOST_STEPS or (_is_anchored(node) and steps <= _MOST_IN_VAIN):
+            return length
+    return 0
+
+
+def _begins_optional(node: Node) -> bool:
+    """Whether it begins with an optional group, which `re` would enter at each character."""
+    if isinstance(node, Alternate):
+        return any(map(_begins_optional, node.choices))
+    return any(
+        isinstance(p, Repeat) and not isinstance(p.body, Chars) for p in _without_groups(node)[:1]
+    )
+
+
+def _brackets(node: Node) -> tuple[str, str] | None:
+    """The characters that a node begins and ends with, if between them may be anything but the last."""
+    match _without_groups(node):
+        case [
+            Chars() as first,
+            Repeat(body=Chars() as inside, least=0 | 1, most=None),
+            Chars() as last,
+        ]:
+            opening, closing = _codes(first), _codes(last)
+            if len(opening) == len(closing) == 1 and _codes(inside) == _ANY - closing:
+                return chr(*opening), chr(*closing)
+    return None
+
+
+def _without_groups(node: Node) -> list[Node]:
+    """The parts of a node, one after another."""
+    match node:
+        case Concat():
+            return [inner for part in node.parts for inner in _without_groups(part)]
+        case Group():
+            return _without_groups(node.body)
+    return [node]
+
+
+def _written(node: Node) -> str:
+    match node:
+        case Chars() if codes := _codes(node):
+            firsts = sorted([code for code in codes if code - 1 not in codes])
+            lasts = sorted([code for code in codes if code + 1 not in codes])
+            runs = [
+                f"\\x{a:02x}" + f"-\\x{b:02x}" * (a != b)
+                for a, b in zip(firsts, lasts, strict=True)
+            ]
+            return f"[{''.join(runs)}]"
+        case Concat():
+            return "".join([_written(part) for part in node.parts])
+        case Alternate():
+            return f"(?:{'|'.join([_written(choice) for choice in node.choices])})"
+        case Group():
+            return f"({_written(node.body)})"
+        case Repeat(body=Chars()):
+            most = "" if node.most is None else node.most
+            return f"{_written(node.body)}{{{node.least},{most}}}{'' if node.greedy else '?'}"
+        case Repeat(least=0, most=1) if not _may_be_empty(node.body):
+            return f"(?:{_written(node.body)}){'?' if node.greedy else '??'}"
+        case Assertion() if node.kind in _ASSERTIONS:
+            return _ASSERTIONS[node.kind]
+    raise _NotSimple
+
+
+def _before(node: Node, rest: _Rest, length: int) -> _Rest:
+    """A node and the rest behind it, in a text of that length."""
+    match node:
+        case Chars():
+            return _Rest(1 + rest.steps, _codes(node))
+        case Concat():
+            for part in reversed(node.parts):
+                rest = _before(part, rest, length)
+            return rest
+        case Alternate():
+            return _Rest(sum([1 + _before(choice, rest, length).steps for choice in node.choices]))
+        case Group():
+            return _before(node.body, rest, length)
+        case Repeat(body=Chars() as body):
+            codes = _codes(body)
+            if not rest.steps:
+                # Nothing can fail behind it, so what it takes is matched, and not looked at again.
+                return _Rest(node.least + 1, codes if node.least else _ANY)
+            most = length if node.most is None else min(node.most, length)
+            tries = 1 if codes.isdisjoint(rest.first) else max(most - node.least, 0) + 1
+            return _Rest(most + tries * rest.steps, codes if node.least else _ANY)
+        case Repeat():
+            return _Rest(1 + _before(node.body, rest, length).steps + rest.steps)
+    return _Rest(1 + rest.steps)
+
+
+def _is_anchored(node: Node) -> bool:
+    """Whether it fails at once anywhere but at the start of a text."""
+    match node:
+        case Concat(parts=[first, *_]) | Group(body=first):
+            return _is_anchored(first)
+    return isinstance(node, Assertion) and node.kind == "start"
+
+
+def _may_be_empty(node: Node) -> bool:
+    match node:
+        case Concat():
+            return all(map(_may_be_empty, node.parts))
+        case Alternate():
+            return any(map(_may_be_empty, node.choices))
+        case Group():
+            return _may_be_empty(node.body)
+        case Repeat():
+            return not node.least
+    return not isinstance(node, Chars)
+
+
+@lru_cache(1_000)
+def _codes(node: Chars) -> frozenset[int]:
+    """The characters of ASCII that a node matches. RE2 is asked, so that the two agree."""
+    compiled = compile_pattern(
+        emit(Pattern(Repeat(node, 1, None, True), 0, {}, False), unicode=False)
+    )
+    codes: list[int] = []
+    stop = 0
+    while spans := search(compiled, bytes(range(128)), stop):
+        start, stop = spans[0]
+        codes += range(start, stop)
+    return frozenset(codes)

@@ -1,0 +1,64 @@
+"""The text form of a value at the prompt: as a program would write it, where it can be written.
+
+It differs from the Debug text of a value inside others: texts are in quotes there, too, a Float has a
+point, and an atom its colon.
+"""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+from meshrt.values import Atom, List, Map, Queue, Set, Struct, Variant, inspect
+from meshrt.values.preemption_marks import transparent
+
+# What lies deeper is shown as it shows itself.
+_DEPTH: Final = 100
+
+
+@transparent
+def shown(value: Any, depth: int = 0) -> str:
+    """The text form of `value`."""
+    cls = value.__class__
+    if depth >= _DEPTH:
+        return inspect(value)
+    if cls is str:
+        return _quoted(value)
+    if cls is float:
+        text = inspect(value)
+        return text + ".0" if text.lstrip("-").isdigit() else text
+    if cls is Atom:
+        return f":{value.name}"
+    if cls is tuple:
+        return f"({_listed(value, depth)})"
+    if cls is List:
+        return f"[{_listed(value, depth)}]"
+    if cls is Queue:
+        return f"Queue[{_listed(value, depth)}]"
+    if cls is Set:
+        return f"#{{{_listed(value, depth)}}}"
+    if cls is Map:
+        pairs = (f"{shown(k, depth + 1)} => {shown(v, depth + 1)}" for k, v in value.pairs())
+        return f"%{{{', '.join(pairs)}}}"
+    if isinstance(value, Struct | Variant) and cls.mesh_inspect is None:
+        return "".join(
+            part if at % 2 == 0 else shown(part, depth + 1)
+            for at, part in enumerate(value.mesh_lay_out(cls.mesh_debug_layout))
+        )
+    return inspect(value)
+
+
+@transparent
+def _listed(values: Any, depth: int) -> str:
+    return ", ".join([shown(value, depth + 1) for value in values])
+
+
+def _quoted(text: str) -> str:
+    for plain, written in (
+        ("\\", "\\\\"),
+        ('"', '\\"'),
+        ("\n", "\\n"),
+        ("\t", "\\t"),
+        ("\r", "\\r"),
+    ):
+        text = text.replace(plain, written)
+    return f'"{text.replace("${", chr(92) + "${")}"'

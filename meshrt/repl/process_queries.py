@@ -1,0 +1,68 @@
+"""What a session asks of the program in which it runs: its processes and messages, as text."""
+
+from __future__ import annotations
+
+from meshrt.process.core.process import PROCESSES, Process
+from meshrt.process.core.reason import KILLED
+from meshrt.process.core.spawning import code_of
+from meshrt.process.observe.process_info import information
+from meshrt.repl.pretty import shown
+from meshrt.repl.tracing import Tracer
+
+
+def answer(session: Process, tracer: Tracer, command: str, argument: str) -> str:
+    """The answer to a command: lines, or one that begins with `Error: `."""
+    if command == "ps":
+        return _processes(session)
+    if command == "inbox":
+        return "".join(f"{shown(message)}\n" for message in session.mailbox) or "No messages.\n"
+    if command == "flush":
+        count = len(session.mailbox)
+        if count:
+            session.mailbox.clear()
+        return f"Dropped {count} message{'s' * (count != 1)}.\n"
+    if command == "running":
+        return str(_running(argument.split()))
+    process = process_of(argument)
+    if process is None:
+        return f"Error: there is no process '{argument}'; `:ps` lists them\n"
+    if command == "links":
+        return "".join(f"{pid}\n" for pid in sorted(map(str, process.links))) or "No links.\n"
+    if command == "trace":
+        traced = tracer.toggle(process)
+        return f"{process} is {'traced' if traced else 'no longer traced'}.\n"
+    if process is session:
+        return "Error: that is this session; :quit leaves it\n"
+    process.interrupt(KILLED)
+    return f"Killed {process}\n"
+
+
+def process_of(text: str) -> Process | None:
+    """The process of a pid as it is shown, or of its number alone."""
+    number = text.strip("<>").rpartition(".")[2]
+    return PROCESSES.get(int(number)) if number.isascii() and number.isdigit() else None
+
+
+def _processes(session: Process) -> str:
+    rows = [("pid", "name", "status", "mailbox", "place")]
+    for process in list(PROCESSES.values()):
+        known = dict(information(process))
+        place = f"{known['function']} {known['file']}:{known['line']}" if known["file"] else ""
+        status = "this session" if process is session else known["status"]
+        rows.append((known["pid"], known["names"], status, known["mailbox"], place))
+    widths = [max(len(row[at]) for row in rows) for at in range(len(rows[0]))]
+    lines = ("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
+    return "".join(f"{line}\n" for line in lines)
+
+
+def _running(modules: list[str]) -> int:
+    """How many processes run functions of these Python modules."""
+    count = 0
+    for process in PROCESSES.values():
+        seat = getattr(process, "seat", None)
+        frame = getattr(getattr(seat, "step", None), "__self__", None)
+        names = getattr(getattr(frame, "gi_frame", None), "f_globals", {})
+        if process.start is not None and code_of(*process.start) is not None:
+            names = getattr(process.start[0], "__globals__", {})
+        count += names.get("__name__") in modules
+    return count

@@ -1,0 +1,142 @@
+"""Statements that define tables and indexes.
+
+SQLite has no `IF [NOT] EXISTS` for columns. There, `has_column` is asked first.
+"""
+
+from __future__ import annotations
+
+import re
+import zlib
+from collections.abc import Iterable, Sequence
+from typing import Final, NamedTuple
+
+from meshrt.sql.fragment import Text, identifier, parameter, qualified
+
+_COLUMN: Final = re.compile(r"\s*([^\W\d][\w$]*)\s*:(.*)", re.DOTALL)
+
+# PostgreSQL cuts names behind so many bytes.
+_LONGEST_NAME: Final = 63
+
+
+class Column(NamedTuple):
+    """`name` is empty for what is no column, such as `PRIMARY KEY (a, b)`; `sql` defines it."""
+
+    name: str
+    sql: str
+
+
+def column(entry: str) -> Column:
+    """Read `name:TYPE` or `name:TYPE:CONSTRAINTS`. What does not begin with a name and a colon is
+    SQL as it is."""
+    found = _COLUMN.fullmatch(entry)
+    if found is None:
+        return Column("", entry)
+    name, rest = found.groups()
+    type_, _, constraints = rest.partition(":")
+    parts = (identifier(name), type_.strip(), constraints.strip())
+    return Column(name, " ".join(part for part in parts if part))
+
+
+def create_table(table: str, columns: Iterable[Column]) -> str:
+    """A table, unless there is one."""
+    listing = ", ".join(column.sql for column in columns)
+    return f"CREATE TABLE IF NOT EXISTS {qualified(table)} ({listing})"
+
+
+def add_column(table: str, added: Column, *, sqlite: bool) -> str:
+    """One more column, unless there is one of that name."""
+    unless = "" if sqlite or not added.name else "IF NOT EXISTS "
+    return f"ALTER TABLE {qualified(table)} ADD COLUMN {unless}{added.sql}"
+
+
+def drop_column(table: str, name: str, *, sqlite: bool) -> str:
+    """A table without a column, if there is one of that name."""
+    condition = "" if sqlite else "IF EXISTS "
+    return f"ALTER TABLE {qualified(table)} DROP COLUMN {condition}{identifier(name)}"
+
+
+def has_column(table: str, name: str) -> Text:
+    """A query of SQLite that has a row if a table has the column. Capital and small letters are
+    the same in names."""
+    return (
+        "SELECT name FROM pragma_table_info(",
+        *parameter(table),
+        ") WHERE name = ",
+        *parameter(name),
+        " COLLATE NOCASE",
+    )
+
+
+class SchemaError(Exception):
+    """A description of an index that is none."""
+
+
+def create_index(table: str, entries: Sequence[str], options: str) -> str:
+    """An index, unless there is one of that name. Raises SchemaError.
+
+    Entries are `column`, `column:ASC` or `column:DESC`; options `unique:true`, `name:INDEX` and, as
+    the last, `where:CONDITION`."""
+    columns = [_index_column(entry) for entry in entries]
+    if not columns:
+        raise SchemaError("columns: at least one column is required")
+    unique, name, condition = _index_options(options)
+    listing = ", ".join(f"{identifier(column)}{order}" for column, order in columns)
+    index = identifier(name or index_name(table, [column for column, _ in columns]))
+    kind = "UNIQUE INDEX" if unique else "INDEX"
+    where = f" WHERE {condition}" if condition else ""
+    return f"CREATE {kind} IF NOT EXISTS {index} ON {qualified(table)} ({listing}){where}"
+
+
+def drop_index(table: str, columns: Iterable[str]) -> str:
+    """Without the index that was given no name, if there is one."""
+    schema = table.rpartition(".")[0]
+    place = f"{qualified(schema)}." if schema else ""
+    return f"DROP INDEX IF EXISTS {place}{identifier(index_name(table, columns))}"
+
+
+def index_name(table: str, columns: Iterable[str]) -> str:
+    """The name of an index that is given none. It is in the schema of its table."""
+    name = "_".join(("idx", table.rpartition(".")[2], *columns))
+    encoded = name.encode()
+    if len(encoded) <= _LONGEST_NAME:
+        return name
+    # Of two names that begin alike, IF NOT EXISTS would pass over the second.
+    digest = f"_{zlib.crc32(encoded):08x}"
+    return encoded[: _LONGEST_NAME - len(digest)].decode(errors="ignore") + digest
+
+
+def _index_column(entry: str) -> tuple[str, str]:
+    name, colon, order = (part.strip() for part in entry.partition(":"))
+    if not name:
+        raise SchemaError("columns: column name must not be empty")
+    if colon and order.upper() not in ("ASC", "DESC"):
+        raise SchemaError(f"columns: `{name}:{order}` only supports :ASC or :DESC order suffixes")
+    return name, f" {order.upper()}" if colon else ""
+
+
+def _index_options(options: str) -> tuple[bool, str, str]:
+    """Whether the index is unique, its name and its condition, empty where there is none."""
+    unique, name = False, ""
+    rest = options.strip()
+    while rest:
+        if rest.startswith("where:"):
+            condition = rest.removeprefix("where:").strip()
+            if not condition:
+                raise SchemaError("options: where clause must not be empty")
+            return unique, name, condition
+        token, *more = rest.split(None, 1)
+        rest = more[0] if more else ""
+        option, colon, value = token.partition(":")
+        if not colon:
+            raise SchemaError(f"options: invalid token `{token}`")
+        if option == "unique":
+            if value not in ("true", "false"):
+                raise SchemaError(f"options: unique must be `true` or `false`, got `{value}`")
+            unique = value == "true"
+        elif option == "name":
+            if not value:
+                raise SchemaError("options: name must not be empty")
+            name = value
+        else:
+            raise SchemaError(f"options: unsupported option `{option}`")
+    return unique, name, ""

@@ -1,0 +1,41 @@
+"""Statements that are run through a pool, and what their rows become."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from meshrt.sql.fragment import Text, render
+from meshrt.values import Err, Ok
+
+if TYPE_CHECKING:
+    from collections.abc import Generator
+    from typing import Any
+
+    from meshrt.process import Process
+    from meshrt.sql.database import Pool
+
+    Running = Generator[Any, Any, Any]
+
+
+def rows(me: Process, pool: Pool, statement: Text) -> Running:
+    """`Ok` of all rows that a statement gives."""
+    return (yield from pool.query(me, *render(statement, pool.dialect)))
+
+
+def first(me: Process, pool: Pool, statement: Text, missing: str) -> Running:
+    """`Ok` of the first row that a statement gives; without rows, `Err` of `missing`."""
+    result = yield from rows(me, pool, statement)
+    if result.__class__ is Err:
+        return result
+    return Ok(result._0[0]) if result._0 else Err(missing)
+
+
+def scalar(me: Process, pool: Pool, statement: Text, missing: str) -> Running:
+    """`Ok` of the text in the first column of the first row."""
+    result = yield from first(me, pool, statement, missing)
+    return result if result.__class__ is Err else Ok(result._0.values()[0])
+
+
+def execute(me: Process, pool: Pool, statement: Text) -> Running:
+    """`Ok` of the number of rows that a statement has changed."""
+    return (yield from pool.execute(me, *render(statement, pool.dialect)))

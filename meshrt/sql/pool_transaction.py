@@ -1,0 +1,40 @@
+"""Connections of a pool, lent to functions of the program."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from meshrt.process import Suspending
+from meshrt.values import Err
+from meshrt.values.preemption_marks import transparent
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from meshrt.process import Process
+    from meshrt.sql.database import Pool
+    from meshrt.sql.execute import Running
+
+
+@transparent
+def in_transaction(me: Process, pool: Pool, function: Callable[..., Any]) -> Running:
+    """What a function gives that gets a connection with a transaction."""
+    lent: Any = yield from pool.checkout(me)
+    if lent.__class__ is Err:
+        return lent
+    given: list[Any] = []
+
+    @transparent
+    def body(me: Process, connection: Any) -> Running:
+        if isinstance(function, Suspending):
+            result = yield from function.generator(me, connection)
+        else:
+            result = function(connection)
+        given.append(result)
+        return result
+
+    result = yield from lent._0.transact(me, Suspending(body))
+    yield from pool.checkin(me, lent._0)
+    if result.__class__ is Err and given and given[0].__class__ is not Err:
+        return Err("transaction: COMMIT failed")
+    return result

@@ -1,0 +1,91 @@
+"""Processes that wait for something that only one can have: first come, first served."""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Callable, Generator
+from contextlib import suppress
+from math import inf
+from time import monotonic
+from typing import Any, Generic, TypeVar
+
+from meshrt.process import Process, scheduler
+from meshrt.process.core.timers import Timer
+
+T = TypeVar("T")
+
+
+class _Place(Generic[T]):
+    """A place in the line until `due` (seconds, monotonic). `value` is what its process was given."""
+
+    __slots__ = ("due", "process", "value")
+
+    def __init__(self, process: Process, due: float) -> None:
+        self.process = process
+        self.due = due
+        self.value: T | None = None
+
+
+class Line(Generic[T]):
+    """`take_back(value)` is called with what was given to a process that ended before it had it."""
+
+    __slots__ = ("_places", "_take_back", "_timer")
+
+    def __init__(self, take_back: Callable[[T], object]) -> None:
+        self._places: deque[_Place[T]] = deque()
+        self._take_back = take_back
+        self._timer: Timer | None = None
+
+    def __len__(self) -> int:
+        return len(self._places)
+
+    def wait(self, me: Process, due: float = inf) -> Generator[Any, Any, T | None]:
+        """What the process is given; None if that is nothing by `due`."""
+        place: _Place[T] = _Place(me, due)
+        me.awaiting = place
+        self._places.append(place)
+        if self._timer is None and due != inf:
+            self._start_timer(due)
+        scheduler.operations += 1
+        had = False
+        try:
+            value: T | None = yield
+            had = True
+        finally:
+            scheduler.operations -= 1
+            if not had:
+                self._leave(place)
+        return value
+
+    def _leave(self, place: _Place[T]) -> None:
+        if place.value is not None:
+            self._take_back(place.value)
+        else:
+            with suppress(ValueError):
+                self._places.remove(place)
+
+    def give(self, value: T) -> bool:
+        """Give it to the first; False if nobody waits."""
+        while self._places:
+            place = self._places.popleft()
+            # Or it is being ended.
+            if place.process.awaiting is place:
+                place.value = value
+                place.process.answer(place, value)
+                return True
+        return False
+
+    def _start_timer(self, due: float) -> None:
+        # One for all, since nearly all are served in time.
+        self._timer = scheduler.timers.start(due, self._dismiss)
+
+    def _dismiss(self, _timer: Timer) -> None:
+        """Nobody waits longer than until `due`."""
+        self._timer = None
+        now = monotonic()
+        for place in [place for place in self._places if place.due <= now]:
+            self._places.remove(place)
+            place.process.answer(place, None)
+        left = min((place.due for place in self._places), default=inf)
+        if left != inf:
+            self._start_timer(left)

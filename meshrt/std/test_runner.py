@@ -1,0 +1,241 @@
+"""`Test`, continued: what runs the tests of a file.
+
+Each test is a process of its own; when it has ended, all that it has started and left is killed.
+"""
+
+from __future__ import annotations
+
+from time import monotonic
+
+from meshrt.library import mesh
+from meshrt.std import test
+from meshrt.std.prelude import print_text
+from meshrt.std.test import SETTINGS, Record
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable, Generator
+    from typing import Any
+
+    from meshrt.process import Process
+
+__mesh_preemptible__ = True
+
+_waiting: list[tuple[Record, Callable[[], Any], int]] = []
+_called: dict[str, int] = {}
+_passed = _failed = 0
+
+
+@mesh("Test.tearing", "(Int) -> Bool")
+def tearing(number: int) -> bool:
+    """Whether the test has yet to run the teardown of that number: true the first time.
+
+    Example: Test.run("tea", fn -> Test.assert(Test.tearing(0) and not Test.tearing(0)) end, 0) == ()
+    """
+    record = test.running()
+    if record is None or number in record.torn_down:
+        return False
+    record.torn_down.add(number)
+    return True
+
+
+@mesh("Test.run", "(String, () -> T, Int) -> ()", suspends=True)
+def run(
+    me: Process, name: str, function: Callable[[], Any], number: int
+) -> Generator[Any, Any, None]:
+    """Runs a test in a process of its own, as `Test.attempt` does; prints what comes of it, and kills
+    what it leaves. `exit` ends the test only, which has failed then. The number is that of the test in its file:
+    those of a `for` have the same.
+
+    Example: Test.run("tea is hot", fn -> Test.assert(70 > 50) end, 0) == ()
+    """
+    SETTINGS.begun = True
+    # All tests come here, in the order of the file, whichever of them are run, and when.
+    title = " ".join(name.split())
+    _called[title] = _called.get(title, 0) + 1
+    record = Record(name, title, _called[title])
+    if SETTINGS.chosen is not None and number not in SETTINGS.chosen:
+        return
+    if SETTINGS.only_first and name not in SETTINGS.first:
+        return
+    if SETTINGS.seed is None and (SETTINGS.only_first or not SETTINGS.first):
+        yield from _run(me, record, function, number)
+    else:
+        _waiting.append((record, function, number))
+
+
+def _run(
+    me: Process, record: Record, function: Callable[[], Any], number: int
+) -> Generator[Any, Any, None]:
+    global _passed, _failed
+    name = record.name
+    if SETTINGS.only not in name or (SETTINGS.fail_fast and _failed):
+        return
+    from meshrt.process.core.spawning import code_of
+
+    code = code_of(function, ())
+    line = 0 if code is None else code.co_firstlineno
+    SETTINGS.begins(name, line)
+    if SETTINGS.listing:
+        _say(f"  {name}\n")
+        return
+    from meshrt.process import PROCESSES, scheduler, spawn
+    from meshrt.process.core.reason import KILLED
+
+    if SETTINGS.terminal:
+        _say(f"  {_styled(2, 'running:')} {name}")
+    before = set(PROCESSES.values())
+    test.begin(record)
+    begun = monotonic()
+    process = spawn(_attempted, record, function)
+    stop = scheduler.stop
+
+    def leave(request: BaseException) -> None:
+        if not isinstance(request, SystemExit):
+            stop(request)
+            return
+        test.record_exit(request)
+        process.interrupt(KILLED)
+
+    scheduler.stop = leave
+    if not (yield from _wait(me, [process], SETTINGS.timeout)):
+        record.is_cut_short = True
+        record.failures.append(f"timed out after {SETTINGS.timeout}ms")
+    elif process.exit_reason is not None and process.exit_reason.kind != "normal":
+        record.is_cut_short = True
+        if not record.has_left:
+            record.failures.append(f"the test was ended: {process.exit_reason.text}")
+    if SETTINGS.strict and not record.is_cut_short:
+        yield from _tell_left(me, before)
+    left = [other for other in list(PROCESSES.values()) if other not in before]
+    while left:
+        for other in left:
+            other.interrupt(KILLED)
+        yield from _wait(me, left, 0)
+        left = [other for other in list(PROCESSES.values()) if other not in before]
+    scheduler.stop = stop
+    test.begin(None)
+    SETTINGS.tested(name, monotonic() - begun, record.failures, number, line)
+    start = "\r  " if SETTINGS.terminal else "  "
+    if not record.failures:
+        _passed += 1
+        _say(f"{start}{_styled(32, '✓')} {name}\n")
+        return
+    _failed += 1
+    _say(f"{start}{_styled(31, '✗')} {name}\n" + _messages(record))
+
+
+_BUSY = ("runnable", "starting", "ending", "computing")
+_PATIENCE = 0.5
+"""Seconds that processes may take to end, or to wait, after their test."""
+
+
+def _attempted(me: Process, record: Record, function: Callable[[], Any]) -> None:
+    test.attempt(function)
+    if SETTINGS.strict and not record.is_cut_short:
+        for message in me.mailbox:
+            test.fail(f"the test has not taken a message: {test.shown(message)}")
+
+
+def _tell_left(me: Process, before: set[Process]) -> Generator[Any, Any, None]:
+    """Record the processes that a test has started and that wait when it has ended, with what they have not
+    taken."""
+    from meshrt.process import PROCESSES
+    from meshrt.process.observe.process_info import position, status
+
+    end = monotonic() + _PATIENCE
+    while True:
+        left = [other for other in list(PROCESSES.values()) if other not in before]
+        if monotonic() > end or all(status(other) not in _BUSY for other in left):
+            break
+        # Some may be about to end.
+        yield me.breathe()
+    for other in left:
+        name, file, line = position(other)
+        if name:
+            test.fail(f"{file}:{line}: {name} is left over")
+            for message in (*other.passed, *other.mailbox):
+                test.fail(f"{file}:{line}: {name} has not taken a message: {test.shown(message)}")
+
+
+@mesh("Test.finish", "() -> ()", suspends=True)
+def finish(me: Process) -> Generator[Any, Any, None]:
+    """Runs the tests that wait for an order; prints how many failed and passed.
+
+    Example: Test.finish() == ()
+    """
+    if SETTINGS.seed is not None:
+        from random import Random
+
+        Random(SETTINGS.seed).shuffle(_waiting)
+    _waiting.sort(key=lambda each: each[0].name not in SETTINGS.first)
+    for record, function, number in _waiting:
+        yield from _run(me, record, function, number)
+    _waiting.clear()
+    if SETTINGS.listing:
+        SETTINGS.ended(0, 0)
+        return
+    if SETTINGS.update:
+        from meshrt.std.test_snapshots import keep
+
+        is_whole = SETTINGS.chosen is None and not (SETTINGS.only or SETTINGS.only_first or _failed)
+        keep(is_whole=is_whole)
+    seconds = f"{monotonic() - SETTINGS.started:.2f}s"
+    if _failed:
+        failed = _styled(31, f"{_failed} failed", bold=True)
+        _say(f"\n{failed}, {_passed} passed in {seconds}\n")
+    else:
+        _say(f"\n{_styled(32, str(_passed), bold=True)} passed in {seconds}\n")
+    SETTINGS.ended(_passed, _failed)
+
+
+def _wait(me: Process, processes: list[Process], ms: int) -> Generator[Any, Any, bool]:
+    """Wait until all the processes have ended: True; or until so many milliseconds (0: any
+    number) have passed: False."""
+    from meshrt.process import scheduler
+
+    token = object()
+    # From here on the process is not pre-empted, so that no end is missed.
+    me.awaiting = token
+    open_ = {process for process in processes if process.alive}
+    if not open_:
+        me.awaiting = None
+        return True
+
+    def ended(process: Process) -> None:
+        open_.discard(process)
+        if not open_:
+            me.answer(token, True)
+
+    for process in list(open_):
+        process.at_exit(ended)
+    timer = None
+    if ms:
+        due = monotonic() + ms / 1000
+        timer = scheduler.timers.start(due, lambda _timer: me.answer(token, False), awaited=True)
+    try:
+        in_time: bool = yield
+    finally:
+        if timer is not None:
+            scheduler.timers.cancel(timer)
+    return in_time
+
+
+def _say(text: str) -> None:
+    if not SETTINGS.silent:
+        print_text(text)
+
+
+def _messages(record: Record) -> str:
+    text = ""
+    for failure in record.failures:
+        first, *more = failure.split("\n")
+        text += f"    {_styled(31, first)}\n"
+        text += "".join(f"    {_styled(31, line)}\n" for line in more)
+    return text
+
+
+def _styled(style: int, text: str, *, bold: bool = False) -> str:
+    if not SETTINGS.color:
+        return text
+    return f"\x1b[{'1;' if bold else ''}{style}m{text}\x1b[0m"

@@ -1,0 +1,260 @@
+"""Where two values differ: both in one text, laid out over several lines, the parts that differ marked.
+
+      Order {
+        id: 7
+        items: [
+          … 12 equal
+          Item {
+            name: "tea"
+    -       cents: 400
+    +       cents: 450
+          }
+        ]
+      }
+
+Lines with `-` are of the left value, those with `+` of the right one, all others of both.
+"""
+
+from __future__ import annotations
+
+from meshrt.values import List, Map, Queue, Set, Struct, Variant, equal, inspect
+from meshrt.values.structural import OWN_EQUALITY
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from typing import Any
+
+__mesh_preemptible__ = True
+
+_SHORT = 40  # The length up to which two values without names in them are compared at a glance.
+_WIDTH = 100  # Longer texts of parts are cut.
+_MOST = 100  # Of more lines the rest is counted.
+_DEPTH = 30  # What lies deeper is shown in one line.
+_ALIGNED = 500  # Of longer lists the elements are compared by their places.
+
+_BRACKETS: dict[type, tuple[str, str]] = {
+    List: ("[", "]"),
+    Queue: ("Queue [", "]"),
+    tuple: ("(", ")"),
+    Map: ("%{", "}"),
+    Set: ("#{", "}"),
+}
+
+
+def difference(left: Any, right: Any) -> list[str]:
+    """The lines that show where two values differ; none where their two texts show it as well: they are
+    short, or have nothing in common."""
+    if isinstance(left, str) and isinstance(right, str):
+        return _of_texts(left, right)
+    if not _comparable(left, right):
+        return []
+    if not _has_names(left) and max(len(inspect(left)), len(inspect(right))) <= _SHORT:
+        return []
+    lines: list[str] = []
+    for line in _compared("", left, right, 0):
+        lines.append(line)
+        if len(lines) > _MOST:
+            return [*lines[:_MOST], "  … and more"]
+    return lines
+
+
+def _of_texts(left: str, right: str) -> list[str]:
+    if "\n" in left or "\n" in right:
+        return list(_lines_of_texts(left, right, ""))
+    if max(len(left), len(right)) <= _SHORT:
+        return []
+    return [*_pair("", left, right), *_pointer(left, right, "")]
+
+
+def _comparable(left: Any, right: Any) -> bool:
+    """Whether both are of one form, whose parts can be compared one by one."""
+    cls = left.__class__
+    if cls is not right.__class__ or cls in OWN_EQUALITY:
+        return False
+    return brackets(left) is not None and brackets(right) is not None
+
+
+def _has_names(value: Any) -> bool:
+    """Whether there are names of fields, or keys, in the text of a value."""
+    waiting = [value]
+    while waiting:
+        value = waiting.pop()
+        cls: Any = value.__class__
+        if isinstance(value, Struct) or (isinstance(value, Map) and value):
+            return True
+        if isinstance(value, Variant):
+            waiting += cls.mesh_parts(value)
+        elif cls in _BRACKETS:
+            waiting += value
+    return False
+
+
+def _compared(label: str, left: Any, right: Any, depth: int) -> Iterator[str]:
+    """The lines of two values, behind the name of the field that they are in."""
+    indent = "  " * depth
+    if equal(left, right):
+        yield f"  {indent}{label}{_text(left)}"
+    elif depth >= _DEPTH or not _comparable(left, right):
+        yield from _differing(indent + label, left, right)
+    else:
+        opening, closing = brackets(left) or ("", "")
+        lines = _parts(left, right, depth + 1)
+        first = next(lines, None)
+        if first is None:
+            # Equal parts, and yet unequal: such values are compared by something else.
+            yield from _differing(indent + label, left, right)
+            return
+        yield f"  {indent}{label}{opening}"
+        yield first
+        yield from lines
+        yield f"  {indent}{closing}"
+
+
+def brackets(value: Any) -> tuple[str, str] | None:
+    """What stands around the parts of a value in its text; None if it has none that can be told apart."""
+    cls: Any = value.__class__
+    if cls in _BRACKETS:
+        return _BRACKETS[cls] if value else None
+    if not isinstance(value, Struct | Variant) or cls.mesh_inspect or not cls.__match_args__:
+        return None
+    return (f"{cls.mesh_name} {{", "}") if isinstance(value, Struct) else (f"{cls.mesh_name}(", ")")
+
+
+def _parts(left: Any, right: Any, depth: int) -> Iterator[str]:
+    if isinstance(left, Map):
+        yield from _entries(left, right, depth)
+    elif isinstance(left, Set):
+        indent = "  " * depth
+        yield from _equals([_text(item) for item in left if item in right], depth)
+        yield from (f"- {indent}{_text(item)}" for item in left if item not in right)
+        yield from (f"+ {indent}{_text(item)}" for item in right if item not in left)
+    elif isinstance(left, Struct | Variant):
+        parts_of = left.__class__.mesh_parts
+        names = left.mesh_fields if isinstance(left, Struct) else ()
+        for number, (x, y) in enumerate(zip(parts_of(left), parts_of(right), strict=True)):
+            yield from _compared(f"{names[number]}: " if names else "", x, y, depth)
+    else:
+        yield from _elements(list(left), list(right), depth)
+
+
+def _entries(left: Map, right: Map, depth: int) -> Iterator[str]:
+    indent = "  " * depth
+    equals = []
+    there = []
+    for key, value in left.pairs():
+        if key not in right:
+            there.append(f"- {indent}{_text(key)} => {_text(value)}")
+        elif equal(value, right[key]):
+            equals.append(f"{_text(key)} => {_text(value)}")
+        else:
+            there += _compared(f"{_text(key)} => ", value, right[key], depth)
+    yield from _equals(equals, depth)
+    yield from there
+    for key, value in right.pairs():
+        if key not in left:
+            yield f"+ {indent}{_text(key)} => {_text(value)}"
+
+
+def _elements(left: list[Any], right: list[Any], depth: int) -> Iterator[str]:
+    indent = "  " * depth
+    for lefts, rights in _aligned(left, right):
+        both = min(len(lefts), len(rights))
+        equals: list[str] = []
+        for x, y in zip(lefts, rights, strict=False):
+            if equal(x, y):
+                equals.append(_text(x))
+                continue
+            yield from _equals(equals, depth)
+            equals = []
+            yield from _compared("", x, y, depth)
+        yield from _equals(equals, depth)
+        yield from (f"- {indent}{_text(item)}" for item in lefts[both:])
+        yield from (f"+ {indent}{_text(item)}" for item in rights[both:])
+
+
+def _aligned(left: list[Any], right: list[Any]) -> Iterator[tuple[list[Any], list[Any]]]:
+    """The stretches of two lists that belong together, so that one element more does not make all behind it
+    differ."""
+    if len(left) == len(right) or max(len(left), len(right)) > _ALIGNED:
+        yield left, right
+        return
+    from difflib import SequenceMatcher
+
+    matcher = SequenceMatcher(None, [*map(inspect, left)], [*map(inspect, right)], autojunk=False)
+    for _, start, stop, start_there, stop_there in matcher.get_opcodes():
+        yield left[start:stop], right[start_there:stop_there]
+
+
+def _equals(texts: list[str], depth: int) -> Iterator[str]:
+    """One line for elements that are in both."""
+    if texts:
+        yield f"  {'  ' * depth}{texts[0] if len(texts) == 1 else f'… {len(texts)} equal'}"
+
+
+def _differing(before: str, left: Any, right: Any) -> Iterator[str]:
+    """Two parts that differ as a whole."""
+    if not isinstance(left, str) or not isinstance(right, str):
+        texts = inspect(left), inspect(right)
+        if texts[0] == texts[1] and isinstance(left, bytes):
+            texts = left.hex(" "), right.hex(" ")
+        yield from _pair(before, *texts)
+    elif "\n" in left or "\n" in right:
+        yield f"  {before}"
+        yield from _lines_of_texts(left, right, " " * (len(before) - len(before.lstrip()) + 2))
+    else:
+        yield from _pair(before, inspect(left), inspect(right))
+        if max(len(left), len(right)) > _SHORT:
+            yield from _pointer(inspect(left), inspect(right), before)
+
+
+def _pair(before: str, left: str, right: str) -> Iterator[str]:
+    start = _start(left, right)
+    yield f"- {before}{_cut(left, start)}"
+    yield f"+ {before}{_cut(right, start)}"
+
+
+def _pointer(left: str, right: str, before: str) -> Iterator[str]:
+    """A mark below the first character that differs."""
+    same = _common(left, right)
+    start = _start(left, right)
+    yield " " * (2 + len(before) + same - start + bool(start)) + "^"
+
+
+def _lines_of_texts(left: str, right: str, indent: str) -> Iterator[str]:
+    for lefts, rights in _aligned(left.split("\n"), right.split("\n")):
+        if lefts == rights:
+            yield from (f"  {indent}{_cut(line)}" for line in lefts)
+            continue
+        for x, y in zip(lefts, rights, strict=False):
+            if x == y:
+                yield f"  {indent}{_cut(x)}"
+            else:
+                yield from _pair(indent, x, y)
+        both = min(len(lefts), len(rights))
+        yield from (f"- {indent}{_cut(line)}" for line in lefts[both:])
+        yield from (f"+ {indent}{_cut(line)}" for line in rights[both:])
+
+
+def _common(left: str, right: str) -> int:
+    """How many characters two texts begin with alike."""
+    for at, (x, y) in enumerate(zip(left, right, strict=False)):
+        if x != y:
+            return at
+    return min(len(left), len(right))
+
+
+def _start(left: str, right: str) -> int:
+    """From which character on long texts are shown, so that the first difference can be seen."""
+    same = _common(left, right)
+    return same - _WIDTH // 4 if same > _WIDTH // 2 and max(len(left), len(right)) > _WIDTH else 0
+
+
+def _text(value: Any) -> str:
+    return _cut(inspect(value).replace("\n", "\\n"))
+
+
+def _cut(text: str, start: int = 0) -> str:
+    before = "…" if start else ""
+    text = text[start:]
+    return before + (text if len(text) <= _WIDTH else text[: _WIDTH - 1] + "…")

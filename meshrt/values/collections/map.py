@@ -1,0 +1,142 @@
+"""`Map`: an immutable map that keeps the order in which keys were put."""
+
+from __future__ import annotations
+
+from meshrt.values.collections.chunked import PIECE, mapped
+from meshrt.values.collections.iter import CURSORS
+from meshrt.values.collections.list import List
+from meshrt.values.collections.persistent_dict import Table
+from meshrt.values.collections.undo_log import ABSENT
+from meshrt.values.collections.uniqueness import OWNED, references
+from meshrt.values.native import are_plain, is_plain
+from meshrt.values.panic import Panic
+from meshrt.values.preemption_marks import interruptible, transparent
+from meshrt.values.structural import equal
+from meshrt.values.to_string import display
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Iterator, Sequence
+    from typing import Any, ClassVar
+
+
+class KeyNotFound(Panic, KeyError):
+    """There is nothing under a key."""
+
+    @staticmethod
+    @transparent
+    def of(key: object) -> KeyNotFound:
+        return KeyNotFound(f"Map.get: key not found: {display(key)}")
+
+
+class Map(Table):
+    """An immutable Mesh map. `Map()` is empty; fill it with `put` or `from_pairs`. `Map(entries)` takes a
+    dict over, whose keys are plain and no Floats."""
+
+    __slots__ = ()
+
+    mesh_hash: ClassVar[None] = None
+
+    @staticmethod
+    @interruptible  # Nobody else has the maps before they are complete.
+    def alike(keys: Sequence[str], rows: Iterable[Iterable[Any]]) -> list[Map]:
+        """A map for each list of values, all under the same Strings, which differ."""
+        return [Map(dict(zip(keys, values, strict=True))) for values in rows]
+
+    @staticmethod
+    @interruptible  # As above.
+    def of_list(pairs: list[tuple[Any, Any]]) -> Map:
+        """As `from_pairs`, of pairs that are of one static type."""
+        if not pairs or pairs[0][0].__class__ is str or is_plain(pairs[0][0]):
+            return Map(dict(pairs) if len(pairs) <= PIECE else mapped(pairs, len(pairs)))
+        return Map.from_pairs(pairs)
+
+    @transparent
+    def __getitem__(self, key: Any) -> Any:
+        """The value under `key`; a panic if there is none, which Python code may take for its KeyError."""
+        if key.__class__ is str or key.__class__ is int:
+            # Most maps, without another call.
+            try:
+                return self.entries[key]  # type: ignore[index]
+            except (KeyError, TypeError):
+                # It is not there, or this is an older version.
+                pass
+        value = self.get(key, ABSENT)
+        if value is ABSENT:
+            raise KeyNotFound.of(key)
+        return value
+
+    @transparent
+    def update_owned(self, key: Any, initial: Any, function: Callable[[Any], Any]) -> Map:
+        """`function` applied to the value under `key`, or `initial` there if there is none, where the
+        caller gives this version up."""
+        before = self.get(key, ABSENT)
+        value = initial if before is ABSENT else function(before)
+        entries = self.entries or self.own_entries()
+        # The function may have got hold of the map.
+        if references(self) == OWNED and key.__class__ in (str, int):
+            self._change_in_place(entries, key, value)
+            return self
+        return self.put(key, value)
+
+    def with_values(self, values: list[Any]) -> Map:
+        """This map with other values under its keys, in their order."""
+        return self._fresh(dict(zip(self.ordered(), values, strict=True)))
+
+    def __iter__(self) -> Iterator[Any]:
+        """The keys, for Python code. Mesh goes through pairs."""
+        return self.iterate_keys()
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return Map.from_pairs, (self.pairs(),)
+
+    def to_list(self) -> List:
+        return List.adopt(self.pairs())
+
+    # ------------------------------------------------------------------ as a value
+
+    @transparent
+    def __eq__(self, other: object) -> bool:
+        if other.__class__ is not Map:
+            # Python code compares it with its own.
+            return other.__class__ is dict and dict(self.pairs()) == other
+        return equal(self, other)
+
+    @transparent
+    def __ne__(self, other: object) -> bool:
+        return not self == other
+
+    @transparent
+    def __hash__(self) -> int:
+        """Of the keys only, in any order."""
+        return hash(frozenset(self.keys()))
+
+    def __repr__(self) -> str:
+        return f"Map.from_pairs({self.pairs()!r})"
+
+    @transparent
+    def mesh_pairs(self, other: Map) -> list[tuple[Any, Any]] | None:
+        if len(self) != len(other):
+            return None
+        if len(self) <= PIECE and self.is_plain() and are_plain(self.values()):
+            # A copy: to look into the other version may take the dict away from this one.
+            return [] if self.copied() == other.own_entries() else None
+        matched = []
+        for key, value in self.pairs():
+            value_there = other.get(key, ABSENT)
+            if value_there is ABSENT:
+                return None
+            matched.append((value, value_there))
+        return matched
+
+    def mesh_tokens(self) -> list[Any]:
+        tokens: list[Any] = ["%{"]
+        for key, value in self.pairs():
+            tokens += (key, " => ", value, ", ")
+        if len(tokens) == 1:
+            return ["%{}"]
+        tokens[-1] = "}"
+        return tokens
+
+
+CURSORS[Map] = Map.items

@@ -1,0 +1,95 @@
+"""`Queue`: a persistent first-in first-out queue; a `List` whose front is given up."""
+
+from __future__ import annotations
+
+from meshrt.values.collections.list import EMPTY_LIST, List
+from meshrt.values.to_string import separated
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from typing import Any, ClassVar
+
+__mesh_preemptible__ = True
+
+_new = object.__new__
+
+
+class Queue:
+    """An immutable Mesh queue: `push` and `pop` of the newest version are amortised O(1)."""
+
+    __slots__ = ("items",)
+
+    mesh_hash: ClassVar[None] = None
+
+    def __init__(self, items: List = EMPTY_LIST) -> None:
+        self.items = items
+
+    def push(self, item: Any) -> Queue:
+        """This queue with `item` at the back."""
+        longer = _new(Queue)
+        longer.items = self.items.append(item)
+        return longer
+
+    def front(self) -> Any:
+        """The front of a queue that is not empty."""
+        items = self.items
+        return items.items[items.start]
+
+    def rest(self) -> Queue:
+        """All but the front of a queue that is not empty."""
+        rest = _new(Queue)
+        rest.items = self.items.tail()
+        return rest
+
+    def push_in_place(self, item: Any) -> Queue:
+        """`push`, by the only owner."""
+        self.items = self.items.append_in_place(item)
+        return self
+
+    def rest_in_place(self) -> Queue:
+        """`rest`, by the only owner."""
+        self.items.start += 1
+        return self
+
+    def deque(self) -> Any:
+        """As `List.deque`."""
+        return self.items.deque()
+
+    def whole_deque(self) -> Any:
+        """As `List.whole_deque`."""
+        return self.items.whole_deque()
+
+    @staticmethod
+    def of_deque(items: Any) -> Queue:
+        """The queue of what `deque` gave, which the caller gives up."""
+        return Queue(List.of_deque(items))
+
+    def __len__(self) -> int:
+        items = self.items
+        return items.stop - items.start
+
+    def __bool__(self) -> bool:
+        items = self.items
+        return items.start != items.stop
+
+    def __iter__(self) -> Iterator[Any]:
+        return iter(self.items)
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, Queue) and self.items == other.items
+
+    def __hash__(self) -> int:
+        return hash((Queue, self.items))
+
+    def __repr__(self) -> str:
+        return f"Queue({self.items!r})"
+
+    def mesh_parts(self) -> list[Any]:
+        return self.items.to_python()
+
+    def mesh_pairs(self, other: Queue) -> tuple[tuple[List, List]]:
+        return ((self.items, other.items),)
+
+    def mesh_tokens(self) -> list[Any]:
+        return separated("Queue[", self.items.to_python(), "]")

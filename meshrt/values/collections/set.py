@@ -1,0 +1,114 @@
+"""`Set`: an immutable set that keeps the order in which elements were added.
+
+What is shared with other actors is the table's, which sees to its own safety, so this module may be
+interrupted.
+"""
+
+from __future__ import annotations
+
+from meshrt.values.collections.chunked import PIECE, keyed
+from meshrt.values.collections.iter import CURSORS
+from meshrt.values.collections.list import List
+from meshrt.values.collections.persistent_dict import Table
+from meshrt.values.native import are_plain
+from meshrt.values.to_string import separated
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+    from typing import Any, ClassVar
+
+__mesh_preemptible__ = True
+
+_put = Table.put
+
+
+class Set(Table):
+    """An immutable Mesh set: a table whose values are None. `Set()` is empty; fill it with `add` or
+    `from_iterable`. `Set(entries)` takes a dict over, whose keys are plain and no Floats."""
+
+    __slots__ = ()
+
+    mesh_hash: ClassVar[None] = None
+
+    @staticmethod
+    def from_iterable(items: Iterable[Any]) -> Set:
+        return Set.from_pairs((item, None) for item in items)
+
+    @staticmethod
+    def of_list(items: list[Any]) -> Set:
+        """The set of elements that are of one static type."""
+        return Set(keyed(items)) if are_plain(items) else Set.from_iterable(items)
+
+    def put(self, item: Any, value: None = None) -> Set:
+        """This set with `item`, which keeps its place if it is there."""
+        return self if self.__contains__(item) else _put(self, item, None)
+
+    add = put
+
+    add_owned = Table.put_owned
+    """`add`, where the caller gives this version up (`meshrt.values.collections.uniqueness`)."""
+
+    def union(self, other: Set) -> Set:
+        """The elements of this set, then the new ones of `other`."""
+        return self.merge(other)
+
+    def intersection(self, other: Set) -> Set:
+        """What is in both, in this set's order."""
+        if self._compares_quickly(other):
+            return Set(dict.fromkeys(self.chosen(other, there=True)))
+        return Set.from_iterable([item for item in self if item in other])
+
+    def difference(self, other: Set) -> Set:
+        """What is not in `other`, in this set's order."""
+        if self._compares_quickly(other):
+            return Set(dict.fromkeys(self.chosen(other, there=False)))
+        return Set.from_iterable([item for item in self if item not in other])
+
+    def _compares_quickly(self, other: Set) -> bool:
+        """Whether C code can look for the elements of this set in the other one, in a moment."""
+        return len(self) <= PIECE and self.is_plain() and other.is_plain()
+
+    def __iter__(self) -> Iterator[Any]:
+        return iter(self.keys())
+
+    def cursor(self) -> Iterator[Any]:
+        """The elements in order, for those who may stop early."""
+        return self.iterate_keys()
+
+    def to_python(self) -> list[Any]:
+        """The elements in order, as a new Python list."""
+        return self.keys()
+
+    def to_list(self) -> List:
+        return List.adopt(self.keys())
+
+    def __eq__(self, other: object) -> bool:
+        if other.__class__ is not Set:
+            # Python code compares it with its own.
+            return isinstance(other, set | frozenset) and frozenset(self.keys()) == other
+        return self.mesh_pairs(other) is not None
+
+    def __ne__(self, other: object) -> bool:
+        return not self == other
+
+    def __hash__(self) -> int:
+        """Of the elements, in any order."""
+        return hash(frozenset(self.keys()))
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return Set.from_iterable, (self.keys(),)
+
+    def __repr__(self) -> str:
+        return f"Set.from_iterable({self.to_python()!r})"
+
+    def mesh_pairs(self, other: Set) -> tuple[()] | None:
+        if len(self) != len(other):
+            return None
+        return () if all(item in other for item in self) else None
+
+    def mesh_tokens(self) -> list[Any]:
+        return separated("#{", self.to_python(), "}")
+
+
+CURSORS[Set] = Set.cursor

@@ -1,0 +1,62 @@
+"""Lists of one static type in the order of the language."""
+
+from __future__ import annotations
+
+# `functools` itself takes two milliseconds to load.
+from _functools import cmp_to_key, partial  # type: ignore[import-not-found]
+
+from meshrt.values.collections.chunked import PIECE, sorted_in_pieces
+from meshrt.values.collections.sort_keys import in_c_order
+from meshrt.values.structural import order
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from typing import Any
+
+__mesh_preemptible__ = True
+
+
+def ascending(values: list[Any]) -> list[Any]:
+    """The values in a new list, the smallest first."""
+    if len(values) <= 2 * PIECE and values and values[0].__class__ is str:
+        return sorted(values)
+    return by_keys(values, values)
+
+
+def by_keys(values: list[Any], keys: list[Any]) -> list[Any]:
+    """The values in the order of their keys; those with equal keys stay as they are."""
+    plain = in_c_order(keys)
+    if plain is values:
+        return sorted_in_pieces(values)
+    if plain is None:
+        return sorted(values, key=partial(next, map(cmp_to_key(order), keys)))
+    return by_plain_keys(values, plain)
+
+
+def by_plain_keys(values: list[Any], keys: list[Any]) -> list[Any]:
+    """As `by_keys`, for keys that C code compares."""
+    if len(values) < 2:
+        return values[:]
+    if len(values) <= 2 * PIECE:
+        # Python asks for the keys once each, in order.
+        return sorted(values, key=partial(next, iter(keys)))
+    return [values[at] for at in sorted_in_pieces(range(len(keys)), keys.__getitem__)]
+
+
+def place_of(choose: Callable[[Any], Any], values: list[Any]) -> int:
+    """Where the first of the least values is if `choose` is `min`, of the greatest if it is `max`. There are
+    values; NaN is passed over."""
+    if values[0].__class__ is float:
+        # Python passes over a NaN too, unless that comes first.
+        numbers = values if values[0] == values[0] else [n for n in values if n == n]
+        return values.index(choose(numbers)) if numbers else 0
+    keys = in_c_order(values)
+    if keys is not None:
+        return keys.index(choose(keys))
+    sign = -1 if choose is min else 1
+    best = 0
+    for place, value in enumerate(values):
+        if order(value, values[best]) == sign:
+            best = place
+    return best

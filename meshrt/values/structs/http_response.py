@@ -1,0 +1,24 @@
+"""`HttpResponse`: what a server has answered to `Http.send`."""
+
+from __future__ import annotations
+
+from meshrt.values.adt import Struct
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from meshrt.values.collections.map import Map
+
+
+class HttpResponse(Struct):
+    """`headers` is a Map from names in lower case to values."""
+
+    __slots__ = ("status", "body", "headers")  # noqa: RUF023 - in order
+
+    mesh_type = "HttpResponse"
+    mesh_name = "HttpResponse"
+    mesh_derives = frozenset({"Eq", "Hash", "Debug"})
+
+    def __init__(self, status: int, body: str, headers: Map) -> None:
+        self.status = status
+        self.body = body
+        self.headers = headers

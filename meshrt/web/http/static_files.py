@@ -1,0 +1,247 @@
+"""Files as answers: their types, ranges, and whether the client has them already (RFC 9110, sections 13
+and 14). Threads read them, so that a slow disk holds up the one who asked and nobody else."""
+
+from __future__ import annotations
+
+import gzip
+import mimetypes
+import os
+import re
+import stat
+from collections.abc import Generator
+from copy import copy
+from email.utils import formatdate, parsedate_to_datetime
+from typing import TYPE_CHECKING, Any, BinaryIO, Final
+from urllib.parse import quote, unquote_to_bytes
+
+from trio import to_thread
+
+from meshrt.web.http.response import Deferred, Response
+from meshrt.web.http.response_writer import PACKED, plain, start_of
+
+if TYPE_CHECKING:
+    from meshrt.process.core.process import Process
+    from meshrt.web.http.connection import HttpConnection
+    from meshrt.web.http.request_parser import Request
+
+# How much is read at a time.
+_PIECE: Final = 1 << 18
+
+# Files that are compressed for clients who like that, up to a size that does not take long.
+TEXTS: Final = ("text/", "application/json", "image/svg+xml")
+_PACKED_AT_MOST: Final = 4 << 20
+
+_RANGE: Final = re.compile(r"bytes=([0-9]{0,18})-([0-9]{0,18})")
+
+_SLASHES: Final = re.compile("//+")
+
+# What stands for itself in a path (RFC 3986, section 3.3). No client encodes these by itself, or decodes
+# others, so none is redirected in a circle.
+_PLAIN: Final = "/:@!$&'()*+,;="
+
+# What browsers need and not every system knows.
+_TYPES: Final = mimetypes.MimeTypes()
+for _type, _ending in (
+    ("text/javascript", ".js"),
+    ("text/javascript", ".mjs"),
+    ("application/wasm", ".wasm"),
+    ("image/webp", ".webp"),
+    ("image/avif", ".avif"),
+    ("font/woff2", ".woff2"),
+    ("text/markdown", ".md"),
+    ("application/manifest+json", ".webmanifest"),
+):
+    _TYPES.add_type(_type, _ending)
+
+
+def content_type(path: str) -> str:
+    """The type of a file, by the end of its name."""
+    found, coding = _TYPES.guess_type(path)
+    if found is None or coding is not None:
+        return "application/octet-stream"
+    return f"{found}; charset=utf-8" if found.startswith(TEXTS) else found
+
+
+class FileResponse(Deferred):
+    """The file at `path`."""
+
+    __slots__ = ("_packed", "_path")
+
+    def __init__(self, path: str, fields: tuple[tuple[str, str], ...] = ()) -> None:
+        super().__init__(200, "", fields)
+        self._path = path
+        self._packed = False
+
+    def compressed(self) -> FileResponse:
+        """The same, compressed if it is text."""
+        made = copy(self)
+        made._packed = True
+        return made
+
+    @property
+    def _added(self) -> tuple[tuple[str, str], ...]:
+        """What the program says also where the file is not sent."""
+        of_file = ("content-type", "content-disposition", "content-encoding")
+        return tuple(field for field in self.fields if field[0].lower() not in of_file)
+
+    def follow(
+        self, me: Process, connection: HttpConnection, request: Request
+    ) -> Generator[Any, Any, object]:
+        """Send as much of it as the client wants. 404 if there is none."""
+        try:
+            file, size, changed = yield from me.trio(to_thread.run_sync, _open, self._path)
+        except (OSError, ValueError):
+            missing = plain(404)
+            connection.respond(
+                request, Response(404, missing.body, (*missing.fields, *self._added))
+            )
+            return False
+        with file:
+            type_ = content_type(self._path)
+            packed = self._packed and size <= _PACKED_AT_MOST and type_.startswith(TEXTS)
+            # Ranges count the bytes of what the tag is for.
+            tag = f'"{changed:x}-{size:x}{"-gzip" if packed else ""}"'
+            fields = (
+                ("Content-Type", type_),
+                ("Last-Modified", formatdate(changed // 1_000_000_000, usegmt=True)),
+                ("ETag", tag),
+                ("Accept-Ranges", "bytes"),
+                *self.fields,
+            )
+            if _is_known(request, tag, changed):
+                connection.respond(request, Response(304, "", (*fields[1:3], *self._added)))
+                return False
+            if packed:
+                data = yield from me.trio(to_thread.run_sync, _pack, file)
+                connection.respond(request, Response(200, data, (*fields, *PACKED)))
+                return False
+            wanted = _range(request, size, tag)
+            if wanted is None:
+                unsatisfied = (("Content-Range", f"bytes */{size}"), *self._added)
+                connection.respond(request, Response(416, "", unsatisfied))
+                return False
+            first, end = wanted
+            response = Response(200, "", fields)
+            if (first, end) != (0, size):
+                covered = ("Content-Range", f"bytes {first}-{end - 1}/{size}")
+                response = Response(206, "", (*fields, covered))
+            connection.send(start_of(response, request, f"Content-Length: {end - first}"))
+            if request.head.method != "HEAD":
+                yield from self._send(me, connection, file, first, end)
+            return connection.closed
+
+    def _send(
+        self, me: Process, connection: HttpConnection, file: BinaryIO, first: int, end: int
+    ) -> Generator[Any, Any, None]:
+        while first < end and not connection.closed:
+            size = min(_PIECE, end - first)
+            data = yield from me.trio(to_thread.run_sync, _read, file, first, size)
+            if not data:
+                # It has become shorter. The client sees that something is missing.
+                connection.close()
+                return
+            first += len(data)
+            connection.send(data)
+            yield from connection.sent(me)
+
+
+def _open(path: str) -> tuple[BinaryIO, int, int]:
+    """The file, its size, and when it was changed, in ns since 1970."""
+    # A pipe that nobody writes would block.
+    file = os.fdopen(os.open(path, os.O_RDONLY | getattr(os, "O_NONBLOCK", 0)), "rb", buffering=0)
+    status = os.fstat(file.fileno())
+    if not stat.S_ISREG(status.st_mode):
+        file.close()
+        raise ValueError("no regular file")
+    return file, status.st_size, status.st_mtime_ns
+
+
+def _pack(file: BinaryIO) -> bytes:
+    return gzip.compress(file.read(), 5)
+
+
+def _read(file: BinaryIO, at: int, size: int) -> bytes:
+    file.seek(at)
+    return file.read(size)
+
+
+def _is_known(request: Request, tag: str, changed: int) -> bool:
+    """Whether the client has the file as it is."""
+    tags = request.head.fields.get("if-none-match")
+    if tags is not None:
+        return tags == "*" or tag in [one.strip().removeprefix("W/") for one in tags.split(",")]
+    since = request.head.fields.get("if-modified-since")
+    try:
+        return since is not None and (
+            parsedate_to_datetime(since).timestamp() >= changed // 1_000_000_000
+        )
+    except (ValueError, OverflowError):
+        return False
+
+
+def _range(request: Request, size: int, tag: str) -> tuple[int, int] | None:
+    """Where what the client wants begins and ends; None if there is no such part. Several ranges, and
+    those of another version of the file, are answered with all of it."""
+    found = _RANGE.fullmatch(request.head.fields.get("range", ""))
+    if found is None or request.head.fields.get("if-range", tag) != tag or found[0] == "bytes=-":
+        return 0, size
+    first, last = found.groups()
+    if not first:
+        return (max(0, size - int(last)), size) if int(last) and size else None
+    if last and int(last) < int(first):
+        return 0, size
+    if int(first) >= size:
+        return None
+    return int(first), min(size, int(last) + 1) if last else size
+
+
+def _one_spelling(path: str) -> str:
+    """A path with codes for just what needs them, in capitals, and with one slash at a time."""
+    return _SLASHES.sub("/", quote(unquote_to_bytes(path), safe=_PLAIN))
+
+
+class Folder:
+    """What the route of a folder does: the file that the path of a request means, or `index.html`."""
+
+    def __init__(self, prefix: str, folder: str) -> None:
+        self._prefix = prefix.rstrip("/")
+        self._root = os.path.realpath(folder)
+
+    def answer(self, me: Process, request: Request) -> Generator[Any, Any, Response]:
+        """The response to `request`."""
+        if request.head.method not in ("GET", "HEAD"):
+            return Response(405, "Method Not Allowed", (("Allow", "GET, HEAD"),))
+        below = request.head.path.removeprefix(self._prefix)
+        try:
+            name = unquote_to_bytes(below.lstrip("/")).decode()
+        except UnicodeDecodeError:
+            return plain(404)
+        parts = name.split("/")
+        # Names that begin with a dot are the system's, or secrets.
+        if "\0" in name or "\\" in name or any(part.startswith(".") for part in parts):
+            return plain(404)
+        path = yield from me.trio(to_thread.run_sync, self._find, parts)
+        if path is None:
+            return plain(404)
+        # The route knows its prefix in one spelling only.
+        own = self._prefix + _one_spelling(below)
+        if os.path.basename(path) == "index.html" and not own.endswith(("/", "index.html")):
+            # Or the links in it would mean something else.
+            own += "/"
+        if own != request.head.path:
+            # Routes and middleware compare paths as they are written, and may keep some from the client.
+            target = f"{own}?{request.head.query}" if request.head.query else own
+            return Response(301, "", (("Location", quote(target, safe=f"{_PLAIN}?%")),))
+        return FileResponse(path)
+
+    def _find(self, parts: list[str]) -> str | None:
+        path = os.path.realpath(os.path.join(self._root, *parts))
+        if os.path.commonpath((path, self._root)) != self._root:
+            # By a link that leads out of the folder.
+            return None
+        if os.path.isdir(path):
+            path = os.path.join(path, "index.html")
+        elif not parts[-1]:
+            # A file with a slash behind its name.
+            return None
+        return path if os.path.isfile(path) else None

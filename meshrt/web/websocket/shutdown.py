@@ -1,0 +1,67 @@
+"""What becomes of WebSocket connections when the program ends.
+
+As with requests: the message that is being handled is handled to its end, no other is taken, and then
+`on_close` is called. All of that has the time that `before_shutdown` gives.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Final
+
+import trio
+
+from meshrt.process.core.scheduler import scheduler
+from meshrt.web.websocket.frames import Closing
+
+if TYPE_CHECKING:
+    from typing import Protocol
+
+    class Conversation(Protocol):
+        """A connection whose process runs callbacks of the program."""
+
+        def depart(self) -> None:
+            """Take no further message: the program ends."""
+
+
+AWAY: Final = 1001
+"""The code of an end because one side goes away."""
+
+_conversations: Final[set[Any]] = set()
+_ended: trio.Event | None = None
+
+
+def begin(conversation: Conversation) -> None:
+    """A process runs callbacks for a connection, until `over`."""
+    global _ended
+    if _finish not in scheduler.last_hooks:
+        # The first of this program.
+        _conversations.clear()
+        _ended = None
+        scheduler.before_shutdown(_finish)
+    _conversations.add(conversation)
+    if _ended is not None:
+        # Its handshake was under way.
+        conversation.depart()
+
+
+def over(conversation: Conversation) -> None:
+    """It does no longer."""
+    _conversations.discard(conversation)
+    if _ended is not None and not _conversations:
+        _ended.set()
+
+
+def last(inbox: list[str | Closing]) -> list[str | Closing]:
+    """What is left to be taken of an inbox when the program ends: how the connection does."""
+    if inbox and inbox[-1].__class__ is Closing:
+        return inbox[-1:]
+    return [Closing(AWAY, "", AWAY.to_bytes(2, "big"))]
+
+
+async def _finish() -> None:
+    global _ended
+    _ended = trio.Event()
+    for conversation in list(_conversations):
+        conversation.depart()
+    if _conversations:
+        await _ended.wait()
