@@ -7,7 +7,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from mesh_programs import Member, Program, killing_programs, reserved_ports
+
+from tests.cluster.mesh_programs import Member, Program, killing_programs, reserved_ports
 
 
 @pytest.fixture

@@ -7,9 +7,8 @@ import subprocess
 import sys
 from pathlib import Path
 
-from mesh_programs import COOKIE, Member
-
-from tests.certificates import VARIABLES, TestAuthority
+from tests.cluster.mesh_programs import COOKIE, Member
+from tests.support.certificates import VARIABLES, TestAuthority
 
 
 def status(node: Member, **environment: str) -> subprocess.CompletedProcess[str]:

@@ -11,7 +11,8 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from mesh_programs import Program
+
+from tests.cluster.mesh_programs import Program
 
 PROGRAM = Path(__file__).parent / "programs" / "bootstrap.mpl"
 

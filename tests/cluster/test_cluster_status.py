@@ -14,9 +14,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from mesh_programs import COOKIE, Member
 
 from meshc.cli.commands.cluster import as_text
+from tests.cluster.mesh_programs import COOKIE, Member
 
 COOKIES = ("MESH_CLUSTER_COOKIE", "MESH_CLUSTER_COOKIE_FILE")
 

@@ -10,7 +10,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from mesh_programs import COOKIE, Program, killing_programs, reserved_ports
+
+from tests.cluster.mesh_programs import COOKIE, Program, killing_programs, reserved_ports
 
 PROGRAM = Path(__file__).parent / "programs" / "clustered.mpl"
 

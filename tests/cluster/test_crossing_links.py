@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from mesh_programs import Program
+from tests.cluster.mesh_programs import Program
 
 
 def test_both_ends_agree_about_a_link(run: Callable[..., Program]) -> None:

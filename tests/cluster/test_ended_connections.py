@@ -16,13 +16,13 @@ from weakref import ref
 import pytest
 import trio
 import trio.testing
-from test_transport import TWO, Node, connect, nodes, raw_tcp, read_to_end, run
 
 from meshrt.node.wire.dialling import DialFailed, dial
 from meshrt.node.wire.handshake import Refusal
 from meshrt.node.wire.messages import Ping
 from meshrt.node.wire.names import parse
 from meshrt.node.wire.transport import TlsConnection
+from tests.cluster.test_transport import TWO, Node, connect, nodes, raw_tcp, read_to_end, run
 
 ENDS = 20
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 
-from mesh_programs import Program
+from tests.cluster.mesh_programs import Program
 
 Run = Callable[..., Program]
 

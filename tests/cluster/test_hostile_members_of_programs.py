@@ -8,7 +8,6 @@ from typing import Any
 
 import pytest
 import trio
-from mesh_programs import Program
 
 from meshrt.node.wire import names
 from meshrt.node.wire.codec import MessageCodec
@@ -39,6 +38,7 @@ from meshrt.node.wire.messages import (
 from meshrt.node.wire.peer_log import Reporter
 from meshrt.node.wire.terms import TermCodec
 from meshrt.node.wire.transport import TlsConnection
+from tests.cluster.mesh_programs import Program
 
 OWN, CREATION = "hostile@127.0.0.1:1", 77
 KILL = WireReason("killed", "killed")

@@ -12,12 +12,12 @@ from typing import Any
 import pytest
 import trio
 import trio.testing
-from test_transport import TWO, nodes, raw_tcp, read_to_end, run, still_serves
 
 from meshrt.node.wire import dialling
 from meshrt.node.wire.dialling import MAX_STRANGERS, Listener
 from meshrt.node.wire.handshake import Identity, Initiator
 from meshrt.node.wire.self_signed import client_context
+from tests.cluster.test_transport import TWO, nodes, raw_tcp, read_to_end, run, still_serves
 
 CONNECTIONS = 5
 

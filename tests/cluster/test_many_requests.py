@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable
 
 import pytest
-from mesh_programs import Program
+
+from tests.cluster.mesh_programs import Program
 
 Run = Callable[..., Program]
 

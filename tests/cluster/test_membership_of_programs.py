@@ -8,7 +8,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from mesh_programs import COOKIE, Member, Program, killing_programs, reserved_ports
+from tests.cluster.mesh_programs import COOKIE, Member, Program, killing_programs, reserved_ports
 
 
 def test_codes_of_starting(member: type[Member], port: int) -> None:

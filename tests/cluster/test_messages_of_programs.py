@@ -8,7 +8,8 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-from mesh_programs import Program
+
+from tests.cluster.mesh_programs import Program
 
 PROGRAMS = Path(__file__).parent / "programs"
 

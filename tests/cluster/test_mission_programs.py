@@ -13,7 +13,8 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-from mesh_programs import PATIENCE, Program, Programs, describe_all, programs_of
+
+from tests.cluster.mesh_programs import PATIENCE, Program, Programs, describe_all, programs_of
 
 Start = Callable[[str], Program]
 

@@ -6,7 +6,8 @@ import signal
 import time
 
 import pytest
-from mesh_programs import Member
+
+from tests.cluster.mesh_programs import Member
 
 Three = tuple[Member, Member, Member]
 

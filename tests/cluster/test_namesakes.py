@@ -5,7 +5,6 @@ from __future__ import annotations
 import signal
 
 import trio
-from mesh_programs import COOKIE, Member
 
 from meshrt.node.wire import names
 from meshrt.node.wire.codec import MessageCodec
@@ -13,6 +12,7 @@ from meshrt.node.wire.dialling import DialFailed, Wire, dial
 from meshrt.node.wire.handshake import Identity, Refusal
 from meshrt.node.wire.peer_log import Reporter
 from meshrt.node.wire.terms import TermCodec
+from tests.cluster.mesh_programs import COOKIE, Member
 
 
 def knock(name: str, at: str) -> DialFailed | None:

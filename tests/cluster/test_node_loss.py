@@ -5,7 +5,7 @@ from __future__ import annotations
 import signal
 import time
 
-from mesh_programs import Member
+from tests.cluster.mesh_programs import Member
 
 
 def watching_pair(member: type[Member], ticktime: float) -> tuple[Member, Member]:

@@ -14,7 +14,7 @@ import pytest
 
 from meshc.cli.commands.observe import fitted, overview_lines
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs, reserved_ports
-from tests.terminal import Terminal
+from tests.support.terminal import Terminal
 
 MAIN = """\
 service Till do

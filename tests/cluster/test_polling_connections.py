@@ -7,11 +7,11 @@ from typing import Any
 import pytest
 import trio
 import trio.testing
-from connected_nodes import TWO, connect, nodes, run
 
 from meshrt.node.wire.busy_polling import Polling
 from meshrt.node.wire.messages import Ping, Pong
 from meshrt.node.wire.transport import TlsConnection
+from tests.cluster.connected_nodes import TWO, connect, nodes, run
 
 
 class Looks:

@@ -7,7 +7,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from mesh_programs import Programs, programs_of
+
+from tests.cluster.mesh_programs import Programs, programs_of
 
 
 @pytest.fixture

@@ -7,7 +7,8 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from mesh_programs import MEMBER, Member
+
+from tests.cluster.mesh_programs import MEMBER, Member
 
 
 @pytest.fixture

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from mesh_programs import Member, Program
+from tests.cluster.mesh_programs import Member, Program
 
 COOKIE = "hunter2hunter2"
 

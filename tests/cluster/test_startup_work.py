@@ -7,7 +7,8 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from mesh_programs import COOKIE, Program
+
+from tests.cluster.mesh_programs import COOKIE, Program
 
 PROGRAM = """
 @cluster pub fn index() do

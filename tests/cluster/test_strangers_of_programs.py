@@ -7,11 +7,10 @@ import ssl
 from contextlib import ExitStack
 from pathlib import Path
 
-from mesh_programs import Member
-
 from meshrt.node.wire.handshake import Identity, Initiator
 from meshrt.node.wire.peer_log import BURST
 from meshrt.node.wire.self_signed import client_context
+from tests.cluster.mesh_programs import Member
 
 GARBAGE = (
     b"",

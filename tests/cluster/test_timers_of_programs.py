@@ -7,7 +7,7 @@ import sys
 from collections.abc import Callable
 from pathlib import Path
 
-from mesh_programs import PATIENCE, Program
+from tests.cluster.mesh_programs import PATIENCE, Program
 
 RECEIVER = """
 actor once() do

@@ -11,7 +11,6 @@ from typing import Any
 import pytest
 import trio
 import trio.testing
-from connected_nodes import TWO, Node, connect, nodes, run
 
 from meshrt.node.state.name_table import LONGEST_NAME
 from meshrt.node.wire.connection import PeerInfo
@@ -34,6 +33,7 @@ from meshrt.node.wire.terms import Unsendable
 from meshrt.node.wire.transport import HIGH_WATER, LOW_WATER, TlsConnection
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Some
+from tests.cluster.connected_nodes import TWO, Node, connect, nodes, run
 
 
 def test_both_ends_know_each_other() -> None:

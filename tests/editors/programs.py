@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.conda_forge import KEPT, Missing, programs
+from tests.support.conda_forge import KEPT, Missing, programs
 
 TEXTMATE = ("vscode-textmate@9", "vscode-oniguruma@2")
 

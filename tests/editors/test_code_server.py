@@ -19,7 +19,7 @@ import pytest
 
 from tests.editors.programs import code_server, packages
 from tests.editors.samples import ROOT
-from tests.project_files import write_files
+from tests.support.project_files import write_files
 from tests.web.browser import Page, running_browser
 
 WRONG = """fn main() do

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from tests.editors.programs import neovim
 from tests.editors.samples import ROOT
-from tests.project_files import write_files
+from tests.support.project_files import write_files
 
 # Waits for what the server says, and prints it.
 SCRIPT = """

@@ -15,7 +15,7 @@ from meshc.cli.arguments import COMMANDS
 from tests.editors.programs import treesitter
 from tests.editors.samples import ROOT, SAMPLES
 from tests.editors.test_grammars import differing
-from tests.standard_form import EXCEPTIONS
+from tests.support.standard_form import EXCEPTIONS
 
 UNREADABLE = tuple(path for path, why in EXCEPTIONS.items() if "parse" in why)
 

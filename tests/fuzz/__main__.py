@@ -17,11 +17,8 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 
-import decoders
-import programs
-import states
-
-from tests.command_arguments import positive
+from tests.fuzz import decoders, programs, states
+from tests.support.command_arguments import positive
 
 Target = Callable[[random.Random], None]
 TARGETS: dict[str, Target] = {

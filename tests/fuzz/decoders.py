@@ -9,8 +9,6 @@ from collections.abc import Sequence
 from typing import Any
 
 import msgpack
-import wellformed
-from mutations import chunks, mutated, noise
 
 from meshrt.node.wire.framing import LAST, MANY, MAX_PAYLOAD, ONE, PIECE, FrameReader, FrameWriter
 from meshrt.node.wire.handshake import (
@@ -25,6 +23,8 @@ from meshrt.node.wire.handshake import (
 )
 from meshrt.node.wire.messages import MESSAGES, Message, ProtocolError
 from meshrt.node.wire.terms import UnknownType
+from tests.fuzz import wellformed
+from tests.fuzz.mutations import chunks, mutated, noise
 
 LONG = 70_000
 _HEADER = struct.Struct(">BI")

@@ -10,8 +10,7 @@ from pathlib import Path
 import atheris
 
 with atheris.instrument_imports(include=["meshrt.node"]):
-    import decoders
-    import wellformed
+    from tests.fuzz import decoders, wellformed
 
 
 def corpus() -> list[bytes]:

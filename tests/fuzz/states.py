@@ -7,11 +7,6 @@ import random
 import sys
 from typing import Any
 
-import wellformed
-from decoders import Broken, stream
-from mutations import mutated
-from wellformed import CREATIONS, NODES, OWN, OWN_CREATION, TEXTS
-
 from meshrt.node.receiving import Receiver, receive
 from meshrt.node.state import effects as do
 from meshrt.node.state.cluster import Cluster
@@ -30,6 +25,10 @@ from meshrt.node.wire.messages import (
     SpawnReply,
     WireReason,
 )
+from tests.fuzz import wellformed
+from tests.fuzz.decoders import Broken, stream
+from tests.fuzz.mutations import mutated
+from tests.fuzz.wellformed import CREATIONS, NODES, OWN, OWN_CREATION, TEXTS
 
 SETTINGS = Settings(ticktime=8.0)
 PEERS = [name for name in NODES if name != OWN]

@@ -11,15 +11,13 @@ import sys
 from pathlib import Path
 from types import ModuleType
 
-import decoders
 import msgpack
-import programs
 import pytest
-import states
 
 from meshrt.node.state.cluster import Cluster
 from meshrt.node.wire.handshake import Acceptor
 from meshrt.node.wire.terms import TermCodec
+from tests.fuzz import decoders, programs, states
 
 ROOT = Path(__file__).parents[2]
 TARGETS = {

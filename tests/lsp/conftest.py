@@ -7,7 +7,7 @@ import pytest
 
 pytest.importorskip("pygls")
 
-from editor import Editor
+from tests.lsp.editor import Editor
 
 
 @pytest.fixture

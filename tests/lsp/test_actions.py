@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import pytest
-from editor import Editor, applied, marked
 from lsprotocol import types as lsp
 
 from meshc.build.pipeline import analyse_program
 from meshc.discovery import discover
+from tests.lsp.editor import Editor, applied, marked
 
 SHOP = "fn secret() = 1\n\npub fn gross(cents :: Int) -> Int = cents + secret()\n"
 MAIN = '\n\nfn main() = println("")\n'

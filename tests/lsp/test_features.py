@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import pytest
-from editor import Editor, applied, marked
 from lsprotocol import types as lsp
+
+from tests.lsp.editor import Editor, applied, marked
 
 SHOP = """## What is for sale.
 pub struct Item do

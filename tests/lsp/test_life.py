@@ -6,10 +6,10 @@ import socket
 from pathlib import Path
 from time import monotonic
 
-from editor import Editor
 from lsprotocol import types as lsp
 
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs, reserved_ports
+from tests.lsp.editor import Editor
 
 MAIN = """\
 actor clerk() do

@@ -10,8 +10,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from editor import Editor, applied, marked
 from lsprotocol import types as lsp
+
+from tests.lsp.editor import Editor, applied, marked
 
 PROGRAM = "fn main() do\n  println(1)\nend\n"
 

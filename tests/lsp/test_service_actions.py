@@ -6,8 +6,9 @@ import subprocess
 import sys
 
 import pytest
-from editor import Editor
-from test_actions import make, offered
+
+from tests.lsp.editor import Editor
+from tests.lsp.test_actions import make, offered
 
 BANK = """\
 type Request do

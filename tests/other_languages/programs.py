@@ -8,7 +8,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from tests.conda_forge import KEPT, programs
+from tests.support.conda_forge import KEPT, programs
 
 _GLEAM = Path(__file__).parent / "gleam"
 

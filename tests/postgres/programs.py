@@ -8,7 +8,7 @@ import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
-from tests.conda_forge import KEPT, programs
+from tests.support.conda_forge import KEPT, programs
 
 
 def find(user: str | None, spare: Path) -> Path:

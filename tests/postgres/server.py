@@ -17,10 +17,10 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from tests.certificates import TestAuthority
-from tests.conda_forge import Missing
-from tests.free_ports import free_ports
 from tests.postgres.programs import find
+from tests.support.certificates import TestAuthority
+from tests.support.conda_forge import Missing
+from tests.support.free_ports import free_ports
 
 _NOWHERE = subprocess.DEVNULL
 

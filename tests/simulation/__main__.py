@@ -11,11 +11,10 @@ import sys
 import time
 from collections.abc import Iterator
 
-import cost
-from random_story import FEWEST, MOST
-from run import Outcome, Plan, play
-
-from tests.command_arguments import positive
+from tests.simulation import cost
+from tests.simulation.random_story import FEWEST, MOST
+from tests.simulation.run import Outcome, Plan, play
+from tests.support.command_arguments import positive
 
 ENOUGH = 10
 """So many failures end the runs."""

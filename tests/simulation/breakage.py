@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from itertools import combinations
 
-from simulated_cluster import SimulatedCluster
+from tests.simulation.simulated_cluster import SimulatedCluster
 
 SECONDS = 100.0
 

@@ -8,9 +8,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from simulated_cluster import SimulatedCluster
-
 from meshrt.node.state.settings import Settings
+from tests.simulation.simulated_cluster import SimulatedCluster
 
 SIZES = (10, 30, 100)
 _NAMES = 100

@@ -9,10 +9,10 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from registration_race import NAMES, Race
-from simulated_cluster import SETTINGS
-from simulated_node import SimulatedNode
-from simulated_process import Violation
+from tests.simulation.registration_race import NAMES, Race
+from tests.simulation.simulated_cluster import SETTINGS
+from tests.simulation.simulated_node import SimulatedNode
+from tests.simulation.simulated_process import Violation
 
 SECONDS = 30.0
 SOON = 4.0

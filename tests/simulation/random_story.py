@@ -5,13 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 
-from simulated_calls import Manner
-from simulated_cluster import TICKTIME, SimulatedCluster
-from simulated_node import CRASH, NORMAL, SimulatedNode
-from simulated_process import SimulatedProcess, Violation
-
 from meshrt.node.state.settings import Settings
 from meshrt.node.wire.messages import PidTriple
+from tests.simulation.simulated_calls import Manner
+from tests.simulation.simulated_cluster import TICKTIME, SimulatedCluster
+from tests.simulation.simulated_node import CRASH, NORMAL, SimulatedNode
+from tests.simulation.simulated_process import SimulatedProcess, Violation
 
 SECONDS = 40.0
 NAMES = ("alpha", "beta", "gamma")

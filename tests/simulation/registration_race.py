@@ -6,12 +6,11 @@ and a name that is free goes to one of those who ask for it.
 
 from __future__ import annotations
 
-from simulated_cluster import SETTINGS, SimulatedCluster
-from simulated_node import NORMAL, SimulatedNode
-from simulated_process import Violation
-
 from meshrt.node.state.settings import Settings
 from meshrt.node.wire.messages import PidTriple
+from tests.simulation.simulated_cluster import SETTINGS, SimulatedCluster
+from tests.simulation.simulated_node import NORMAL, SimulatedNode
+from tests.simulation.simulated_process import Violation
 
 NAMES = ("alpha", "beta")
 

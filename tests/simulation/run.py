@@ -7,10 +7,10 @@ import time
 import traceback
 from dataclasses import dataclass, field
 
-from breakage import Breakage
-from hanging_members import HangingMembers
-from random_story import FEWEST, MOST, Story
-from registration_race import Race
+from tests.simulation.breakage import Breakage
+from tests.simulation.hanging_members import HangingMembers
+from tests.simulation.random_story import FEWEST, MOST, Story
+from tests.simulation.registration_race import Race
 
 RACE, HANGING, BREAKAGE, KINDS = 0, 3, 5, 10
 """By the last digit of the seed a run is a race for names in a cluster that is whole, one whose members

@@ -10,15 +10,14 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Literal
 
-from simulated_process import Violation
-
 from meshrt.node.state import effects as do
 from meshrt.node.state.session import Session
 from meshrt.node.wire.connection import Connection
 from meshrt.node.wire.messages import CallReply, WireReason
+from tests.simulation.simulated_process import Violation
 
 if TYPE_CHECKING:
-    from simulated_node import SimulatedNode
+    from tests.simulation.simulated_node import SimulatedNode
 
 Manner = Literal["returns", "fails", "stays"]
 _NORMAL = WireReason("normal", "normal")

@@ -9,12 +9,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 
-from simulated_network import Network
-from simulated_node import SimulatedNode
-from simulated_process import Violation
-
 from meshrt.node.state.settings import Settings
 from meshrt.node.wire.messages import PidTriple
+from tests.simulation.simulated_network import Network
+from tests.simulation.simulated_node import SimulatedNode
+from tests.simulation.simulated_process import Violation
 
 TICKTIME = 4.0
 SETTINGS = Settings(ticktime=TICKTIME, connect_time=5.0, spawn_time=4.0, register_time=4.0)

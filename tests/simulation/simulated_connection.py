@@ -4,14 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from simulated_network import Stream
-
 from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.framing import FrameReader, FrameWriter
 from meshrt.node.wire.messages import Message, Ping, Pong
+from tests.simulation.simulated_network import Stream
 
 if TYPE_CHECKING:
-    from simulated_node import SimulatedNode
+    from tests.simulation.simulated_node import SimulatedNode
 
 LINGER = 5.0
 

@@ -6,8 +6,6 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
-from simulated_network import Stream
-
 from meshrt.node.discovery_task import PROOF_TIME
 from meshrt.node.handshake_errors import outcome_of_refusal, refusal_of
 from meshrt.node.state.session import Outcome
@@ -21,9 +19,10 @@ from meshrt.node.wire.handshake import (
     Refused,
 )
 from meshrt.node.wire.handshake import Refusal as WireRefusal
+from tests.simulation.simulated_network import Stream
 
 if TYPE_CHECKING:
-    from simulated_node import SimulatedNode
+    from tests.simulation.simulated_node import SimulatedNode
 
 
 class Handshake(ABC):

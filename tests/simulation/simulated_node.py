@@ -15,13 +15,6 @@ from collections import deque
 from collections.abc import Callable
 from typing import Any
 
-from simulated_calls import SimulatedCalls
-from simulated_connection import SimulatedConnection
-from simulated_handshake import Accepting, Dialling, Finding
-from simulated_network import Network, Stream
-from simulated_process import SimulatedProcess, Violation
-from simulated_services import SimulatedServices
-
 from meshrt.node.receiving import receive
 from meshrt.node.state import effects as do
 from meshrt.node.state.cluster import Cluster
@@ -31,6 +24,12 @@ from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.handshake import Established, Identity
 from meshrt.node.wire.messages import Message, PidTriple, Send, Spawn, WireReason
 from meshrt.node.wire.terms import TermCodec
+from tests.simulation.simulated_calls import SimulatedCalls
+from tests.simulation.simulated_connection import SimulatedConnection
+from tests.simulation.simulated_handshake import Accepting, Dialling, Finding
+from tests.simulation.simulated_network import Network, Stream
+from tests.simulation.simulated_process import SimulatedProcess, Violation
+from tests.simulation.simulated_services import SimulatedServices
 
 COOKIE = "shared"
 NORMAL = WireReason("normal", "normal")

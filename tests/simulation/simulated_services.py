@@ -6,13 +6,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from simulated_process import Violation
-
 from meshrt.node.state.session import Session
 from meshrt.node.wire.messages import CallReply, PidTriple, Request
+from tests.simulation.simulated_process import Violation
 
 if TYPE_CHECKING:
-    from simulated_node import SimulatedNode
+    from tests.simulation.simulated_node import SimulatedNode
 
 _TRIFLE = 1e-6
 

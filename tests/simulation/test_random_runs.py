@@ -4,7 +4,8 @@ thousand, and replays the one of a seed."""
 from __future__ import annotations
 
 import pytest
-from run import Plan, play
+
+from tests.simulation.run import Plan, play
 
 RUNS = 300
 IN_ONE_TEST = 15

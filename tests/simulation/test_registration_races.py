@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import pytest
-from hanging_members import HangingMembers
-from registration_race import Race
+
+from tests.simulation.hanging_members import HangingMembers
+from tests.simulation.registration_race import Race
 
 
 @pytest.mark.parametrize("first", range(0, 100, 25))

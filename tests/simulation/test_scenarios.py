@@ -7,10 +7,10 @@ from functools import partial
 from itertools import pairwise, permutations
 
 import pytest
-from breakage import Breakage
-from simulated_cluster import SETTINGS, TICKTIME, SimulatedCluster
 
 from meshrt.node.wire.messages import PidTriple, WireReason
+from tests.simulation.breakage import Breakage
+from tests.simulation.simulated_cluster import SETTINGS, TICKTIME, SimulatedCluster
 
 
 def whole(*names: str, seed: int = 1) -> SimulatedCluster:

@@ -9,11 +9,11 @@ import subprocess
 import sys
 from pathlib import Path
 
-import cost
 import pytest
-import run
-from simulated_node import SimulatedNode
-from simulated_process import Violation
+
+from tests.simulation import cost, run
+from tests.simulation.simulated_node import SimulatedNode
+from tests.simulation.simulated_process import Violation
 
 ROOT = Path(__file__).parents[2]
 

@@ -14,10 +14,9 @@ import statistics
 import sys
 import time
 
-from growth import judge
-from members import Failed, Member, agree, agree_about_links, make, time_to_agree
-
-from tests.free_ports import free_ports
+from tests.soak.growth import judge
+from tests.soak.members import Failed, Member, agree, agree_about_links, make, time_to_agree
+from tests.support.free_ports import free_ports
 
 FAULTS = 6.0
 QUIET = 1.5

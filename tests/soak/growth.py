@@ -5,7 +5,7 @@ from __future__ import annotations
 import statistics
 from collections.abc import Mapping
 
-from members import Failed
+from tests.soak.members import Failed
 
 GROWTH = 1.05
 MARGIN = 2_000_000

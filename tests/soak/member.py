@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from meshrt.library import mesh
-from tests.benchmarks.memory import resident
+from scripts.benchmarks.memory import resident
 
 PROGRAM = Path(__file__).parent / "member.mpl"
 

@@ -9,8 +9,9 @@ import sys
 from pathlib import Path
 
 import pytest
-from growth import GROWTH, MARGIN, judge
-from members import Failed, Member, agree, agree_about_links, make, time_to_agree
+
+from tests.soak.growth import GROWTH, MARGIN, judge
+from tests.soak.members import Failed, Member, agree, agree_about_links, make, time_to_agree
 
 ROOT = Path(__file__).parents[2]
 View = tuple[tuple[str, ...], dict[str, str]]
@@ -93,9 +94,8 @@ def test_a_short_soak() -> None:
 def test_real_members_start_and_agree() -> None:
     # `judge` in the program finds what it looks for, and a cut connection is made again.
     code = (
-        "import sys; sys.path.insert(0, 'tests/soak')\n"
-        "from members import make, time_to_agree\n"
-        "from tests.free_ports import free_ports\n"
+        "from tests.soak.members import make, time_to_agree\n"
+        "from tests.support.free_ports import free_ports\n"
         "pair = make(2, free_ports(2), 60.0)\n"
         "try:\n"
         "    for member in pair: member.start()\n"

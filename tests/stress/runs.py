@@ -14,7 +14,6 @@ from pathlib import Path
 from types import ModuleType
 
 HERE = Path(__file__).parent
-UNIT = HERE.parent / "unit" / "process"
 
 
 class Broken(Exception):
@@ -133,11 +132,9 @@ def web(seconds: float, seed: int, connections: int = 1000) -> tuple[int, int]:
 def signals(seconds: float, seed: int) -> int:
     """Random trees of processes that link, monitor, trap and kill, against a model of the rules:
     how many, with seeds from `seed` on."""
-    sys.path.insert(0, str(UNIT))
-    from conftest import load  # type: ignore[import-not-found]
-    from test_process_model import ACTORS, Drive  # type: ignore[import-not-found]
-
     from meshrt.process import run
+    from tests.unit.process.conftest import load
+    from tests.unit.process.test_process_model import ACTORS, Drive
 
     until = time.monotonic() + seconds
     first = seed

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from http_client import port_of
 
 from tests.cluster.mesh_programs import Program, killing_programs
+from tests.web.http_client import port_of
 
 PROGRAMS = Path(__file__).parent / "programs"
 

@@ -9,7 +9,7 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
-from http_client import SECONDS, Client
+from tests.web.http_client import SECONDS, Client
 
 Route = tuple[str, str]
 """A method and a pattern."""

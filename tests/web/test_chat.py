@@ -9,11 +9,11 @@ from contextlib import suppress
 from pathlib import Path
 
 import pytest
-from browser import Browser, running_browser
-from http_client import port_of
-from websocket_client import Peer
 
 from tests.cluster.mesh_programs import Program, killing_programs, reserved_ports
+from tests.web.browser import Browser, running_browser
+from tests.web.http_client import port_of
+from tests.web.websocket_client import Peer
 
 SAMPLE = Path(__file__).parents[2] / "samples" / "chat"
 

@@ -10,7 +10,8 @@ from html import unescape
 from pathlib import Path
 
 import pytest
-from browser import running_browser
+
+from tests.web.browser import running_browser
 
 PROGRAM = """\
 ##! A shop. Its `prices` are **whole** numbers.

@@ -6,10 +6,10 @@ import signal
 from collections.abc import Callable
 
 import pytest
-from http_client import Client, port_of, request
-from websocket_client import Peer
 
 from tests.cluster.mesh_programs import Program, killing_programs
+from tests.web.http_client import Client, port_of, request
+from tests.web.websocket_client import Peer
 
 SERVER = """
 fn slow(request) do

@@ -23,12 +23,12 @@ from typing import Any
 from urllib.parse import quote
 
 import pytest
-from curl import Api, routes
-from http_client import SECONDS, Client
-from websocket_client import Peer
 
 from tests.cluster.mesh_programs import Program, killing_programs
 from tests.postgres.psql import psql
+from tests.web.curl import Api, routes
+from tests.web.http_client import SECONDS, Client
+from tests.web.websocket_client import Peer
 
 PROJECT = Path(__file__).parent / "programs" / "lookout"
 PASSWORD = "correct horse"

@@ -5,7 +5,8 @@ Behind each stands another request, which must not be run."""
 from __future__ import annotations
 
 import pytest
-from http_client import Client, answers, request
+
+from tests.web.http_client import Client, answers, request
 
 LONG = "9" * 5000
 

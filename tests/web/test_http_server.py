@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import pytest
-from http_client import Client, answers, request
+
+from tests.web.http_client import Client, answers, request
 
 
 def test_a_connection_stays_open(http: int) -> None:

@@ -5,10 +5,9 @@ from __future__ import annotations
 from hashlib import sha256
 from pathlib import Path
 
-from http_client import port_of
-from websocket_client import Peer
-
 from tests.cluster.mesh_programs import Member, Program, killing_programs
+from tests.web.http_client import port_of
+from tests.web.websocket_client import Peer
 
 PROGRAM = Path(__file__).parent / "programs" / "rooms.mpl"
 

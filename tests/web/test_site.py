@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from http_client import Client, port_of, request
-from websocket_client import Peer, handshake
 
 from tests.cluster.mesh_programs import Program, killing_programs
+from tests.web.http_client import Client, port_of, request
+from tests.web.websocket_client import Peer, handshake
 
 PROGRAM = Path(__file__).parent / "programs" / "site.mpl"
 

@@ -8,11 +8,11 @@ from contextlib import suppress
 from pathlib import Path
 
 import pytest
-from http_client import Client, port_of, request
-from websocket_client import Peer
 
-from tests.certificates import TestAuthority
 from tests.cluster.mesh_programs import Program, killing_programs
+from tests.support.certificates import TestAuthority
+from tests.web.http_client import Client, port_of, request
+from tests.web.websocket_client import Peer
 
 PROGRAM = Path(__file__).parent / "programs" / "secure.mpl"
 

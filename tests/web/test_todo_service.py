@@ -13,10 +13,10 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
-from curl import Api, routes
-from http_client import Client, port_of
 
 from tests.cluster.mesh_programs import Program, killing_programs, reserved_ports
+from tests.web.curl import Api, routes
+from tests.web.http_client import Client, port_of
 
 
 def made(directory: Path, database: str) -> Path:

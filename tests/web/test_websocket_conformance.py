@@ -14,9 +14,9 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from http_client import port_of
 
 from tests.cluster.mesh_programs import Program, killing_programs
+from tests.web.http_client import port_of
 
 PROGRAM = Path(__file__).parent / "programs" / "echo.mpl"
 KEPT = Path(__file__).parents[2] / ".programs" / "autobahn"

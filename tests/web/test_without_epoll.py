@@ -8,7 +8,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from http_client import Client, answers, request
+
+from tests.web.http_client import Client, answers, request
 
 PROGRAM = Path(__file__).parent / "programs" / "http.mpl"
 

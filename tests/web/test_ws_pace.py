@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from http_client import port_of
-from websocket_client import Peer
 
 from tests.cluster.mesh_programs import Program, killing_programs
+from tests.web.http_client import port_of
+from tests.web.websocket_client import Peer
 
 PROGRAM = Path(__file__).parent / "programs" / "pace.mpl"
 LONG = "x" * 100_000

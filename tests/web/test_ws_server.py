@@ -8,11 +8,11 @@ from contextlib import suppress
 from pathlib import Path
 
 import pytest
-from http_client import SECONDS, Client, port_of
-from websocket_client import Peer, handshake
 
 from tests.cluster.mesh_programs import Program, killing_programs
-from tests.websocket_frames import client_frame
+from tests.support.websocket_frames import client_frame
+from tests.web.http_client import SECONDS, Client, port_of
+from tests.web.websocket_client import Peer, handshake
 
 PROGRAM = Path(__file__).parent / "programs" / "ws.mpl"
 PROTOCOL_ERROR = b"\x03\xeaprotocol error"

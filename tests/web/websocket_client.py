@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import ssl
 
-from http_client import Client
-
-from tests.websocket_frames import client_frame
+from tests.support.websocket_frames import client_frame
+from tests.web.http_client import Client
 
 KEY = "dGhlIHNhbXBsZSBub25jZQ=="
 HANDSHAKE = {

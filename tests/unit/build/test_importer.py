@@ -11,7 +11,7 @@ import pytest
 
 import meshc.importer
 from meshrt.loader import ProgramFinder
-from tests.project_files import write_files
+from tests.support.project_files import write_files
 
 
 @pytest.fixture(autouse=True)

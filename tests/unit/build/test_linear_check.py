@@ -11,7 +11,7 @@ import pytest
 
 from meshc.build.pipeline import analyse_program, compile_program
 from meshc.discovery import discover
-from tests.benchmarks.check import program
+from scripts.benchmarks.check import program
 
 
 def calls(lines: int, folder: Path) -> int:

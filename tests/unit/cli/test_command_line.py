@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from meshc.cli.report import wants_colour
-from tests.forking import shared
+from tests.support.forking import shared
 
 HELLO = 'fn main() do\n  println("hello")\nend\n'
 

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.project_files import write_files
+from tests.support.project_files import write_files
 
 FILES = {
     "main.mpl": 'import Ledger\nfn main() do\n  println("main ${Ledger.total([1])}")\nend\n',

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from meshc.cli.commands import fmt as command
-from tests.project_files import write_files
+from tests.support.project_files import write_files
 
 UGLY = "let a=1\n"
 GOOD = "let a = 1\n"

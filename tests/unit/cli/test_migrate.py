@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from meshc.cli import main
-from tests.forking import shared
+from tests.support.forking import shared
 
 USERS = """
 from Names import table

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.project_files import write_files
+from tests.support.project_files import write_files
 from tests.unit.cli.test_command_line import meshc
 from tests.unit.cli.test_test_command import meshc_test
 

@@ -11,7 +11,7 @@ from xml.etree import ElementTree
 
 import pytest
 
-from tests.forking import shared
+from tests.support.forking import shared
 
 BOOKKEEPING = """
 from Ledger import total

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.project_files import write_files
+from tests.support.project_files import write_files
 from tests.unit.cli.test_command_line import meshc
 
 PRICES = "pub fn price() = 3\n"

@@ -11,8 +11,8 @@ from typing import Any
 
 import pytest
 
-from tests.free_ports import free_ports
-from tests.terminal import Terminal
+from tests.support.free_ports import free_ports
+from tests.support.terminal import Terminal
 
 SHARE = """\
 fn share(cents, people) do

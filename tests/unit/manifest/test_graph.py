@@ -8,7 +8,7 @@ import pytest
 
 from meshc import ProjectError
 from meshc.manifest.installed import package_roots
-from tests.project_files import write_files
+from tests.support.project_files import write_files
 
 
 def roots(directory: Path, **dependencies: str) -> list[str]:

@@ -6,7 +6,6 @@ that names of lifted definitions have.
 
 from __future__ import annotations
 
-import sys
 from pathlib import Path
 
 import pytest
@@ -15,9 +14,7 @@ from meshc.modules import load
 from meshc.modules.lifting import lift_definitions
 from meshc.source import Source
 from meshc.syntax import parse, tree
-
-sys.path.insert(0, str(Path(__file__).parents[1] / "syntax"))
-from tree_dump import dump
+from tests.unit.syntax.tree_dump import dump
 
 
 def lifted(text: str) -> tuple[tree.Module, list[str]]:

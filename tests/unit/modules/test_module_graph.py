@@ -9,7 +9,7 @@ import pytest
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.discovery import ProjectError
 from meshc.modules import ModuleScope, load, resolve
-from tests.project_files import write_files
+from tests.support.project_files import write_files
 
 SHELF = """\
 pub fn dust(n) = n

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import pytest
-from node_lab import CREATION, NAME, SETTINGS, FakeConnection, Lab, entry
 
 from meshrt.node.state import effects as do
 from meshrt.node.state.name_ballots import Ballot, Ballots
@@ -22,6 +21,7 @@ from meshrt.node.wire.messages import (
     UnregisterAtHome,
     WireReason,
 )
+from tests.unit.node_state.node_lab import CREATION, NAME, SETTINGS, FakeConnection, Lab, entry
 
 LOW, HIGH = "a@h", "z@h"
 NORMAL = WireReason("normal", "normal")

@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from node_lab import SETTINGS, FakeConnection, Lab
-
 from meshrt.node.state import effects as do
 from meshrt.node.wire.messages import Ping, Pong
+from tests.unit.node_state.node_lab import SETTINGS, FakeConnection, Lab
 
 T = SETTINGS.ticktime
 PEER = "p@h"

@@ -6,7 +6,6 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from node_lab import FakeConnection, Lab, entry
 
 from meshrt.node.remote_pid import LONGEST_REASON, reason_from_wire, text_to_wire
 from meshrt.node.state import effects as do
@@ -28,6 +27,7 @@ from meshrt.node.wire.messages import (
     RegistrySync,
     WireReason,
 )
+from tests.unit.node_state.node_lab import FakeConnection, Lab, entry
 
 NO_ROUTER: Any = None
 LONG = "x" * (LONGEST_NAME + 1)

@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from node_lab import CREATION, NAME, FakeConnection, Lab, entry
 
 from meshrt.node.state import effects as do
 from meshrt.node.state.effects import NOCONNECTION, NOPROC
@@ -24,6 +23,7 @@ from meshrt.node.wire.messages import (
     Unlinked,
     WireReason,
 )
+from tests.unit.node_state.node_lab import CREATION, NAME, FakeConnection, Lab, entry
 
 PEER = "p@h"
 REMOTE = PidTriple(PEER, 1, 50)

@@ -6,7 +6,6 @@ from dataclasses import replace
 from itertools import pairwise
 
 import pytest
-from node_lab import NAME, SETTINGS, FakeConnection, Lab
 
 from meshrt.node.state import effects as do
 from meshrt.node.state.membership import (
@@ -19,6 +18,7 @@ from meshrt.node.state.membership import (
 from meshrt.node.state.session import Outcome
 from meshrt.node.state.settings import Settings
 from meshrt.node.wire.messages import Goodbye, LostPeer, PeerList, Ping, Pong, RegistrySync
+from tests.unit.node_state.node_lab import NAME, SETTINGS, FakeConnection, Lab
 
 GRACE = SETTINGS.ticktime / 4
 

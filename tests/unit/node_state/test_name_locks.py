@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from hypothesis import given
 from hypothesis import strategies as st
-from node_lab import entry
 
 from meshrt.node.state.name_locks import NameLocks
 from meshrt.node.state.name_table import NameTable, seniority
 from meshrt.node.wire.messages import Entry, PidTriple
+from tests.unit.node_state.node_lab import entry
 
 ONE, TWO, THREE = ("a@h", 1), ("b@h", 1), ("a@h", 2)
 

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import pytest
-from node_lab import NAME, FakeConnection, Lab
 
 from meshrt.node.state import effects as do
 from meshrt.node.wire.messages import Call, CallReply
+from tests.unit.node_state.node_lab import NAME, FakeConnection, Lab
 
 PEER = "p@h"
 FUNCTION = ("work", 1, "(Int)", "String")

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from node_lab import SETTINGS, FakeConnection, Lab
-
 from meshrt.node.state import effects as do
 from meshrt.node.state.effects import NOCONNECTION
 from meshrt.node.state.spawns import find_function
 from meshrt.node.wire.messages import Exit, PidTriple, Spawn, SpawnReply, WireReason
+from tests.unit.node_state.node_lab import SETTINGS, FakeConnection, Lab
 
 PEER = "p@h"
 FUNCTION = ("worker", 1, "(Int)")

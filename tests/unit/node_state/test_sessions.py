@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import pytest
-from node_lab import NAME, SETTINGS, FakeConnection, Lab
 
 from meshrt.node.state import effects as do
 from meshrt.node.state.session import (
@@ -19,6 +18,7 @@ from meshrt.node.state.session import (
     State,
 )
 from meshrt.node.wire.messages import Goodbye, PeerList, Ping, Pong, RegistrySync
+from tests.unit.node_state.node_lab import NAME, SETTINGS, FakeConnection, Lab
 
 LOWER, HIGHER = "a@h", "z@h"
 SYNCED = RegistrySync((), True)

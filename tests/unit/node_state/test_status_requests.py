@@ -6,12 +6,12 @@ from types import SimpleNamespace
 from typing import Any
 
 import trio
-from node_lab import FakeConnection, Lab
 
 from meshrt.node.admin_server import ToolDesk
 from meshrt.node.state import effects as do
 from meshrt.node.state.status_requests import PATIENCE
 from meshrt.node.wire.messages import Message, Ping, Pong, StatusRequest
+from tests.unit.node_state.node_lab import FakeConnection, Lab
 
 
 def ask(lab: Lab) -> tuple[FakeConnection, dict[str, Ping]]:

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from node_lab import Lab
-
 from meshrt.node.state.timeouts import Timeouts
+from tests.unit.node_state.node_lab import Lab
 
 
 def test_who_answers_one_after_the_other_is_not_late() -> None:

@@ -9,7 +9,7 @@ import pytest
 
 from meshrt.node.wire.ca_certificates import Authority, BadCertificate, authority_from
 from meshrt.node.wire.self_signed import Credentials, client_context, hash_of, make_credentials
-from tests.certificates import TestAuthority
+from tests.support.certificates import TestAuthority
 
 
 def shake_hands(server: ssl.SSLContext, client: ssl.SSLContext) -> ssl.SSLObject:

@@ -28,7 +28,7 @@ from meshrt.node.wire import (
     terms,
     transport,
 )
-from tests.test_readme import ERRORS
+from tests.docs.test_readme import ERRORS
 
 ROOT = Path(__file__).parents[3]
 TEXT = (ROOT / "docs" / "cluster.md").read_text()
@@ -215,6 +215,6 @@ def test_what_nodes_say_of_namesakes() -> None:
 
 
 def test_the_failed_connection_of_the_two_programs() -> None:
-    """`tests/test_readme.py` runs them."""
+    """`tests/docs/test_readme.py` runs them."""
     (shown,) = sample("mesh node: cannot connect to nobody").splitlines()
     assert re.match(re.escape(shown).replace("…", ".*"), ERRORS["shop.mpl"])

@@ -8,7 +8,8 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from reference_model import Model
+
+from tests.unit.process.reference_model import Model
 
 Program = Callable[..., Any]
 

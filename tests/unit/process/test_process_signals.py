@@ -6,7 +6,8 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from process_states import STATES
+
+from tests.unit.process.process_states import STATES
 
 Program = Callable[..., Any]
 

@@ -6,7 +6,8 @@ In the sources `⏎` stands for a newline.
 from __future__ import annotations
 
 import pytest
-from tree_dump import dumped, messages
+
+from tests.unit.syntax.tree_dump import dumped, messages
 
 ACCEPTED = [
     "let a = 1 let b = 2",

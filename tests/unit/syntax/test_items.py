@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import pytest
-from tree_dump import dumped, messages, parsed
+
+from tests.unit.syntax.tree_dump import dumped, messages, parsed
 
 FUNCTIONS = [
     ("fn f() = 1", "fn f() = {1}"),

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import pytest
-from tree_dump import dumped, messages, parsed
 
 from meshc.syntax import tree
+from tests.unit.syntax.tree_dump import dumped, messages, parsed
 
 INTEGERS = [
     ("0", 0),

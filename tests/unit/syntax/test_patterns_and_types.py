@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import pytest
-from tree_dump import dumped, messages
+
+from tests.unit.syntax.tree_dump import dumped, messages
 
 PATTERNS = [
     ("_", "_"),

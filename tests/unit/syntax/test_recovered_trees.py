@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import pytest
-from tree_dump import dump
 
 from meshc.source import Source
 from meshc.syntax import parse, tree
+from tests.unit.syntax.tree_dump import dump
 
 RECOVERED = {
     "fn f(a) do\n  let x = 1\n  x.\nend": "fn f(a) {let x = 1; x.}",

@@ -5,11 +5,11 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from tree_dump import parsed
 
 from meshc.source import Source, decode_source
 from meshc.syntax import parse, tree
 from meshc.syntax.walk import children
+from tests.unit.syntax.tree_dump import parsed
 
 ROOT = Path(__file__).parents[3]
 PROGRAMS = sorted((ROOT / "tests/programs").rglob("*.mpl")) + sorted(

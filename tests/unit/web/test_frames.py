@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from meshrt.web.websocket.frames import MESSAGE, Broken, Closing, Decoder, frame, short_text
-from tests.websocket_frames import client_frame
+from tests.support.websocket_frames import client_frame
 
 
 def read(pieces: list[bytes]) -> tuple[list[object], bytes]:

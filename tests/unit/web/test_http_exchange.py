@@ -20,8 +20,8 @@ from meshrt.values.structs.http_response import HttpResponse
 from meshrt.web.client import exchange, pool
 from meshrt.web.client.pool import Pool
 from meshrt.web.client.requests import Request
-from tests.certificates import TestAuthority
-from tests.scripted_server import (
+from tests.support.certificates import TestAuthority
+from tests.support.scripted_server import (
     Answer,
     Connection,
     Received,

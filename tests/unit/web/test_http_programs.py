@@ -12,8 +12,8 @@ from threading import Event
 
 import pytest
 
-from tests.forking import shared
-from tests.scripted_server import (
+from tests.support.forking import shared
+from tests.support.scripted_server import (
     Connection,
     Received,
     Server,

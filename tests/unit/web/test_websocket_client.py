@@ -12,9 +12,9 @@ import pytest
 from websockets.exceptions import ConnectionClosed
 from websockets.sync.server import ServerConnection, serve
 
-from tests.certificates import TestAuthority
-from tests.forking import shared
-from tests.scripted_server import Server, answer, reset
+from tests.support.certificates import TestAuthority
+from tests.support.forking import shared
+from tests.support.scripted_server import Server, answer, reset
 
 PROGRAM = """
 fn heard(conn, text) do

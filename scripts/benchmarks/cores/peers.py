@@ -1,0 +1,59 @@
+"""The same work with what Python has for it: python -m scripts.benchmarks.cores.peers WAY STEPS PIECES [warm]
+
+Prints the microseconds that all pieces take together.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Callable
+from concurrent.futures import ProcessPoolExecutor
+from time import perf_counter
+
+
+def spin(steps: int) -> int:
+    """What each piece is."""
+    found = 7
+    while steps:
+        found = (found * 31 + steps) % 1000003
+        steps -= 1
+    return found
+
+
+def _none() -> Callable[[list[int]], list[int]]:
+    return lambda pieces: [spin(steps) for steps in pieces]
+
+
+def _executor() -> Callable[[list[int]], list[int]]:
+    cores = len(os.sched_getaffinity(0))
+    executor = ProcessPoolExecutor(cores)
+    return lambda pieces: list(
+        executor.map(spin, pieces, chunksize=max(1, len(pieces) // (16 * cores)))
+    )
+
+
+def _joblib() -> Callable[[list[int]], list[int]]:
+    from joblib import Parallel, delayed
+
+    parallel = Parallel(n_jobs=len(os.sched_getaffinity(0)))
+    return lambda pieces: list(parallel(delayed(spin)(steps) for steps in pieces))
+
+
+WAYS = {"none": _none, "executor": _executor, "joblib": _joblib}
+
+
+def main(way: str, steps: int, count: int, warm: bool) -> None:
+    """Do the work."""
+    run = None if not warm else WAYS[way]()
+    if run is not None:
+        run([20000] * 150)
+    began = perf_counter()
+    # What has to be started is a part of the first use.
+    run = run or WAYS[way]()
+    assert len(run([steps] * count)) == count
+    print(round((perf_counter() - began) * 1e6))
+
+
+if __name__ == "__main__":
+    main(sys.argv[1], int(sys.argv[2]), int(sys.argv[3]), sys.argv[4:] == ["warm"])

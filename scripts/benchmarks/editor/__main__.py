@@ -1,0 +1,174 @@
+"""How long an editor waits for the language server, as the editor sees it.
+
+    ./scripts/bench editor [--rounds N]
+
+Lines are typed into a module of a thousand lines, key by key, at several places, with `meshc lsp` behind it;
+nearly every key leaves a text with errors in it. A time is that from the first byte of the change to the last
+byte of its diagnostics. The same is done in a module that five others import, all open, and to the head of a
+function that they call. Then what an editor asks while somebody types, right behind a key; and what the server
+takes to start, and how much its memory grows.
+"""
+
+from __future__ import annotations
+
+import argparse
+import platform
+import statistics
+import sys
+import tempfile
+from pathlib import Path
+from time import perf_counter
+
+from scripts.benchmarks.check import program
+from scripts.benchmarks.editor.server import Document, Server
+
+LINES = 1_000
+MODULES = 6
+EDITS = 1_000
+GOAL_MODULE, GOAL_PROJECT, GOAL_ANSWER = 50, 150, 80
+"""Milliseconds."""
+GOAL_READY, GOAL_FIRST = 0.3, 1.0
+"""Seconds."""
+GOAL_GROWTH = 20
+"""Megabytes."""
+
+TYPED = {
+    "in a function": (
+        "fn parse{n}(text :: String) -> Int!String do\n",
+        '  let known = List.map([text, "b"], fn word -> String.length(word) + 1 end)\n',
+    ),
+    "in a `case`": (
+        "    Empty{n} -> 0\n",
+        "    Single{n}(Item{n} { name, price, tags }) when price == 7 -> price * 2\n",
+    ),
+    "a new function": (
+        "# The price of an order, with a discount for many items.\n",
+        "pub fn cheap{n}(item :: Item{n}) -> Bool do\n  item.price < 10\nend\n",
+    ),
+    "a field of a struct": ("  price :: Int\n", "  weight :: Float\n"),
+}
+"""What is typed, and the text of the part `n` that it follows."""
+HEAD = ("fn parse{n}(text :: String", ", base :: Int")
+REQUESTS = ("hover", "completion", "definition", "signatureHelp")
+
+Times = list[tuple[float, bool]]
+
+
+def place(text: str, part: int, after: str) -> int:
+    """The offset behind some text in the part `n` of a program."""
+    begin = text.index(f"struct Item{part} ")
+    return text.index(after, begin) + len(after)
+
+
+def type_in(server: Server, document: Document, part: int, where: tuple[str, str]) -> Times:
+    """Type something key by key, and take it away again: what each key took."""
+    after, typed = (text.replace("{n}", str(part)) for text in where)
+    start = place(document.text, part, after)
+    found = [
+        server.change(document, start + done, start + done, key) for done, key in enumerate(typed)
+    ]
+    server.change(document, start, start + len(typed), "")
+    return found
+
+
+def project(folder: Path) -> list[Document]:
+    """Modules of which each calls functions of the first one."""
+    shared = program(LINES).replace("fn ", "pub fn ").replace("pub fn main() do", "pub fn all() do")
+    shared = shared.replace("(pub fn ", "(fn ").replace(", pub fn ", ", fn ")
+    (folder / "shared.mpl").write_text(shared)
+    names = ["main", *(f"other{number}" for number in range(2, MODULES))]
+    for name in names:
+        text = f"import Shared\n\n{program(LINES)}\npub fn own(text) = Shared.parse2(text)\n"
+        if name != "main":
+            text = text.replace("fn main() do", "fn all() do")
+        (folder / f"{name}.mpl").write_text(text)
+    return [Document(folder / f"{name}.mpl") for name in ("shared", *names)]
+
+
+def row(name: str, found: list[float], goal: float) -> None:
+    """Print how a kind of waiting is distributed."""
+    found = sorted(found)
+    shown = (
+        f"{statistics.median(found):>9.1f}{found[int(len(found) * 0.95)]:>9.1f}{found[-1]:>9.1f}"
+    )
+    print(f"{name:34}{len(found):>6}{shown}{goal:>7}")
+
+
+def answers(server: Server, document: Document, rounds: int) -> dict[str, list[float]]:
+    """What an editor waits for when it asks right behind a key."""
+    found: dict[str, list[float]] = {name: [] for name in REQUESTS}
+    for turn in range(rounds * 5):
+        part = (turn * 7 + 2) % document.text.count("struct Item")
+        start = place(document.text, part, f"Ok(value * {part}")
+        for name, times in found.items():
+            where = {
+                "textDocument": {"uri": document.uri},
+                "position": document.position(start - 5),
+            }
+            started = perf_counter()
+            server.put(document, start, start, "1")
+            server.ask(f"textDocument/{name}", where)
+            times.append((perf_counter() - started) * 1000)
+            server.change(document, start, start + 1, "")
+    return found
+
+
+def main(arguments: list[str]) -> int:
+    """Measure."""
+    parser = argparse.ArgumentParser(
+        prog="bench editor", description="Times `meshc lsp` while somebody types."
+    )
+    parser.add_argument("--rounds", type=int, default=3, metavar="N")
+    options = parser.parse_args(arguments)
+    if options.rounds < 1:
+        parser.error("at least one round is needed")
+    print(
+        f"{platform.python_implementation()} {platform.python_version()}; {options.rounds} rounds"
+    )
+    print(
+        f"\n{'ms from key to diagnostics':34}{'keys':>6}{'median':>9}{'95 %':>9}{'most':>9}{'goal':>7}"
+    )
+    with tempfile.TemporaryDirectory() as folder:
+        file = Path(folder) / "typed.mpl"
+        file.write_text(program(LINES))
+        server, document = Server(), Document(file)
+        first = server.open(document)
+        parts = document.text.count("struct Item")
+        times: dict[str, Times] = {name: [] for name in TYPED}
+        for turn in range(options.rounds):
+            for number, (name, where) in enumerate(TYPED.items()):
+                part = (turn * 7 + number * 5 + 2) % parts
+                times[name] += type_in(server, document, part, where)
+        for name, found in times.items():
+            row(name, [taken for taken, _ in found], GOAL_MODULE)
+        every = [each for found in times.values() for each in found]
+        row("all", [taken for taken, _ in every], GOAL_MODULE)
+        row("texts with errors", [taken for taken, wrong in every if wrong], GOAL_MODULE)
+        asked = answers(server, document, options.rounds)
+        before = server.memory()
+        for turn in range(EDITS // 10):
+            type_in(server, document, turn % parts, ("sum + item.price", " + 12345"))
+        growth = (server.memory() - before) / 1e6
+        server.close()
+
+    with tempfile.TemporaryDirectory() as folder:
+        documents = project(Path(folder))
+        several = Server()
+        for document in documents:
+            several.open(document)
+        for name, where in {**TYPED, "the head of a function that is imported": HEAD}.items():
+            taken = type_in(several, documents[0], 2, where)
+            row(f"{name}, {MODULES} modules"[:34], [each for each, _ in taken], GOAL_PROJECT)
+        several.close()
+
+    print(f"\n{'ms from a key to the answer':34}")
+    for name, found_answers in asked.items():
+        row(name, found_answers, GOAL_ANSWER)
+    print(f"\nanswer to `initialize`: {server.ready:.2f} s (goal <= {GOAL_READY})")
+    print(f"first diagnostics: {first:.2f} s later (goal <= {GOAL_FIRST})")
+    print(f"memory after {EDITS:,} further edits: {round(growth)} MB more (goal <= {GOAL_GROWTH})")
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

@@ -1,0 +1,98 @@
+"""What a process costs that many others have to do with: ./scripts/bench growth [--quick]
+
+Each row is the time for one of N messages, children or watchers, and for one of ten times as many:
+`growth`, the quotient, is 1 where the whole is linear, and 10 where it is quadratic. The programs
+(`growth.mpl`) are compiled as `meshc run` compiles them, and run in processes of their own. What
+happens on one node is processor time; where two are at work, it is time.
+"""
+
+from __future__ import annotations
+
+import json
+import statistics
+import sys
+from dataclasses import dataclass
+from pathlib import Path
+from secrets import token_hex
+
+from scripts.benchmarks.local import markdown, text
+from scripts.benchmarks.options import Parser, setting
+from scripts.benchmarks.remote.mesh import main as run_program
+from scripts.benchmarks.remote.sides import Failed, answer, running
+from tests.support.free_ports import free_ports
+
+PROGRAM = Path(__file__).with_name("growth.mpl")
+COMMAND = [sys.executable, "-m", "scripts.benchmarks.growth", "--one"]
+
+
+@dataclass(frozen=True, slots=True)
+class Task:
+    """`size`: of how many the smaller measurement is."""
+
+    title: str
+    size: int
+    remote: bool = False
+
+
+TASKS = {
+    "messages": Task("messages that a selective `receive` passes over, ten times", 10_000),
+    "children": Task("children of a supervisor that end, the newest first", 2_000),
+    "watchers": Task("watchers that hear of an end", 10_000),
+    "watchers elsewhere": Task("watchers on another node that do", 5_000, remote=True),
+    "names": Task("names registered at the same time, two nodes", 1_000, remote=True),
+    "actors elsewhere": Task("linked actors started on another node, too", 1_000, remote=True),
+}
+
+
+def measure(name: str, size: int) -> float:
+    """Microseconds for one of `size`."""
+    if not TASKS[name].remote:
+        count, took = json.loads(answer([*COMMAND, str(size), name]))
+        return float(took * 1e6 / count)
+    ports, cookie = free_ports(2), token_hex(16)
+    here, there = (f"{part}@127.0.0.1:{port}" for part, port in zip("ab", ports, strict=True))
+    with running([*COMMAND, "0", "server", there, cookie]):
+        count, took = json.loads(answer([*COMMAND, str(size), name, here, cookie, there]))
+    return float(took * 1e6 / count)
+
+
+def table(results: dict[str, list[tuple[float, float]]], sizes: dict[str, int]) -> list[list[str]]:
+    """The medians, with a head."""
+    lines = [["", "N", "µs for one of N", "µs for one of 10 N", "growth"]]
+    for name, times in results.items():
+        small, large = (statistics.median(column) for column in zip(*times, strict=True))
+        growth = statistics.median(after / before for before, after in times)
+        lines.append(
+            [TASKS[name].title, f"{sizes[name]:,}", f"{small:.2f}", f"{large:.2f}", f"{growth:.2f}"]
+        )
+    return lines
+
+
+def main(arguments: list[str]) -> int:
+    """Measure everything, or one thing here."""
+    if arguments[:1] == ["--one"]:
+        return run_program(arguments[1:], PROGRAM)
+    parser = Parser(
+        "growth",
+        "Measures how the cost of a process grows with the messages, children and "
+        "watchers that it has: medians over the rounds.",
+        "a tenth of the sizes",
+    )
+    options = parser.options(arguments)
+    rounds = options.rounds
+    sizes = {name: task.size // (10 if options.quick else 1) for name, task in TASKS.items()}
+    results: dict[str, list[tuple[float, float]]] = {name: [] for name in TASKS}
+    try:
+        for _ in range(rounds):
+            for name, size in sizes.items():
+                results[name].append((measure(name, size), measure(name, 10 * size)))
+    except Failed as failure:
+        print(f"bench: {failure}", file=sys.stderr)
+        return 1
+    print(f"{setting(rounds)}\n")
+    print((markdown if options.markdown else text)(table(results, sizes)))
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

@@ -1,0 +1,123 @@
+"""Programs that are there twice, as Mesh and as Python written by hand, measured in processor time.
+
+Both sides run in this process, by turns; a ratio is taken in each round, and what is given are
+medians. Much code of a program runs once, before the interpreter has specialised it. So the first
+call is measured by itself, each time in a fresh process.
+"""
+
+from __future__ import annotations
+
+import gc
+import marshal
+import subprocess
+import sys
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+from statistics import median
+from time import process_time
+from types import CodeType
+
+from meshc.build.pipeline import compile_program
+from meshc.discovery import discover
+from meshrt.loader import install
+from meshrt.system.gc_tuning import set_collector
+
+ROOT = Path(__file__).parents[2]
+
+Run = Callable[[int], int | str]
+Codes = Mapping[str, CodeType]
+
+
+@dataclass(frozen=True)
+class Pair:
+    """One task, done by both sides: `run(size)` in the module `mesh.main` of either gives the same.
+    Where Ints can leave 64 bits, as far as anybody can tell, the Python may have a `run_wrapping`
+    too, which wraps them as Mesh does and `run` does not."""
+
+    name: str
+    mesh: Codes
+    python: Codes
+
+
+def load(folder: Path, name: str) -> Pair:
+    """Compile `name.mpl` as `meshc run` does, and `name.py`."""
+    mesh = compile_program(discover(str(folder / f"{name}.mpl")))[0].codes
+    source = folder / f"{name}.py"
+    by_hand = compile(source.read_text(), str(source), "exec", dont_inherit=True)
+    return Pair(name, mesh, {"mesh.main": by_hand})
+
+
+def functions(codes: Codes) -> list[Run]:
+    """`run`, and `run_wrapping` if there is one."""
+    install(codes)
+    module = __import__("mesh.main", fromlist=["run"])
+    # Top-level `let`s get their values when a program starts, as Python's constants do.
+    getattr(module, "__mesh_init__", lambda: None)()
+    return [found for name in ("run", "run_wrapping") if (found := getattr(module, name, None))]
+
+
+def first_call(codes: Codes, size: int, *, of_mesh: bool) -> float:
+    """The processor time of `run(size)` in a process that has run nothing before."""
+    command = [sys.executable, "-m", "scripts.benchmarks.first_call", str(size)]
+    command += ["mesh"] if of_mesh else []
+    given = marshal.dumps(dict(codes))
+    done = subprocess.run(command, input=given, stdout=subprocess.PIPE, cwd=ROOT, check=True)
+    return float(done.stdout)
+
+
+def seconds(run: Run, size: int, *, of_mesh: bool) -> float:
+    """The processor time of one call, with the garbage collector set as in programs of Mesh or of Python."""
+    gc.collect()
+    before = set_collector() if of_mesh else gc.get_threshold()
+    start = process_time()
+    run(size)
+    taken = process_time() - start
+    gc.set_threshold(*before)
+    return taken
+
+
+@dataclass(frozen=True)
+class Times:
+    """Medians over the rounds, in seconds, and of the rounds' ratios."""
+
+    mesh: float
+    python: float
+    ratio: float
+    wrapping_ratio: float | None = None
+    spread: tuple[float, float] | None = None
+    """The least and the greatest of the ratios."""
+
+
+def compare(pair: Pair, size: int, rounds: int) -> Times:
+    """Run the sides by turns, in another order in every second round."""
+    sides = [(run, True) for run in functions(pair.mesh)]
+    sides += [(run, False) for run in functions(pair.python)]
+    assert len({run(size) for run, _ in sides}) == 1, pair.name
+    return medians([partial(seconds, run, size, of_mesh=is_) for run, is_ in sides], rounds)
+
+
+def compare_first_calls(pair: Pair, size: int, rounds: int) -> Times:
+    """As `compare`, for first calls."""
+    mesh = partial(first_call, pair.mesh, size, of_mesh=True)
+    return medians([mesh, partial(first_call, pair.python, size, of_mesh=False)], rounds)
+
+
+def medians(sides: list[Callable[[], float]], rounds: int) -> Times:
+    """Measure the sides by turns: first Mesh, then what it is compared with."""
+    times: list[list[float]] = []
+    for number in range(rounds):
+        order = range(len(sides)) if number % 2 else reversed(range(len(sides)))
+        taken = {at: sides[at]() for at in order}
+        times.append([taken[at] for at in range(len(sides))])
+    ratios = [
+        median(round_[0] / max(round_[at], 1e-9) for round_ in times) for at in range(1, len(sides))
+    ]
+    found = [round_[0] / max(round_[1], 1e-9) for round_ in times]
+    return Times(
+        median(t[0] for t in times),
+        median(t[1] for t in times),
+        *ratios,
+        spread=(min(found), max(found)),
+    )

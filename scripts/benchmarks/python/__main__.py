@@ -1,0 +1,98 @@
+"""Calls of Python code from Mesh, beside the same by hand.
+
+    ./scripts/bench python [--quick] [--rounds N] [--markdown]
+
+`calls.mpl` is what runs, and `from_python.py`, which calls `called.mpl`; `by_hand.py` has what they are compared with.
+A time is the least of all rounds. `ticker.mpl` says how long others wait.
+"""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+
+from scripts.benchmarks.local import markdown, text
+from scripts.benchmarks.options import Parser, setting
+from scripts.benchmarks.pairs import ROOT
+from scripts.benchmarks.python.by_hand import PEERS, nanoseconds
+
+HERE = Path(__file__).parent
+RUN = [sys.executable, "-P", str(ROOT / "meshc" / "__main__.py"), "run"]
+SIDES: Sequence[list[str]] = (
+    [*RUN, f"{HERE / 'calls.mpl'}", "--"],
+    [sys.executable, "-m", "scripts.benchmarks.python.from_python"],
+)
+"""Who calls whom: Mesh calls Python, and Python Mesh."""
+
+CALLS = 20_000, 200
+"""How many calls a measurement makes, and with `--quick`; slow ones make fewer."""
+
+
+def measure(rounds: int, calls: int) -> dict[str, float]:
+    """The nanoseconds of one call between Mesh and Python, by the name of the measurement."""
+    found: dict[str, float] = {}
+    for command in SIDES:
+        done = subprocess.run(
+            [*command, str(rounds), str(calls)],
+            cwd=ROOT,
+            stdout=subprocess.PIPE,
+            text=True,
+            check=True,
+        )
+        for line in done.stdout.splitlines():
+            name, time = line.split()
+            found[name] = min(float(time), found.get(name, float("inf")))
+    return found
+
+
+def longest_tick(rounds: int) -> list[int]:
+    """What `ticker.mpl` measures, in order."""
+    command = [*RUN, str(HERE / "ticker.mpl")]
+    return sorted(int(subprocess.check_output(command, text=True)) for _ in range(rounds))
+
+
+def table(mesh: Mapping[str, float], python: Mapping[str, float]) -> list[list[str]]:
+    """Both times in microseconds, with their ratio."""
+    lines = [["with Mesh", "µs", "by hand", "µs", "ratio"]]
+    for name, (title, peer, *_) in PEERS.items():
+        times = [f"{each[name] / 1000:.2f}" for each in (mesh, python)]
+        ratio = mesh[name] / python[name]
+        shown = f"{ratio:.1f}" if ratio >= 0.05 else "< 0.1"
+        lines.append([title, times[0], peer, times[1], shown])
+    return lines
+
+
+def main(arguments: list[str]) -> int:
+    """Compare them all."""
+    parser = Parser(
+        "python",
+        "Compares calls of Python code from Mesh with calls by hand: the least time of all rounds.",
+        "few calls",
+        rounds=15,
+        few=3,
+    )
+    options = parser.options(arguments)
+    calls = CALLS[options.quick]
+    mesh = measure(options.rounds, calls)
+    python = {name: min(nanoseconds(name, calls) for _ in range(options.rounds)) for name in PEERS}
+    print(f"{setting(options.rounds)}\n")
+    print((markdown if options.markdown else text)(table(mesh, python)))
+    ticks = longest_tick(min(options.rounds, 5))
+    print(
+        "\nBeside 1,000 actors that call `time.sleep`, a timer of 5 ms took at most "
+        f"{ticks[len(ticks) // 2]} ms ({ticks[0]} to {ticks[-1]})"
+    )
+    memory, time, alone, beside = subprocess.check_output(
+        [*RUN, str(HERE / "kept.mpl")], text=True
+    ).split()
+    print(
+        f"A thread that a process keeps: {memory} KB, {time} µs once\n"
+        f"A timer of 1 ms: {alone} ms; beside a thread that computes {beside} ms"
+    )
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

@@ -1,0 +1,43 @@
+"""What calls of Mesh from Python code cost.
+
+    python -m scripts.benchmarks.python.from_python ROUNDS CALLS
+
+It prints the name of a measurement and the nanoseconds of one call.
+"""
+
+from __future__ import annotations
+
+import importlib
+import sys
+from collections.abc import Callable
+from pathlib import Path
+from time import perf_counter_ns
+
+import meshc.importer
+from meshrt.python import run
+
+
+def _measured(name: str, count: int, function: Callable[[], object]) -> None:
+    start = perf_counter_ns()
+    for _ in range(count):
+        function()
+    print(name, (perf_counter_ns() - start) / count)
+
+
+def main(arguments: list[str]) -> None:
+    """Measure as often as told."""
+    rounds, calls = map(int, arguments)
+    meshc.importer.install(Path(__file__).with_name("called.mpl"))
+    called = importlib.import_module("called")
+
+    def work() -> None:
+        counter = called.Counter.start()
+        for _ in range(rounds):
+            _measured("called", calls, lambda: called.root(2.0))
+            _measured("service", max(calls // 100, 1), lambda: counter.add(1))
+
+    run(work)
+
+
+if __name__ == "__main__":
+    main(sys.argv[1:])

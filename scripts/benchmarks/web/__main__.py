@@ -1,0 +1,282 @@
+"""Requests a second: ./scripts/bench web [--quick] [--rounds N]
+
+Each server has one process and does the same: the handlers stand in `web.mpl`, `application.py`,
+`peers.py`, `server.js` and `cowboy.exs`. Server and client have a processor each, where the system allows that.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import socket
+import statistics
+import subprocess
+import sys
+import time
+from collections.abc import Iterable, Iterator
+from contextlib import ExitStack, contextmanager
+from dataclasses import dataclass
+from importlib.util import find_spec
+from pathlib import Path
+from typing import NamedTuple
+
+from scripts.benchmarks.local import markdown, text
+from scripts.benchmarks.options import Parser, setting
+from scripts.benchmarks.remote.sides import Failed, answer
+from scripts.benchmarks.web.load import REQUESTS
+from tests.support.free_ports import free_ports
+
+HERE = Path(__file__).parent
+ROOT = HERE.parents[2]
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class Task:
+    """`name`: see `load.REQUESTS`. `goals`: how many times as many requests as each peer Mesh should
+    answer. `latency` means: what counts is the median, with at most so many ms."""
+
+    title: str
+    name: str
+    connections: int
+    goals: dict[str, float]
+    latency: float | None = None
+
+
+TASKS = (
+    Task(
+        "JSON, 64 connections",
+        *("hello", 64),
+        {"uvicorn": 2.5, "granian": 1.5, "node": 1.5, "aiohttp": 2.5, "cowboy": 1.5, "bare": 0.7},
+    ),
+    Task("route with a parameter", *("item", 64), {"uvicorn": 2.5, "granian": 1.5, "node": 1.5}),
+    Task("bodies of 10 KiB", *("echo", 64), {"uvicorn": 2.0, "granian": 2.0, "node": 2.0}),
+    Task("a connection for each", *("new", 16), {"uvicorn": 2.0, "granian": 1.0, "node": 2.0}),
+    Task("one connection", *("hello", 1), {"uvicorn": 1.5, "node": 1.0}),
+    Task(
+        "WebSocket, 64 connections",
+        *("ws", 64),
+        {"websockets": 3.0, "cowboy": 1.5, "picows": 0.7, "bare": 0.7},
+    ),
+    Task("beside an actor that computes", *("hello", 1), {}, 2.0),
+)
+
+
+def cowboy() -> str | None:
+    """The folder with cowboy's code, if it is installed; that of Debian's RabbitMQ will do."""
+    folders = os.environ.get("ERL_LIBS", "").split(":")
+    folders += map(str, Path("/usr/lib/rabbitmq/lib").glob("*/plugins"))
+    return next((folder for folder in folders if [*Path(folder).glob("cowboy-*/ebin")]), None)
+
+
+def found(peer: str) -> bool:
+    """Whether a peer is installed."""
+    if peer == "cowboy":
+        return shutil.which("elixir") is not None and cowboy() is not None
+    if peer == "node":
+        return shutil.which("node") is not None
+    return peer == "bare" or find_spec(peer) is not None
+
+
+Found = tuple[float, float, float]
+"""See `measure`."""
+
+# How often a server and one of its peers are measured in a round.
+_TURNS = 10
+
+# Seconds for which a server is asked before: some compile what is called often.
+_WARMING = 3.0
+
+
+class Served(NamedTuple):
+    """A server that runs."""
+
+    pid: int
+    port: int
+
+
+@contextmanager
+def serving(side: str, task: Task, *, pinned: bool = True) -> Iterator[Served]:
+    """A server; `pinned`: on one processor."""
+    port, other = free_ports(2)
+    environment = dict(os.environ)
+    if side == "mesh":
+        command = [sys.executable, "-m", "meshc", "run", str(HERE / "web.mpl"), "--"]
+        command += [str(port), str(other), *(["busy"] if task.latency else [])]
+    elif side == "node":
+        command = ["node", str(HERE / "server.js"), str(port)]
+    elif side == "cowboy":
+        environment["ERL_LIBS"] = cowboy() or ""
+        command = ["elixir", "--erl", "+S 1:1 +sbwt none", str(HERE / "cowboy.exs"), str(port)]
+    else:
+        command = [sys.executable, "-m", "scripts.benchmarks.web.peers", side, str(port)]
+    server = subprocess.Popen(command, cwd=ROOT, env=environment, stderr=subprocess.DEVNULL)
+    try:
+        if task.name == "ws" and side == "mesh":
+            port = other
+        _wait_for(port, server)
+        if pinned and hasattr(os, "sched_setaffinity"):
+            _pin(server.pid)
+        yield Served(server.pid, port)
+    finally:
+        server.terminate()
+        try:
+            server.wait(15)
+        except subprocess.TimeoutExpired:
+            server.kill()
+
+
+def _wait_for(port: int, server: subprocess.Popen[bytes]) -> None:
+    for _ in range(600):
+        try:
+            socket.create_connection(("127.0.0.1", port), 1).close()
+            return
+        except OSError:
+            if server.poll() is not None:
+                break
+            time.sleep(0.05)
+    raise Failed(f"{server.args!r} does not listen")
+
+
+def _pin(server: int) -> None:
+    """The server, with what it has started, on one processor, and what this one starts on others."""
+    processors = sorted(os.sched_getaffinity(0))
+    children = subprocess.run(
+        ["ps", "-o", "pid=", "--ppid", str(server)], capture_output=True, text=True, check=False
+    )
+    if len(processors) > 1:
+        for pid in (server, *map(int, children.stdout.split())):
+            # Each thread has a setting of its own.
+            for thread in Path(f"/proc/{pid}/task").iterdir():
+                os.sched_setaffinity(int(thread.name), processors[:1])
+
+
+def measure(server: Served, task: Task, seconds: float) -> Found:
+    """Requests a second, and the median and the 99th percentile of their times in µs."""
+    if task.name == "new" and shutil.which("wrk"):
+        # To open a connection takes a client in Python longer than most servers.
+        return _by_wrk(server.port, task.connections, seconds)
+    command = [sys.executable, "-m", "scripts.benchmarks.web.load", str(server.port)]
+    command += [str(task.connections), str(seconds), task.name]
+    count, length, half, most = map(float, answer(_beside(command)).strip("[]").split(","))
+    return count / length, half, most
+
+
+def compare(
+    task: Task, sides: Iterable[str], turns: int, warming: float
+) -> Iterator[dict[str, Found]]:
+    """Measure the servers by turns, for half a second each: what else the machine does changes from second to
+    second. Each is asked for `warming` seconds before."""
+    with ExitStack() as running:
+        servers = {side: running.enter_context(serving(side, task)) for side in sides}
+        for server in servers.values():
+            measure(server, task, warming)
+        for _ in range(turns):
+            yield {side: measure(server, task, 0.5) for side, server in servers.items()}
+
+
+def _beside(command: list[str]) -> list[str]:
+    """The same command, on another processor than the server's."""
+    if not (hasattr(os, "sched_setaffinity") and shutil.which("taskset")):
+        return command
+    return ["taskset", "-c", str(max(os.sched_getaffinity(0))), *command]
+
+
+def _by_wrk(port: int, connections: int, seconds: float) -> Found:
+    """As `measure`, with a connection for each request. The program only takes whole seconds."""
+    command = ["wrk", "-t1", f"-c{connections}", f"-d{max(1, round(seconds))}", "--latency"]
+    command += ["-H", "Connection: close", f"http://127.0.0.1:{port}/hello"]
+    run = subprocess.run(_beside(command), capture_output=True, text=True, check=False)
+    rate = re.search(r"Requests/sec:\s+([\d.]+)", run.stdout)
+    times = dict(re.findall(r"^\s+(50|99)%\s+([\d.]+[um]?s)$", run.stdout, re.MULTILINE))
+    if rate is None or len(times) < 2:
+        raise Failed(f"wrk said {run.stdout + run.stderr!r}")
+    half, most = (
+        float(t.rstrip("ums")) * _MICROSECONDS[t.lstrip("0123456789.")]
+        for t in (times["50"], times["99"])
+    )
+    return float(rate[1]), half, most
+
+
+_MICROSECONDS = {"us": 1.0, "ms": 1e3, "s": 1e6}
+
+
+def memory(connections: int = 2000) -> tuple[float, float]:
+    """What a silent connection takes of the server's memory, and one that has been answered, in KB.
+    Where the system tells that."""
+    with serving("mesh", TASKS[0], pinned=False) as server:
+
+        def resident() -> int:
+            fields = Path(f"/proc/{server.pid}/status").read_text()
+            return int(fields.partition("VmRSS:")[2].split()[0])
+
+        def ask(stream: socket.socket) -> None:
+            stream.sendall(REQUESTS["hello"])
+            assert stream.recv(1000).startswith(b"HTTP/1.1 200")
+
+        with ExitStack() as open_:
+            for _ in range(500):
+                ask(open_.enter_context(socket.create_connection(("127.0.0.1", server.port))))
+            before = resident()
+            streams = [
+                open_.enter_context(socket.create_connection(("127.0.0.1", server.port)))
+                for _ in range(connections)
+            ]
+            # It has accepted all that came before.
+            ask(open_.enter_context(socket.create_connection(("127.0.0.1", server.port))))
+            silent = resident()
+            for stream in streams:
+                ask(stream)
+            return (silent - before) / connections, (resident() - before) / connections
+
+
+def table(results: dict[Task, list[dict[str, Found]]]) -> list[list[str]]:
+    """Medians, with a head."""
+    lines = [["", "requests/s", "median µs", "99 % µs", "times as many as (goal)"]]
+    for task, rounds in results.items():
+        rate, half, most = (statistics.median(r["mesh"][at] for r in rounds) for at in range(3))
+        shares = []
+        for peer, goal in task.goals.items():
+            ratios = [r["mesh"][0] / r[peer][0] for r in rounds if peer in r]
+            if ratios:
+                ratio = statistics.median(ratios)
+                shares.append(f"{peer} {ratio:.2f} ({goal:g})")
+        if task.latency:
+            shares.append(f"median at most {task.latency:g} ms")
+        lines.append(
+            [task.title, f"{rate:,.0f}", f"{half:,.0f}", f"{most:,.0f}", ", ".join(shares)]
+        )
+    return lines
+
+
+def main(arguments: list[str]) -> int:
+    """Measure everything that is installed."""
+    parser = Parser(
+        "web",
+        "Compares HTTP and WebSocket servers: medians over the rounds. What is not "
+        "installed is left out.",
+        "each server once, for half a second",
+    )
+    options = parser.options(arguments)
+    rounds = options.rounds
+    results: dict[Task, list[dict[str, Found]]] = {task: [] for task in TASKS}
+    try:
+        for _ in range(rounds):
+            for task in TASKS:
+                turns = (1, 0.1) if options.quick else (_TURNS, _WARMING)
+                pairs = [("mesh", peer) for peer in task.goals if found(peer)] or [("mesh",)]
+                for pair in pairs:
+                    results[task] += compare(task, pair, *turns)
+    except Failed as failure:
+        print(f"bench: {failure}", file=sys.stderr)
+        return 1
+    print(f"{setting(rounds)}\n")
+    print((markdown if options.markdown else text)(table(results)))
+    if Path("/proc/self/status").exists():
+        silent, idle = memory()
+        print(f"\nKB of memory a connection: silent {silent:.2f}, after a request {idle:.2f}")
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

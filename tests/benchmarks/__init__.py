@@ -1,1 +1,0 @@
-"""Benchmarks, each a module to run: `python -m tests.benchmarks.local`, or `./scripts/bench local`."""

@@ -1,0 +1,39 @@
+"""`./scripts/bench cores` measures something, and shows it."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from importlib.util import find_spec
+
+import pytest
+
+from scripts.benchmarks.cores import __main__ as cores
+
+TASK = cores.Task("pieces", "map", 10, 3, warm=False)
+
+
+@pytest.mark.parametrize("way", ["map", "jobs", "chunks", "none"])
+@pytest.mark.parametrize("count", ["1", "2"])
+def test_a_measurement(way: str, count: str) -> None:
+    assert cores.measure(cores.MESH, TASK, way, count) > 0
+
+
+@pytest.mark.parametrize("peer", ["none", *cores.PEERS])
+def test_a_measurement_of_a_peer(peer: str) -> None:
+    if peer == "joblib" and find_spec("joblib") is None:
+        pytest.skip("joblib is not installed")
+    assert cores.measure(cores.PYTHON, replace(TASK, warm=True), peer) > 0
+
+
+def test_the_table() -> None:
+    lines = cores.table(
+        {TASK: [(2.0, [1.9, 1.5]), (1.0, [1.7, 1.6]), (3.0, [1.8, 1.4])]}, ["joblib"]
+    )
+    assert lines[0][2:] == ["Mesh", "joblib", "goal"]
+    assert lines[1] == ["pieces", "2.00", "1.80 (1.70–1.90)", "1.50 (1.40–1.60)", "≥ 1.8"]
+
+
+def test_the_command() -> None:
+    with pytest.raises(SystemExit) as ended:
+        cores.main(["--rounds", "0"])
+    assert ended.value.code == 2

@@ -1,0 +1,21 @@
+"""The benchmark of the language server measures what it says, here with short texts."""
+
+from __future__ import annotations
+
+import pytest
+
+from scripts.benchmarks.editor import __main__ as benchmark
+
+
+def test_it_measures(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+    for name, size in {"LINES": 200, "MODULES": 2, "EDITS": 10}.items():
+        monkeypatch.setattr(benchmark, name, size)
+    assert benchmark.main(["--rounds", "1"]) == 0
+    lines = capsys.readouterr().out.splitlines()
+    keys = {
+        line[:34].strip(): line[34:].split() for line in lines if line.endswith(("  50", " 150"))
+    }
+    assert int(keys["all"][0]) == sum(int(keys[name][0]) for name in benchmark.TYPED)
+    assert 0 < int(keys["texts with errors"][0]) < int(keys["all"][0])
+    assert "a new function, 2 modules" in keys
+    assert lines[-1].startswith("memory after 10 further edits")

@@ -1,0 +1,23 @@
+"""`./scripts/bench growth` measures something, and shows it."""
+
+from __future__ import annotations
+
+import pytest
+
+from scripts.benchmarks.growth import __main__ as growth
+
+
+@pytest.mark.parametrize("name", growth.TASKS)
+def test_measurements(name: str) -> None:
+    assert growth.measure(name, 3) > 0
+
+
+def test_the_table() -> None:
+    lines = growth.table({"children": [(2.0, 3.0), (4.0, 4.0), (1.0, 5.0)]}, {"children": 1000})
+    assert lines[1][1:] == ["1,000", "2.00", "4.00", "1.50"]
+
+
+def test_the_command() -> None:
+    with pytest.raises(SystemExit) as ended:
+        growth.main(["--rounds", "0"])
+    assert ended.value.code == 2

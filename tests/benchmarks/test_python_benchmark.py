@@ -1,0 +1,32 @@
+"""`./scripts/bench python` measures every kind of call, on both sides."""
+
+from __future__ import annotations
+
+import pytest
+
+from scripts.benchmarks.python import __main__ as python
+from scripts.benchmarks.python.by_hand import PEERS, nanoseconds
+
+
+def test_every_call_is_measured() -> None:
+    found = python.measure(1, 100)
+    assert found.keys() == PEERS.keys()
+    assert min(found.values()) > 0
+    assert min(nanoseconds(name, 100) for name in PEERS) > 0
+
+
+def test_the_table() -> None:
+    times = dict.fromkeys(PEERS, 1000.0)
+    lines = python.table(times, times | {"sqrt": 500.0})
+    assert lines[1] == [
+        "`math.sqrt` declared `:here`",
+        "1.00",
+        "a function that calls it",
+        "0.50",
+        "2.0",
+    ]
+
+
+def test_the_command(capsys: pytest.CaptureFixture[str]) -> None:
+    assert python.main(["--quick", "--rounds", "1"]) == 0
+    assert len(capsys.readouterr().out.splitlines()) == len(PEERS) + 7

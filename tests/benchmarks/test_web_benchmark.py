@@ -1,0 +1,28 @@
+"""`bench web` measures something, and says what."""
+
+from __future__ import annotations
+
+import pytest
+
+from scripts.benchmarks.web.__main__ import TASKS, compare, table
+
+
+@pytest.mark.parametrize("name", ["item", "new", "ws"])
+def test_a_measurement(name: str) -> None:
+    task = next(task for task in TASKS if task.name == name)
+    ((rate, half, most),) = next(compare(task, ["mesh"], 1, 0.05)).values()
+    assert rate > 0
+    assert 0 < half <= most
+
+
+def test_the_table() -> None:
+    task = TASKS[0]
+    rounds = [
+        {"mesh": (30.0, 5.0, 9.0), "uvicorn": (10.0, 9.0, 99.0)},
+        {"mesh": (20.0, 6.0, 8.0), "uvicorn": (10.0, 9.0, 99.0)},
+        {"mesh": (40.0, 4.0, 7.0), "uvicorn": (20.0, 9.0, 99.0)},
+    ]
+    assert table({task: rounds})[1] == [
+        *("JSON, 64 connections", "30", "5", "8"),
+        "uvicorn 2.00 (2.5)",
+    ]

@@ -1,0 +1,196 @@
+"""The recipes of the guide's chapter on deploying are carried out.
+
+Where they say `/opt`, `/srv`, `/usr/src` or `/etc`, a scratch folder has it; two addresses of the loopback
+interface are two machines. The packages that the project needs are those of the tests.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import shlex
+import shutil
+import signal
+import subprocess
+import sys
+import sysconfig
+import time
+from collections.abc import Iterator
+from configparser import RawConfigParser
+from contextlib import contextmanager
+from pathlib import Path
+from urllib.error import URLError
+from urllib.request import urlopen
+
+import pytest
+
+from tests.cluster.mesh_programs import reserved_ports
+from tests.docs.test_readme import BLOCKS, ROOT, TIMEOUT
+
+CHAPTER = BLOCKS[ROOT / "docs" / "guide" / "14-deploying.md"]
+PROJECT = ("meshc", "meshrt", "docs", "pyproject.toml", "README.md", "LICENSE")
+
+pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="the recipes are for Linux")
+
+
+def blocks(language: str) -> list[str]:
+    return [block.text for block in CHAPTER if block.language == language]
+
+
+class Machine:
+    """A folder with the absolute paths of the recipes, a checkout in `mesh` and the program in `shop`."""
+
+    def __init__(self, root: Path, port: int = 0) -> None:
+        self.root = root
+        self.port = port
+        self.environment = os.environ | {
+            "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}",
+            "PYTHONPATH": sysconfig.get_path("purelib"),
+            "PIP_DISABLE_PIP_VERSION_CHECK": "1",
+        }
+        leave_out = shutil.ignore_patterns("__pycache__")
+        for name in PROJECT:
+            target = root / "mesh" / name
+            if (ROOT / name).is_dir():
+                shutil.copytree(ROOT / name, target, ignore=leave_out)
+            else:
+                shutil.copy(ROOT / name, target)
+        (root / "shop").mkdir()
+        (program,) = (block.text for block in CHAPTER if block.name == "main.mpl")
+        (root / "shop" / "main.mpl").write_text(program)
+
+    def here(self, text: str) -> str:
+        """A recipe as it is right for this folder."""
+        text = re.sub(r"(?<![\w./])/(?=opt/|srv/|usr/src/|etc/shop)", f"{self.root}/", text)
+        text = text.replace("chown shop", f"chown {os.getuid()}").replace("4370", str(self.port))
+        return text.replace("shop-nodes.internal", "127.0.0.2").replace("10.77.0.", "127.0.0.")
+
+    def run(self, script: str) -> None:
+        done = subprocess.run(
+            ["sh", "-e", "-c", self.here(script)],
+            cwd=self.root,
+            env=self.environment,
+            capture_output=True,
+            text=True,
+            timeout=5 * TIMEOUT,
+            check=False,
+        )
+        if "No matching distribution" in done.stderr:
+            pytest.skip("what builds Python packages cannot be downloaded")
+        assert done.returncode == 0, done.stdout + done.stderr
+
+    @contextmanager
+    def running(self, command: list[str], **settings: str) -> Iterator[subprocess.Popen[str]]:
+        """A program, which ends at SIGTERM, with the status that the recipes name."""
+        process = subprocess.Popen(
+            command,
+            cwd=self.root,
+            env=self.environment | settings,
+            stderr=subprocess.PIPE,
+            text=True,
+        )
+        try:
+            yield process
+            process.send_signal(signal.SIGTERM)
+            process.communicate(timeout=TIMEOUT)
+            assert process.returncode == 143
+        finally:
+            process.kill()
+            process.communicate()
+
+
+def health(port: int, others: int) -> dict[str, object]:
+    """What `/health` says once the node sees so many others."""
+    until = time.monotonic() + TIMEOUT
+    while True:
+        try:
+            with urlopen(f"http://127.0.0.1:{port}/health") as answer:
+                said: dict[str, object] = json.load(answer)
+        except URLError:
+            said = {}
+        if said.get("others") == others or time.monotonic() > until:
+            return said
+        time.sleep(0.05)
+
+
+def read_until(process: subprocess.Popen[str], pattern: str) -> str:
+    """Read standard error up to a line with that pattern, which is given back."""
+    assert process.stderr is not None
+    for line in process.stderr:
+        if re.search(pattern, line):
+            return line
+    raise AssertionError(f"the program has ended without {pattern}")
+
+
+@pytest.mark.skipif(shutil.which("openssl") is None, reason="openssl makes the cookie")
+def test_two_machines(tmp_path: Path) -> None:
+    install, cookie, certificates = blocks("sh")
+    (unit,) = blocks("ini")
+    healthy, refused = blocks("text")
+    with reserved_ports(3) as (port, first, second):
+        machine = Machine(tmp_path, port)
+        machine.run(install)
+        machine.run(
+            "mkdir -p /srv/shop /etc/shop\n/opt/mesh/bin/meshc build shop -o /srv/shop/shop"
+        )
+        machine.run(cookie)
+
+        service = tmp_path / "shop.service"
+        service.write_text(machine.here(unit))
+        if shutil.which("systemd-analyze"):
+            checked = subprocess.run(
+                ["systemd-analyze", "verify", service], capture_output=True, text=True, check=False
+            )
+            assert (checked.returncode, checked.stderr) == (0, "")
+        parsed = RawConfigParser()
+        parsed.read(service)
+        settings = parsed["Service"]
+        lines = shlex.split(settings["Environment"])
+        lines += Path(settings["EnvironmentFile"].removeprefix("-")).read_text().splitlines()
+        one = dict(line.split("=", 1) for line in lines)
+        one |= {"HOSTNAME": "vm", "MESH_CLUSTER_PORT": str(port), "PORT": str(first)}
+        one["MESH_DISCOVERY_INTERVAL_MS"] = "200"
+        other = one | {"MESH_NODE_HOST": "127.0.0.2", "PORT": str(second)}
+        other["MESH_DISCOVERY_SEED"] = "127.0.0.1"
+        start = [settings["ExecStart"]]
+
+        with machine.running(start, **one), machine.running(start, **other):
+            assert health(first, 1) == json.loads(machine.here(healthy))
+
+        machine.run(certificates)
+        for name, file in [("CA", "ca.pem"), ("CERT", "node1.pem"), ("KEY", "node1.key")]:
+            one[f"MESH_TLS_{name}"] = file
+        with machine.running(start, **other), machine.running(start, **one) as with_certificate:
+            expected = re.escape(machine.here(refused).strip()).replace("…", ".*")
+            read_until(with_certificate, expected)
+            assert health(first, 0)["others"] == 0
+
+
+def test_the_image(tmp_path: Path) -> None:
+    """The instructions of the recipe, in an environment of Python in place of the one in the base image.
+    `USER` is left out: others may not be able to read that."""
+    (recipe,) = blocks("dockerfile")
+    machine = Machine(tmp_path)
+    python = tmp_path / "usr" / "local"
+    for line in recipe.splitlines():
+        instruction, _, rest = line.partition(" ")
+        if instruction == "FROM":
+            assert rest.startswith("python:")
+            machine.run(f"python3 -m venv --without-pip {python}")
+            # The pip of the tests installs into it.
+            machine.environment["PIP_PYTHON"] = str(python / "bin" / "python")
+            machine.environment["PATH"] = f"{python / 'bin'}:{machine.environment['PATH']}"
+        elif instruction == "COPY":
+            source, target = machine.here(rest).split()
+            shutil.copytree(tmp_path / source, target)
+        elif instruction == "RUN":
+            machine.run(rest)
+        elif instruction == "CMD":
+            with (
+                reserved_ports(1) as (port,),
+                machine.running(json.loads(machine.here(rest)), PORT=str(port)),
+            ):
+                assert health(port, 0) == {"node": "", "others": 0}
+        else:
+            assert instruction == "USER"

@@ -1,0 +1,110 @@
+"""What documents show of a shell is true.
+
+In a document that shows commands of `meshc`, ```` ```KIND FILE ```` is a file of one directory, and
+```` ```console ```` what commands there print, one after the other. A command with `&` behind it runs
+until the end of the block; `…` stands for anything, and so does every time in seconds. That a node is not there
+yet is left out.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import signal
+import subprocess
+import sys
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+
+from tests.cluster.mesh_programs import reserved_ports
+from tests.docs.test_readme import BLOCKS, SESSIONS, TIMEOUT, Block
+
+PORTS = ["8080", "4101", "4102", "4103"]
+NEEDED = {"mesh-in-python.md": ("fastapi", "httpx", "mypy")}
+UNIMPORTANT = re.compile(r" +$|^mesh node: cannot connect to .*\n", re.MULTILINE)
+
+
+class Shell:
+    """Runs commands in a directory, those with `&` until it is closed."""
+
+    def __init__(self, directory: Path) -> None:
+        self.directory = directory
+        self.environment = os.environ | {
+            "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}",
+            "HOME": str(directory),
+        }
+        self.behind: list[subprocess.Popen[str]] = []
+
+    def start(self, line: str) -> subprocess.Popen[str]:
+        return subprocess.Popen(
+            ["sh", "-c", line],
+            cwd=self.directory,
+            env=self.environment,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            start_new_session=True,
+        )
+
+    def run(self, line: str) -> str:
+        """What the command prints."""
+        program = self.start(line.removesuffix("&"))
+        self.behind.append(program)
+        if line.endswith("&"):
+            return ""
+        return program.communicate(timeout=TIMEOUT)[0]
+
+    def close(self) -> None:
+        """End what runs."""
+        for program in self.behind:
+            try:
+                os.killpg(program.pid, signal.SIGKILL)
+            except ProcessLookupError:
+                continue
+            print("---", program.args, program.communicate()[0], sep="\n")
+        self.behind.clear()
+
+
+def as_pattern(text: str) -> str:
+    text = re.sub(r"\d+\.\d+(?= ?s\b)", "…", text)
+    return re.escape(text).replace("…", "(?s:.*?)")
+
+
+def play(shell: Shell, session: Block, here: Callable[[str], str]) -> None:
+    commands = re.findall(r"^\$ (.*)\n((?:(?!\$ ).*\n)*)", session.text, re.MULTILINE)
+    try:
+        for command, shown in commands:
+            said = UNIMPORTANT.sub("", shell.run(here(command)))
+            if said and not said.endswith("\n"):
+                said += "\n"
+            assert re.fullmatch(as_pattern(here(shown)), said), (
+                f"{session.place}: {command}\n{said}"
+            )
+    finally:
+        shell.close()
+
+
+@pytest.mark.parametrize("document", SESSIONS, ids=lambda document: document.name)
+def test_session(document: Path, tmp_path: Path) -> None:
+    for package in NEEDED.get(document.name, ()):
+        pytest.importorskip(package)
+    shell = Shell(tmp_path)
+    with reserved_ports(len(PORTS)) as free:
+        ports = dict(zip(PORTS, map(str, free), strict=True))
+
+        def here(text: str) -> str:
+            return re.sub("|".join(PORTS), lambda m: ports[m[0]], text)
+
+        program = False
+        for block in BLOCKS[document]:
+            # What follows a program without a name is for tests/docs/test_readme.py.
+            if block.language == "console" and not program:
+                play(shell, block, here)
+            elif block.name and block.name != "wrong":
+                path = tmp_path / block.name
+                path.parent.mkdir(parents=True, exist_ok=True)
+                path.write_text(here(block.text))
+            program = block.language == "mesh" and not block.name

@@ -1,0 +1,140 @@
+"""The grammar for readers, `docs/guide/grammar.md`, is that of the parser.
+
+Its rules are run over the tokens of valid programs: it takes all of them, and needs all of its rules for
+that. What newlines mean, and which `fn` and `do` is which, is told by the layout pass.
+"""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+from parsimonious.exceptions import ParseError
+from parsimonious.grammar import Grammar
+
+from meshc.source import Source
+from meshc.syntax.builder.expressions import _LEVELS
+from meshc.syntax.error_collector import Problems
+from meshc.syntax.grammar import translate
+from meshc.syntax.layout import layout
+from meshc.syntax.lexer import scan
+from meshc.syntax.nesting_limit import TREE_LIMIT, recursion_limit
+from meshc.syntax.soft_keywords import mark_test_words
+from meshc.syntax.token_kinds import CODE
+
+ROOT = Path(__file__).parents[2]
+PAGE = (ROOT / "docs" / "guide" / "grammar.md").read_text()
+PROGRAMS = [
+    path
+    for folder in ("samples", "tests/programs")
+    for path in sorted((ROOT / folder).rglob("*.mpl"))
+    if "rejected" not in path.parts and not path.name.endswith(".test.mpl")
+]
+TESTS = """
+describe("a") do
+  setup do
+    let x = 1
+  end
+  test("b") do
+    assert_receive (:c, _), 50
+  end
+end
+"""
+
+# What the page calls otherwise, or writes as a word that the lexer takes for a name.
+WORDS = {
+    '"else if"': 'ELIF "if"',
+    '"${"': "IOPEN",
+    '"from"': "FROM",
+    '"deriving"': "DERIVING",
+    '"test"': "TEST",
+    '"describe"': "TEST",
+    '"setup"': "SETUP",
+    '"teardown"': "SETUP",
+    '"assert_receive"': "ASSERT_RECEIVE",
+    '"Fun"': "ID",
+    '"as"': "ID",
+    '"@python"': "FOREIGN ID",
+    "NAME": "ID",
+    "STRING": "STR",
+    "EOL": "'NL ;'",
+    "OPEN": "SSTART",
+    "TEXT": "STEXT",
+    "CLOSE": "SEND",
+    "DO": "DO_TC",
+}
+LINE_END_ARROW = str.maketrans({CODE["ARROW_NL"]: CODE["->"]})
+
+
+def rules_of_the_page() -> dict[str, str]:
+    text = "".join(re.findall(r"^```peg\n(.*?)^```$", PAGE, re.MULTILINE | re.DOTALL))
+    text = re.sub(r"\n +", " ", text)
+    rules = dict(re.findall(r"^(\w+) += (.*)$", text, re.MULTILINE))
+    for name, body in rules.items():
+        words = re.sub(r'"[^"]*"|\b[A-Z]+\b', lambda m: WORDS.get(m[0], m[0]), body)
+        if name in ("foreign", "function", "signature"):
+            words = words.replace('"fn"', "FN")
+        if name == "string":
+            words = words.replace('"}"', "ICLOSE")
+        rules[name] = words
+    rules["operator"] = f"'{' '.join(_LEVELS)}'"
+    return rules
+
+
+@cache
+def grammar() -> Any:
+    text = "\n".join(f"{name} = {body}" for name, body in rules_of_the_page().items())
+    return Grammar(translate(text, detailed=True))
+
+
+def items(path: str, text: str) -> list[tuple[str, str]]:
+    """The kinds of the tokens of each item of a file, and its text."""
+    source = Source(path, text)
+    problems = Problems(source)
+    scanned = scan(source.text, problems)
+    mark_test_words(source, scanned)
+    tokens, _ = layout(source.text, scanned, problems)
+    assert not problems.found
+    return [
+        (
+            tokens.kinds[start:end].translate(LINE_END_ARROW),
+            source.text[tokens.starts[start] : tokens.ends[end - 1]],
+        )
+        for start, end in tokens.items
+    ]
+
+
+def used_rules(kinds: str) -> set[str]:
+    used: set[str] = set()
+    waiting = [grammar()["program"].parse(kinds)]
+    while waiting:
+        node = waiting.pop()
+        used.add(node.expr_name)
+        waiting += node.children
+    return used
+
+
+@recursion_limit(TREE_LIMIT)
+def test_it_takes_all_programs_and_needs_all_its_rules() -> None:
+    used: set[str] = set()
+    refused = []
+    for path, text in [
+        *((str(p), p.read_text("utf-8-sig")) for p in PROGRAMS),
+        ("a.test.mpl", TESTS),
+    ]:
+        for kinds, shown in items(path, text):
+            try:
+                used |= used_rules(kinds)
+            except ParseError:
+                refused.append(f"{path}\n{shown}")
+    assert refused == []
+    # What is only looked at is in no tree.
+    assert rules_of_the_page().keys() - used == {"after"}
+
+
+def test_operators_bind_as_they_do_there() -> None:
+    rows = re.findall(r"^\| (`.*`) \|", PAGE, re.MULTILINE)
+    levels = [row.replace("\\", "").replace("`", "").replace("|2>", "SLOT") for row in rows]
+    assert levels == list(_LEVELS)

@@ -1,0 +1,87 @@
+"""What the guide says of other languages is true: their programs print what it shows.
+
+* ```` ```python ````, ```` ```elixir ````, ```` ```go ```` and ```` ```gleam ````, before a program in
+  Mesh, print the same as that.
+* In a table whose columns are another language, Mesh and `gives`, both expressions give that.
+"""
+
+from __future__ import annotations
+
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from tests.docs.test_readme import BLOCKS, DOCUMENTS, TIMEOUT
+from tests.other_languages.programs import LANGUAGES
+from tests.support.conda_forge import Missing
+
+GUIDE = [document for document in DOCUMENTS if document.parent.name == "guide"]
+PHRASE_BOOKS = [
+    (document, language)
+    for document in GUIDE
+    for language in LANGUAGES
+    if f"| {language.title()} | Mesh | gives |\n" in document.read_text()
+]
+PRINTING = {
+    "mesh": 'println("${%s}")',
+    "python": "print(repr(%s))",
+    "elixir": "IO.puts(inspect((%s), charlists: :as_lists))",
+}
+
+
+def outputs(language: str, texts: list[str], directory: Path) -> list[str]:
+    try:
+        return LANGUAGES[language](texts, directory)
+    except Missing as missing:
+        pytest.skip(str(missing))
+
+
+@pytest.mark.parametrize("language", LANGUAGES)
+def test_programs_print_what_is_shown(language: str, tmp_path: Path) -> None:
+    texts, shown = {}, {}
+    for document in GUIDE:
+        blocks = BLOCKS[document]
+        for at, block in enumerate(blocks):
+            if block.language == language:
+                texts[block.place] = block.text
+                after = next(later for later in blocks[at:] if later.language == "text")
+                shown[block.place] = after.text
+    assert shown
+    said = outputs(language, list(texts.values()), tmp_path)
+    assert dict(zip(texts, said, strict=True)) == shown
+
+
+@pytest.mark.parametrize(
+    ("document", "language"), PHRASE_BOOKS, ids=lambda each: getattr(each, "name", each)
+)
+def test_phrase_book(document: Path, language: str, tmp_path: Path) -> None:
+    _, _, rest = document.read_text().partition(f"| {language.title()} | Mesh | gives |\n")
+    table = rest.partition("\n\n")[0]
+    rows = re.findall(r"^\| `(.*)` \| `(.*)` \| `(.*)` \|$", table, re.MULTILINE)
+    assert len(rows) == table.count("\n")
+    theirs, ours, values = zip(*rows, strict=True)
+
+    path = tmp_path / "main.mpl"
+    path.write_text("\n".join(["fn main() do", *(PRINTING["mesh"] % each for each in ours), "end"]))
+    done = subprocess.run(
+        [sys.executable, "-m", "meshc", "run", str(path)],
+        capture_output=True,
+        text=True,
+        timeout=TIMEOUT,
+        check=False,
+    )
+    assert done.stdout.splitlines() == list(values), done.stderr
+
+    lines = "\n".join(PRINTING[language] % each.replace("\\|", "|") for each in theirs)
+    (said,) = outputs(language, [lines], tmp_path)
+    assert [bare(line) for line in said.splitlines()] == [bare(value) for value in values]
+
+
+def bare(value: str) -> str:
+    """The text of a value without what languages write differently."""
+    for theirs, ours in [(" => ", ": "), ("%{", "{"), ("(", "{"), (")", "}"), ("'", ""), ('"', "")]:
+        value = value.replace(theirs, ours)
+    return value.lower()

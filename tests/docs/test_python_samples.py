@@ -1,0 +1,119 @@
+"""The samples with packages of Python run and print what their comments say."""
+
+from __future__ import annotations
+
+import json
+import signal
+import socket
+import subprocess
+import sys
+import threading
+import time
+import urllib.error
+import urllib.request
+from collections.abc import Iterator
+from contextlib import contextmanager
+from functools import partial
+from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+
+import pytest
+
+from tests.docs.test_samples import SAMPLES, command, promised
+from tests.support.free_ports import free_ports
+
+
+def run(sample: str, *arguments: str) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(
+        command(sample, *arguments), capture_output=True, text=True, timeout=240, check=False
+    )
+
+
+@contextmanager
+def running(line: list[str]) -> Iterator[subprocess.Popen[str]]:
+    process = subprocess.Popen(line, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+    try:
+        yield process
+    finally:
+        process.kill()
+        process.communicate()
+
+
+def wait_for_listener(port: int, server: subprocess.Popen[str]) -> None:
+    """Until somebody listens on a port."""
+    while server.poll() is None:
+        try:
+            socket.create_connection(("127.0.0.1", port), 60).close()
+            return
+        except ConnectionRefusedError:
+            time.sleep(0.05)
+    raise AssertionError(server.communicate())
+
+
+def test_walks() -> None:
+    pytest.importorskip("numpy")
+    done = run("python/walks.mpl")
+    assert (done.stdout, done.stderr) == (promised("python/walks.mpl")[0], "")
+
+
+def test_crawler(tmp_path: Path) -> None:
+    pytest.importorskip("requests")
+    (tmp_path / "index.html").write_text('<a href="a.html">a</a> <a href="gone.html">b</a>')
+    (tmp_path / "a.html").write_text('<a href="/">back</a> <a href="http://localhost:1/">x</a>')
+    handler = partial(SimpleHTTPRequestHandler, directory=tmp_path)
+    server = ThreadingHTTPServer(("127.0.0.1", 0), handler)
+    threading.Thread(target=server.serve_forever, daemon=True).start()
+    try:
+        site = f"http://127.0.0.1:{server.server_port}/"
+        done = run("python/crawler.mpl", site)
+    finally:
+        server.shutdown()
+        server.server_close()
+    first, *others = done.stdout.splitlines()
+    assert first == f"{site} has 2 links"
+    good, bad = sorted(others)
+    assert good == f"{site}a.html has 2 links"
+    assert bad.startswith(f"{site}gone.html failed: check: HTTPError: 404 Client Error")
+    assert done.returncode == 0
+
+
+def test_digits() -> None:
+    pytest.importorskip("sklearn")
+    own, *ports = map(str, free_ports(3))
+    first, second = (command("python/digits", port) for port in ports)
+    with running(first), running(second):
+        done = run("python/digits", own, *ports)
+    expected = promised("python/digits/main.mpl")[0]
+    for told, port in zip(("4301", "4302"), ports, strict=True):
+        expected = expected.replace(told, port)
+    assert (done.stdout, done.returncode) == (expected, 0)
+
+
+def ordered(port: int, item: str, count: int) -> tuple[int, object]:
+    """The status and the answer."""
+    body = json.dumps({"item": item, "count": count}).encode()
+    request = urllib.request.Request(
+        f"http://127.0.0.1:{port}/orders", body, {"Content-Type": "application/json"}
+    )
+    try:
+        with urllib.request.urlopen(request, timeout=60) as answer:
+            return answer.status, json.load(answer)
+    except urllib.error.HTTPError as refused:
+        return refused.code, json.load(refused)
+
+
+def test_shop() -> None:
+    pytest.importorskip("fastapi")
+    pytest.importorskip("uvicorn")
+    port, own, warehouse = free_ports(3)
+    with running(command("python/shop/stock", str(warehouse))) as stock:
+        assert stock.stdout is not None
+        assert stock.stdout.readline() == "the warehouse is open\n"
+        line = [sys.executable, str(SAMPLES / "python/shop/shop.py"), *map(str, (port, own))]
+        with running([*line, str(warehouse)]) as shop:
+            wait_for_listener(port, shop)
+            assert ordered(port, "tea", 3) == (200, 7)
+            assert ordered(port, "tea", 10) == (409, {"detail": "there are only 7 of tea"})
+            shop.send_signal(signal.SIGINT)
+            assert shop.communicate(timeout=60) == ("", "")
+            assert shop.returncode == 130

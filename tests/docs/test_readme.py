@@ -1,0 +1,313 @@
+"""Every block of code in the README and the documents is true.
+
+* ```` ```mesh ```` is a complete program; the ```` ```text ```` after it is what it prints.
+* ```` ```mesh wrong ```` is a program with a mistake; the ```` ```text ```` after it is in what
+  the compiler and the program say.
+* Blocks in other languages, and tables that compare them, are for `tests/docs/test_other_languages.py`.
+* ```` ```console ```` after a program shows what its server answers to `curl`.
+* ```` ```mesh NAME ```` is a file of a set, ```` ```text NAME ```` what it prints; the files
+  of a set run together, the last one named is the one that ends by itself.
+* Documents that show commands of `meshc` are for `tests/docs/test_document_sessions.py`.
+* ```` ```sh ```` are commands; each must be one that a clean checkout understands.
+* ```` ```python NAME.py ```` is a file beside the programs of the document.
+* Each other kind has a test of its own: `EXECUTED` says where.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+import subprocess
+import sys
+from pathlib import Path
+from urllib.error import HTTPError
+from urllib.request import urlopen
+
+import pytest
+
+from meshc.cli.options.run import add_options
+from meshc.cli.parser import Parser
+from meshc.manifest.schema import read as read_manifest
+from tests.cluster.mesh_programs import Program, killing_programs, reserved_ports
+from tests.support.free_ports import free_ports
+
+ROOT = Path(__file__).parents[2]
+# The programs of errors.md are wrong on purpose; tests/unit/diagnostics compiles them.
+ERRORS = ROOT / "docs" / "errors.md"
+DOCUMENTS = [ROOT / "README.md", *sorted({*(ROOT / "docs").rglob("*.md")} - {ERRORS})]
+TIMEOUT = 60
+
+
+class Block:
+    """A fenced block: its language, the name after it, its text and its place."""
+
+    def __init__(self, document: Path, line: int, info: str, text: str) -> None:
+        self.language, _, self.name = info.partition(" ")
+        self.text = text
+        self.place = f"{document.relative_to(ROOT)}:{line}"
+
+
+def blocks_of(document: Path) -> list[Block]:
+    found = []
+    content = document.read_text()
+    for match in re.finditer(r"^```(.*)\n((?:.*\n)*?)```$", content, re.MULTILINE):
+        line = content.count("\n", 0, match.start()) + 1
+        found.append(Block(document, line, match[1].strip(), match[2]))
+    return found
+
+
+BLOCKS = {document: blocks_of(document) for document in DOCUMENTS}
+README = BLOCKS[ROOT / "README.md"]
+
+
+def programs(shown_by: str) -> list[tuple[Block, Block]]:
+    """The complete programs followed by a block of that language."""
+    found = []
+    for blocks in BLOCKS.values():
+        for at, block in enumerate(blocks):
+            if block.language == "mesh" and not block.name:
+                assert at + 1 < len(blocks), f"{block.place}: what does it print?"
+                output = blocks[at + 1]
+                assert output.language in ("text", "console"), f"{block.place}: what does it print?"
+                if output.language == shown_by:
+                    found.append((block, output))
+    return found
+
+
+def command(path: Path) -> list[str]:
+    return [sys.executable, "-m", "meshc", "run", str(path)]
+
+
+@pytest.mark.parametrize(("program", "output"), programs("text"), ids=lambda b: b.place)
+def test_program(program: Block, output: Block, tmp_path: Path) -> None:
+    path = tmp_path / "main.mpl"
+    for block in BLOCKS[ROOT / program.place.partition(":")[0]]:
+        if block.language == "python" and block.name:
+            (tmp_path / block.name).write_text(block.text)
+    with reserved_ports(1) as (port,):
+        path.write_text(program.text.replace("8080", str(port)))
+        done = subprocess.run(
+            command(path),
+            cwd=tmp_path,
+            capture_output=True,
+            text=True,
+            timeout=TIMEOUT,
+            check=False,
+        )
+    assert done.stdout == output.text, done.stderr
+    assert done.returncode == 0
+    assert "Traceback" not in done.stderr
+
+
+def wrong_programs() -> list[tuple[Block, Block]]:
+    return [
+        (block, blocks[at + 1])
+        for blocks in BLOCKS.values()
+        for at, block in enumerate(blocks)
+        if (block.language, block.name) == ("mesh", "wrong")
+    ]
+
+
+@pytest.mark.parametrize(("program", "report"), wrong_programs(), ids=lambda b: b.place)
+def test_wrong_program(program: Block, report: Block, tmp_path: Path) -> None:
+    assert report.language == "text"
+    (tmp_path / "main.mpl").write_text(program.text)
+    done = subprocess.run(
+        command(Path("main.mpl")),
+        cwd=tmp_path,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        timeout=TIMEOUT,
+        check=False,
+    )
+    assert report.text in re.sub(r" +$", "", done.stdout, flags=re.MULTILINE)
+    assert "Traceback" not in done.stdout
+
+
+@pytest.mark.parametrize(("program", "session"), programs("console"), ids=lambda b: b.place)
+def test_server(program: Block, session: Block, tmp_path: Path) -> None:
+    path = tmp_path / "main.mpl"
+    path.write_text(program.text.replace("8080", "0"))
+    with killing_programs():
+        port = Program(path).error(r"server listening on .*:(\d+)$").group(1)
+        said = ""
+        for line in re.findall(r"^\$ .*\n", session.text, re.MULTILINE):
+            answer = curl(shlex.split(line.replace("8080", port))[1:])
+            said += line + answer.rstrip("\n") + "\n"
+    assert said == session.text
+
+
+def curl(words: list[str]) -> str:
+    """What `curl [-d BODY] URL` prints."""
+    program, *options, url = words
+    assert program == "curl"
+    body = None
+    if options:
+        flag, text = options
+        assert flag == "-d"
+        body = text.encode()
+    try:
+        with urlopen(url, body, TIMEOUT) as answer:
+            return str(answer.read(), "utf-8")
+    except HTTPError as refused:
+        with refused:
+            return str(refused.read(), "utf-8")
+
+
+PAIRS = {
+    "README.md": ["worker.mpl", "client.mpl"],
+    "docs/cluster.md": ["stock.mpl", "shop.mpl"],
+}
+ERRORS = {
+    "stock.mpl": "Mesh panic at .*stock.mpl:[0-9]+: so many are not sold\n",
+    "shop.mpl": "mesh node: cannot connect to nobody@localhost:1: Connection refused\n",
+}
+"""What they say on standard error."""
+
+
+SESSIONS = [
+    document
+    for document, blocks in BLOCKS.items()
+    if any(block.language == "console" and "meshc " in block.text for block in blocks)
+]
+"""Documents whose files and commands are those of a shell: tests/docs/test_document_sessions.py."""
+
+
+def test_files_that_run_together_are_known() -> None:
+    for document, blocks in BLOCKS.items():
+        if document in SESSIONS:
+            continue
+        files = [b.name for b in blocks if b.language == "mesh" and b.name not in ("", "wrong")]
+        names = list(dict.fromkeys(files))
+        assert names == PAIRS.get(str(document.relative_to(ROOT)), [])
+
+
+@pytest.mark.parametrize("document", PAIRS)
+def test_two_nodes(document: str, tmp_path: Path) -> None:
+    blocks = BLOCKS[ROOT / document]
+    sources = {b.name: b.text for b in blocks if b.language == "mesh" and b.name}
+    outputs = {b.name: b.text for b in blocks if b.language == "text" and b.name}
+    assert list(sources) == list(outputs) == PAIRS[document]
+    first, second = sources
+    ports = [str(port) for port in free_ports(2)]
+
+    def here(text: str) -> str:
+        return text.replace("4101", ports[0]).replace("4102", ports[1])
+
+    for name, text in sources.items():
+        (tmp_path / name).write_text(here(text))
+    worker = subprocess.Popen(
+        command(tmp_path / first), stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
+    )
+    try:
+        assert worker.stdout is not None
+        assert worker.stdout.readline() == outputs[first]
+        client = subprocess.run(
+            command(tmp_path / second),
+            capture_output=True,
+            text=True,
+            timeout=TIMEOUT,
+            check=False,
+        )
+        assert client.stdout == here(outputs[second])
+        assert re.fullmatch(ERRORS.get(second, ""), client.stderr), client.stderr
+        assert client.returncode == 0
+        assert worker.poll() is None
+        worker.terminate()
+        out, err = worker.communicate(timeout=TIMEOUT)
+        assert out == ""
+        assert re.fullmatch(ERRORS.get(first, ""), err), err
+    finally:
+        worker.kill()
+        worker.wait()
+
+
+def test_the_commands_are_those_of_the_checkout() -> None:
+    commands = [line for b in README if b.language == "sh" for line in b.text.splitlines()]
+    # The second command runs this very suite, so it cannot be run here.
+    assert commands == ["./scripts/meshc run samples/hello.mpl", "./scripts/test"]
+    for line in commands:
+        program = ROOT / line.split()[0]
+        assert program.stat().st_mode & 0o111
+        assert subprocess.run(["sh", "-n", str(program)], check=False).returncode == 0
+
+
+def test_the_first_command() -> None:
+    done = subprocess.run(
+        ["./scripts/meshc", "run", "samples/hello.mpl"],
+        cwd=ROOT,
+        capture_output=True,
+        text=True,
+        timeout=600,
+        check=False,
+    )
+    assert (done.stdout, done.returncode) == ("Hello, world!\n", 0), done.stderr
+
+
+def test_links_lead_somewhere() -> None:
+    for document in DOCUMENTS:
+        for target in re.findall(r"\]\(([^)#]+)", document.read_text()):
+            if "://" not in target:
+                assert (document.parent / target).exists(), f"{document.name}: {target}"
+
+
+EXECUTED = {
+    "sh": {"README.md", "docs/cluster.md", "docs/guide/14-deploying.md"},
+    "python": {
+        *("docs/architecture.md", "docs/guide/from-python.md"),
+        *("docs/python.md", "docs/mesh-in-python.md"),
+    },
+    "elixir": {"docs/guide/from-elixir.md"},
+    "go": {"docs/guide/from-go.md"},
+    "gleam": {"docs/guide/from-gleam.md"},
+    "yaml": {"docs/cluster.md"},
+    "ini": {"docs/guide/14-deploying.md"},
+    "dockerfile": {"docs/guide/14-deploying.md"},
+    "toml": {
+        *("docs/command-line.md", "docs/editors.md"),
+        *("docs/guide/13-projects-and-tools.md", "docs/python.md"),
+    },
+    "lua": {"docs/editors.md"},
+    "json": {"docs/guide/13-projects-and-tools.md"},
+    "peg": {"docs/guide/grammar.md"},
+}
+"""Where blocks of a kind have a test, besides programs, what they print, and sessions. Python in
+architecture.md is what the compiler emits, in excerpts that nothing runs."""
+
+
+def test_every_block_is_of_a_kind_that_is_tried() -> None:
+    for document, blocks in BLOCKS.items():
+        name = str(document.relative_to(ROOT))
+        for block in blocks:
+            if block.language not in ("mesh", "text", "console"):
+                assert name in EXECUTED[block.language], block.place
+
+
+def test_programs_of_the_guide_fit_the_page() -> None:
+    """Of the website, so that nobody has to scroll sideways to read one."""
+    for document, blocks in BLOCKS.items():
+        for block in blocks:
+            if document.parent.name == "guide" and block.language not in ("text", "console", "peg"):
+                assert max(len(line.expandtabs(2)) for line in block.text.splitlines()) <= 90, (
+                    block.place
+                )
+
+
+def test_manifests_of_documents_have_no_mistake() -> None:
+    found = 0
+    for path in sorted(ROOT.glob("docs/**/*.md")):
+        for text in re.findall(r"^```toml[^\n]*\n(.*?)^```$", path.read_text(), re.M | re.S):
+            if "[package]" in text:
+                assert read_manifest(text.encode(), str(path)).warnings == ()
+                found += 1
+    assert found
+
+
+def test_the_settings_for_a_debugger_fit_the_command() -> None:
+    (block,) = (b for blocks in BLOCKS.values() for b in blocks if b.language == "json")
+    port = json.loads(block.text)["connect"]["port"]
+    parser = Parser()
+    add_options(parser)
+    assert parser.parse_args(["--debug", "--", "app"]).debug == str(port)

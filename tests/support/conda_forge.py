@@ -1,0 +1,58 @@
+"""Programs from conda-forge, for tests that need what a machine may not have.
+
+They are installed below the project, in `.programs`, by a library of the makers of conda.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import fcntl
+import shutil
+import sys
+from pathlib import Path
+
+KEPT = Path(__file__).parents[2] / ".programs"
+CHANNEL = "https://conda.anaconda.org/conda-forge"
+
+
+class Missing(Exception):
+    """The programs cannot be had; the text says why."""
+
+
+def programs(packages: list[str], prefix: Path) -> Path:
+    """The folder with the programs of `packages`, which are installed in `prefix` unless they are
+    there. Raises `Missing`."""
+    complete = prefix / ".complete"
+    prefix.parent.mkdir(parents=True, exist_ok=True)
+    with prefix.with_suffix(".lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not complete.exists():
+            # What a run that was cut off has left.
+            shutil.rmtree(prefix, ignore_errors=True)
+            _install(packages, prefix)
+            complete.touch()
+    return prefix / "bin"
+
+
+def _install(packages: list[str], prefix: Path) -> None:
+    try:
+        import rattler  # noqa: F401
+    except ImportError:
+        raise Missing(f"install {packages[0]}, or the Python package py-rattler") from None
+    print(f"installing {', '.join(packages)} for tests in {prefix} ...", file=sys.stderr)
+    try:
+        asyncio.run(_install_into(prefix, packages))
+    except Exception as error:
+        reason = str(error).partition("\n")[0]
+        raise Missing(f"install {packages[0]}; conda-forge's cannot be had: {reason}") from error
+
+
+async def _install_into(prefix: Path, packages: list[str]) -> None:
+    import rattler
+
+    records = await rattler.solve(
+        [CHANNEL],
+        packages,
+        virtual_packages=rattler.VirtualPackage.detect(),
+    )
+    await rattler.install(records, prefix, cache_dir=KEPT / "packages", show_progress=False)

@@ -1,0 +1,64 @@
+"""What an editor is told: the lines that change, and no others."""
+
+from __future__ import annotations
+
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from meshc.source import Source
+from meshc.tools.formatter import Edit, Style, edits, formatted
+from tests.unit.formatter.test_all_programs import sources
+
+TEXT = "fn a() do\n  1\nend\n\nfn b()do\n  2\nend\n\nfn c() do\n  3\nend\n"
+
+
+def lines_of(text: str) -> list[str]:
+    return text.replace("\r\n", "\n").replace("\r", "\n").split("\n")
+
+
+def applied(text: str, found: list[Edit]) -> str:
+    lines = lines_of(text)
+    rows = [line + "\n" for line in lines[:-1]] + ([lines[-1]] if lines[-1] else [])
+    for edit in reversed(found):
+        rows[edit.first : edit.last] = [edit.text]
+    return "".join(rows)
+
+
+def test_only_changed_lines() -> None:
+    assert edits(Source("a.mpl", TEXT)) == [Edit(4, 5, "fn b() do\n")]
+
+
+def test_nothing_to_change() -> None:
+    text = formatted(Source("a.mpl", TEXT))
+    assert text is not None
+    assert edits(Source("a.mpl", text)) == []
+
+
+def test_a_text_that_does_not_parse() -> None:
+    assert edits(Source("a.mpl", "fn f( do")) is None
+
+
+@given(st.lists(st.sampled_from(["let a=1", "let b = 2", "", "# c", "f( 1 )"]), max_size=12))
+@settings(max_examples=60, deadline=None)
+def test_edits_lead_to_the_formatted_text(lines: list[str]) -> None:
+    for end in ("\n", "\r\n"):
+        text = end.join(lines)
+        found = edits(Source("a.mpl", text))
+        assert found is not None
+        assert applied(text, found) == formatted(Source("a.mpl", text))
+
+
+def test_edits_of_programs() -> None:
+    style = Style(60)
+    for source in sources()[::20]:
+        text, found = formatted(source, style), edits(source, style)
+        if text is None or found is None:
+            continue
+        assert applied(source.text, found) == text
+        if "\r" in source.text:
+            # Line ends change, too.
+            continue
+        # A line that is in both texts is hardly ever part of an edit.
+        old, new = lines_of(source.text), text.split("\n")
+        unchanged = len(old) - sum(edit.last - edit.first for edit in found)
+        assert unchanged >= 0.8 * len([line for line in old if line and line in new])

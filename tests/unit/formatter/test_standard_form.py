@@ -1,0 +1,292 @@
+"""The standard form, construct by construct."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.unit.formatter.layouts import laid_out
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("fn inc(n)do⏎n+1⏎end", "fn inc(n) do⏎  n + 1⏎end⏎"),
+        ("fn half(n) when n>1=n/2", "fn half(n) when n > 1 = n / 2⏎"),
+        ("let rate :: Float=0.5", "let rate :: Float = 0.5⏎"),
+        (
+            "if a do 1 else if b do 2 else 3 end",
+            "if a do⏎  1⏎else if b do⏎  2⏎else⏎  3⏎end⏎",
+        ),
+        (
+            "for i in 0..9 when i%2==0 do⏎println(i)⏎end",
+            "for i in 0..9 when i % 2 == 0 do⏎  println(i)⏎end⏎",
+        ),
+        ("case n do⏎x when x>9->1⏎_->2⏎end", "case n do⏎  x when x > 9 -> 1⏎  _ -> 2⏎end⏎"),
+        ("let s=load()|>parse()|>save(1)", "let s = load()⏎  |> parse()⏎  |> save(1)⏎"),
+        ("xs|2>pick(f)", "xs |2> pick(f)⏎"),
+        ("let g=fn(x) do⏎let y=x⏎y⏎end", "let g = fn (x) do⏎  let y = x⏎  y⏎end⏎"),
+        ("let g=fn x,y->x end", "let g = fn x, y -> x end⏎"),
+        ("from A import (c,d,)", "from A import (⏎  c,⏎  d⏎)⏎"),
+        ("import A.B⏎import C⏎let x=1", "import A.B⏎import C⏎⏎let x = 1⏎"),
+        ("let a=1;let b=2", "let a = 1⏎⏎let b = 2⏎"),
+        (
+            'pub struct P do⏎table "people"⏎id::Int⏎end deriving(Schema,Json)',
+            'pub struct P do⏎  table "people"⏎  id :: Int⏎end deriving(Schema, Json)⏎',
+        ),
+        (
+            "impl A.B for C do⏎fn f(self)do⏎self⏎end⏎end",
+            "impl A.B for C do⏎  fn f(self) do⏎    self⏎  end⏎end⏎",
+        ),
+        ('"a #{1+2} b"', '"a #{1 + 2} b"⏎'),
+        ("", ""),
+        ("⏎ ⏎", ""),
+    ],
+)
+def test_constructs(text: str, expected: str) -> None:
+    assert laid_out(text) == expected
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        (
+            "case r do⏎Ok(v) -> do⏎log(v)⏎v⏎end⏎end",
+            "case r do⏎  Ok(v) -> do⏎    log(v)⏎    v⏎  end⏎end⏎",
+        ),
+        ("@cluster pub fn f() = 1", "@cluster pub fn f() = 1⏎"),
+        ("@cluster(3)⏎pub fn f() = 1", "@cluster(3) pub fn f() = 1⏎"),
+        ("let (a,b) = Some(x)", "let (a, b) = Some(x)⏎"),
+        (
+            '@python( "math.sqrt" ,:here , )⏎fn root(x::Float)->Float⏎@python("a.B")type Box < T >',
+            '@python("math.sqrt", :here) fn root(x :: Float) -> Float⏎@python("a.B") type Box<T>⏎',
+        ),
+        (
+            f'@python("a") fn f(a :: Int, {"b" * 60} :: Int) -> Int',
+            f'@python("a")⏎fn f(a :: Int, {"b" * 60} :: Int) -> Int⏎',
+        ),
+        ("type S do⏎Circle(Float)⏎⏎Dot⏎end", "type S do⏎  Circle(Float)⏎  Dot⏎end⏎"),
+        ("fn f<T>(x :: List < T >) = x", "fn f<T>(x :: List<T>) = x⏎"),
+        ("P{x : 1}", "P { x: 1 }⏎"),
+        ("P{ }", "P {}⏎"),
+        ("P{x: 1,y: 2,}", "P {⏎  x: 1,⏎  y: 2⏎}⏎"),
+        ("% { b|x: 1 }", "%{b | x: 1}⏎"),
+        ("f (x) ? . g ( )", "f(x)?.g()⏎"),
+        (
+            "interface I do⏎type Item⏎fn next(self)->Self . Item⏎end",
+            "interface I do⏎  type Item⏎  fn next(self) -> Self.Item⏎end⏎",
+        ),
+        ("type P=(Int,Int)", "type P = (Int, Int)⏎"),
+        (
+            "interface I do⏎fn f(self)->Int do 1 end⏎end",
+            "interface I do⏎  fn f(self) -> Int do⏎    1⏎  end⏎end⏎",
+        ),
+        (
+            "service S do⏎call Get()::Int do|s|⏎(s,s)⏎end⏎end",
+            "service S do⏎  call Get() :: Int do |s|⏎    (s, s)⏎  end⏎end⏎",
+        ),
+        (
+            "let f=fn 0->a|n when n>1->b|_->c end",
+            "let f = fn 0 -> a | n when n > 1 -> b | _ -> c end⏎",
+        ),
+        (
+            "supervisor S do⏎strategy : one_for_one⏎⏎max_restarts: 3⏎"
+            "child w do⏎start: fn->spawn(w)end⏎end⏎end",
+            "supervisor S do⏎  strategy: one_for_one⏎  max_restarts: 3⏎"
+            "  child w do⏎    start: fn -> spawn(w) end⏎  end⏎end⏎",
+        ),
+        ("[1,2,]", "[1, 2]⏎"),
+        ("f(1,2,)", "f(1, 2)⏎"),
+        ("a|>b|2>c(1)", "a⏎  |> b⏎  |2> c(1)⏎"),
+        ("from A import b,c,", "from A import b, c⏎"),
+    ],
+)
+def test_what_the_reference_breaks(text: str, expected: str) -> None:
+    assert laid_out(text) == expected
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("fn f()->Int!String=g( )", "fn f() -> Int ! String = g()⏎"),
+        ("fn f()->()!String=g()", "fn f() -> () ! String = g()⏎"),
+        ("fn f()->(Int,Int)?=g()", "fn f() -> (Int, Int)? = g()⏎"),
+        ("fn f(x::Int ?)->Bool = not x && !y", "fn f(x :: Int?) -> Bool = not x && !y⏎"),
+        (
+            "fn f(g::Fun(Int,String)->Bool)->(Int)->Int = g",
+            "fn f(g :: Fun(Int, String) -> Bool) -> (Int) -> Int = g⏎",
+        ),
+        ("fn f<T>(x::T) where T:Show,T: Eq = x", "fn f<T>(x :: T) where T: Show, T: Eq = x⏎"),
+        ("-x - -1", "-x - -1⏎"),
+        ("xs [0] . a", "xs[0].a⏎"),
+        ('%{"a"=>1,"b"=>2}', '%{"a" => 1, "b" => 2}⏎'),
+        (
+            "case x do⏎h::t as all->h⏎1| 2->0⏎-1->2⏎end",
+            "case x do⏎  h :: t as all -> h⏎  1 | 2 -> 0⏎  -1 -> 2⏎end⏎",
+        ),
+        ("let f=fn do 1 end", "let f = fn do 1 end⏎"),
+        ("let f=fn()do end", "let f = fn () do end⏎"),
+        ("json{a:1,b:[2]}", "json { a: 1, b: [2] }⏎"),
+        ("for {k,v} in m do⏎k⏎end", "for {k, v} in m do⏎  k⏎end⏎"),
+        ("spawn (f,1)", "spawn(f, 1)⏎"),
+        ("def f(x)=x?", "def f(x) = x?⏎"),
+        ("f(2)do|a,b|a end", "f(2) do |a, b|⏎  a⏎end⏎"),
+        ("fn f() do⏎return⏎end", "fn f() do⏎  return⏎end⏎"),
+    ],
+)
+def test_spacing(text: str, expected: str) -> None:
+    assert laid_out(text) == expected
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        # A closure with `do`: a literal with braces, a pipe and a block have lines of their own.
+        ("f(fn(x) do P{x: 1} end)", "f(fn (x) do⏎  P { x: 1 }⏎end)⏎"),
+        ("f(fn(x) do %{x=>1} end)", "f(fn (x) do⏎  %{x => 1}⏎end)⏎"),
+        ("f(fn(x) do x|>g end)", "f(fn (x) do⏎  x⏎    |> g⏎end)⏎"),
+        (
+            "f(1,fn(x) do if x do 1 end end)",
+            "f(1, fn (x) do⏎  if x do⏎    1⏎  end⏎end)⏎",
+        ),
+        ("f(fn x->if x do 1 end end)", "f(fn x ->⏎  if x do⏎    1⏎  end⏎end)⏎"),
+        ("f(fn x->⏎x⏎end)", "f(fn x -> x end)⏎"),
+        ("f(fn x->⏎let y=x⏎y⏎end)", "f(fn x ->⏎  let y = x⏎  y⏎end)⏎"),
+        # Several lines anywhere but in the last argument break the call, as a pipe always does.
+        (
+            "f(fn x->⏎let y=x⏎y⏎end,1)",
+            "f(⏎  fn x ->⏎    let y = x⏎    y⏎  end,⏎  1⏎)⏎",
+        ),
+        ("f(1,x|>g)", "f(⏎  1,⏎  x⏎    |> g⏎)⏎"),
+        ("[P{a: 1,b: 2}]", "[⏎  P {⏎    a: 1,⏎    b: 2⏎  }⏎]⏎"),
+        ("case x do⏎1->⏎y⏎2->⏎a⏎b⏎end", "case x do⏎  1 -> y⏎  2 ->⏎    a⏎    b⏎end⏎"),
+        ("receive do⏎n->n⏎after 5->⏎0⏎end", "receive do⏎  n -> n⏎  after 5 -> 0⏎end⏎"),
+    ],
+)
+def test_several_lines(text: str, expected: str) -> None:
+    assert laid_out(text) == expected
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("first(second, third, fourth)", "first(⏎  second,⏎  third,⏎  fourth⏎)⏎"),
+        ("first(second, third, fourth,)", "first(⏎  second,⏎  third,⏎  fourth,⏎)⏎"),
+        ("fn first(one, second) = 12", "fn first(one, second) = 12⏎"),
+        ("let x = [10000, 20000, 30000]", "let x = [⏎  10000,⏎  20000,⏎  30000⏎]⏎"),
+        ("f([10000, 20000, 30000])", "f([⏎  10000,⏎  20000,⏎  30000⏎])⏎"),
+        ("f(12345, fn x -> x + y end)", "f(12345, fn x ->⏎  x + y⏎end)⏎"),
+        # Nothing else depends on the width.
+        ("let f = fn x -> x + 100 + 1000 end", "let f = fn x -> x + 100 + 1000 end⏎"),
+        ("from A import first, second, third", "from A import first, second, third⏎"),
+        ('f("${a.b(c, d, e, f, g, h, i)}")', 'f(⏎  "${a.b(c, d, e, f, g, h, i)}"⏎)⏎'),
+        ("aaaaa + bbbbb + ccccc + ddddd", "aaaaa + bbbbb + ccccc + ddddd⏎"),
+    ],
+)
+def test_lists_that_are_too_wide(text: str, expected: str) -> None:
+    assert laid_out(text, 22) == expected
+
+
+def test_characters_count_not_bytes() -> None:
+    assert laid_out('f("äöüäöü")', 11) == 'f("äöüäöü")⏎'
+    assert laid_out('f("äöüäöü")', 10) == 'f(⏎  "äöüäöü"⏎)⏎'
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("fn f(0) = 1⏎fn f(n) = 2⏎fn g() = 3", "fn f(0) = 1⏎fn f(n) = 2⏎⏎fn g() = 3⏎"),
+        ("fn f(0) = 1⏎⏎⏎fn f(n) = 2", "fn f(0) = 1⏎⏎fn f(n) = 2⏎"),
+        ("import A⏎⏎from B import c", "import A⏎from B import c⏎"),
+        (
+            "fn f() do⏎⏎a⏎⏎⏎b⏎c⏎⏎end",
+            "fn f() do⏎  a⏎⏎  b⏎  c⏎end⏎",
+        ),
+        (
+            "module M do⏎fn a() = 1⏎fn b() = 2⏎fn c() do⏎3⏎end⏎fn d() do⏎4⏎end⏎end",
+            "module M do⏎  fn a() = 1⏎  fn b() = 2⏎  fn c() do⏎    3⏎  end⏎⏎"
+            "  fn d() do⏎    4⏎  end⏎end⏎",
+        ),
+        ("struct S do⏎⏎a::Int⏎⏎b::Int⏎end", "struct S do⏎  a :: Int⏎  b :: Int⏎end⏎"),
+        ("fn f() do⏎⏎end", "fn f() do⏎end⏎"),
+    ],
+)
+def test_empty_lines(text: str, expected: str) -> None:
+    assert laid_out(text) == expected
+
+
+def test_tests() -> None:
+    text = (
+        "describe( 'x' )do⏎setup do⏎let a=1⏎end⏎test(\"b\")do⏎assert_receive (:x,n),50⏎end⏎"
+        'test "c" do⏎assert_receive n⏎end⏎end'
+    ).replace("'", '"')
+    assert laid_out(text, path="a.test.mpl") == (
+        'describe("x") do⏎  setup do⏎    let a = 1⏎  end⏎⏎  test("b") do⏎'
+        '    assert_receive (:x, n), 50⏎  end⏎⏎  test "c" do⏎    assert_receive n⏎  end⏎end⏎'
+    )
+
+
+def test_a_label_in_lines_of_its_own() -> None:
+    text = 'test(⏎"a"⏎) do⏎assert(true)⏎end'
+    assert laid_out(text, path="a.test.mpl") == 'test("a") do⏎  assert(true)⏎end⏎'
+
+
+def test_a_program() -> None:
+    text = """\
+from Store.Basket import add,total
+## One line of an order.
+struct Line do
+sku::String # stock code
+price :: Option<Int>
+end deriving(Eq)
+fn label(l::Line)->String do
+case l.price do
+Some(p) when p>100->"dear"
+Some(_)->do
+log("cheap")
+"cheap"
+end
+None->"free"
+end
+end
+
+
+fn main() do
+
+let items=seed()|>List.map(fn(i) do Line{sku: i,price: Some(3)} end)
+
+println("#{total( items )}")
+end
+"""
+    expected = """\
+from Store.Basket import add, total
+
+## One line of an order.
+struct Line do
+  sku :: String  # stock code
+  price :: Option<Int>
+end deriving(Eq)
+
+fn label(l :: Line) -> String do
+  case l.price do
+    Some(p) when p > 100 -> "dear"
+    Some(_) -> do
+      log("cheap")
+      "cheap"
+    end
+    None -> "free"
+  end
+end
+
+fn main() do
+  let items = seed()
+    |> List.map(fn (i) do
+      Line {
+        sku: i,
+        price: Some(3)
+      }
+    end)
+
+  println("#{total(items)}")
+end
+"""
+    assert laid_out(text) == expected.replace("\n", "⏎")

@@ -1,0 +1,73 @@
+"""A change costs what it touches: all else is taken over."""
+
+from __future__ import annotations
+
+from tests.unit.ide.analysed_projects import Make
+
+FUNCTIONS = 12
+MAIN = "from Other import one\n\n" + "\n\n".join(
+    f"fn f{at}(n) = n + {at} + one()" for at in range(FUNCTIONS)
+)
+OTHER = "pub fn one() = two()\n\nfn two() = 1\n"
+
+
+def test_only_the_function_that_changes_is_inferred(workspace: Make) -> None:
+    made = workspace(f'{MAIN}\n\nfn main() = println("${{f1(1)}}")\n', other=OTHER)
+    before = made.analyses()
+    trees = {item.name: item for item in before["main.mpl"].module.tree.items[1:]}  # type: ignore[union-attr]
+    text = made.text("main.mpl")
+    assert text is not None
+    made.change("main.mpl", "main.mpl", text.replace("n + 5 +", "n + 55 +"))
+    after = made.analyses()
+    changed = [
+        name for name, item in trees.items() if item not in after["main.mpl"].module.tree.items
+    ]
+    assert changed == ["f5"]
+    assert made.taken_over("main.mpl") == FUNCTIONS
+    assert after["other.mpl"].typed is before["other.mpl"].typed
+
+
+TYPES = """\
+struct Price do
+  cents :: Int
+end
+
+struct Item do
+  price :: Price
+end
+
+struct Other do
+  name :: String
+end
+
+fn total(items :: List<Item>) = List.length(items)
+fn first(items) = List.head(items)
+fn cents(price) = price.cents
+fn item() = Item { price: Price { cents: 1 } }
+fn shown(other :: Other) = other.name
+fn weight() = 3
+fn main() = println("${first([item()])} ${weight()}")
+"""
+
+
+def test_a_type_that_changes_costs_those_who_touch_it(workspace: Make) -> None:
+    made = workspace(TYPES)
+    assert made.analyses()["main.mpl"].diagnostics == []
+    made.change(
+        "main.mpl", "main.mpl", TYPES.replace("cents :: Int\n", "cents :: Int\n  tax :: Int\n")
+    )
+    found = made.analyses()["main.mpl"].diagnostics
+    assert [each.code for each in found] == ["E0009"]
+    # `first`, `shown` and `weight`.
+    assert made.taken_over("main.mpl") == 3
+
+
+def test_importers_are_checked_again_when_a_face_changes(workspace: Make) -> None:
+    made = workspace(f'{MAIN}\n\nfn main() = println("")\n', other=OTHER)
+    before = made.analyses()
+    made.change("other.mpl", "other.mpl", OTHER.replace("= 1", "= 2"))
+    assert made.analyses()["main.mpl"].typed is before["main.mpl"].typed
+    made.change("other.mpl", "other.mpl", OTHER.replace("= 1", '= "1"'))
+    after = made.analyses()["main.mpl"]
+    assert after.typed is not before["main.mpl"].typed
+    assert {found.code for found in after.diagnostics} == {"E0001"}
