@@ -21,7 +21,7 @@ from meshrt.system.stdio import write_error
 from meshrt.values.builtin import Err
 from meshrt.values.collections.map import KeyNotFound
 from meshrt.values.panic import Panic
-from meshrt.values.preemption_marks import FOREIGN, transparent
+from meshrt.values.preemption_marks import FOREIGN, preemptible_in_callback
 from meshrt.values.to_string import display
 
 if TYPE_CHECKING:
@@ -37,7 +37,7 @@ EXAMINE: list[Callable[[BaseException], object]] = []
 _FIRST, _LAST = 20, 5
 
 
-class Unseen(Panic):
+class UnhandledErr(Panic):
     """The `Err` that a process ended with. `code` is the function of the program that it ran, None if the
     stack tells the place."""
 
@@ -47,7 +47,7 @@ class Unseen(Panic):
         self.of_main = of_main
 
 
-class Told(Panic):
+class WorkerPanic(Panic):
     """A failure that happened in another process of the operating system, which has told its position and,
     if they were asked for, its details."""
 
@@ -57,8 +57,8 @@ class Told(Panic):
         self.details = details
 
 
-def tell(failure: BaseException) -> tuple[str, tuple[str, int], str]:
-    """What `Told` takes."""
+def export_panic(failure: BaseException) -> tuple[str, tuple[str, int], str]:
+    """What `WorkerPanic` takes."""
     details = _details(failure, None) if _wants_details() else ""
     return message_of(failure), position_of(failure), details
 
@@ -67,21 +67,21 @@ def _wants_details() -> bool:
     return os.environ.get("MESH_CRASH") == "full"
 
 
-@transparent
+@preemptible_in_callback
 def check_end(value: object, code: CodeType | None, *, of_main: bool) -> None:
-    """Raise `Unseen` if the value that a process ended with is an `Err`."""
+    """Raise `UnhandledErr` if the value that a process ended with is an `Err`."""
     if value.__class__ is Err:
-        raise Unseen(display(value._0), code, of_main)
+        raise UnhandledErr(display(value._0), code, of_main)
 
 
-@transparent
+@preemptible_in_callback
 def end_process(found: _T) -> _T:
     """What a process ends with where the program says `?`: an `Err` is a failure, `None` is not."""
     check_end(found, None, of_main=False)
     return found
 
 
-@transparent
+@preemptible_in_callback
 def report(failure: BaseException, mailbox: object = None, *, title: str = "Mesh panic") -> str:
     """Write the line of a failure on standard error; gives its message.
 
@@ -89,7 +89,7 @@ def report(failure: BaseException, mailbox: object = None, *, title: str = "Mesh
     message = message_of(failure)
     file, line = position_of(failure)
     text = f"{title} at {file}:{line}: {message}\n"
-    if isinstance(failure, Unseen) and failure.of_main:
+    if isinstance(failure, UnhandledErr) and failure.of_main:
         text = f"Error: {message}\n"
     if _wants_details():
         text += _details(failure, mailbox)
@@ -184,10 +184,10 @@ def _is_wrong_type(failure: BaseException) -> bool:
     return innermost and isinstance(failure, ValueError)
 
 
-@transparent
+@preemptible_in_callback
 def _details(failure: BaseException, mailbox: object) -> str:
     """The Mesh stack and the last message; for a defect of the runtime Python's traceback."""
-    if isinstance(failure, Told):
+    if isinstance(failure, WorkerPanic):
         return failure.details
     if message_of(failure).startswith("internal error"):
         from traceback import format_exception
@@ -253,9 +253,9 @@ def title(code: CodeType, line: int = 0) -> str:
 
 def position_of(failure: BaseException) -> tuple[str, int]:
     """File and line of the innermost frame of emitted code; `("<unknown>", 0)` if none."""
-    if isinstance(failure, Unseen) and failure.code is not None:
+    if isinstance(failure, UnhandledErr) and failure.code is not None:
         return failure.code.co_filename, failure.code.co_firstlineno
-    if isinstance(failure, Told):
+    if isinstance(failure, WorkerPanic):
         return failure.position
     position = ("<unknown>", 0)
     step = failure.__traceback__

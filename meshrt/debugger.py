@@ -16,11 +16,11 @@ from types import FrameType, FunctionType, TracebackType
 from typing import Any, Final
 
 from meshrt.library import PARKS, parks
-from meshrt.process.core.process import DIRECT
+from meshrt.process.core.process import FAST_SEND
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.std.line_reader import STANDARD_INPUT, readable
-from meshrt.system.offload import ASIDE
+from meshrt.system.offload import OFFLOAD
 
 RUNTIME: Final = ("meshrt", "meshrt.*", "trio.*", "outcome.*", "greenlet.*", "_frozen_importlib*")
 """Modules in which nobody wants to stop."""
@@ -44,7 +44,7 @@ def _input(prompt: str) -> str:
 
     settings = termios.tcgetattr(sys.stdin)
     try:
-        line_: str = ASIDE.wait(input, prompt)
+        line_: str = OFFLOAD.wait(input, prompt)
         return line_
     finally:
         # The program may end before somebody has typed something.
@@ -61,7 +61,7 @@ class Debugger(pdb.Pdb):
         # From Python 3.15 on it would read from a terminal by other means than `input`.
         self.pyrepl_input = None
         # A handler that is run in the turn of its caller could not be left.
-        DIRECT.clear()
+        FAST_SEND.clear()
 
     # The loop calls `input`, and offers no other way to say where lines come from.
     cmdloop = FunctionType(
@@ -91,19 +91,19 @@ class Debugger(pdb.Pdb):
 
     def interaction(self, *where: Any) -> None:
         """Talk to the person at the terminal, unless another process does. Meanwhile no call takes too long."""
-        if scheduler.standing:
+        if scheduler.at_breakpoint:
             return
-        scheduler.standing += 1
+        scheduler.at_breakpoint += 1
         try:
             super().interaction(*where)
         finally:
-            scheduler.standing -= 1
+            scheduler.at_breakpoint -= 1
 
 
 def await_turn() -> None:
     """Wait until no other process stands at a breakpoint: nobody stops meanwhile. To be called by a function of the
     library that says `parks=True`."""
-    while scheduler.standing:
+    while scheduler.at_breakpoint:
         from meshrt.process.scheduling.parking import parkable
 
         if parkable() is None:
@@ -121,7 +121,7 @@ def go_on_under_debugpy() -> None:
     debugger = pydevd.get_global_debugger()
     if debugger is None:
         return
-    DIRECT.clear()
+    FAST_SEND.clear()
     PARKS.add(pydevd.PyDB.do_wait_suspend.__code__)
     set_inputhook(_let_others_go_on)
     debugger.gui_in_use = True
@@ -141,12 +141,12 @@ def _let_others_go_on() -> None:
         return
     thread = get_current_thread_id(current_thread())
     _, wanted = pydevd.get_global_debugger().get_internal_queue_and_event(thread)
-    scheduler.standing += 1
+    scheduler.at_breakpoint += 1
     try:
         while not wanted.is_set():
             _sleep(_MOMENT)
     finally:
-        scheduler.standing -= 1
+        scheduler.at_breakpoint -= 1
 
 
 def examine(failure: BaseException) -> None:

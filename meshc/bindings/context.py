@@ -11,7 +11,7 @@ from meshc.modules.naming import python_name
 
 
 @dataclass
-class Outside(ModuleContext):
+class BindingContext(ModuleContext):
     """All definitions are in other modules: those of the program, which take what they are given, and those
     that stand for them. `paths` are the latter, by the names of the Mesh modules."""
 

@@ -4,18 +4,18 @@ declarations, the other way round."""
 from __future__ import annotations
 
 from meshc.lower.foreign.conversions import Conversions, bound
-from meshc.types.foreign.marshalling import Crossing, Refusal
+from meshc.types.foreign.marshalling import Marshalling, Unmarshallable
 from meshc.types.terms.term import TCon, TFun, TVar, Type, children, free_variables, prune
 
 
-def refusal(type_: Type, *, to_python: bool) -> Refusal | None:
+def refusal(type_: Type, *, to_python: bool) -> Unmarshallable | None:
     """What of a type has no value on the other side; None if all has one."""
     variables = set(free_variables([type_]))
-    crossing = Crossing(variables, is_async=False, given=variables, takes_functions=True)
+    crossing = Marshalling(variables, is_async=False, given=variables, takes_functions=True)
     return crossing.refusal(type_, to_python=to_python)
 
 
-class Exchange(Conversions):
+class InboundConversions(Conversions):
     """Conversions for a function of the program that Python code calls. `is_apart`: it runs in a process, and so
     in another thread than that code."""
 
@@ -82,7 +82,7 @@ class Exchange(Conversions):
         """Threads share no collections, which have parts that change: structs may hold some."""
         if not (self.is_apart and _holds_own(type_)):
             return value
-        return f"{self.runtime('apart', 'meshrt.python.thread_copy')}({value})"
+        return f"{self.runtime('copy_for_thread', 'meshrt.python.thread_copy')}({value})"
 
 
 def _holds_own(type_: Type) -> bool:

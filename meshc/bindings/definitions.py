@@ -8,8 +8,8 @@
 
 What can run in a process only gets one for each call, while the calling thread waits:
 
-    def hire(boss: Address) -> Address:
-        return in_process(lambda value: Address(value), mesh_hire, to_pid(boss))
+    def hire(boss: PidHandle) -> PidHandle:
+        return in_process(lambda value: PidHandle(value), mesh_hire, to_pid(boss))
 
 Source is put together as text, in which parameters have names that mean nothing else; when it has been parsed
 they get those of the program.
@@ -22,9 +22,9 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from textwrap import indent
 
-from meshc.bindings.context import Outside
+from meshc.bindings.context import BindingContext
 from meshc.bindings.conversions import refusal
-from meshc.bindings.function_builder import Parameters, Routine, named
+from meshc.bindings.function_builder import FunctionBuilder, Parameters, named
 from meshc.bindings.names import public_name
 from meshc.bindings.type_hints import hint
 from meshc.effects import Unit
@@ -41,7 +41,7 @@ class Definitions:
     are awaited. `hidden` are other names for the built-in ones that the module has taken. `left_out` says what of
     the module Python code cannot call, and why."""
 
-    module: Outside
+    module: BindingContext
     bound: set[Unit]
     awaits: bool
     hidden: dict[str, str]
@@ -73,8 +73,8 @@ class Definitions:
 
     def _routine(
         self, name: str, parameters: Parameters, *, first: str = "", is_apart: bool = False
-    ) -> Routine:
-        return Routine(
+    ) -> FunctionBuilder:
+        return FunctionBuilder(
             self.module, name, parameters, first=first, is_apart=is_apart, awaits=self.awaits
         )
 
@@ -198,7 +198,7 @@ class Definitions:
                 clauses = [clause.clause.params for clause in service.init]
                 parameters = named(clauses, type_.params)
                 routine = self._routine(own, parameters, first="cls", is_apart=True)
-                address = module.runtime("meshrt.python.pid_handle", "Address")
+                address = module.runtime("meshrt.python.pid_handle", "PidHandle")
                 started = routine.in_process(address, called, routine.arguments())
                 body, result = f"return {routine.first}({started})", public
                 lines.append("@classmethod")

@@ -6,8 +6,8 @@ import ast
 from collections.abc import Mapping, Sequence
 from textwrap import indent
 
-from meshc.bindings.context import Outside
-from meshc.bindings.conversions import Exchange
+from meshc.bindings.context import BindingContext
+from meshc.bindings.conversions import InboundConversions
 from meshc.bindings.names import Renaming, public_name
 from meshc.bindings.type_hints import hint
 from meshc.lower.core import Lowerer
@@ -30,13 +30,13 @@ def named(clauses: Sequence[Sequence[tree.Param]], types: Sequence[Type]) -> Par
     return list(out.items())
 
 
-class Routine:
+class FunctionBuilder:
     """`function` is its name in failures, `first` what it has before its parameters. `is_apart`: the function
     of the program runs in a process. `awaits`: this one is awaited then."""
 
     def __init__(
         self,
-        module: Outside,
+        module: BindingContext,
         function: str,
         parameters: Parameters,
         *,
@@ -51,7 +51,7 @@ class Routine:
         self.f = Lowerer(module, Locals(module.names, None), None, False)
         self.first = first and self.f.names.claim(first)
         self.given = [self.f.names.claim("given") for _ in parameters]
-        self.exchange = Exchange(self.f, function, is_apart=is_apart)
+        self.exchange = InboundConversions(self.f, function, is_apart=is_apart)
 
     def arguments(self) -> list[str]:
         """What the function of the program gets."""

@@ -6,14 +6,14 @@ import ast
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from meshc.bindings.context import Outside
+from meshc.bindings.context import BindingContext
 from meshc.bindings.definitions import Definitions
 from meshc.bindings.names import hidden_builtins, module_path, public_name, public_names
 from meshc.build.pipeline import Analysis, analyse_program, program_of
 from meshc.build.program import Program
 from meshc.discovery import Inputs
 from meshc.effects import Unit, bound_to_processes
-from meshc.lower.pyast.builder import Python
+from meshc.lower.pyast.builder import AstBuilder
 from meshc.lower.pyast.global_names import plan
 from meshc.lower.pyast.names import Globals, slot_name
 from meshc.modules.naming import ENTRY, python_name
@@ -73,11 +73,11 @@ class _Module:
         taken = {*own.values(), *_parameters(typed)}
         self.names.used |= taken
         self.hidden = hidden_builtins(self.names, taken)
-        self.module = Outside(
+        self.module = BindingContext(
             typed=typed,
             effects=analysis.effects,
             names=self.names,
-            python=Python(typed.source),
+            python=AstBuilder(typed.source),
             own=plan(typed),
             others={},
             constants={},

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from typing import Literal
 
-from meshc.bindings.context import Outside
+from meshc.bindings.context import BindingContext
 from meshc.lower.foreign.conversions import class_of
 from meshc.types.terms.term import UNIT, TCon, TFun, TTuple, TVar, Type, prune
 
@@ -22,7 +22,7 @@ _OBJECTS = {
     "Atom": ("", "str"),
     "DateTime": ("datetime", "datetime"),
     "Decimal": ("decimal", "Decimal"),
-    "Pid": ("meshrt.python.pid_handle", "Address"),
+    "Pid": ("meshrt.python.pid_handle", "PidHandle"),
 }
 _OBJECTS_INSIDE = {
     "Atom": ("meshrt.values", "Atom"),
@@ -33,7 +33,7 @@ _OBJECTS_INSIDE = {
 }
 
 
-def hint(module: Outside, type_: Type, way: Way) -> str:
+def hint(module: BindingContext, type_: Type, way: Way) -> str:
     """The type hint for a value of `type_`."""
     type_ = prune(type_)
     if isinstance(type_, TTuple):
@@ -57,7 +57,7 @@ def hint(module: Outside, type_: Type, way: Way) -> str:
     return _of_library(module, type_, way)
 
 
-def _of_library(module: Outside, type_: TCon, way: Way) -> str:
+def _of_library(module: BindingContext, type_: TCon, way: Way) -> str:
     name = type_.name
     if name in _SCALARS:
         return _SCALARS[name]
@@ -80,5 +80,5 @@ def _of_library(module: Outside, type_: TCon, way: Way) -> str:
     return module.names.import_name(source, cls) if source else cls
 
 
-def _anything(module: Outside) -> str:
+def _anything(module: BindingContext) -> str:
     return module.names.import_name("typing", "Any")

@@ -13,7 +13,7 @@ from meshc.syntax.walk import children
 from meshc.types.typed import TypedModule
 
 
-class Shared:
+class ModuleCache:
     """Modules that are no entry modules, so far as they are known: parsed, checked, and compiled
     for programs in which they become the same code (`needed_by_others`)."""
 

@@ -19,14 +19,14 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from types import CodeType
 
-from meshc.build.module_cache import Shared, needed_by_others
+from meshc.build.module_cache import ModuleCache, needed_by_others
 from meshc.build.program import Program
 from meshc.diagnostics import render
 from meshc.diagnostics.diagnostic import Diagnostic, too_deep
 from meshc.discovery import Inputs, ProjectError
 from meshc.effects import Effects, analyse
 from meshc.lower import lower
-from meshc.lower.pyast.qualnames import titled
+from meshc.lower.pyast.qualnames import with_qualnames
 from meshc.modules import Project, load, resolve
 from meshc.modules.naming import python_name
 from meshc.modules.scope import ModuleScope
@@ -55,7 +55,7 @@ class Analysis:
 
 
 def compile_program(
-    inputs: Inputs, optimize: int = 0, shared: Shared | None = None, *, measured: bool = False
+    inputs: Inputs, optimize: int = 0, shared: ModuleCache | None = None, *, measured: bool = False
 ) -> tuple[Program, list[Diagnostic]]:
     """Compile a whole program; also gives its warnings. `optimize` is that of `compile()`, `measured` that of
     `program_of`.
@@ -67,7 +67,11 @@ def compile_program(
 
 
 def program_of(
-    analysis: Analysis, optimize: int = 0, shared: Shared | None = None, *, measured: bool = False
+    analysis: Analysis,
+    optimize: int = 0,
+    shared: ModuleCache | None = None,
+    *,
+    measured: bool = False,
 ) -> Program:
     """The code of an analysed program; with `measured` the line tables of all modules but the entry module tell
     of each branch. Raises as `compile_program` does."""
@@ -83,7 +87,7 @@ def rendered(warnings: Iterable[Diagnostic], *, color: bool) -> str:
 
 
 def _compile_all(
-    analysis: Analysis, optimize: int, shared: Shared | None, measured: bool
+    analysis: Analysis, optimize: int, shared: ModuleCache | None, measured: bool
 ) -> dict[str, CodeType]:
     """The code of every module, by its Python name. The entry module comes last where anything is
     shared."""
@@ -103,7 +107,7 @@ def _compile_all(
 
 
 def analyse_program(
-    inputs: Inputs, *, needs_main: bool = True, shared: Shared | None = None
+    inputs: Inputs, *, needs_main: bool = True, shared: ModuleCache | None = None
 ) -> Analysis:
     """Parse, resolve and check a program, or a module with those that it imports. Raises as
     `compile_program` does."""
@@ -129,7 +133,7 @@ def lower_module(analysis: Analysis, module: TypedModule, *, measured: bool = Fa
 
 
 def _infer_all(
-    project: Project, shared: Shared | None
+    project: Project, shared: ModuleCache | None
 ) -> tuple[list[TypedModule], list[Diagnostic]]:
     """Check every module against those before it. A module's errors come before its
     warnings, and both in the order of their places. A syntax error hides what it may be the cause
@@ -193,7 +197,7 @@ def _code(tree: ast.Module, module: TypedModule, optimize: int) -> CodeType:
         raise ProjectError(
             f"'{path}' line {error.lineno or 0} is nested too deeply for Python ({error.msg})"
         ) from None
-    return titled(code, module)
+    return with_qualnames(code, module)
 
 
 # ------------------------------------------------------------- the interpreter's settings

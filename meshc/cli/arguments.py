@@ -8,7 +8,7 @@ import sys
 from importlib import import_module
 from typing import Any, NoReturn
 
-from meshc.cli.parser import USAGE_ERROR, Misuse, Parser
+from meshc.cli.parser import USAGE_ERROR, Parser, UsageError
 
 COMMANDS = (
     *("run", "check", "build", "test", "fmt", "verify", "repl", "explain", "doc", "lsp"),
@@ -54,7 +54,7 @@ def execute(arguments: list[str]) -> int:
         try:
             status: int = command.execute(options)
             return status
-        except Misuse as misuse:
+        except UsageError as misuse:
             parser.error(str(misuse))
     except SystemExit as leaving:
         return leaving.code if isinstance(leaving.code, int) else USAGE_ERROR

@@ -10,7 +10,7 @@ import sys
 import time
 from collections.abc import Callable, Sequence
 
-from meshrt.node.admin_client import InquiryFailed
+from meshrt.node.admin_client import AdminRequestError
 from meshrt.node.wire.cookies import COOKIE, COOKIE_FILE, NoCookie, cookie_from, read_cookie
 from meshrt.node.wire.peer_log import printable
 
@@ -34,7 +34,7 @@ def show_answers(
     every: float | None,
 ) -> int:
     """Print what `ask(cookie, timeout)` gives, once or every so many seconds until Ctrl-C; gives the exit
-    status. `command`: who says what goes wrong. An `InquiryFailed` ends it only at the first time."""
+    status. `command`: who says what goes wrong. An `AdminRequestError` ends it only at the first time."""
     try:
         cookie = cookie_of(options)
     except NoCookie as error:
@@ -48,7 +48,7 @@ def show_answers(
     while True:
         try:
             text = ask(cookie, timeout)
-        except InquiryFailed as error:
+        except AdminRequestError as error:
             if every is None or first:
                 return _failure(command, str(error))
             text = f"error: {printable(str(error))}\n"

@@ -16,7 +16,7 @@ class Parser(argparse.ArgumentParser):
         self.exit(USAGE_ERROR, f"error: {message}\n\n{self.format_usage()}")
 
 
-class Misuse(Exception):
+class UsageError(Exception):
     """Arguments that do not go together; its text says why."""
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Sequence
 from functools import cache
 
-from meshc.diagnostics.suggest import change, folded, meant
+from meshc.diagnostics.suggest import change, normalized, suggestion_for
 
 # What is meant by a name: the first of these that a module has.
 _MEANINGS: dict[str, tuple[str, ...]] = {
@@ -181,7 +181,7 @@ _TAKEN_APART = {
 
 @cache
 def _folded_meanings() -> dict[str, tuple[str, ...]]:
-    return {folded(name): meant for name, meant in _MEANINGS.items()}
+    return {normalized(name): meant for name, meant in _MEANINGS.items()}
 
 
 @cache
@@ -191,23 +191,23 @@ def _table(text: str) -> dict[str, list[str]]:
     for line in text.strip().splitlines():
         ours, _, words = line.partition(": ")
         for word in words.split():
-            meant.setdefault(folded(word), []).append(ours)
+            meant.setdefault(normalized(word), []).append(ours)
     return meant
 
 
 def advice_on_module(module: str, member: str, exists: Callable[[str], bool]) -> list[str]:
     """The line of advice about `module.member` where there is no such module, if others call one so.
     `exists` tells whether the library has a function."""
-    if folded(module) in ("genserver", "agent"):
+    if normalized(module) in ("genserver", "agent"):
         return ["a process with a state is a `service`"]
-    owners = _table(_MODULES).get(folded(module), [])
+    owners = _table(_MODULES).get(normalized(module), [])
     if not owners:
         return []
     names = [f"{owner}.{member}" for owner in owners] + _table(_ELSEWHERE_CALLED).get(
-        folded(member), []
+        normalized(member), []
     )
     near = next((name for name in names if exists(name)), owners[0])
-    return [meant(near)]
+    return [suggestion_for(near)]
 
 
 def meant_with_count(function: str, arguments: int) -> str | None:
@@ -240,9 +240,9 @@ def advice_on_member(
     elsewhere = _ELSEWHERE.get((owner, name))
     if elsewhere is not None:
         return [elsewhere]
-    called = _table(_ELSEWHERE_CALLED).get(folded(name), [])
+    called = _table(_ELSEWHERE_CALLED).get(normalized(name), [])
     own = [ours.partition(".")[2] for ours in called if ours.startswith(f"{owner}.")]
-    for ours in (*own, *(_MEANINGS.get(name, ()) or _folded_meanings().get(folded(name), ()))):
+    for ours in (*own, *(_MEANINGS.get(name, ()) or _folded_meanings().get(normalized(name), ()))):
         if ours in known and ours != name:
             return [change(f"did you mean `{prefix}{ours}`?", ours)]
     other = next(filter(exists, called), None) if exists is not None else None

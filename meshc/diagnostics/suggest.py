@@ -15,25 +15,25 @@ def suggest(name: str, candidates: Iterable[str], limit: int = 2) -> str | None:
     """
     best: str | None = None
     furthest = min(limit, (len(name) + 1) // 3)
-    plain = folded(name)
+    plain = normalized(name)
     letters = sorted(plain)
     rank = (furthest + 1, True)
     for candidate in candidates:
         if candidate == name:
             continue
-        if folded(candidate) == plain:
+        if normalized(candidate) == plain:
             return candidate
         if abs(len(candidate) - len(name)) > rank[0]:
             continue
         distance = edit_distance(name, candidate)
         if distance <= furthest:
-            other = (distance, sorted(folded(candidate)) != letters)
+            other = (distance, sorted(normalized(candidate)) != letters)
             if other < rank:
                 best, rank = candidate, other
     return best
 
 
-class Change(str):
+class Replacement(str):
     """Advice that a tool can follow: the text at the place of the diagnostic becomes `template`, in
     which `{}` stands for what is there."""
 
@@ -42,12 +42,12 @@ class Change(str):
 
 def change(advice: str, template: str) -> str:
     """A line of advice, and what it makes of the text that it is about."""
-    made = Change(advice)
+    made = Replacement(advice)
     made.template = template
     return made
 
 
-def meant(near: str) -> str:
+def suggestion_for(near: str) -> str:
     """The advice to write another name."""
     return change(f"did you mean `{near}`?", near)
 
@@ -55,10 +55,10 @@ def meant(near: str) -> str:
 def did_you_mean(name: str, candidates: Iterable[str]) -> list[str]:
     """The line of advice with the candidate that looks like `name`, if one does."""
     near = suggest(name, candidates)
-    return [meant(near)] if near is not None else []
+    return [suggestion_for(near)] if near is not None else []
 
 
-def folded(name: str) -> str:
+def normalized(name: str) -> str:
     """The name without what `camelCase` and `snake_case` differ in."""
     return name.replace("_", "").lower()
 

@@ -44,12 +44,12 @@ class Effects:
     scheduler (and so Trio) at all; `modules` are the program's typed modules by name.
     `dispatched` are the methods, by trait and name, that something looks up by class;
     `traits` gives the module that declares each trait. `brief` holds the handlers that a caller
-    may run itself; `travelling` what can be done by another process of the operating system, in a
+    may run itself; `portable` what can be done by another process of the operating system, in a
     program with jobs."""
 
     suspending: set[Unit] = field(default_factory=set)
     brief: set[tree.Handler] = field(default_factory=set)
-    travelling: set[Unit] = field(default_factory=set)
+    portable: set[Unit] = field(default_factory=set)
     value_arities: set[int] = field(default_factory=set)
     uses_processes: bool = False
     modules: dict[str, TypedModule] = field(default_factory=dict)
@@ -95,7 +95,7 @@ def analyse(modules: list[TypedModule]) -> Effects:
     _colour(program, effects)
     effects.brief = _brief_handlers(program, modules, effects.suspending)
     if program.shares_work:
-        effects.travelling = _travelling(program, modules)
+        effects.portable = _portable(program, modules)
     return effects
 
 
@@ -168,7 +168,7 @@ def _brief_handlers(
     return {h for h in program.handlers if _is_brief(h, program, suspending, known, 0)}
 
 
-def _travelling(program: ProgramFacts, modules: list[TypedModule]) -> set[Unit]:
+def _portable(program: ProgramFacts, modules: list[TypedModule]) -> set[Unit]:
     """What does nothing that would not be the same in another process of the operating system, nor calls
     such or has it as a value."""
     users = _users(program)

@@ -13,11 +13,11 @@ from meshc.types.environment.refs import (
     ActorRef,
     ClientRef,
     Dictionary,
+    DynamicMethodRef,
     FunctionRef,
     LibraryRef,
     LocalRef,
     MethodRef,
-    OpenRef,
     PartialRef,
     Passed,
     SupervisorRef,
@@ -342,7 +342,7 @@ class Collector:
         elif isinstance(ref, Dictionary):
             facts.lengthy = True
             facts.value_calls.add(count)
-        elif isinstance(ref, OpenRef):
+        elif isinstance(ref, DynamicMethodRef):
             self.look_up(ref, facts)
             facts.lengthy = True
             if ref.traits:
@@ -377,7 +377,7 @@ class Collector:
             facts.lengthy = True
             facts.stays |= isinstance(ref, SupervisorRef)
 
-    def look_up(self, method: OpenRef, facts: Facts) -> None:
+    def look_up(self, method: DynamicMethodRef, facts: Facts) -> None:
         """The functions of a method that several traits have are values in its table."""
         for ref in method.traits:
             self.is_value(self.program.dispatch(ref), ref.arity, facts)
@@ -414,7 +414,7 @@ class Collector:
             facts.stays = True
         elif isinstance(ref, TraitRef):
             self.is_value(program.dispatch(ref), ref.arity, facts)
-        elif isinstance(ref, OpenRef):
+        elif isinstance(ref, DynamicMethodRef):
             self.look_up(ref, facts)
             facts.lengthy = True
         elif isinstance(ref, LibraryRef):

@@ -21,7 +21,7 @@ from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 from meshc.effects import Effects, Unit
-from meshc.lower.pyast.builder import INSPECTING, KEY_IN, KEYED, KEYED_ENTRY, Python
+from meshc.lower.pyast.builder import INSPECTING, KEY_IN, KEYED, KEYED_ENTRY, AstBuilder
 from meshc.lower.pyast.global_names import Exports, Key, plan
 from meshc.lower.pyast.names import Globals, Locals
 from meshc.lower.pyast.native_types import is_plain_key
@@ -83,7 +83,7 @@ class ModuleContext:
     typed: TypedModule
     effects: Effects
     names: Globals
-    python: Python
+    python: AstBuilder
     own: Exports
     others: dict[str, Exports]
     constants: dict[str, tuple[str, ast.expr]]
@@ -100,13 +100,13 @@ class ModuleContext:
     """Between which bounds the indices of lists lie."""
     plain_makers: set[ast.expr] = field(default_factory=set)
     """What is called to make a map or set whose keys are plain."""
-    standing_in: list[tree.Block] = field(default_factory=list)
+    inlining_stack: list[tree.Block] = field(default_factory=list)
     """The bodies of named functions that are just being lowered as those of loops."""
-    stood_in: set[str] = field(default_factory=set)
+    inlined: set[str] = field(default_factory=set)
     """The Python names of functions whose bodies stand in loops."""
-    unheard: dict[tree.Node, Ending] = field(default_factory=dict)
+    discarded_results: dict[tree.Node, Ending] = field(default_factory=dict)
     """Closures that are processes or tests, so that nobody gets what they give."""
-    travelling: list[ast.AST] = field(default_factory=list)
+    portable: list[ast.AST] = field(default_factory=list)
     """The emitted functions and lambdas of units that travel."""
     entries: dict[Span, int] = field(default_factory=dict)
     """In code that is to be measured, the line number that says that a block was entered
@@ -205,7 +205,7 @@ class Tail:
     front: str | None = None
 
 
-class Told(NamedTuple):
+class DictionaryScope(NamedTuple):
     """The dictionary parameters around, by their Python names: functions for methods, and the
     decoders, the encoders and the zeros of type parameters."""
 
@@ -235,7 +235,7 @@ class Lowerer:
         self.rebinds = False
         self.void = False
         self.ending: Ending | None = None
-        self.told = Told({}, {}, {}, {})
+        self.told = DictionaryScope({}, {}, {}, {})
 
     # -- the two ways
 

@@ -24,32 +24,32 @@ from meshc.lower.expressions.functions import actor, function
 from meshc.lower.expressions.remote_entry_points import entry_of, wire_name
 from meshc.lower.json.decoders import derived_functions
 from meshc.lower.loops.mutual_recursion import cycle_name, cycles, joined
-from meshc.lower.pyast.builder import Python
+from meshc.lower.pyast.builder import AstBuilder
 from meshc.lower.pyast.global_names import bound_names, plan
 from meshc.lower.pyast.names import Locals
 from meshc.lower.pyast.queries import loaded_names
 from meshc.lower.pyast.walking import parts_of, walk
 from meshc.modules.naming import python_name
 from meshc.optimize.copy_propagation import merge_aliases
-from meshc.optimize.inline_comprehensions import unfold_comprehensions
-from meshc.optimize.inline_indexing import ask_directly
-from meshc.optimize.inline_send import append_to_mailboxes
-from meshc.optimize.lazy_split import cut_in_passing
+from meshc.optimize.inline_comprehensions import inline_comprehensions
+from meshc.optimize.inline_indexing import inline_indexing
+from meshc.optimize.inline_send import inline_sends
+from meshc.optimize.lazy_split import make_splits_lazy
 from meshc.optimize.loop_fusion import fuse_loops
 from meshc.optimize.ownership.rewrite import change_in_place
 from meshc.optimize.slice_iteration import slice_buffers
 from meshc.optimize.unboxing.rewrite import unbox
-from meshc.optimize.unwrap_results import return_bare
+from meshc.optimize.unwrap_results import unwrap_results
 from meshc.ranges.analysis import ranges
 from meshc.syntax import tree
 from meshc.syntax.coverage_branches import entries
 from meshc.types.environment.refs import (
     ActorRef,
     ClientRef,
+    DynamicMethodRef,
     FunctionRef,
     LibraryRef,
     MethodRef,
-    OpenRef,
     PartialRef,
     StaticRef,
     StructRef,
@@ -97,7 +97,7 @@ def _nesting(body: Statements) -> int:
 
 def _module(typed: TypedModule, effects: Effects, *, measured: bool, inlining: bool) -> ast.Module:
     own = plan(typed)
-    python = Python(typed.source)
+    python = AstBuilder(typed.source)
     module = ModuleContext(typed, effects, own.globals, python, own, {}, {}, ranges(typed), [])
     module.inlining = inlining
     if measured:
@@ -134,20 +134,20 @@ def _module(typed: TypedModule, effects: Effects, *, measured: bool, inlining: b
     change_in_place(module, [*_constants(module), *body])
     unbox(module, [*_constants(module), *body])
     constants = _constants(module)
-    ask_directly(module, body)
-    return_bare(module, [*constants, *body])
+    inline_indexing(module, body)
+    unwrap_results(module, [*constants, *body])
     slice_buffers(python, body)
-    cut_in_passing(module, body)
-    unfold_comprehensions(module, body)
-    append_to_mailboxes(module, body)
+    make_splits_lazy(module, body)
+    inline_comprehensions(module, body)
+    inline_sends(module, body)
     for node in body:
         if isinstance(node, ast.FunctionDef):
             merge_aliases(node, module.names.used)
     head: Statements = [python.assign("__mesh__", python.constant(typed.name))]
     head += _imports(module, [*constants, *body])
-    travelling = _travelling(module, body)
-    if travelling:
-        head.append(python.assign("__mesh_travelling__", python.constant(travelling)))
+    portable = _portable(module, body)
+    if portable:
+        head.append(python.assign("__mesh_portable__", python.constant(portable)))
     return ast.Module([*head, *constants, *body], [])
 
 
@@ -158,7 +158,7 @@ def _constants(module: ModuleContext) -> Statements:
 
 def _without_unused(module: ModuleContext, body: Statements) -> Statements:
     """The statements without the private functions that only stand in loops."""
-    unused = module.stood_in.intersection(module.private_functions())
+    unused = module.inlined.intersection(module.private_functions())
     if not unused:
         return body
     functions = {node.name: node for node in body if isinstance(node, ast.FunctionDef)}
@@ -219,12 +219,12 @@ def _join(module: ModuleContext, cycle: Cycle, body: Statements) -> None:
     body.insert(own[-1] + 1, loop)
 
 
-def _travelling(module: ModuleContext, body: Statements) -> tuple[tuple[int | str, ...], ...]:
+def _portable(module: ModuleContext, body: Statements) -> tuple[tuple[int | str, ...], ...]:
     """Where the functions begin that other processes of the operating system may run, for the runtime, which
     has nothing but their code: the lines of all functions at the top level that do, and the negative ones of
     functions inside others, with the names of their parameters. Where another function begins that looks the
     same, neither is among them."""
-    known = {id(node) for node in module.travelling}
+    known = {id(node) for node in module.portable}
     if not known:
         return ()
     places: dict[tuple[int | str, ...], bool] = {}
@@ -266,7 +266,7 @@ def _claim_imports(module: ModuleContext) -> None:
         if isinstance(ref, LibraryRef):
             if ref.function.name not in _LOWERED:
                 library_name(f, ref.function)
-        elif isinstance(ref, OpenRef):
+        elif isinstance(ref, DynamicMethodRef):
             methods_table(f, ref)
         elif isinstance(ref, TraitRef):
             only = only_function(module, ref)

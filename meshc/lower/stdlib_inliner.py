@@ -21,7 +21,7 @@ from meshc.lower.core import Lowerer
 from meshc.lower.pyast.builder import FLOAT_COMPARISONS, METHOD
 from meshc.lower.pyast.global_names import RUNTIME_NAMES
 from meshc.lower.pyast.option_result import EITHER, OK, SOME
-from meshc.lower.pyast.queries import is_quiet, is_stable, is_unnoticed
+from meshc.lower.pyast.queries import is_pure, is_stable, is_unnoticed
 from meshc.lower.pyast.rewriting import as_python, is_name, replace, rewritten
 from meshc.lower.pyast.walking import parts_of, walk
 from meshc.ranges.intervals import FULL
@@ -67,7 +67,7 @@ _ORDERS = {type_: FLOAT_COMPARISONS[op] for op, type_ in (
 _DECIDED: dict[type, Callable[[int, int], bool]] = {ast.Eq: eq, ast.Gt: gt, ast.Lt: lt}
 
 
-class _OutOfReach(Exception):
+class _NotInlinable(Exception):
     """The expression needs what only the function's own module has."""
 
 
@@ -101,7 +101,7 @@ def has_effects(value: ast.expr | None) -> bool:
     )
 
 
-class Opened(NamedTuple):
+class KnownVariant(NamedTuple):
     """An Option or Result that is one variant if the test holds, and the other one otherwise."""
 
     test: ast.expr
@@ -112,7 +112,7 @@ class Opened(NamedTuple):
 Given = dict[str, "ast.expr | Variant"]
 
 
-def written_out(
+def inline_stdlib_call(
     f: Lowerer, function: LibraryFunction, values: Sequence[ast.expr]
 ) -> ast.expr | None:
     """The value of calling a library function; None where it has to be called."""
@@ -121,7 +121,7 @@ def written_out(
         return None
     try:
         value = _marked(f, _expression(f, body, values))
-    except _OutOfReach:
+    except _NotInlinable:
         return None
     if value is not None and _source(body) is not None:
         f.module.library_calls[value] = (function, [*values])
@@ -141,7 +141,7 @@ def _marked(f: Lowerer, value: ast.expr | None) -> ast.expr | None:
     return value
 
 
-def gone_through(f: Lowerer, items: ast.expr) -> ast.expr:
+def as_iterable(f: Lowerer, items: ast.expr) -> ast.expr:
     """What a loop goes through in place of a list that nobody else gets, `enumerate(xs)`, say, for
     `List.enumerate(xs)`, or of a range."""
     if isinstance(items, ast.Call) and is_name(items.func, "Range"):
@@ -160,7 +160,7 @@ def gone_through(f: Lowerer, items: ast.expr) -> ast.expr:
         return as_python(items)
     try:
         made = _expression(f, body._replace(expression=source), call[1]) or items
-    except _OutOfReach:
+    except _NotInlinable:
         return items
     match made:
         case ast.Call(
@@ -170,13 +170,13 @@ def gone_through(f: Lowerer, items: ast.expr) -> ast.expr:
             if by > 0:
                 return f.py.call("range", [*bounds, step])
             if by == -1:
-                return f.py.call("reversed", [gone_through(f, whole)])
+                return f.py.call("reversed", [as_iterable(f, whole)])
     return made
 
 
 def gone_through_whole(f: Lowerer, items: ast.expr) -> ast.expr:
-    """As `gone_through`, for a loop that goes on to the end: that may as well begin with a copy."""
-    source = gone_through(f, items)
+    """As `as_iterable`, for a loop that goes on to the end: that may as well begin with a copy."""
+    source = as_iterable(f, items)
     match source:
         case ast.Call(ast.Name("enumerate"), [numbered]):
             return replace(source, args=[gone_through_whole(f, numbered)])
@@ -217,13 +217,13 @@ def _source(body: Body) -> ast.expr | None:
     return None
 
 
-def opened(value: ast.expr) -> Opened | None:
+def opened(value: ast.expr) -> KnownVariant | None:
     """What a call of a library function gives, for those who take it apart at once: no value of Option
     or Result need be made then."""
     if not isinstance(value, EITHER):
         return None
     then, orelse = _variant(value.body), _variant(value.orelse)
-    return None if then is None or orelse is None else Opened(value.test, then, orelse)
+    return None if then is None or orelse is None else KnownVariant(value.test, then, orelse)
 
 
 def made(f: Lowerer, variant: Variant) -> ast.expr:
@@ -284,9 +284,9 @@ def _expression(f: Lowerer, body: Body, values: Sequence[ast.expr]) -> ast.expr 
             if count > 1:
                 given[name] = f.py.walrus(f.temporary(name), moving[name])
         used = [firsts[name] for name in dict.fromkeys(use.name for use in used)]
-    if not all(use.certain or is_quiet(moving[use.name]) for use in used):
+    if not all(use.certain or is_pure(moving[use.name]) for use in used):
         return None
-    if [use.name for use in used] != list(moving) and not all(map(is_quiet, moving.values())):
+    if [use.name for use in used] != list(moving) and not all(map(is_pure, moving.values())):
         return None
     return _placed(f, expression, given)  # type: ignore[no-any-return]
 
@@ -329,7 +329,7 @@ def _placed(f: Lowerer, node: Any, given: Given) -> Any:
         if node.id in _BUILTINS:
             return f.py.name(node.id)
         if node.id not in _MODULES:
-            raise _OutOfReach
+            raise _NotInlinable
         return f.py.name(f.runtime(_MODULES[node.id], node.id))
     if isinstance(node, ast.NamedExpr):
         return f.py.walrus(given[node.target.id].id, _placed(f, node.value, given))  # type: ignore[union-attr]

@@ -10,7 +10,7 @@ from meshc import MANIFEST, ProjectError
 from meshc.manifest.schema import Dependency, Manifest, read
 
 
-class Wish(NamedTuple):
+class Requirement(NamedTuple):
     """A dependency, and the manifest in `directory` that names it."""
 
     dependency: Dependency
@@ -33,12 +33,12 @@ class Wish(NamedTuple):
         return path
 
 
-def resolve(root: str, locate: Callable[[Wish], str]) -> dict[str, str]:
+def resolve(root: str, locate: Callable[[Requirement], str]) -> dict[str, str]:
     """The directories of all packages that the project in `root` needs, by their names. `locate` gives that of one,
     and may install it.
 
     Raises ProjectError for a circle, for two packages of one name, and what `locate` raises."""
-    found: dict[str, tuple[Wish, str]] = {}
+    found: dict[str, tuple[Requirement, str]] = {}
     _visit(root, (), found, locate)
     _refuse_namesakes(found)
     return {name: directory for name, (_, directory) in found.items()}
@@ -47,14 +47,14 @@ def resolve(root: str, locate: Callable[[Wish], str]) -> dict[str, str]:
 def _visit(
     directory: str,
     chain: tuple[str, ...],
-    found: dict[str, tuple[Wish, str]],
-    locate: Callable[[Wish], str],
+    found: dict[str, tuple[Requirement, str]],
+    locate: Callable[[Requirement], str],
 ) -> None:
     manifest = manifest_in(directory)
     for dependency in manifest.dependencies if manifest is not None else ():
         assert manifest is not None
         name = dependency.name
-        wish = Wish(dependency, directory, manifest)
+        wish = Requirement(dependency, directory, manifest)
         if name in chain:
             circle = " -> ".join((*chain[chain.index(name) :], name))
             message = f"Dependency cycle detected: {circle}"
@@ -71,7 +71,7 @@ def _visit(
         _visit(package, (*chain, name), found, locate)
 
 
-def _refuse_namesakes(found: dict[str, tuple[Wish, str]]) -> None:
+def _refuse_namesakes(found: dict[str, tuple[Requirement, str]]) -> None:
     """Raise ProjectError if two packages call themselves the same, whatever those who use them call them."""
     known: dict[str, str] = {}
     for name, (wish, directory) in found.items():
@@ -96,7 +96,7 @@ def manifest_in(directory: str) -> Manifest | None:
         raise ProjectError(f"Failed to read '{path}': {error.strerror or error}") from None
 
 
-def _identity(wish: Wish) -> tuple[str, str, object]:
+def _identity(wish: Requirement) -> tuple[str, str, object]:
     """What makes two dependencies the same package."""
     kind, source = wish.dependency.kind, wish.dependency.source
     if kind == "path":
@@ -104,6 +104,6 @@ def _identity(wish: Wish) -> tuple[str, str, object]:
     return kind, source, wish.dependency.revision
 
 
-def _shown(wish: Wish) -> str:
+def _shown(wish: Requirement) -> str:
     revision = wish.dependency.revision
     return wish.dependency.source + (f" ({' '.join(revision)})" if revision else "")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 
 from meshc import PACKAGES
-from meshc.manifest.graph import Wish, resolve
+from meshc.manifest.graph import Requirement, resolve
 from meshc.manifest.lock import read_lock
 
 CHECKOUTS = ".mesh", "deps"
@@ -18,7 +18,7 @@ def package_roots(root: str) -> list[str]:
     Raises ProjectError for a faulty manifest, and for a package that is not there, or not as locked."""
     locked = read_lock(root)
 
-    def locate(wish: Wish) -> str:
+    def locate(wish: Requirement) -> str:
         dependency = wish.dependency
         if dependency.kind == "path":
             return wish.local_directory()

@@ -21,14 +21,14 @@ _STRING = re.compile(
 _OTHER = re.compile(r"[^,\]}\r\n#]*[^,\]}\s#]")
 
 
-class Place(NamedTuple):
+class KeySpan(NamedTuple):
     """The places of a key and its value; the value of a table with a header is that header."""
 
     key: Span
     value: Span
 
 
-def places(text: str) -> dict[Path, Place]:
+def places(text: str) -> dict[Path, KeySpan]:
     """The places of all keys of a text that `tomllib` accepts, by their paths. The elements of a list
     have their numbers as keys."""
     scanner = _Scanner(text)
@@ -42,7 +42,7 @@ class _Scanner:
     def __init__(self, text: str) -> None:
         self.text = text
         self.at = 0
-        self.found: dict[Path, Place] = {}
+        self.found: dict[Path, KeySpan] = {}
 
     def document(self) -> None:
         table: Path = ()
@@ -64,7 +64,7 @@ class _Scanner:
     def _note(self, path: Path, known: int, key: Span, value: Span) -> None:
         """Keep the places of a path, and of the tables that the dots behind its `known` parts make."""
         for length in range(known + 1, len(path) + 1):
-            self.found.setdefault(path[:length], Place(key, value))
+            self.found.setdefault(path[:length], KeySpan(key, value))
 
     def _key(self) -> tuple[Path, Span]:
         parts: list[str] = []

@@ -21,7 +21,7 @@ from dataclasses import replace
 from typing import Any
 
 from meshc.diagnostics.diagnostic import Diagnostic, Label
-from meshc.diagnostics.suggest import meant, suggest
+from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.modules.local_scopes import (
     DEFINITIONS,
     Frame,
@@ -234,7 +234,7 @@ class _Lifter(Renamer):
             f"`{name}` is not exported by module `{module.name}`",
             span,
             "not exported",
-            [meant(near)] if near else [],
+            [suggestion_for(near)] if near else [],
             notes=[f"available exports: {', '.join(names) or 'none'}"],
         )
 

@@ -13,7 +13,7 @@ from meshc.modules.lifting import lift_definitions
 from meshc.modules.naming import ENTRY, module_name
 from meshc.source import Source, SourceError, decode_source
 from meshc.syntax import parse
-from meshc.syntax.item_cache import KeptItems
+from meshc.syntax.item_cache import ItemCache
 from meshc.syntax.tree import Import, Module
 
 
@@ -83,7 +83,7 @@ def load(path: str | PathLike[str] | Inputs, parsed: Parsed | None = None) -> Pr
 
 
 def parse_module(
-    file: InputFile, is_entry: bool, is_single: bool, kept: KeptItems | None = None
+    file: InputFile, is_entry: bool, is_single: bool, kept: ItemCache | None = None
 ) -> tuple[ProjectModule, list[Diagnostic]]:
     """One file as a module, and its syntax errors. `kept` is what `parse` takes."""
     try:

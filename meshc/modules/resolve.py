@@ -13,7 +13,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from meshc.diagnostics.diagnostic import Diagnostic
-from meshc.diagnostics.suggest import meant, suggest
+from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.modules.desugar_tests import TEST_NAMES
 from meshc.modules.exports import Exports, exports_of, library_modules
 from meshc.modules.project import Project, ProjectModule
@@ -165,7 +165,7 @@ def _not_exported(
         source,
         span,
         label="not exported",
-        helps=[meant(near)] if near else [],
+        helps=[suggestion_for(near)] if near else [],
         notes=[f"available exports: {listing}"],
     )
 
@@ -176,7 +176,7 @@ def _module_not_found(source: Source, span: tree.Span, name: str, world: _World)
     # A file in a directory is often imported without the directory's name.
     same_end = (other for other in known if other.rpartition(".")[2] == last)
     near = suggest(name, known) or next(same_end, None)
-    helps = [meant(near)] if near else []
+    helps = [suggestion_for(near)] if near else []
     if name == "Main":
         helps = ["the file of `main` cannot be imported: move what others use into another one"]
     elif not helps and len(world.modules) == 1:

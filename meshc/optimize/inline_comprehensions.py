@@ -46,7 +46,7 @@ _HEADS: dict[type[ast.stmt], str] = {
 }
 
 
-def unfold_comprehensions(module: ModuleContext, body: Statements) -> None:
+def inline_comprehensions(module: ModuleContext, body: Statements) -> None:
     """Give the functions among the statements of a module such bodies. It comes late: others look for comprehensions."""
     if not ARE_CALLED or not module.inlining or module.entries:
         return

@@ -19,7 +19,7 @@ from meshc.optimize.buffer_hoisting import with_buffers
 from meshc.optimize.hot_code import repeated_functions
 
 
-def ask_directly(module: ModuleContext, body: Statements) -> None:
+def inline_indexing(module: ModuleContext, body: Statements) -> None:
     """Give the functions among the statements of a module such bodies. It comes late, since others look for the
     calls."""
     askers = {module.names.imports.get(("meshrt.std.list", n)) for n in ("head", "last", "get")}

@@ -1,12 +1,12 @@
 """A loop that sends and never waits finds earlier messages in the mailbox of its receiver, and adds to them without a call:
 
-    target.send(n)              if target.mailbox and DIRECT:
+    target.send(n)              if target.mailbox and FAST_SEND:
                                     target.mailbox.append(n)
                                 else:
                                     target.send(n)
 
 A process that has messages in its mailbox does not wait for one, and no other runs between the test and the `append`.
-The pids of other nodes have an empty one. `DIRECT` is empty while somebody wants to hear of each message.
+The pids of other nodes have an empty one. `FAST_SEND` is empty while somebody wants to hear of each message.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from meshc.lower.pyast.queries import contains_yield
 from meshc.lower.pyast.rewriting import contains, replace
 
 
-def append_to_mailboxes(module: ModuleContext, body: Statements) -> None:
+def inline_sends(module: ModuleContext, body: Statements) -> None:
     """Give the functions among the statements of a module such bodies."""
     if module.effects.uses_processes:
         for function in body:
@@ -52,6 +52,6 @@ def _block(f: Lowerer, body: Statements, *, is_flood: bool) -> Statements:
 def _send(f: Lowerer, pid: ast.expr, message: ast.expr, out: Statements) -> None:
     py = f.py
     mailbox = py.attribute(pid, "mailbox")
-    is_behind = py.all_of([mailbox, py.name(f.runtime("meshrt.process.core.process", "DIRECT"))])
+    is_behind = py.all_of([mailbox, py.name(f.runtime("meshrt.process.core.process", "FAST_SEND"))])
     sent = py.expression(py.method(pid, "send", [message]))
     out.append(py.if_(is_behind, [py.change(mailbox, "append", [message])], [sent]))

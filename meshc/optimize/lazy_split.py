@@ -20,7 +20,7 @@ from meshc.lower.pyast.walking import walk
 _LAZY = {"split_at_blanks": "each_word", "split_at_lines": "each_line"}
 
 
-def cut_in_passing(module: ModuleContext, body: Statements) -> None:
+def make_splits_lazy(module: ModuleContext, body: Statements) -> None:
     """Change the loops of a module so. This comes late: the other passes know the calls that make lists."""
     for function in body:
         if not isinstance(function, ast.FunctionDef):

@@ -35,7 +35,7 @@ from meshc.lower.pyast.rewriting import (
 )
 from meshc.lower.pyast.walking import walk
 from meshc.optimize.copy_propagation import is_made_up
-from meshc.optimize.purity import Silence
+from meshc.optimize.purity import PurityAnalysis
 
 # Nodes of a producer: beyond that a loop is no longer easy to read, and a long pipe would take quadratic time.
 _LARGEST = 600
@@ -47,7 +47,7 @@ def fuse_loops(module: ModuleContext, body: Statements) -> None:
     """Give the functions among the statements of a module such bodies."""
     if not module.inlining or module.entries:
         return
-    silence = Silence(module, body)
+    silence = PurityAnalysis(module, body)
     for function in body:
         if isinstance(function, ast.FunctionDef):
             nodes = walk(function)
@@ -78,7 +78,7 @@ class _Producer(NamedTuple):
 class _Fusion:
     """Rewrites one function, of which `nodes` are all."""
 
-    def __init__(self, f: Lowerer, silence: Silence, nodes: Sequence[ast.AST]) -> None:
+    def __init__(self, f: Lowerer, silence: PurityAnalysis, nodes: Sequence[ast.AST]) -> None:
         self._f = f
         self._py = f.py
         self._silence = silence

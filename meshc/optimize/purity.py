@@ -54,7 +54,7 @@ _TOTAL = (ast.Add, ast.Sub, ast.Mult, ast.Div, ast.BitAnd, ast.BitOr, ast.BitXor
 _COLLECTIONS = ("List", "Map", "Range", "Set", "String")
 
 
-class Silence:
+class PurityAnalysis:
     """Answers for the code of one module, of which `body` are the statements."""
 
     def __init__(self, module: ModuleContext, body: Statements) -> None:

@@ -18,14 +18,14 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.core import Statements
-from meshc.lower.pyast.builder import MATCHED, METHOD, STORE, Python
+from meshc.lower.pyast.builder import MATCHED, METHOD, STORE, AstBuilder
 from meshc.lower.pyast.rewriting import replace
 from meshc.lower.pyast.walking import walk
 
 _FEW = 4
 
 
-def slice_buffers(py: Python, body: Statements) -> None:
+def slice_buffers(py: AstBuilder, body: Statements) -> None:
     """Change the loops of a module so. They mean the same wherever they stand."""
     for statement in body:
         for node in walk(statement):
@@ -36,7 +36,7 @@ def slice_buffers(py: Python, body: Statements) -> None:
                     block[:] = [made for inner in block for made in _moved_on(py, inner)]
 
 
-def _moved_on(py: Python, statement: ast.stmt) -> Statements:
+def _moved_on(py: AstBuilder, statement: ast.stmt) -> Statements:
     match statement:
         case ast.Assign(
             [ast.Name()], ast.Call(ast.Attribute(ast.Name() as items, name) as method, count)
@@ -51,7 +51,7 @@ def _moved_on(py: Python, statement: ast.stmt) -> Statements:
     return [statement]
 
 
-def _sliced(py: Python, items: ast.expr) -> ast.expr:
+def _sliced(py: AstBuilder, items: ast.expr) -> ast.expr:
     match items:
         case ast.Call(
             ast.Attribute(ast.Name() | ast.Attribute(ast.Name()) as of, "to_python") as method

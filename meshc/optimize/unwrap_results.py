@@ -34,7 +34,7 @@ Kinds = Mapping[str, str]
 _HERE = "."
 
 
-def return_bare(module: ModuleContext, body: Statements) -> None:
+def unwrap_results(module: ModuleContext, body: Statements) -> None:
     """Give the functions among the statements of a module such bodies."""
     bare = _candidates(module)
     if not bare and ("meshrt.values", "Some") not in module.names.imports:

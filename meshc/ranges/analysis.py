@@ -22,8 +22,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 
-from meshc.ranges.calls import Key, Notes, applied_function, callee_of
-from meshc.ranges.domain import ANYTHING, Known, Value, contents
+from meshc.ranges.calls import Key, RangeFacts, applied_function, callee_of
+from meshc.ranges.domain import ANYTHING, AbstractValue, Value, contents
 from meshc.ranges.equations import Unknowns
 from meshc.ranges.intervals import FULL, Interval
 from meshc.ranges.transfer import Walk
@@ -58,7 +58,7 @@ class _Unit:
     result."""
 
     run: Callable[[], Value]
-    notes: Notes = field(default_factory=Notes)
+    notes: RangeFacts = field(default_factory=RangeFacts)
     key: Key | None = None
     params: list[int] | None = None
     result: int = -1
@@ -94,7 +94,7 @@ class _Analysis(Walk):
             of = self._functions[key]
             self._units += [unit for unit in (of.outer, of.inner) if unit is not None]
         self._current = self._units[0] if self._units else _Unit(lambda: None)
-        self._bound: dict[int, list[Known]] = {}
+        self._bound: dict[int, list[AbstractValue]] = {}
 
     def _unit(self, key: Key, *, is_open: bool) -> _Unit:
         unit = _Unit(lambda: None, key=key)
@@ -213,7 +213,7 @@ class _Analysis(Walk):
         self._unknowns.pending.discard(unit)
         self._current = unit
         self._bound = {}
-        self.notes = unit.notes = Notes()
+        self.notes = unit.notes = RangeFacts()
         unit.run()
         self._unknowns.contribute(unit, self._bound)
 
@@ -233,7 +233,7 @@ class _Analysis(Walk):
         value = self.value(let.value, {})
         if value is not None:
             for name in pattern_names(let.pattern):
-                self._bind(self._unknowns.number(name), Known(*value.interval))
+                self._bind(self._unknowns.number(name), AbstractValue(*value.interval))
         return value
 
     def _result(self) -> Ranges:
@@ -265,13 +265,13 @@ class _Analysis(Walk):
 
     def top_level(self, name: str) -> Value:
         found = self._unknowns.read(self._unknowns.number(name), None, self._current)
-        return found and Known(*found.interval)
+        return found and AbstractValue(*found.interval)
 
     def returned(self, value: Value) -> None:
         if self._current.key is not None:
             self._bind(self._current.result, value)
 
-    def passed(self, key: Key, site: tree.Node, values: list[Known]) -> Value:
+    def passed(self, key: Key, site: tree.Node, values: list[AbstractValue]) -> Value:
         function = self._functions[key]
         unit = function.outer
         if key == self._current.key and function.inner is not None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from meshc.ranges.conditions import Conditions, Env, map_known
-from meshc.ranges.domain import ANYTHING, NOTHING, Known, Value, contents, join, refined
+from meshc.ranges.domain import ANYTHING, NOTHING, AbstractValue, Value, contents, join, refined
 from meshc.ranges.equations import ELEMENTS, EVENTS
 from meshc.ranges.intervals import FULL, SIZE, Interval
 from meshc.ranges.stdlib_summaries import INDEXED, PARTS, RESULTS, SOURCES, TAKES, or_zero
@@ -15,7 +15,7 @@ Key = tuple[str, int]
 """A function of the module: name and arity."""
 
 
-class Notes:
+class RangeFacts:
     """What has been found for expressions: the interval around all values that each has, and
     whether each division always leaves no remainder."""
 
@@ -40,7 +40,7 @@ class Calls(Conditions):
 
     def __init__(self, module: TypedModule) -> None:
         super().__init__(module)
-        self.notes = Notes()
+        self.notes = RangeFacts()
         # What the closures around, from the outermost, have returned early.
         self._closures: list[list[Value]] = []
 
@@ -52,7 +52,7 @@ class Calls(Conditions):
         """The function that a name means, if it is one of this module that is followed."""
         raise NotImplementedError
 
-    def passed(self, key: Key, site: tree.Node, values: list[Known]) -> Value:
+    def passed(self, key: Key, site: tree.Node, values: list[AbstractValue]) -> Value:
         """A call of a function passes `values`: what it returns."""
         raise NotImplementedError
 
@@ -74,12 +74,12 @@ class Calls(Conditions):
             return node.value, node.value
         return self.notes.intervals.get(node, ANYTHING.interval)
 
-    def items_of(self, source: tree.Node, value: Known, most: int) -> Known:
+    def items_of(self, source: tree.Node, value: AbstractValue, most: int) -> AbstractValue:
         """What a loop goes through that takes `value` item by item; there are at most so many of them."""
         if isinstance(source, tree.Binary) and source.op == ".." and source not in self.refs:
             low, high = self.interval_of(source.left), self.interval_of(source.right)
             first, last = low[0], min(high[1] - 1, low[1] + most)
-            return Known(first, last) if first <= last else NOTHING
+            return AbstractValue(first, last) if first <= last else NOTHING
         return contents(value)
 
     def part(self, node: tree.Node, env: Env) -> Value:
@@ -174,7 +174,7 @@ class Calls(Conditions):
         return ANYTHING
 
     def _applied(
-        self, node: tree.Node, function: tree.Expr, values: list[Known], env: Env
+        self, node: tree.Node, function: tree.Expr, values: list[AbstractValue], env: Env
     ) -> Value:
         """What a library function that is called by `node` gets from one of its calls."""
         if isinstance(function, tree.Closure):
@@ -201,7 +201,7 @@ class Calls(Conditions):
         else:
             self.returned(value)
 
-    def _closure_of(self, closure: tree.Closure, values: list[Known], env: Env) -> Value:
+    def _closure_of(self, closure: tree.Closure, values: list[AbstractValue], env: Env) -> Value:
         """What a closure gives that is called with `values`, while the code around it runs."""
         self.notes.note(closure, *ANYTHING.interval)
         env = map_known(env, contents)

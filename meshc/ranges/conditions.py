@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from meshc.ranges.domain import Known, Value, contents, refined
+from meshc.ranges.domain import AbstractValue, Value, contents, refined
 from meshc.ranges.intervals import Interval, compared
 from meshc.syntax import tree
 from meshc.syntax.walk import children
@@ -46,7 +46,7 @@ class Conditions:
 
     # -- patterns
 
-    def bind(self, pattern: tree.Pattern, value: Known, env: Env) -> bool:
+    def bind(self, pattern: tree.Pattern, value: AbstractValue, env: Env) -> bool:
         """Give the names of a pattern what they are when a value matches; False where none
         can."""
         if isinstance(pattern, tree.PName):
@@ -124,7 +124,7 @@ class Conditions:
             return False
         if isinstance(node, tree.Name):
             known = env.get(node.name)
-            env[node.name] = Known(*found) if known is None else refined(known, found)
+            env[node.name] = AbstractValue(*found) if known is None else refined(known, found)
         elif op == "==" and other == (0, 0) and isinstance(node, tree.Binary):
             of_name = node.op == "%" and isinstance(node.left, tree.Name)
             if of_name and isinstance(node.right, tree.Int):
@@ -144,9 +144,9 @@ def forget(name: str, env: Env) -> None:
     env.pop(("divisors", name), None)
 
 
-def map_known(env: Env, change: Callable[[Known], Known]) -> Env:
+def map_known(env: Env, change: Callable[[AbstractValue], AbstractValue]) -> Env:
     """An environment with all values changed."""
-    return {k: change(v) if isinstance(v, Known) else v for k, v in env.items()}
+    return {k: change(v) if isinstance(v, AbstractValue) else v for k, v in env.items()}
 
 
 def _may_hold_ints(type_: Type) -> bool:

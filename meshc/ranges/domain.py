@@ -60,7 +60,7 @@ class Sum(NamedTuple):
         return low, high
 
 
-class Known(NamedTuple):
+class AbstractValue(NamedTuple):
     """See the module. `sums` is None where the interval is all."""
 
     low: int
@@ -76,24 +76,24 @@ class Known(NamedTuple):
         return (Sum((), self.low, self.high),) if self.sums is None else self.sums
 
 
-Value = Known | None
+Value = AbstractValue | None
 """What an expression can be; None: it never has a value."""
 
-ANYTHING = Known(*FULL)
-NOTHING = Known(*EMPTY)
+ANYTHING = AbstractValue(*FULL)
+NOTHING = AbstractValue(*EMPTY)
 
 
-def number(value: int) -> Known:
+def number(value: int) -> AbstractValue:
     """A literal."""
-    return Known(value, value)
+    return AbstractValue(value, value)
 
 
-def of_unknown(unknown: int, interval: Interval, site: object) -> Known:
+def of_unknown(unknown: int, interval: Interval, site: object) -> AbstractValue:
     """What an unknown is bound to."""
     low, high = interval
     if low > high:
         return NOTHING
-    return Known(low, high, (Sum((Term(unknown, 1, site, low, high),), 0, 0),))
+    return AbstractValue(low, high, (Sum((Term(unknown, 1, site, low, high),), 0, 0),))
 
 
 def join(*values: Value) -> Value:
@@ -104,8 +104,8 @@ def join(*values: Value) -> Value:
     low = min(value.low for value in found)
     high = max(value.high for value in found)
     if all(value.sums is None for value in found):
-        return Known(low, high)
-    return Known(low, high, _united([s for value in found for s in value.alternatives()]))
+        return AbstractValue(low, high)
+    return AbstractValue(low, high, _united([s for value in found for s in value.alternatives()]))
 
 
 def _united(sums: list[Sum]) -> tuple[Sum, ...] | None:
@@ -137,47 +137,47 @@ def _hull(a: Sum, b: Sum) -> Sum:
     return Sum(terms, min(a.low, b.low), max(a.high, b.high))
 
 
-def negative(value: Known) -> Known:
+def negative(value: AbstractValue) -> AbstractValue:
     """`-value`."""
     low, high = after_wrap((-value.high, -value.low))
     if value.sums is None:
-        return Known(low, high)
-    return Known(low, high, tuple(_negative(of) for of in value.sums))
+        return AbstractValue(low, high)
+    return AbstractValue(low, high, tuple(_negative(of) for of in value.sums))
 
 
 def _negative(of: Sum) -> Sum:
     return Sum(tuple(t._replace(sign=-t.sign) for t in of.terms), -of.high, -of.low)
 
 
-def arithmetic(op: str, left: Known, right: Known) -> Known:
+def arithmetic(op: str, left: AbstractValue, right: AbstractValue) -> AbstractValue:
     """`left op right` of Ints."""
     low, high = after_wrap(combine(op, left.interval, right.interval))
     if op in "+-":
         if left.sums is None and right.sums is None:
-            return Known(low, high)
+            return AbstractValue(low, high)
         sums = _sum(left, right if op == "+" else negative(right))
         return _within(low, high, sums)
     if op == "/" and right.low > 0 and left.sums is not None:
         return _quotient(low, high, left, right.low)
     if op == "%" and left.sums is not None and max(-low, high) > _BOUNDED:
         return _within(low, high, _between_zero(left))
-    return Known(low, high)
+    return AbstractValue(low, high)
 
 
-def _within(low: int, high: int, sums: tuple[Sum, ...] | None) -> Known:
+def _within(low: int, high: int, sums: tuple[Sum, ...] | None) -> AbstractValue:
     """A value with an interval and, where all are known not to wrap, what the sums say of it."""
     if sums is None:
-        return Known(low, high)
+        return AbstractValue(low, high)
     bounds = [of.interval() for of in sums]
     if all(fits(b) for b in bounds):
         low = max(low, min(b[0] for b in bounds))
         high = min(high, max(b[1] for b in bounds))
         if low > high:
             return NOTHING
-    return Known(low, high, sums)
+    return AbstractValue(low, high, sums)
 
 
-def _sum(left: Known, right: Known) -> tuple[Sum, ...] | None:
+def _sum(left: AbstractValue, right: AbstractValue) -> tuple[Sum, ...] | None:
     sums: list[Sum] = []
     for a in left.alternatives():
         for b in right.alternatives():
@@ -204,14 +204,14 @@ def _together(a: tuple[Term, ...], b: tuple[Term, ...]) -> tuple[Term, ...]:
     return tuple(left)
 
 
-def _quotient(low: int, high: int, left: Known, divisor: int) -> Known:
+def _quotient(low: int, high: int, left: AbstractValue, divisor: int) -> AbstractValue:
     """The value of a division of `left` by `divisor` or more. The sum of at most that many
     terms, divided, is between zero and one of the terms, plus the constant."""
     assert left.sums is not None
     sums = [Sum((), 0, 0)]
     for of in left.sums:
         if len(of.terms) > divisor or not fits(of.interval()):
-            return Known(low, high)
+            return AbstractValue(low, high)
         constant = min(0, of.low), max(0, of.high)
         sums += [_clipped(Sum((term,), *constant), low, high) for term in of.terms] or [of]
     return _within(low, high, _united(sums))
@@ -227,7 +227,7 @@ def _clipped(of: Sum, low: int, high: int) -> Sum:
     return of if first > last else of._replace(terms=(term._replace(low=first, high=last),))
 
 
-def _between_zero(value: Known) -> tuple[Sum, ...] | None:
+def _between_zero(value: AbstractValue) -> tuple[Sum, ...] | None:
     """The alternatives of something between `value` and zero."""
     assert value.sums is not None
     if not all(fits(of.interval()) for of in value.sums):
@@ -235,28 +235,28 @@ def _between_zero(value: Known) -> tuple[Sum, ...] | None:
     return _united([Sum((), 0, 0), *value.sums])
 
 
-def refined(value: Known, interval: Interval) -> Known:
+def refined(value: AbstractValue, interval: Interval) -> AbstractValue:
     """The value, which has turned out to be within `interval`."""
     low, high = interval
     if value.sums is None or len(value.sums) != 1:
-        return Known(low, high, value.sums)
+        return AbstractValue(low, high, value.sums)
     (of,) = value.sums
     if len(of.terms) != 1 or of.low != of.high or not fits(of.interval()):
-        return Known(low, high, value.sums)
+        return AbstractValue(low, high, value.sums)
     (term,) = of.terms
     first, last = low - of.low, high - of.low
     if term.sign < 0:
         first, last = -last, -first
     first, last = max(first, term.low), min(last, term.high)
     if first > last:
-        return Known(low, high, value.sums)
+        return AbstractValue(low, high, value.sums)
     sums = (Sum((term._replace(low=first, high=last),), of.low, of.high),)
-    return Known(low, high, sums)
+    return AbstractValue(low, high, sums)
 
 
-def contents(value: Known) -> Known:
+def contents(value: AbstractValue) -> AbstractValue:
     """What a value becomes inside a container, where one stands for many."""
     if value.sums is None:
         return value
     sums = [Sum(tuple(t._replace(site=None) for t in of.terms), *of[1:]) for of in value.sums]
-    return Known(value.low, value.high, _united(sums))
+    return AbstractValue(value.low, value.high, _united(sums))

@@ -32,9 +32,9 @@ from __future__ import annotations
 
 from collections.abc import Hashable
 
-from meshc.ranges.domain import Known, Sum, Value, of_unknown
+from meshc.ranges.domain import AbstractValue, Sum, Value, of_unknown
 from meshc.ranges.intervals import EMPTY, FULL, Interval, fits, meet, widened
-from meshc.types.declarations.call_graph import groups
+from meshc.types.declarations.call_graph import strongly_connected_components
 
 EVENTS = 2**52
 ELEMENTS = 2**40
@@ -61,7 +61,7 @@ class Unknowns:
         self._is_linear: list[bool] = []
         self._is_reduction: list[bool] = []
         self._growth: list[int] = []
-        self._contributions: list[dict[Unit, list[Known]]] = []
+        self._contributions: list[dict[Unit, list[AbstractValue]]] = []
         self._readers: list[dict[Unit, None]] = []
         # Those that are bound to more than their intervals: because they have grown too often,
         # or because a closed form says that there is no more.
@@ -94,7 +94,7 @@ class Unknowns:
         interval = self.intervals[unknown]
         return None if interval is None else of_unknown(unknown, interval, site)
 
-    def contribute(self, unit: Unit, values: dict[int, list[Known]]) -> None:
+    def contribute(self, unit: Unit, values: dict[int, list[AbstractValue]]) -> None:
         """What a unit binds unknowns to, in place of what it has said before."""
         for unknown, known in values.items():
             before = self._contributions[unknown].get(unit)
@@ -244,7 +244,7 @@ class Unknowns:
         graph = [self._terms_of(unknown) for unknown in range(len(self.intervals))]
         self._group_of = numbers = [-1] * len(graph)
         self._members = []
-        for members in groups(graph):
+        for members in strongly_connected_components(graph):
             if len(members) > 1 or members[0] in graph[members[0]]:
                 for member in members:
                     numbers[member] = len(self._members)
@@ -259,11 +259,11 @@ class Unknowns:
         return list(found)
 
 
-def _terms(known: list[Known] | None) -> set[int]:
+def _terms(known: list[AbstractValue] | None) -> set[int]:
     return {term.unknown for value in known or () for of in value.sums or () for term in of.terms}
 
 
-def _entry(value: Known, of: Sum) -> Interval:
+def _entry(value: AbstractValue, of: Sum) -> Interval:
     """The interval of an alternative of a value."""
     interval = of.interval()
     if not fits(interval):

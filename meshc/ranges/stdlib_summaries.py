@@ -9,11 +9,11 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import NamedTuple
 
-from meshc.ranges.domain import ANYTHING, Known, Value, join, negative
+from meshc.ranges.domain import ANYTHING, AbstractValue, Value, join, negative
 from meshc.ranges.intervals import SIZE
 from meshrt.library_types import LIBRARY_TYPES
 
-_A_SIZE = Known(*SIZE)
+_A_SIZE = AbstractValue(*SIZE)
 
 RESULTS = {
     # They count what is in memory, as the items of a range are not, or count one by one.
@@ -27,13 +27,13 @@ RESULTS = {
         _A_SIZE,
     ),
     **dict.fromkeys(("List.index_of", "List.find_index", "String.index_of"), _A_SIZE),
-    "String.codes": Known(0, 0x10FFFF),
-    **dict.fromkeys(("Bytes.at", "Bytes.to_list"), Known(0, 255)),
+    "String.codes": AbstractValue(0, 0x10FFFF),
+    **dict.fromkeys(("Bytes.at", "Bytes.to_list"), AbstractValue(0, 255)),
     # Of an instant that may be any number of milliseconds.
-    "DateTime.year": Known(-(2**32), 2**32),
+    "DateTime.year": AbstractValue(-(2**32), 2**32),
     **dict.fromkeys(
         (f"DateTime.{part}" for part in ("month", "day", "weekday", "hour", "minute", "second")),
-        Known(0, 59),
+        AbstractValue(0, 59),
     ),
 }
 """Functions whose results are within the same bounds, whatever the arguments are."""
@@ -94,14 +94,14 @@ SOURCES: dict[str, tuple[int, ...]] = {
 
 def or_zero(name: str, result: Value) -> Value:
     """`Map.get` gives 0 for a key that the map has not."""
-    return join(result, Known(0, 0)) if name == "Map.get" else result
+    return join(result, AbstractValue(0, 0)) if name == "Map.get" else result
 
 
-def _with_sizes(values: list[Known]) -> Value:
+def _with_sizes(values: list[AbstractValue]) -> Value:
     return join(_A_SIZE, values[0])
 
 
-def _absolute(values: list[Known]) -> Value:
+def _absolute(values: list[AbstractValue]) -> Value:
     (of,) = values
     if of.low >= 0:
         return of
@@ -109,30 +109,30 @@ def _absolute(values: list[Known]) -> Value:
     assert both is not None
     if both.high == ANYTHING.high and of.low == ANYTHING.low:
         return ANYTHING  # The least number has no absolute value.
-    return Known(0, both.high)
+    return AbstractValue(0, both.high)
 
 
-def _minimum(values: list[Known]) -> Value:
+def _minimum(values: list[AbstractValue]) -> Value:
     a, b = values
     both = join(a, b)
     assert both is not None
     return both._replace(high=min(a.high, b.high))
 
 
-def _maximum(values: list[Known]) -> Value:
+def _maximum(values: list[AbstractValue]) -> Value:
     a, b = values
     both = join(a, b)
     assert both is not None
     return both._replace(low=max(a.low, b.low))
 
 
-def _modulo(values: list[Known]) -> Value:
+def _modulo(values: list[AbstractValue]) -> Value:
     """It has the sign of the divisor."""
     _, by = values
-    return Known(min(by.low + 1, 0), max(by.high - 1, 0))
+    return AbstractValue(min(by.low + 1, 0), max(by.high - 1, 0))
 
 
-PARTS: dict[str, Callable[[list[Known]], Value]] = {
+PARTS: dict[str, Callable[[list[AbstractValue]], Value]] = {
     "Int.modulo": _modulo,
     "List.enumerate": _with_sizes,
     "List.frequencies": _with_sizes,
@@ -143,7 +143,7 @@ PARTS: dict[str, Callable[[list[Known]], Value]] = {
 """Functions with results of their own, by what is known of the arguments."""
 
 
-class Takes(NamedTuple):
+class CallbackSummary(NamedTuple):
     """A function of `arity` arguments, the last of which is called with `items` items of the
     first. `gives` is what the result holds: `items`, the `results` of the calls, `both`, an
     `accumulator` that starts as the second argument, or anything (``)."""
@@ -153,22 +153,22 @@ class Takes(NamedTuple):
     gives: str
 
 
-TAKES: dict[str, Takes] = {
+TAKES: dict[str, CallbackSummary] = {
     **dict.fromkeys(
         ("List.map", "map", "List.flat_map", "List.filter_map", "List.find_map"),
-        Takes(2, 1, "results"),
+        CallbackSummary(2, 1, "results"),
     ),
     **dict.fromkeys(
         (
             *("List.filter", "filter", "List.find", "List.sort_by", "List.max_by", "List.min_by"),
             *("List.uniq_by", "List.partition", "List.take_while", "List.drop_while"),
         ),
-        Takes(2, 1, "items"),
+        CallbackSummary(2, 1, "items"),
     ),
-    "List.group_by": Takes(2, 1, "both"),
-    "List.sort": Takes(2, 2, "items"),
-    **dict.fromkeys(("List.any", "List.all", "Iter.any", "Iter.all"), Takes(2, 1, "")),
-    **dict.fromkeys(("List.reduce", "Iter.reduce", "reduce"), Takes(3, 1, "accumulator")),
-    "Range.map": Takes(2, 1, "results"),
-    "Range.filter": Takes(2, 1, "items"),
+    "List.group_by": CallbackSummary(2, 1, "both"),
+    "List.sort": CallbackSummary(2, 2, "items"),
+    **dict.fromkeys(("List.any", "List.all", "Iter.any", "Iter.all"), CallbackSummary(2, 1, "")),
+    **dict.fromkeys(("List.reduce", "Iter.reduce", "reduce"), CallbackSummary(3, 1, "accumulator")),
+    "Range.map": CallbackSummary(2, 1, "results"),
+    "Range.filter": CallbackSummary(2, 1, "items"),
 }

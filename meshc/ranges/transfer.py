@@ -15,7 +15,7 @@ from meshc.ranges.conditions import Env, forget, is_divisible
 from meshc.ranges.domain import (
     ANYTHING,
     NOTHING,
-    Known,
+    AbstractValue,
     Value,
     arithmetic,
     contents,
@@ -40,12 +40,12 @@ class Walk(Calls):
 
     def __init__(self, module: TypedModule) -> None:
         super().__init__(module)
-        self._items: dict[tree.Tuple, list[Known]] = {}
+        self._items: dict[tree.Tuple, list[AbstractValue]] = {}
         self._full_lists = full_lists(module)
 
     # -- clauses
 
-    def clauses(self, clauses: Sequence[tree.Clause], params: Sequence[Known]) -> Value:
+    def clauses(self, clauses: Sequence[tree.Clause], params: Sequence[AbstractValue]) -> Value:
         """The result of the clauses of the current function."""
         result: Value = None
         left: list[Value] = list(params)
@@ -151,11 +151,13 @@ class Walk(Calls):
                 self.notes.note(link, left.low, left.high)
         return left
 
-    def _operation(self, link: tree.Binary, left: Known, right: Known, env: Env) -> Value:
+    def _operation(
+        self, link: tree.Binary, left: AbstractValue, right: AbstractValue, env: Env
+    ) -> Value:
         if link in self.refs:
             return ANYTHING
         if link.op == "..":
-            return Known(min(left.low, right.low), max(left.high, right.high))
+            return AbstractValue(min(left.low, right.low), max(left.high, right.high))
         if link.op in ("<>", "::"):
             return join(left, right) if self.may_hold_ints(link) else ANYTHING
         if link.op not in _ARITHMETIC or not self.is_int(link):
@@ -186,7 +188,9 @@ class Walk(Calls):
         pairs = zip(node.items, items, strict=True)
         return join(NOTHING, *(contents(v) for item, v in pairs if self.may_hold_ints(item)))
 
-    def _bind_value(self, pattern: tree.Pattern, of: tree.Node, value: Known, env: Env) -> bool:
+    def _bind_value(
+        self, pattern: tree.Pattern, of: tree.Node, value: AbstractValue, env: Env
+    ) -> bool:
         """`bind` for the value of an expression; of a tuple that is written out, item by item."""
         if isinstance(pattern, tree.PTuple) and isinstance(of, tree.Tuple):
             matches = True
@@ -297,7 +301,7 @@ class Walk(Calls):
         return result
 
     def _failed(
-        self, arm: tree.Arm, name: str | None, subject: Known, inside: Env, env: Env
+        self, arm: tree.Arm, name: str | None, subject: AbstractValue, inside: Env, env: Env
     ) -> Value:
         """Add to `env` that the guard of an arm that takes every value has failed; `inside` is
         the environment of the arm, `name` what the value is called outside. The value of the
@@ -354,7 +358,7 @@ class Walk(Calls):
         if node.pattern is not None:
             self.bind(node.pattern, of, inside)
             if isinstance(node.pattern, tree.PTuple) and is_numbered(source, self.refs):
-                self.bind(node.pattern.items[0], Known(*SIZE), inside)
+                self.bind(node.pattern.items[0], AbstractValue(*SIZE), inside)
         if of.low <= of.high or not self.is_list_of_ints(source):
             runs = True
             if node.guard is not None:

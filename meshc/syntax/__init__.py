@@ -11,13 +11,13 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from meshc.diagnostics.diagnostic import Diagnostic
     from meshc.source import Source
-    from meshc.syntax.item_cache import KeptItems
+    from meshc.syntax.item_cache import ItemCache
     from meshc.syntax.tree import Module
 
 __all__ = ["parse"]
 
 
-def parse(source: Source, kept: KeptItems | None = None) -> tuple[Module, list[Diagnostic]]:
+def parse(source: Source, kept: ItemCache | None = None) -> tuple[Module, list[Diagnostic]]:
     """The tree of one file and its syntax errors (code P0001), sorted by position.
 
     There is always a tree; where an error was found it lacks an item or contains an

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from meshc.syntax.error_collector import Problems
+from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import Scan
 from meshc.syntax.token_kinds import CODE, NAME, kind_set
 
@@ -72,11 +72,11 @@ class Place(NamedTuple):
     items: int
 
 
-class Structure:
+class DelimiterStack:
     """The tokens written so far and the stack of what is open."""
 
     def __init__(
-        self, text: str, scan: Scan, problems: Problems, recovery: Recovery | None
+        self, text: str, scan: Scan, problems: SyntaxErrors, recovery: Recovery | None
     ) -> None:
         self.text = text
         kinds, self.raw_starts, self.raw_ends = scan

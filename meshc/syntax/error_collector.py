@@ -13,7 +13,7 @@ PREFIX = "Parse error: "
 MAX_ERRORS = 20
 
 
-class Problems:
+class SyntaxErrors:
     """The errors found so far in one file, in the order found."""
 
     def __init__(self, source: Source) -> None:

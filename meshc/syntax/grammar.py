@@ -27,7 +27,7 @@ from functools import cache
 from typing import Any
 from zlib import crc32
 
-from meshc.syntax import peg_engine as engine
+from meshc.syntax import peg_engine
 from meshc.syntax.token_kinds import CODE, regex_class
 
 _DIRECTORY = os.path.dirname(os.path.abspath(__file__))
@@ -100,7 +100,7 @@ def translate(text: str, *, detailed: bool) -> str:
     return "\n".join(rules)
 
 
-def build(*, detailed: bool) -> engine.Rules:
+def build(*, detailed: bool) -> peg_engine.Rules:
     """A stock parsimonious grammar, built from the grammar text."""
     from parsimonious.grammar import Grammar
 
@@ -113,19 +113,19 @@ def _grammar_text() -> str:
 
 
 @cache
-def lean_rules() -> engine.Rules:
+def lean_rules() -> peg_engine.Rules:
     """The grammar for parsing, by rule name."""
-    rules: engine.Rules | None = _load("lean")
+    rules: peg_engine.Rules | None = _load("lean")
     if rules is None:
-        rules = engine.accelerate(build(detailed=False))
-        _store("lean", engine.unlink(rules))
-    return engine.link(rules)
+        rules = peg_engine.accelerate(build(detailed=False))
+        _store("lean", peg_engine.unlink(rules))
+    return peg_engine.link(rules)
 
 
 @cache
-def detailed_rules() -> engine.Rules:
+def detailed_rules() -> peg_engine.Rules:
     """The grammar for explaining errors, by rule name; every token is matched by itself."""
-    rules: engine.Rules | None = _load("detailed")
+    rules: peg_engine.Rules | None = _load("detailed")
     if rules is None:
         rules = build(detailed=True)
         _store("detailed", rules)
@@ -139,14 +139,19 @@ def _key() -> str:
     """Changes with everything that a pickle depends on."""
     import parsimonious.expressions as expressions
 
-    builders = (engine.accelerate, engine.first_sets, engine._sequence_first, engine._lean_class)
+    builders = (
+        peg_engine.accelerate,
+        peg_engine.first_sets,
+        peg_engine._sequence_first,
+        peg_engine._lean_class,
+    )
     parts = [
         _grammar_text(),
         _EXPRESSIONS,
         _DETAILED_EXPRESSIONS,
         _simple_regex(),
         repr(sorted(CODE.items())),
-        repr(sorted(engine.MEMOISED)),
+        repr(sorted(peg_engine.MEMOISED)),
         sys.version,
         getattr(expressions.re, "__version__", "re"),
         repr([builder.__code__.co_code for builder in builders]),
@@ -178,7 +183,7 @@ def _load(name: str) -> Any:
     return None
 
 
-def _store(name: str, rules: engine.Rules) -> None:
+def _store(name: str, rules: peg_engine.Rules) -> None:
     file_name = f"grammar-{name}-{_key()}.pickle"
     data = pickle.dumps(rules, pickle.HIGHEST_PROTOCOL)
     for directory in _cache_directories():

@@ -10,7 +10,7 @@ from __future__ import annotations
 from bisect import bisect_left
 
 from meshc.source import Source
-from meshc.syntax.error_collector import Problems
+from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import Scan, scan
 from meshc.syntax.token_kinds import CODE, kind_set
 
@@ -20,7 +20,7 @@ _ITEM = kind_set(
 )
 
 
-def rescan(old: str, known: Scan, text: str, problems: Problems) -> Scan:
+def rescan(old: str, known: Scan, text: str, problems: SyntaxErrors) -> Scan:
     """As `scan(text, problems)`, where `known` are the tokens of the text `old`, which had no errors."""
     same = common(old, text)
     limit = min(len(old), len(text)) - same
@@ -39,7 +39,7 @@ def rescan(old: str, known: Scan, text: str, problems: Problems) -> Scan:
     moved = len(text) - len(old)
     start = known.starts[first]
     part = text[start : known.starts[last] + moved]
-    own = Problems(Source(problems.source.path, part))
+    own = SyntaxErrors(Source(problems.source.path, part))
     kinds, starts, ends = scan(part, own)
     if own.found:
         return scan(text, problems)

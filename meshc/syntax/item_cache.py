@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 from meshc.source import Source, Span
 from meshc.syntax import tree
 from meshc.syntax.delimiter_stack import Tokens
-from meshc.syntax.error_collector import Problems
+from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import Scan, scan
 from meshc.syntax.soft_keywords import is_test_file
 from meshc.syntax.walk import children
@@ -63,7 +63,7 @@ class _Kept:
         self.start = start
 
 
-class KeptItems:
+class ItemCache:
     """The items of one file as it was parsed last, by what they look like; `scanned` are its tokens, `layouts`
     what was made of them. While it is parsed again items are taken from here and, with the new ones, put into
     the next generation."""
@@ -75,7 +75,7 @@ class KeptItems:
         self._last: dict[Key, list[_Kept]] = {}
         self._next: dict[Key, list[_Kept]] = {}
 
-    def scan(self, source: Source, problems: Problems) -> Scan:
+    def scan(self, source: Source, problems: SyntaxErrors) -> Scan:
         """All tokens of the file, as `meshc.syntax.lexer.scan` gives them. Nobody may change them but
         those of test files."""
         text = source.text

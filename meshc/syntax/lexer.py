@@ -15,7 +15,7 @@ from __future__ import annotations
 import re
 from typing import NamedTuple
 
-from meshc.syntax.error_collector import Problems
+from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.token_kinds import CODE, FIELDS, KEYWORDS, NAMES_AFTER_DOT, OPERATORS
 
 # Strings and interpolations inside one another; also the limit of the layout pass.
@@ -114,7 +114,7 @@ class _Mode(NamedTuple):
 class _Scanner:
     """The state of one scan; `scan` is the entry."""
 
-    def __init__(self, text: str, problems: Problems) -> None:
+    def __init__(self, text: str, problems: SyntaxErrors) -> None:
         self.text = text
         self.problems = problems
         self.kinds: list[str] = []
@@ -415,7 +415,7 @@ class _Scanner:
         return pos + 1
 
 
-def scan(text: str, problems: Problems) -> Scan:
+def scan(text: str, problems: SyntaxErrors) -> Scan:
     """All tokens of `text`, ending in EOF. Errors go to `problems`."""
     scanner = _Scanner(text, problems)
     scanner.run()

@@ -9,12 +9,12 @@ from meshc.syntax.delimiter_stack import (
     HEADER,
     IN_TYPE,
     OPERATOR_NAMES,
+    DelimiterStack,
     Place,
     Recovery,
-    Structure,
     Tokens,
 )
-from meshc.syntax.error_collector import Problems
+from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import Scan
 from meshc.syntax.token_kinds import CODE, kind_set
 
@@ -55,14 +55,14 @@ class Known(Exception):
         self.places = places
 
 
-class LineEnds(Structure):
+class LineEnds(DelimiterStack):
     """The part of the layout pass that decides on line ends. `places` are those where items begin; `reuse` is an
     earlier run over the file."""
 
     reuse: Reuse | None = None
 
     def __init__(
-        self, text: str, scan: Scan, problems: Problems, recovery: Recovery | None
+        self, text: str, scan: Scan, problems: SyntaxErrors, recovery: Recovery | None
     ) -> None:
         super().__init__(text, scan, problems, recovery)
         self.places: list[Place] = []

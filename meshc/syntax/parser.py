@@ -19,8 +19,8 @@ from meshc.syntax import grammar
 from meshc.syntax.builder.items import TreeBuilder
 from meshc.syntax.delimiter_stack import Recovery, Tokens
 from meshc.syntax.doc_comments import module_doc
-from meshc.syntax.error_collector import Problems, unread
-from meshc.syntax.item_cache import KeptItems, item_key
+from meshc.syntax.error_collector import SyntaxErrors, unread
+from meshc.syntax.item_cache import ItemCache, item_key
 from meshc.syntax.layout import TooDeep, layout
 from meshc.syntax.lexer import scan
 from meshc.syntax.nesting_limit import TREE_LIMIT, recursion_limit
@@ -28,7 +28,7 @@ from meshc.syntax.soft_keywords import mark_test_words
 from meshc.syntax.tree import Module, Span
 
 
-class Spelled(NamedTuple):
+class ConcreteTree(NamedTuple):
     """A file without syntax errors: its tree, and how that is written, which the tree drops: the
     tokens, and a `chunk` of the grammar for each of the tokens' items."""
 
@@ -38,26 +38,26 @@ class Spelled(NamedTuple):
 
 
 @recursion_limit(TREE_LIMIT)
-def parse_spelling(source: Source) -> Spelled | None:
+def parse_concrete(source: Source) -> ConcreteTree | None:
     """The tree of a file and how it is written, or None when the file has syntax errors."""
-    problems = Problems(source)
+    problems = SyntaxErrors(source)
     chunks: list[Node] = []
     try:
         tokens, _ = _laid_out(source, problems)
         parsed = _parse_valid(source, tokens, problems, chunks)
     except (TooDeep, RecursionError):
         return None
-    return None if parsed is None or problems.found else Spelled(*parsed, chunks)
+    return None if parsed is None or problems.found else ConcreteTree(*parsed, chunks)
 
 
 @recursion_limit(TREE_LIMIT)
-def parse_source(source: Source, kept: KeptItems | None = None) -> tuple[Module, list[Diagnostic]]:
+def parse_source(source: Source, kept: ItemCache | None = None) -> tuple[Module, list[Diagnostic]]:
     """The tree of one file and its syntax errors, sorted by position.
 
     There is always a tree; where an error was found it lacks an item or has an ErrorExpr. With
     `kept`, which the same file was parsed with before, items that are as they were keep their trees.
     """
-    problems = Problems(source)
+    problems = SyntaxErrors(source)
     try:
         tokens, structure = _laid_out(source, problems, kept)
         parsed = _parse_valid(source, tokens, problems, kept=kept)
@@ -74,7 +74,7 @@ def parse_source(source: Source, kept: KeptItems | None = None) -> tuple[Module,
 
 
 def _laid_out(
-    source: Source, problems: Problems, kept: KeptItems | None = None
+    source: Source, problems: SyntaxErrors, kept: ItemCache | None = None
 ) -> tuple[Tokens, Recovery]:
     """The tokens of a file, and what is wrong with its structure."""
     scanned = scan(source.text, problems) if kept is None else kept.scan(source, problems)
@@ -86,9 +86,9 @@ def _laid_out(
 def _parse_valid(
     source: Source,
     tokens: Tokens,
-    problems: Problems,
+    problems: SyntaxErrors,
     chunks: list[Node] | None = None,
-    kept: KeptItems | None = None,
+    kept: ItemCache | None = None,
 ) -> tuple[Module, Tokens] | None:
     """The tree and `tokens` of a file without syntax errors; None or problems when it has some.
     The grammar's nodes go to `chunks`; they take too much memory to be kept for nothing."""

@@ -40,7 +40,7 @@ def children(node: tree.Node) -> list[tree.Node]:
     return found
 
 
-def below(node: tree.Node) -> Iterator[tree.Node]:
+def descendants(node: tree.Node) -> Iterator[tree.Node]:
     """`node` and all nodes below it."""
     stack = [node]
     while stack:

@@ -80,7 +80,7 @@ class _Group:
         return not self.names.isdisjoint(changed)
 
 
-class KeptGroups:
+class InferenceCache:
     """The groups of one module. `environment` and the `imported` names are all that they could meet of other
     modules; whoever checks the module says what that is."""
 

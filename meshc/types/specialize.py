@@ -12,7 +12,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from meshc.syntax import tree
-from meshc.types.environment.refs import FunctionRef, LibraryRef, MethodRef, OpenRef, Ref
+from meshc.types.environment.refs import DynamicMethodRef, FunctionRef, LibraryRef, MethodRef, Ref
 from meshc.types.terms.term import TCon, TVar, Type, free_variables, substitute
 from meshc.types.typed import TypedModule
 
@@ -33,7 +33,9 @@ def _decided(
     """The methods that were left to the class of a value whose type has become known."""
     for node, ref in refs.items():
         match node, ref:
-            case tree.Field(object=receiver), MethodRef(OpenRef(functions=functions, traits=())):
+            case tree.Field(object=receiver), MethodRef(
+                DynamicMethodRef(functions=functions, traits=())
+            ):
                 type_ = types.get(receiver)
                 for name, function in functions:
                     if isinstance(type_, TCon) and (type_.module, type_.name) == (None, name):

@@ -28,7 +28,7 @@ _NAMES = {
 }
 
 
-class Unreadable(ValueError):
+class ParseError(ValueError):
     """The text does not have the form of the pattern, or says what does not exist."""
 
 
@@ -47,11 +47,11 @@ def read(text: str, pattern: str, zone: Zone | None = None) -> int:
         if at < 0:
             break
     if at != len(text):
-        raise Unreadable(f'"{text}" is not of the form "{pattern}"')
+        raise ParseError(f'"{text}" is not of the form "{pattern}"')
     local = _date(found) * DAY + _time(found)
     instant = _instant(local, found, zone)
     if not FIRST <= instant <= LAST:
-        raise Unreadable("no such date")
+        raise ParseError("no such date")
     return instant
 
 
@@ -141,13 +141,13 @@ def _date(found: dict[str, Any]) -> int:
     month = found.get("m", found.get("b", 0) + 1)
     day = found.get("d", 1)
     if not is_date(year, month, day):
-        raise Unreadable("no such date")
+        raise ParseError("no such date")
     if "j" not in found or found.keys() & {"m", "b", "d"}:
         return days_from_civil(year, month, day)
     first = days_from_civil(year, 1, 1)
     day_of_year: int = found["j"]
     if not 1 <= day_of_year <= days_from_civil(year + 1, 1, 1) - first:
-        raise Unreadable("no such date")
+        raise ParseError("no such date")
     return first + day_of_year - 1
 
 
@@ -157,11 +157,11 @@ def _time(found: dict[str, Any]) -> int:
     if hour is None:
         hour = found.get("I", 12)
         if not 1 <= hour <= 12:
-            raise Unreadable("no such time")
+            raise ParseError("no such time")
         hour = hour % 12 + 12 * found.get("p", 0)
     minute, second, millisecond = found.get("M", 0), found.get("S", 0), found.get("L", 0)
     if hour > 23 or minute > 59 or second > 60:
-        raise Unreadable("no such time")
+        raise ParseError("no such time")
     if second == 60:
         # A leap second is taken for the begin of the next minute.
         millisecond = 0
@@ -174,9 +174,9 @@ def _instant(local: int, found: dict[str, Any], zone: Zone | None) -> int:
         return int(local - found["z"] * 1000)
     if zone is None:
         if name not in (None, "UTC", "GMT"):
-            raise Unreadable(f'"{name}" does not say which zone is meant')
+            raise ParseError(f'"{name}" does not say which zone is meant')
         return local
     instant = zone.instant(local, name)
     if instant is None:
-        raise Unreadable(f'"{name}" is not the time of {zone.name} then')
+        raise ParseError(f'"{name}" is not the time of {zone.name} then')
     return instant

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Generator
 from typing import TYPE_CHECKING, Any, Final
 
-from meshrt.continuity.driver import Member, current_member
+from meshrt.continuity.driver import ContinuityDriver, current_member
 from meshrt.continuity.state_machine import Deliver
 from meshrt.continuity.status import authority_of, record_of
 from meshrt.process.cluster_functions import DECLARED
@@ -75,7 +75,7 @@ def authority_status() -> Any:
     return _NO_NODE if member is None else Ok(authority_of(member.ledger))
 
 
-def _told(member: Member, answer: Deliver | None) -> Any:
+def _told(member: ContinuityDriver, answer: Deliver | None) -> Any:
     if answer is None:
         return Err("timeout")
     if answer.record is None:

@@ -13,7 +13,7 @@ from functools import partial
 from time import monotonic
 from typing import Any, Final
 
-from meshrt.continuity.state_machine import Deliver, Effects, Ledger, Run, Tell
+from meshrt.continuity.state_machine import Deliver, Effects, Run, SendToNode, WorkState
 from meshrt.continuity.status import journal_as_json, records_as_json
 from meshrt.continuity.workers import start_work
 from meshrt.node.admin_server import INQUIRIES
@@ -50,14 +50,14 @@ class _Waiter:
         self.answer: Deliver | None = None
 
 
-class Member:
+class ContinuityDriver:
     """One run of a program as the node `node`, from its start to its stop."""
 
     def __init__(self, node: str, creation: int) -> None:
         works = {*DECLARED.works, *DECLARED.routes}
         self.node = node
         self.creation = creation
-        self.ledger = Ledger(f"{node}#{creation}", works)
+        self.ledger = WorkState(f"{node}#{creation}", works)
         self.api: Any = sys.modules["meshrt.node.api"]
         self._limit = _limit(os.environ.get("MESH_CLUSTER_ANSWER_MS", "")) / 1000
         self._waiters: dict[str, _Waiter] = {}
@@ -82,7 +82,7 @@ class Member:
         connection."""
         for effect in effects:
             match effect:
-                case Tell(node, message):
+                case SendToNode(node, message):
                     self.api.whereis(_name_at(node)).send(message)
                 case Run(record):
                     start_work(self, record)
@@ -159,7 +159,7 @@ def _name_at(node: str) -> str:
     return f"Continuity {node}"
 
 
-def _talk(me: Process, member: Member) -> Generator[Any, Any, None]:
+def _talk(me: Process, member: ContinuityDriver) -> Generator[Any, Any, None]:
     """What the process does."""
     api = member.api
     while (yield from api.register(me, _name_at(member.node), me)):
@@ -173,10 +173,10 @@ def _talk(me: Process, member: Member) -> Generator[Any, Any, None]:
         member.hear((yield from me.receive()))
 
 
-_member: Member | None = None
+_member: ContinuityDriver | None = None
 
 
-def current_member() -> Member | None:
+def current_member() -> ContinuityDriver | None:
     """This program's part in clustered work; None if it is no node. It takes part from the first call
     on."""
     global _member
@@ -188,5 +188,5 @@ def current_member() -> Member | None:
         return member
     if member is not None and member.process.alive:
         member.process.interrupt(SHUTDOWN)
-    _member = None if cluster is None or not creation else Member(cluster.name, creation)
+    _member = None if cluster is None or not creation else ContinuityDriver(cluster.name, creation)
     return _member

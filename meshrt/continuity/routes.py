@@ -9,11 +9,11 @@ from collections.abc import Callable, Generator
 from itertools import count as numbers
 from typing import TYPE_CHECKING, Any, Final
 
-from meshrt.continuity.driver import Member, current_member
+from meshrt.continuity.driver import ContinuityDriver, current_member
 from meshrt.continuity.http_codec import named, request_to_wire, response_of
 from meshrt.continuity.record import COMPLETED
 from meshrt.process.core.suspending import Suspending, call
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import Response
 
 if TYPE_CHECKING:
@@ -27,7 +27,7 @@ def clustered(name: str, count: int, handler: Callable[..., Any]) -> Callable[..
     """`handler`, which other nodes know by `name`, as a route for which `count` nodes are asked at
     most."""
 
-    @transparent
+    @preemptible_in_callback
     def answer(me: Process, request: Request) -> Generator[Any, Any, Any]:
         member = current_member()
         if member is not None and not member.alone:
@@ -38,7 +38,7 @@ def clustered(name: str, count: int, handler: Callable[..., Any]) -> Callable[..
 
 
 def _ask(
-    me: Process, member: Member, name: str, count: int, request: Request
+    me: Process, member: ContinuityDriver, name: str, count: int, request: Request
 ) -> Generator[Any, Any, Response]:
     """The answer of the node that the request falls to."""
     ledger = member.ledger

@@ -11,7 +11,7 @@ import os
 from collections.abc import Generator
 from typing import Any, Final
 
-from meshrt.continuity.driver import Member
+from meshrt.continuity.driver import ContinuityDriver
 from meshrt.continuity.state_machine import ALWAYS
 from meshrt.node.api import program_node
 from meshrt.node.bootstrap import discovery_interval
@@ -27,14 +27,14 @@ _LISTENING: Final = Atom("listening")
 _PATIENCE, _PAUSE = 5000, 20
 
 
-def await_main(member: Member) -> None:
+def await_main(member: ContinuityDriver) -> None:
     """Let the work begin when it is time."""
     if any(not arity for arity, _ in DECLARED.works.values()):
         process = spawn(_begin, member)
         DECLARED.begin = lambda: process.send(_LISTENING)
 
 
-def _begin(me: Process, member: Member) -> Generator[Any, Any, None]:
+def _begin(me: Process, member: ContinuityDriver) -> Generator[Any, Any, None]:
     """Wait for the end of `main` or for a server, and hand the work in."""
     if scheduler.main is not None:
         me.watch(scheduler.main)

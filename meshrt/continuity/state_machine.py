@@ -54,7 +54,7 @@ NO_CONNECTION: Final = "noconnection"
 
 
 @dataclass(frozen=True, slots=True)
-class Tell:
+class SendToNode:
     """Send `message`, plain values, to the ledger of a node."""
 
     node: str
@@ -79,11 +79,11 @@ class Deliver:
     result: Any
 
 
-Effect = Tell | Run | Deliver
+Effect = SendToNode | Run | Deliver
 Effects = list[Effect]
 
 
-class Ledger:
+class WorkState:
     """The records of one node. `member` is its name, a `#` and the number of this run of the program;
     `works` are the names of what it can do."""
 
@@ -185,7 +185,7 @@ class Ledger:
         holders = self._holders(done)
         if self.node in holders:
             return self._learn(done, result)
-        return [Tell(node, ("copy", to_wire(done), result)) for node in holders]
+        return [SendToNode(node, ("copy", to_wire(done), result)) for node in holders]
 
     def _forget_an_attempt(self) -> None:
         for attempt, done in self._attempts.items():
@@ -205,8 +205,8 @@ class Ledger:
             return []
         before = list(self.nodes)
         self.nodes[node] = ("", frozenset())
-        hello = Tell(node, ("hello", self.member, tuple(sorted(self.works))))
-        return [hello, *self._regroup(before), Tell(node, ("told", self.node))]
+        hello = SendToNode(node, ("hello", self.member, tuple(sorted(self.works))))
+        return [hello, *self._regroup(before), SendToNode(node, ("told", self.node))]
 
     def left(self, node: str) -> Effects:
         """A node is lost, or has stopped."""
@@ -329,7 +329,7 @@ class Ledger:
         """Answer a question, or pass it on to the keeper."""
         keeper = self._keeper(question[1])
         if keeper != self.node:
-            return [Tell(keeper, ("ask", asker, ticket, question))]
+            return [SendToNode(keeper, ("ask", asker, ticket, question))]
         effects: Effects = []
         outcome, record = self._answer(question, effects)
         way = [asker]
@@ -347,7 +347,7 @@ class Ledger:
         if record is not None and len(way) == 1:
             record = replace(record, payload=())
         told = () if record is None else to_wire(record)
-        return [Tell(way[0], ("answer", way[1:], ticket, outcome, told))]
+        return [SendToNode(way[0], ("answer", way[1:], ticket, outcome, told))]
 
     def _answer(self, question: tuple[Any, ...], effects: Effects) -> tuple[str, Record | None]:
         known = self.records.get(("", question[1]))
@@ -420,7 +420,7 @@ class Ledger:
 
     def _copies(self, record: Record, nodes: Iterable[str]) -> Effects:
         others = [node for node in nodes if node != self.node]
-        return [Tell(node, ("copy", to_wire(record), ())) for node in others]
+        return [SendToNode(node, ("copy", to_wire(record), ())) for node in others]
 
     def _tend(self, record: Record) -> Effects:
         """Go on with a work whose node is lost."""
@@ -465,7 +465,7 @@ class Ledger:
     def _pass_order(self, way: tuple[Any, ...], record: Record) -> Effects:
         if way == (self.node,):
             return self._start(record)
-        return [Tell(way[0], ("run", way[1:], to_wire(record)))]
+        return [SendToNode(way[0], ("run", way[1:], to_wire(record)))]
 
     def _start(self, record: Record) -> Effects:
         attempt = record.attempt_id

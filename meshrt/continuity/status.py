@@ -12,7 +12,7 @@ from meshrt.continuity.record import COMPLETED, LOST, REJECTED, SUBMITTED, Recor
 from meshrt.values.structs.continuity import ContinuityAuthorityStatus, ContinuityRecord
 
 if TYPE_CHECKING:
-    from meshrt.continuity.state_machine import Ledger
+    from meshrt.continuity.state_machine import WorkState
 
 _PHASES = {
     SUBMITTED: ("submitted", "pending"),
@@ -22,7 +22,7 @@ _PHASES = {
 }
 
 
-def record_of(ledger: Ledger, record: Record) -> ContinuityRecord:
+def record_of(ledger: WorkState, record: Record) -> ContinuityRecord:
     """A record in the words of programs and operators."""
     executor = node_of(record.executor)
     if record.home:
@@ -47,7 +47,7 @@ def record_of(ledger: Ledger, record: Record) -> ContinuityRecord:
     )
 
 
-def authority_of(ledger: Ledger) -> ContinuityAuthorityStatus:
+def authority_of(ledger: WorkState) -> ContinuityAuthorityStatus:
     """How this node stands: it is the primary of the work that falls to it, as each node is."""
     health = "healthy" if len(ledger.nodes) > 1 else "local_only"
     return ContinuityAuthorityStatus("primary", ledger.takeovers, health)
@@ -58,7 +58,7 @@ def fields_of(record: ContinuityRecord) -> dict[str, Any]:
     return {name: getattr(record, name) for name in record.__slots__}
 
 
-def records_as_json(ledger: Ledger, key: str, limit: int) -> str:
+def records_as_json(ledger: WorkState, key: str, limit: int) -> str:
     """The records that this node keeps, the latest first; with a `key` the one of that."""
     if key:
         found = ledger.records.get(("", key)) or ledger.records.get((ledger.node, key))
@@ -73,7 +73,7 @@ def records_as_json(ledger: Ledger, key: str, limit: int) -> str:
     )
 
 
-def journal_as_json(ledger: Ledger, _key: str, limit: int) -> str:
+def journal_as_json(ledger: WorkState, _key: str, limit: int) -> str:
     """What has happened of late, the latest first."""
     journal = ledger.journal
     entries = [

@@ -13,17 +13,17 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import FUNCTIONS, spawn
 from meshrt.values import Err
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
     from meshrt.continuity.record import Record
-    from meshrt.continuity.state_machine import Effects, Ledger
+    from meshrt.continuity.state_machine import Effects, WorkState
 
 
 class Host(Protocol):
     """This program's part in clustered work, as far as work needs it."""
 
-    ledger: Ledger
+    ledger: WorkState
 
     def carry_out(self, effects: Effects, /) -> None:
         """Do what the ledger wants done."""
@@ -95,7 +95,7 @@ class _Task:
             self.host.carry_out(self.host.ledger.finished(self.record, error))
 
 
-@transparent
+@preemptible_in_callback
 def _work(me: Process, task: _Task) -> Generator[Any, Any, Any]:
     value = task.call(me)
     if value.__class__ is GeneratorType:

@@ -32,7 +32,7 @@ _UNKNOWN: Final = 200
 _JOB: Final = 0.00001
 
 
-class Experience:
+class CostEstimate:
     """What is known of the functions with one `code`: `here` is how long a job with it takes in this
     process, `sending` what this process has to do to have it done by a worker, in seconds. `began` is when a
     call began that still runs here. `stays`: it cannot travel after all."""
@@ -83,15 +83,15 @@ class Experience:
 
 
 # By the identity of the code, which is faster to find than an equal one.
-_experiences: dict[int, Experience] = {}
+_experiences: dict[int, CostEstimate] = {}
 
 
-def experience_of(function: Callable[..., Any]) -> Experience:
+def experience_of(function: Callable[..., Any]) -> CostEstimate:
     """What is known of a function value, kept for all that have the same code."""
     if function.__class__ is Suspending:
         function = function.generator
     code: CodeType = function.__code__
     found = _experiences.get(id(code))
     if found is None:
-        found = _experiences[id(code)] = Experience(code)
+        found = _experiences[id(code)] = CostEstimate(code)
     return found

@@ -14,12 +14,12 @@ from typing import TYPE_CHECKING, Any, Final
 
 import trio
 
-from meshrt.multicore.pool import Piece, Pool
-from meshrt.multicore.protocol import Lost
+from meshrt.multicore.pool import Batch, Pool
+from meshrt.multicore.protocol import WorkerExited
 from meshrt.process.core.scheduler import scheduler
 
 if TYPE_CHECKING:
-    from meshrt.multicore.fork_server import Origin, Worker
+    from meshrt.multicore.fork_server import ForkServer, Worker
 
 # How long a worker may go on with what nobody wants, in seconds.
 _GRACE: Final = 0.02
@@ -50,7 +50,7 @@ class Cores:
         self._idle = trio.lowlevel.ParkingLot()
         self._failures = 0
         self._timer: Any = None
-        self._asked: dict[Piece, trio.CancelScope] = {}
+        self._asked: dict[Batch, trio.CancelScope] = {}
 
     def job_ended(self, _job: object) -> None:
         """One of `jobs` has."""
@@ -66,7 +66,7 @@ class Cores:
         self._is_probed = True
         return True
 
-    def submit(self, piece: Piece) -> None:
+    def submit(self, piece: Batch) -> None:
         """Have a piece done; `piece.deliver` may be called before this returns."""
         self.pool.submit(piece, monotonic())
         if self._idle:
@@ -75,7 +75,7 @@ class Cores:
             self._hire()
         self.look()
 
-    def withdraw(self, piece: Piece) -> None:
+    def withdraw(self, piece: Batch) -> None:
         """Nobody wants the piece any more."""
         if not self.pool.withdraw(piece) and piece in self._asked:
             self._asked[piece].deadline = trio.current_time() + _GRACE
@@ -109,17 +109,17 @@ class Cores:
     async def _serve(self) -> None:
         """The task of all workers, until they have had nothing to do for long."""
         # Most programs have no work for workers.
-        from meshrt.multicore.fork_server import Origin
+        from meshrt.multicore.fork_server import ForkServer
 
         origin = None
         try:
-            origin = Origin()
+            origin = ForkServer()
             await origin.load()
             self.pool.starting = False
             async with trio.open_nursery() as nursery:
                 for _ in range(self.count):
                     nursery.start_soon(self._employ, origin, nursery, name="worker")
-        except (Lost, OSError):
+        except (WorkerExited, OSError):
             self._fail()
         finally:
             self._serving = self.pool.starting = False
@@ -135,7 +135,7 @@ class Cores:
         if self._failures >= _MOST_FAILURES:
             self.count = 0
 
-    async def _employ(self, origin: Origin, nursery: trio.Nursery) -> None:
+    async def _employ(self, origin: ForkServer, nursery: trio.Nursery) -> None:
         """The task of one worker, which comes into being when there is a piece for it, and of those that
         take its place."""
         self.pool.workers += 1
@@ -143,13 +143,13 @@ class Cores:
             while self.count and (piece := await self._next()) is not None:
                 try:
                     worker = origin.divide()
-                except Lost:
+                except WorkerExited:
                     self._fail()
                     self._do_here(piece)
                     break
                 try:
                     await self._supply(worker, piece)
-                except Lost as loss:
+                except WorkerExited as loss:
                     if not loss.wanted:
                         self._fail()
                 finally:
@@ -158,8 +158,8 @@ class Cores:
             self.pool.workers -= 1
         nursery.cancel_scope.cancel()
 
-    async def _supply(self, worker: Worker, first: Piece) -> None:
-        """Give it one piece after the other, until there has been none for long. Raises `Lost`.
+    async def _supply(self, worker: Worker, first: Batch) -> None:
+        """Give it one piece after the other, until there has been none for long. Raises `WorkerExited`.
 
         `asked` are those that it has, one or two: it does the first."""
         asked = deque([first])
@@ -186,11 +186,11 @@ class Cores:
         finally:
             if asked:
                 piece = asked.popleft()
-                self.pool.put_back(asked)
+                self.pool.restore_skipped(asked)
                 if not piece.abandoned:
                     self._do_here(piece)
 
-    async def _ask_ahead(self, worker: Worker, asked: deque[Piece]) -> None:
+    async def _ask_ahead(self, worker: Worker, asked: deque[Batch]) -> None:
         """Send the next piece, if there is one for this worker. It gets a second one when the first is soon
         done and there are enough for all: it need not wait then when this process is busy."""
         if not asked or (len(asked) == 1 and asked[0].brief and self.pool.has_plenty):
@@ -199,7 +199,7 @@ class Cores:
                 asked.append(piece)
                 await worker.ask(piece)
 
-    async def _next(self) -> Piece | None:
+    async def _next(self) -> Batch | None:
         """The next piece for a worker that is free; None if nobody has had one for long."""
         while (piece := self.pool.take(monotonic())) is None:
             with trio.move_on_after(_IDLE) as scope:
@@ -208,8 +208,8 @@ class Cores:
                 return None
         return piece
 
-    async def _reply(self, worker: Worker, piece: Piece) -> Any:
-        """What a worker replies to a piece. Raises `Lost`, also when nobody wants the piece any more."""
+    async def _reply(self, worker: Worker, piece: Batch) -> Any:
+        """What a worker replies to a piece. Raises `WorkerExited`, also when nobody wants the piece any more."""
         with trio.CancelScope() as scope:
             self._asked[piece] = scope
             if piece.abandoned:
@@ -218,15 +218,15 @@ class Cores:
                 return await worker.reply()
             finally:
                 del self._asked[piece]
-        raise Lost(wanted=True)
+        raise WorkerExited(wanted=True)
 
-    def _deliver(self, piece: Piece, reply: Any) -> None:
+    def _deliver(self, piece: Batch, reply: Any) -> None:
         if reply[1] is None:
             self._do_here(piece, reply)
         else:
             scheduler.in_turn(piece.deliver, reply)
 
-    def _do_here(self, piece: Piece, reply: object = None) -> None:
+    def _do_here(self, piece: Batch, reply: object = None) -> None:
         self.pool.here += 1
         scheduler.in_turn(piece.deliver, reply)
 

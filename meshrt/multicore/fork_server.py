@@ -22,9 +22,9 @@ from typing import Any, Final
 import trio
 
 import meshrt
-from meshrt.multicore.pool import Piece
-from meshrt.multicore.protocol import FUNCTIONS_KEPT, HEADER, Lost, frame
-from meshrt.multicore.serialization import Stays, encode
+from meshrt.multicore.pool import Batch
+from meshrt.multicore.protocol import FUNCTIONS_KEPT, HEADER, WorkerExited, frame
+from meshrt.multicore.serialization import NotPortable, encode
 
 # What the first process runs. The path of modules is that of this one, so it needs no `site`.
 _COMMAND: Final = """\
@@ -55,7 +55,7 @@ class Connection:
         self.hand_over()
 
     async def send(self, message: object) -> None:
-        """Send a message. Raises `Lost`."""
+        """Send a message. Raises `WorkerExited`."""
         left = memoryview(frame(message))
         while left:
             try:
@@ -63,10 +63,10 @@ class Connection:
             except BlockingIOError:
                 await trio.lowlevel.wait_writable(self.socket)
             except OSError:
-                raise Lost from None
+                raise WorkerExited from None
 
     async def receive(self) -> Any:
-        """The next message. Raises `Lost`."""
+        """The next message. Raises `WorkerExited`."""
         size = int.from_bytes(await self._read(HEADER), "little")
         return marshal.loads(await self._read(size))
 
@@ -80,14 +80,14 @@ class Connection:
                 await trio.lowlevel.wait_readable(self.socket)
                 continue
             except OSError:
-                raise Lost from None
+                raise WorkerExited from None
             if not received:
-                raise Lost
+                raise WorkerExited
             view = view[received:]
         return data
 
 
-class Origin:
+class ForkServer:
     """The process that divides itself."""
 
     def __init__(self) -> None:
@@ -107,19 +107,19 @@ class Origin:
         connection.hand_over()
 
     async def load(self) -> None:
-        """Give it the program. Raises `Lost`."""
+        """Give it the program. Raises `WorkerExited`."""
         await self._connection.send(_program())
         await self._connection.receive()
 
     def divide(self) -> Worker:
-        """A new worker. Raises `Lost`."""
+        """A new worker. Raises `WorkerExited`."""
         worker = Worker()
         ends = [worker.connection.far.fileno(), worker.connection.life.fileno()]
         try:
             socket.send_fds(self._connection.socket, [b"."], ends)
         except OSError:
             worker.end()
-            raise Lost from None
+            raise WorkerExited from None
         worker.connection.hand_over()
         return worker
 
@@ -137,8 +137,8 @@ class Worker:
         self.connection = Connection()
         self.functions: list[int] = []
 
-    async def ask(self, piece: Piece) -> None:
-        """Send a piece. Raises `Lost`."""
+    async def ask(self, piece: Batch) -> None:
+        """Send a piece. Raises `WorkerExited`."""
         function = None
         if piece.key not in self.functions:
             function = piece.function
@@ -146,7 +146,7 @@ class Worker:
         await self.connection.send((piece.key, function, piece.calls))
 
     async def reply(self) -> Any:
-        """What it has to say to the piece. Raises `Lost`."""
+        """What it has to say to the piece. Raises `WorkerExited`."""
         return await self.connection.receive()
 
     def end(self) -> None:
@@ -170,6 +170,6 @@ def _program() -> tuple[list[str], dict[str, CodeType], list[tuple[str, str, byt
         for used in make.__code__.co_names:
             # Those that the module defines by itself are left alone over there.
             if used in names:
-                with suppress(Stays):
+                with suppress(NotPortable):
                     lets.append((name, used, encode(names[used])))
     return sys.argv, codes, lets

@@ -10,22 +10,22 @@ from collections.abc import Callable, Generator
 from time import thread_time
 from typing import Any, Final
 
-from meshrt.crash_report import Told
-from meshrt.multicore.cost_model import BRIEF, LEAST, Experience, experience_of
+from meshrt.crash_report import WorkerPanic
+from meshrt.multicore.cost_model import BRIEF, LEAST, CostEstimate, experience_of
 from meshrt.multicore.driver import Cores, program_cores
-from meshrt.multicore.pool import Piece, new_key
-from meshrt.multicore.portable_functions import travels
+from meshrt.multicore.pool import Batch, new_key
+from meshrt.multicore.portable_functions import is_portable
 from meshrt.process.behaviours import job
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import ExitSignal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending, call
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 
 def start(owner: Process, function: Callable[..., Any]) -> Process:
     """Start a job of `owner` that calls a function value: its pid."""
-    if not travels(function) or experience_of(function).is_brief():
+    if not is_portable(function) or experience_of(function).is_brief():
         return job.start(owner, function)
     cores = program_cores()
     if not cores.count:
@@ -36,7 +36,7 @@ def start(owner: Process, function: Callable[..., Any]) -> Process:
     return process
 
 
-@transparent
+@preemptible_in_callback
 def _run(me: Process, cores: Cores, function: Callable[..., Any]) -> Generator[Any, Any, Any]:
     """What a job does whose function travels."""
     known = experience_of(function)
@@ -49,7 +49,7 @@ def _run(me: Process, cores: Cores, function: Callable[..., Any]) -> Generator[A
         if outcome is not None:
             if len(outcome) == 1:
                 return outcome[0]
-            raise Told(*outcome)
+            raise WorkerPanic(*outcome)
     known.began = began = thread_time()
     try:
         return (yield from call(me, function))
@@ -71,7 +71,7 @@ class _Reply:
 
     __slots__ = ("asker", "has_come", "known", "value")
 
-    def __init__(self, asker: Process, known: Experience) -> None:
+    def __init__(self, asker: Process, known: CostEstimate) -> None:
         self.asker = asker
         self.known = known
         self.value: Any = None
@@ -93,18 +93,18 @@ class _Reply:
 
 
 def _ask(
-    me: Process, cores: Cores, known: Experience, function: Callable[..., Any]
+    me: Process, cores: Cores, known: CostEstimate, function: Callable[..., Any]
 ) -> Generator[Any, Any, tuple[Any, ...] | None]:
     """The outcome of a call that a worker makes; None if it has to be made here, and `done_here` called
     then."""
-    from meshrt.multicore.serialization import Stays, decode, encode
+    from meshrt.multicore.serialization import NotPortable, decode, encode
 
     began = thread_time()
     reply = _Reply(me, known)
     try:
         written = encode(function), encode([()])
-        piece = Piece(new_key(), *written, reply.deliver, brief=known.seconds < BRIEF)
-    except Stays:
+        piece = Batch(new_key(), *written, reply.deliver, brief=known.seconds < BRIEF)
+    except NotPortable:
         known.stays = True
         cores.pool.here += 1
         return None

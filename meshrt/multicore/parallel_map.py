@@ -10,11 +10,11 @@ from collections.abc import Callable, Generator, Iterable
 from time import monotonic, thread_time
 from typing import Any, Final
 
-from meshrt.crash_report import Told, report
+from meshrt.crash_report import WorkerPanic, report
 from meshrt.multicore.cost_model import BRIEF, LEAST, experience_of
 from meshrt.multicore.driver import program_cores
-from meshrt.multicore.pool import Piece, new_key
-from meshrt.multicore.portable_functions import travels
+from meshrt.multicore.pool import Batch, new_key
+from meshrt.multicore.portable_functions import is_portable
 from meshrt.process.behaviours import job
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
@@ -40,7 +40,7 @@ def map_jobs(
     me: Process, items: Iterable[Any], function: Callable[..., Any]
 ) -> Generator[Any, Any, List]:
     """The outcomes of one job for each item, in order."""
-    if not (travels(function) and program_cores().count):
+    if not (is_portable(function) and program_cores().count):
         return (yield from job.map_jobs(me, items, function))
     return (yield from _Mapping(me, list(items), function).run())
 
@@ -70,7 +70,7 @@ class _Mapping:
         self.outcomes: list[Any] = [None] * len(items)
         self.next = 0
         self.late: list[tuple[int, Process]] = []
-        self.pieces: set[Piece] = set()
+        self.pieces: set[Batch] = set()
         self.key = new_key()
 
     def run(self) -> Generator[Any, Any, List]:
@@ -110,11 +110,11 @@ class _Mapping:
 
     def share(self) -> Generator[Any, Any, None]:
         """Hand out pieces as long as that is worth it, and wait for them."""
-        from meshrt.multicore.serialization import Stays, encode
+        from meshrt.multicore.serialization import NotPortable, encode
 
         try:
             function = encode(self.function)
-        except Stays:
+        except NotPortable:
             self.known.stays = True
             return
         scheduler.operations += 1
@@ -127,7 +127,7 @@ class _Mapping:
                 ):
                     self.submit(function)
                     # It may take a while to write down so many calls.
-                    yield self.me.breathe()
+                    yield self.me.yield_turn()
                 if not self.pieces:
                     return
                 self.me.awaiting = self
@@ -139,7 +139,7 @@ class _Mapping:
 
     def submit(self, function: bytes) -> None:
         """Hand out the next piece."""
-        from meshrt.multicore.serialization import Stays, encode
+        from meshrt.multicore.serialization import NotPortable, encode
 
         first, left = self.next, len(self.items) - self.next
         seconds = self.known.seconds
@@ -150,7 +150,7 @@ class _Mapping:
         began = thread_time()
         try:
             calls = encode([(item,) for item in self.items[first:last]])
-        except Stays:
+        except NotPortable:
             self.known.stays = True
             return
         sending = thread_time() - began
@@ -159,12 +159,12 @@ class _Mapping:
             self.take(piece, first, last, sending, reply)
 
         brief = seconds * (last - first) < BRIEF
-        piece = Piece(self.key, function, calls, deliver, brief=brief)
+        piece = Batch(self.key, function, calls, deliver, brief=brief)
         self.next = last
         self.pieces.add(piece)
         self.cores.submit(piece)
 
-    def take(self, piece: Piece, first: int, last: int, sending: float, reply: Any) -> None:
+    def take(self, piece: Batch, first: int, last: int, sending: float, reply: Any) -> None:
         """What a worker says to the items from `first` to `last`."""
         if reply is None or reply[1] is None:
             self.known.stays |= reply is not None
@@ -179,7 +179,7 @@ class _Mapping:
         self.known.learn(seconds / calls, (sending + thread_time() - began) / calls)
         self.finish(piece)
 
-    def do_here(self, piece: Piece, first: int, last: int) -> None:
+    def do_here(self, piece: Batch, first: int, last: int) -> None:
         """Let jobs here do what a worker was to do."""
         process = job.start(self.me, _HERE, self.items[first:last], self.function)
         group = process.role
@@ -196,7 +196,7 @@ class _Mapping:
 
         process.at_exit(ended)
 
-    def finish(self, piece: Piece) -> None:
+    def finish(self, piece: Batch) -> None:
         """A piece is done."""
         self.pieces.discard(piece)
         self.me.answer(self, None)
@@ -208,4 +208,4 @@ _HERE: Final = Suspending(job.map_jobs)
 def _result(outcome: tuple[Any, ...]) -> Any:
     if len(outcome) == 1:
         return Ok(outcome[0])
-    return Err(report(Told(*outcome)))
+    return Err(report(WorkerPanic(*outcome)))

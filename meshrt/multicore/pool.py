@@ -27,7 +27,7 @@ def new_key() -> int:
     return next(_keys)
 
 
-class Piece:
+class Batch:
     """Calls of one function. `function` is written down, as `key`; `calls` are the arguments of each.
     `deliver(reply)` gets `(seconds, outcomes)`, or None: whoever asked has to do it here, and to call
     `Pool.done_here` in the end. `brief`: it should not take long."""
@@ -56,19 +56,19 @@ class Pool:
     those that nobody has begun."""
 
     def __init__(self) -> None:
-        self.waiting: deque[Piece] = deque()
+        self.waiting: deque[Batch] = deque()
         self.workers = 0
         self.starting = False
         self.here = 0
         self._heard = 0.0
 
-    def submit(self, piece: Piece, now: float) -> None:
+    def submit(self, piece: Batch, now: float) -> None:
         """Add a piece to the waiting ones."""
         if not self.waiting:
             self._heard = now
         self.waiting.append(piece)
 
-    def take(self, now: float) -> Piece | None:
+    def take(self, now: float) -> Batch | None:
         """The next piece, for a worker that is free."""
         self._heard = now
         return self.waiting.popleft() if self.waiting else None
@@ -77,7 +77,7 @@ class Pool:
         """A worker has finished a piece."""
         self._heard = now
 
-    def put_back(self, pieces: Iterable[Piece]) -> None:
+    def restore_skipped(self, pieces: Iterable[Batch]) -> None:
         """A worker that had these has ended before it has begun them."""
         self.waiting.extendleft(piece for piece in pieces if not piece.abandoned)
 
@@ -86,7 +86,7 @@ class Pool:
         """Whether there is something for every worker that may be free next."""
         return len(self.waiting) >= self.workers
 
-    def withdraw(self, piece: Piece) -> bool:
+    def withdraw(self, piece: Batch) -> bool:
         """Nobody wants the piece any more: whether it was still waiting."""
         piece.abandoned = True
         try:
@@ -95,7 +95,7 @@ class Pool:
             return False
         return True
 
-    def take_here(self, now: float) -> Piece | None:
+    def take_here(self, now: float) -> Batch | None:
         """The next piece if it is to be done here."""
         if not self.waiting or self.here >= self._most_here(now):
             return None

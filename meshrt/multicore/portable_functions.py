@@ -15,7 +15,7 @@ _NESTED: Final = 0x10
 _known: dict[int, tuple[CodeType, bool]] = {}
 
 
-def travels(function: Callable[..., Any]) -> bool:
+def is_portable(function: Callable[..., Any]) -> bool:
     """Whether a function value does the same in another process of the program."""
     if function.__class__ is Suspending:
         function = function.generator
@@ -24,7 +24,7 @@ def travels(function: Callable[..., Any]) -> bool:
     code = function.__code__
     known = _known.get(id(code))
     if known is None:
-        marks = function.__globals__.get("__mesh_travelling__", ())
+        marks = function.__globals__.get("__mesh_portable__", ())
         line = -code.co_firstlineno if code.co_flags & _NESTED else code.co_firstlineno
         parameters = code.co_varnames[: code.co_argcount + code.co_kwonlyargcount]
         marked = (line, *parameters) in marks

@@ -6,7 +6,7 @@
     reply     (seconds, outcomes): None for outcomes if the function cannot be run there
 
 `function`, `calls` and `outcomes` are bytes that `travelling` writes. An outcome is `(value,)`, or of a call
-that failed what `meshrt.crash_report.Told` takes.
+that failed what `meshrt.crash_report.WorkerPanic` takes.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ FUNCTIONS_KEPT: Final = 16
 """How many functions a worker keeps: those that it was sent last."""
 
 
-class Lost(Exception):
+class WorkerExited(Exception):
     """The other process has ended; `wanted`: it was to."""
 
     def __init__(self, *, wanted: bool = False) -> None:

@@ -17,7 +17,7 @@ from types import BuiltinFunctionType, CellType, CodeType, FunctionType
 from typing import Any, Final
 
 from meshrt.library import LIBRARY
-from meshrt.multicore.portable_functions import travels
+from meshrt.multicore.portable_functions import is_portable
 from meshrt.multicore.portable_stdlib import can_travel
 from meshrt.process.core.suspending import Suspending
 from meshrt.values import Struct, Variant
@@ -32,12 +32,12 @@ from meshrt.values.decimal import Decimal, decimal_of
 _PATIENCE: Final = 0.02
 
 
-class Stays(Exception):
+class NotPortable(Exception):
     """Something cannot go to another process."""
 
 
-class _Sheet:
-    """What a pickler writes on. Raises `Stays` when the time is up."""
+class _DeadlineBuffer:
+    """What a pickler writes on. Raises `NotPortable` when the time is up."""
 
     __slots__ = ("due", "parts")
 
@@ -48,7 +48,7 @@ class _Sheet:
     def write(self, data: bytes) -> None:
         self.parts.append(bytes(data))
         if thread_time() > self.due:
-            raise Stays("it takes too long to write down")
+            raise NotPortable("it takes too long to write down")
 
 
 class _Pickler(pickle.Pickler):
@@ -60,12 +60,12 @@ class _Pickler(pickle.Pickler):
 
 
 def encode(value: object, patience: float = _PATIENCE) -> bytes:
-    """The bytes of a value. Raises `Stays`, also when that takes longer than `patience`, in seconds."""
-    sheet = _Sheet(patience)
+    """The bytes of a value. Raises `NotPortable`, also when that takes longer than `patience`, in seconds."""
+    sheet = _DeadlineBuffer(patience)
     try:
         _Pickler(sheet, pickle.HIGHEST_PROTOCOL).dump(value)
     except (pickle.PicklingError, AttributeError, RecursionError, TypeError, ValueError) as error:
-        raise Stays(str(error)) from None
+        raise NotPortable(str(error)) from None
     return b"".join(sheet.parts)
 
 
@@ -82,7 +82,7 @@ def _reducer(value: Any) -> Callable[[Any], Any]:
         return _as_usual
     if cls.__module__.startswith("meshrt.") and "__reduce__" in cls.__dict__:
         return _as_usual
-    raise Stays(f"a value of type {cls.__name__}")
+    raise NotPortable(f"a value of type {cls.__name__}")
 
 
 def _composite(cls: type[Struct] | type[Variant]) -> Callable[[Any], Any]:
@@ -101,13 +101,13 @@ def _function(function: FunctionType) -> Any:
         return NotImplemented
     if getattr(sys.modules.get(module), function.__name__, None) is function:
         if "__mesh__" in function.__globals__:
-            if not travels(function):
-                raise Stays(f"the function {function.__name__}")
+            if not is_portable(function):
+                raise NotPortable(f"the function {function.__name__}")
         elif not _library_travels(function):
-            raise Stays(f"{module}.{function.__name__}")
+            raise NotPortable(f"{module}.{function.__name__}")
         return _global_function, (module, function.__name__)
-    if not travels(function):
-        raise Stays(f"the function {function.__qualname__}")
+    if not is_portable(function):
+        raise NotPortable(f"the function {function.__qualname__}")
     code = function.__code__
     written = _written.get(id(code))
     if written is None:

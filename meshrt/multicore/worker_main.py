@@ -21,7 +21,7 @@ from time import thread_time
 from types import GeneratorType
 from typing import Any, Final, NoReturn
 
-from meshrt.crash_report import tell
+from meshrt.crash_report import export_panic
 from meshrt.loader import install
 from meshrt.multicore.protocol import FUNCTIONS_KEPT, HEADER, frame
 from meshrt.multicore.serialization import decode, encode
@@ -36,15 +36,15 @@ from meshrt.system.recursion_limit import allow_recursion
 _PATIENCE: Final = 0.1
 
 
-class Unfit(BaseException):
+class NeedsScheduler(BaseException):
     """A function does what can only be done in its own process."""
 
 
-class _Nobody:
+class _NoDispatcher:
     """In place of the dispatcher: who waits here waits for ever."""
 
     def switch(self, _why: object) -> NoReturn:
-        raise Unfit
+        raise NeedsScheduler
 
 
 def _read(connection: socket.socket) -> Any:
@@ -70,7 +70,7 @@ def main(descriptor: int, depth: int) -> None:
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     # The kernel forgets the processes that come of this one.
     signal.signal(signal.SIGCHLD, signal.SIG_IGN)
-    live_by(0)
+    exit_with_parent(0)
     connection = socket.socket(fileno=descriptor)
     set_collector()
     allow_recursion(depth)
@@ -93,7 +93,7 @@ def main(descriptor: int, depth: int) -> None:
 
 def work(descriptor: int, life: int) -> NoReturn:
     """A worker: answer requests for ever."""
-    live_by(life)
+    exit_with_parent(life)
     connection = socket.socket(fileno=descriptor)
     functions: OrderedDict[int, Callable[..., Any]] = OrderedDict()
     while True:
@@ -101,7 +101,7 @@ def work(descriptor: int, life: int) -> NoReturn:
         connection.sendall(frame(answer(functions, key, function, calls)))
 
 
-def live_by(life: int) -> None:
+def exit_with_parent(life: int) -> None:
     """End at once when the other end of the socket `life` is closed."""
     # Outside of Linux the kernel ends nobody for it; then Python does, between two steps of its code.
     ends = sys.platform == "linux"
@@ -144,13 +144,13 @@ def answer(
         outcomes = [_outcome(called, given) for given in arguments]
         seconds = thread_time() - start
         return seconds, encode(outcomes, _PATIENCE)
-    except (Unfit, Exception):
+    except (NeedsScheduler, Exception):
         # Not by the function itself: it, what it needs or what it gives is of no use here.
         return 0.0, None
 
 
 def _outcome(function: Callable[..., Any], arguments: tuple[Any, ...]) -> tuple[Any, ...]:
-    """`(value,)`, or what `panics.Told` takes."""
+    """`(value,)`, or what `crash_report.WorkerPanic` takes."""
     # A process of its own, as a job has: `Random.seed`, say, holds for it alone.
     scheduler.running = me = Process(1, None)
     try:
@@ -163,9 +163,9 @@ def _outcome(function: Callable[..., Any], arguments: tuple[Any, ...]) -> tuple[
         return (result,)
     except NameError:
         # A top-level `let` that could not be sent.
-        raise Unfit from None
+        raise NeedsScheduler from None
     except Exception as failure:
-        return tell(failure)
+        return export_panic(failure)
     finally:
         me.exit_reason = NORMAL
         me.close()
@@ -177,7 +177,7 @@ def _run(steps: Any) -> Any:
         steps.send(None)
     except StopIteration as end:
         return end.value
-    raise Unfit
+    raise NeedsScheduler
 
 
-scheduler.hub = _Nobody()
+scheduler.main_greenlet = _NoDispatcher()

@@ -14,7 +14,7 @@ from meshrt.node.wire import names
 from meshrt.node.wire.ca_certificates import BadCertificate, authority_from
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import TOOL, Connection
-from meshrt.node.wire.dialling import DialFailed, Wire, dial
+from meshrt.node.wire.dialling import DialFailed, TransportConfig, dial
 from meshrt.node.wire.handshake import Identity
 from meshrt.node.wire.messages import (
     Call,
@@ -28,13 +28,13 @@ from meshrt.node.wire.peer_log import Reporter
 from meshrt.node.wire.terms import TermCodec
 
 
-class InquiryFailed(Exception):
+class AdminRequestError(Exception):
     """No answer; the text says why, for a person."""
 
 
 def ask_status(target: str, cookie: str, timeout: float) -> dict[str, Any]:
     """How the node `target` is: the fields of a `StatusReply`, records as dictionaries, pids as
-    text. `timeout` in seconds. Raises `InquiryFailed`."""
+    text. `timeout` in seconds. Raises `AdminRequestError`."""
     reply = _ask_node(target, cookie, timeout, StatusRequest(1))
     assert isinstance(reply, StatusReply)
     found = asdict(reply)
@@ -48,26 +48,26 @@ def ask_about(
     subject: str, key: str, limit: int, target: str, cookie: str, timeout: float
 ) -> dict[str, Any]:
     """What the node `target` says of a part of its runtime (`operators.INQUIRIES`). Raises
-    `InquiryFailed`."""
+    `AdminRequestError`."""
     call = Call(1, 0, subject, 2, "(String, Int)", "String", (key, limit))
     reply = _ask_node(target, cookie, timeout, call)
     assert isinstance(reply, CallReply)
     if not reply.ok:
-        raise InquiryFailed(f"{target}: {reply.text}")
+        raise AdminRequestError(f"{target}: {reply.text}")
     found: dict[str, Any] = json.loads(reply.value)
     return found
 
 
-async def converse(
+async def request(
     subject: str, arguments: tuple[Any, ...], target: str, cookie: str, timeout: float
 ) -> tuple[Any, ...]:
     """The answer of the node `target` to a question of `operators.CONVERSATIONS`, from a program that runs
-    under Trio. Raises `InquiryFailed`."""
+    under Trio. Raises `AdminRequestError`."""
     call = Call(1, 0, subject, len(arguments), "", "", arguments)
     reply = await _ask(*_introduced(target, cookie), timeout, call)
     assert isinstance(reply, CallReply)
     if not reply.ok:
-        raise InquiryFailed(f"{target}: {reply.text}")
+        raise AdminRequestError(f"{target}: {reply.text}")
     found: tuple[Any, ...] = reply.value
     return found
 
@@ -83,13 +83,13 @@ def _introduced(target: str, cookie: str) -> tuple[Identity, names.NodeName]:
     try:
         name = names.parse(target)
     except names.InvalidName as error:
-        raise InquiryFailed(str(error)) from None
+        raise AdminRequestError(str(error)) from None
     try:
         identity = Identity(
             f"tool-{secrets.token_hex(8)}@localhost:1", secrets.randbits(32) or 1, cookie, TOOL
         )
     except ValueError as error:
-        raise InquiryFailed(str(error)) from None
+        raise AdminRequestError(str(error)) from None
     return identity, name
 
 
@@ -101,21 +101,21 @@ async def _ask(
         authority = authority_from(os.environ)
         context = None if authority is None else authority.client_context()
     except BadCertificate as error:
-        raise InquiryFailed(str(error)) from None
+        raise AdminRequestError(str(error)) from None
     report = Reporter(lambda _line: None)
-    wire = Wire(identity, None, codec, report, timeout, client_context=context)
+    wire = TransportConfig(identity, None, codec, report, timeout, client_context=context)
     with trio.move_on_after(timeout):
         try:
             connection = await dial(wire, name)
         except DialFailed as failure:
-            raise InquiryFailed(_advice(failure, name)) from None
+            raise AdminRequestError(_advice(failure, name)) from None
         asker = _Asker()
         connection.send(question)
         await connection.run(asker)
         if asker.reply is not None:
             return asker.reply
-        raise InquiryFailed(f"{name} gave no answer: {asker.lost}")
-    raise InquiryFailed(f"no answer from {name} within {timeout:g} s")
+        raise AdminRequestError(f"{name} gave no answer: {asker.lost}")
+    raise AdminRequestError(f"no answer from {name} within {timeout:g} s")
 
 
 def _no_pid(_value: object) -> PidTriple | None:

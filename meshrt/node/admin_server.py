@@ -74,7 +74,7 @@ class Host(Protocol):
         """Carry out what the cluster wants done."""
 
 
-class ToolDesk:
+class AdminServer:
     """Serves tools; the owner of their connections."""
 
     def __init__(self, host: Host) -> None:

@@ -16,7 +16,7 @@ from meshrt.node.wire.names import NodeName
 
 if TYPE_CHECKING:
     from meshrt.node.state.cluster import Cluster
-    from meshrt.node.wire.dialling import DialFailed, Wire
+    from meshrt.node.wire.dialling import DialFailed, TransportConfig
     from meshrt.node.wire.transport import TlsConnection
 
 
@@ -42,10 +42,12 @@ class Host(Protocol):
         """One line for the people who run the node."""
 
 
-class Finder:
+class DiscoveryTask:
     """Looks at the seed every `interval` seconds and dials port `port` of its addresses."""
 
-    def __init__(self, host: Host, wire: Wire, seed: str, port: int, interval: float) -> None:
+    def __init__(
+        self, host: Host, wire: TransportConfig, seed: str, port: int, interval: float
+    ) -> None:
         self._host = host
         self._wire = wire
         self._seed = seed
@@ -133,7 +135,9 @@ class Finder:
         self._host.arrived(connection)
 
 
-def finder_from(environment: Mapping[str, str], host: Host, wire: Wire) -> Finder | None:
+def finder_from(
+    environment: Mapping[str, str], host: Host, wire: TransportConfig
+) -> DiscoveryTask | None:
     """What looks for members, if the environment names a seed."""
     seed = environment.get(SEED, "").strip()
     if not seed:
@@ -143,7 +147,7 @@ def finder_from(environment: Mapping[str, str], host: Host, wire: Wire) -> Finde
     except BadEnvironment as error:
         host.report(f"discovery: {error}")
         return None
-    return Finder(host, wire, seed, port, discovery_interval(environment))
+    return DiscoveryTask(host, wire, seed, port, discovery_interval(environment))
 
 
 async def _resolve(seed: str) -> list[str]:

@@ -21,7 +21,7 @@ from typing import TYPE_CHECKING, Any
 
 import trio
 
-from meshrt.node.admin_server import ToolDesk
+from meshrt.node.admin_server import AdminServer
 from meshrt.node.discovery_task import finder_from, outcome_of
 from meshrt.node.pending_requests import Requests
 from meshrt.node.receiving import receive
@@ -47,7 +47,7 @@ if TYPE_CHECKING:
     import ssl
 
     from meshrt.node.wire.connection import Connection, PeerInfo
-    from meshrt.node.wire.dialling import DialFailed, Listener, Wire
+    from meshrt.node.wire.dialling import DialFailed, Listener, TransportConfig
     from meshrt.node.wire.handshake import Refusal
     from meshrt.node.wire.self_signed import Credentials
     from meshrt.node.wire.transport import TlsConnection
@@ -74,7 +74,7 @@ class Node:
         self._watchful: set[int] = set()
         self._flushing = False
         self._starting = False
-        self._wire: Wire | None = None
+        self._wire: TransportConfig | None = None
         self._listener: Listener | None = None
         self._serving = trio.CancelScope()
         self._alarm = trio.CancelScope()
@@ -84,7 +84,7 @@ class Node:
         self._told: set[Connection] = set()
         self._all_closed = trio.Event()
         self._sender = Sender(self)
-        self._desk = ToolDesk(self)
+        self._desk = AdminServer(self)
         self.send = self._sender.send
         self.check = self._sender.check
         self.cast = self._sender.cast
@@ -137,7 +137,7 @@ class Node:
     async def _start(self, text: str, cookie: str) -> int:
         # These take a tenth of a second to import, which only a node has to spend.
         from meshrt.node.wire.codec import MessageCodec
-        from meshrt.node.wire.dialling import HANDSHAKE_DEADLINE, Wire, bind
+        from meshrt.node.wire.dialling import HANDSHAKE_DEADLINE, TransportConfig, bind
         from meshrt.node.wire.handshake import Identity
         from meshrt.node.wire.terms import TermCodec
 
@@ -164,7 +164,7 @@ class Node:
         codec = MessageCodec(TermCodec(lambda v: pid_to_triple(v, self.cluster), self.pid))
         identity = Identity(name.text, creation, cookie)
         ticktime = self.cluster.settings.ticktime
-        self._wire = Wire(
+        self._wire = TransportConfig(
             identity,
             credentials,
             codec,
@@ -206,7 +206,9 @@ class Node:
         """How many connections to this node have not proved themselves yet."""
         return 0 if self._listener is None else self._listener.strangers
 
-    async def _serve(self, wire: Wire, listener: Listener, scope: trio.CancelScope) -> None:
+    async def _serve(
+        self, wire: TransportConfig, listener: Listener, scope: trio.CancelScope
+    ) -> None:
         finder = finder_from(os.environ, self, wire)
         with scope:
             async with trio.open_nursery() as nursery:
@@ -354,7 +356,7 @@ class Node:
             self._all_closed.set()
         scheduler.wake()
 
-    async def _dial(self, wire: Wire, name: str, attempt: int) -> None:
+    async def _dial(self, wire: TransportConfig, name: str, attempt: int) -> None:
         from meshrt.node.wire.dialling import DialFailed, dial
 
         try:

@@ -18,7 +18,7 @@ import trio
 
 from meshrt.node.state.calls import TIMEOUT
 from meshrt.node.wire.messages import CallReply
-from meshrt.process.behaviours.call_timeout import late
+from meshrt.process.behaviours.call_timeout import timeout_message
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Panic
@@ -149,7 +149,7 @@ class Requests:
         end = trio.current_time() + patience
         session = cluster.session_with(pid.triple)
         if session is not None and not self._host.wait_for_room(session.connection, patience):
-            return None, late(handler, ms or 0)
+            return None, timeout_message(handler, ms or 0)
 
         def begin(key: int) -> None:
             now = trio.current_time()
@@ -161,7 +161,7 @@ class Requests:
             return reply.value, None
         # That of a peer has the number of the request.
         timeout = reply.request == 0 and reply.text == TIMEOUT
-        return None, late(handler, ms or 0) if timeout else reply.text
+        return None, timeout_message(handler, ms or 0) if timeout else reply.text
 
     def resolve(self, effect: Resolve) -> None:
         """Give the outcome to the process that waits for it, if it still does."""

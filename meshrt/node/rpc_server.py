@@ -16,12 +16,12 @@ from meshrt.node.remote_pid import text_to_wire
 from meshrt.node.state.effects import StartCall, StartProcess
 from meshrt.node.state.spawns import find_function
 from meshrt.node.wire.messages import Call, CallReply, PidTriple, Request
-from meshrt.process.behaviours.call_worker import Errand
+from meshrt.process.behaviours.call_worker import CallWorker
 from meshrt.process.behaviours.service import accept
 from meshrt.process.core.process import Process, local
 from meshrt.process.core.reason import NOPROC
 from meshrt.process.core.spawning import FUNCTIONS, spawn
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
     from meshrt.node.state.cluster import Cluster
@@ -82,7 +82,7 @@ def start_call(host: Host, effect: StartCall) -> None:
         return
     task = _CallTask(host, effect)
     process = spawn(_perform, task, found, call.args)
-    process.role = Errand(_caller(host, connection, call))
+    process.role = CallWorker(_caller(host, connection, call))
     process.at_exit(task.ended)
 
 
@@ -175,7 +175,7 @@ class _CallTask:
         return _Asker(self._host, effect.connection, effect.call.request, process.number)
 
 
-@transparent
+@preemptible_in_callback
 def _perform(
     me: Process, task: _CallTask, entry: Callable[..., Any], args: tuple[Any, ...]
 ) -> Generator[Any, Any, None]:

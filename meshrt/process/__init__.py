@@ -79,6 +79,6 @@ def run(main: Callable[..., Any], *, halt: bool = False) -> int:
     """Run `main(process)` as process 1, and all that it starts: the exit status.
 
     See `meshrt.process.lifecycle.run`."""
-    from meshrt.process import lifecycle as program
+    from meshrt.process import lifecycle
 
-    return program.run(main, halt=halt)
+    return lifecycle.run(main, halt=halt)

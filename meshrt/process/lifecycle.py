@@ -23,14 +23,12 @@ import trio
 from trio.lowlevel import TrioToken, current_trio_token, reschedule
 
 from meshrt.crash_report import report
-from meshrt.process.core.carrier import TERMINATE_SECONDS, admit
+from meshrt.process.core.carrier import TERMINATE_SECONDS, assign_carrier
 from meshrt.process.core.process import PROCESSES
 from meshrt.process.core.reason import KILLED, PROGRAM_END, Reason
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import restart_numbers, spawn
-from meshrt.process.scheduling import async_stdio as printing
-from meshrt.process.scheduling import preemption
-from meshrt.process.scheduling import thread_offload as aside
+from meshrt.process.scheduling import async_stdio, preemption, thread_offload
 from meshrt.process.scheduling.dispatcher import dispatch
 from meshrt.system.gc_tuning import set_collector
 from meshrt.system.recursion_limit import allow_recursion
@@ -68,8 +66,8 @@ class _Program:
     async def root(self) -> None:
         """The root task of Trio."""
         self.token = scheduler.token = current_trio_token()
-        scheduler.admit = admit
-        scheduler.rouse = reschedule
+        scheduler.admit = assign_carrier
+        scheduler.wake_task = reschedule
         scheduler.check_lifetime = self.check
         scheduler.stop = self.on_request
         scheduler.end = self.stop
@@ -99,7 +97,7 @@ class _Program:
             if not self.ended.is_set():
                 _tell_signal(main.exit_reason)
             self.stop(1)
-        elif (self.halt or not scheduler.held) and scheduler.quiet():
+        elif (self.halt or not scheduler.held) and scheduler.is_quiescent():
             self.stop(0)
 
     def stop(self, status: int) -> None:
@@ -139,7 +137,7 @@ class _Program:
 
     async def flush(self) -> None:
         """Call what `at_shutdown` was given, and write what processes have printed."""
-        await _call_all([printing.drained, *scheduler.shutdown_hooks], _FLUSH_SECONDS)
+        await _call_all([async_stdio.drained, *scheduler.shutdown_hooks], _FLUSH_SECONDS)
 
 
 def _tell_signal(reason: Reason) -> None:
@@ -177,30 +175,30 @@ def run(main: Callable[..., Any], *, halt: bool = False) -> int:
     program = _Program(main, halt)
     watched = _WATCHING & os.environ.keys()
     if watched:
-        from meshrt.process.observe import mailbox_watch as instruments
+        from meshrt.process.observe import mailbox_watch
 
-        instruments.install()
+        mailbox_watch.install()
     scheduler.reset()
     restart_numbers()
     collector = set_collector()
     depth = sys.getrecursionlimit()
     allow_recursion(_DEPTH)
-    printing.install()
-    aside.install()
+    async_stdio.install()
+    thread_offload.install()
     try:
         trio.run(program.root)
         status = program.status
     except BaseException as failure:
         status = _status_of(failure)
     finally:
-        aside.remove()
-        printing.remove()
+        thread_offload.remove()
+        async_stdio.remove()
         sys.setrecursionlimit(depth)
         gc.set_threshold(*collector)
         scheduler.reset()
         restart_numbers()
         if watched:
-            instruments.remove()
+            mailbox_watch.remove()
     return status if _flush_output() else status or _CLOSED_OUTPUT
 
 

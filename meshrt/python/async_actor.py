@@ -14,7 +14,7 @@ from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.python.dynamic_convert import plain
-from meshrt.python.pid_handle import Address, to_pid
+from meshrt.python.pid_handle import PidHandle, to_pid
 
 PROCESS: Final[ContextVar[Process]] = ContextVar("mesh process")
 
@@ -58,10 +58,10 @@ async def receive() -> Any:
             return Abort.SUCCEEDED
 
         await wait_task_rescheduled(leave)
-    return plain(inbox.popleft(), Address)
+    return plain(inbox.popleft(), PidHandle)
 
 
-def send(pid: Address | Pid, message: Any) -> None:
+def send(pid: PidHandle | Pid, message: Any) -> None:
     """Put a message into the mailbox of a process, from any thread that runs the program's processes or has
     been given the process by them."""
-    (pid if isinstance(pid, Address) else Address(to_pid(pid))).send(message)
+    (pid if isinstance(pid, PidHandle) else PidHandle(to_pid(pid))).send(message)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from meshrt.process.core.pid import Pid
-from meshrt.python.pid_handle import Address, to_pid
+from meshrt.python.pid_handle import PidHandle, to_pid
 
 
 class Client:
@@ -11,8 +11,8 @@ class Client:
 
     __slots__ = ("pid",)
 
-    def __init__(self, pid: Address | Pid) -> None:
-        self.pid = pid if isinstance(pid, Address) else Address(to_pid(pid))
+    def __init__(self, pid: PidHandle | Pid) -> None:
+        self.pid = pid if isinstance(pid, PidHandle) else PidHandle(to_pid(pid))
 
     def __eq__(self, other: object) -> bool:
         return other.__class__ is self.__class__ and other.pid == self.pid

@@ -8,7 +8,7 @@ A manager may suppress an exception; a panic goes on all the same, for there is 
 from __future__ import annotations
 
 from meshrt.python.exception_mapping import own_panic
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from typing import Any
 
 
-@transparent
+@preemptible_in_callback
 def managed_here(
     manager: AbstractContextManager[Any], convert: Callable[[Any], Any], body: Callable[[Any], Any]
 ) -> Any:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from meshrt.crash_report import message_of
-from meshrt.python.errors import Carried, MeshError, MeshPanic, Mismatch
+from meshrt.python.errors import MeshError, MeshPanic, Mismatch, WrappedException
 from meshrt.values import Err, Panic
 from meshrt.values.preemption_marks import CALLS_IN_PLACE
 
@@ -37,7 +37,7 @@ def _let_through(failure: BaseException) -> None:
 def panic_of(failure: BaseException, function: str) -> Panic:
     """The panic of a call of `function`. One of the program's own goes through as it is."""
     _let_through(failure)
-    if isinstance(failure, Carried):
+    if isinstance(failure, WrappedException):
         failure = failure.args[0]
     if isinstance(failure, Panic):
         return failure
@@ -50,7 +50,7 @@ def error_of(failure: BaseException, function: str, caught: type | None = None) 
     """The `Err` with the text of an exception, or with itself if it is one of `caught`. Raises the panic
     of the call for any other, and for one of the program's own."""
     _let_through(failure)
-    if isinstance(failure, Carried):
+    if isinstance(failure, WrappedException):
         failure = failure.args[0]
     if caught is None and not isinstance(failure, Panic):
         return Err(text_of(failure))

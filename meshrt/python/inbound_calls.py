@@ -24,7 +24,7 @@ from meshrt.process.core.suspending import call
 from meshrt.python.embedding import ensure, not_in_their_thread
 from meshrt.python.errors import MeshPanic
 from meshrt.python.exception_mapping import raised
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 R = TypeVar("R")
 
@@ -58,7 +58,7 @@ def _begin(future: Future[Any], *task: Any) -> None:
     future.add_done_callback(done)
 
 
-@transparent
+@preemptible_in_callback
 def _work(
     me: Process,
     future: Future[Any],

@@ -22,7 +22,7 @@ from meshrt.python.dynamic_convert import plain
 from meshrt.python.embedding import not_in_their_thread
 from meshrt.python.exception_mapping import panic_of
 from meshrt.python.inbound_calls import awaited, in_process
-from meshrt.python.pid_handle import Address
+from meshrt.python.pid_handle import PidHandle
 from meshrt.python.trio import by_trio
 
 
@@ -32,7 +32,7 @@ class Inbox:
 
     def __init__(self) -> None:
         self._post = _Post()
-        self.pid: Address = in_process(Address, spawn, self._post.collect)
+        self.pid: PidHandle = in_process(PidHandle, spawn, self._post.collect)
         weakref.finalize(self, _end, self.pid.pid).atexit = False
 
     def get(self, timeout: float | None = None) -> Any:
@@ -97,7 +97,7 @@ def _end(process: Pid) -> None:
             scheduler.token.run_sync_soon(process.interrupt, KILLED)
 
 
-def start(function: Callable[..., Awaitable[Any]], *arguments: Any) -> Address:
+def start(function: Callable[..., Awaitable[Any]], *arguments: Any) -> PidHandle:
     """Start a process that runs an async function of Python, on Trio. There `receive()` gives it its messages.
     An exception is its exit reason."""
 
@@ -107,4 +107,4 @@ def start(function: Callable[..., Awaitable[Any]], *arguments: Any) -> Address:
         except Exception as failure:
             raise panic_of(failure, function.__name__) from None
 
-    return in_process(Address, spawn, entry)
+    return in_process(PidHandle, spawn, entry)

@@ -15,7 +15,7 @@ from meshrt.python.convert import wrong
 from meshrt.python.dynamic_convert import owned
 
 
-class Address:
+class PidHandle:
     """A process, for Python code that has something to tell it. `convert` makes a message of what it is given,
     and raises `Mismatch` if the process does not take that."""
 
@@ -41,7 +41,7 @@ class Address:
             self._token.run_sync_soon(scheduler.post, lambda: self.pid.send(own))
 
     def __eq__(self, other: object) -> bool:
-        return other.__class__ is Address and other.pid == self.pid
+        return other.__class__ is PidHandle and other.pid == self.pid
 
     def __hash__(self) -> int:
         return hash(self.pid)
@@ -54,4 +54,4 @@ def to_pid(value: Any) -> Pid:
     """The process that Python code names."""
     if isinstance(value, Pid):
         return value
-    return value.pid if value.__class__ is Address else wrong(value, "Pid")
+    return value.pid if value.__class__ is PidHandle else wrong(value, "Pid")

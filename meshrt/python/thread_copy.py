@@ -11,25 +11,27 @@ from typing import Any
 from meshrt.values import List, Map, Set, Struct, Variant
 
 
-def apart(value: Any) -> Any:
+def copy_for_thread(value: Any) -> Any:
     """An equal value that shares no collection with the given one."""
     cls = value.__class__
     if cls is List:
-        return List.adopt([apart(item) for item in value])
+        return List.adopt([copy_for_thread(item) for item in value])
     if cls is Map:
-        return Map.from_pairs([(apart(key), apart(item)) for key, item in value.pairs()])
+        return Map.from_pairs(
+            [(copy_for_thread(key), copy_for_thread(item)) for key, item in value.pairs()]
+        )
     if cls is Set:
-        return Set.from_iterable([apart(item) for item in value])
+        return Set.from_iterable([copy_for_thread(item) for item in value])
     if cls is list:
-        return [apart(item) for item in value]
+        return [copy_for_thread(item) for item in value]
     if cls is dict:
-        return {apart(key): apart(item) for key, item in value.items()}
+        return {copy_for_thread(key): copy_for_thread(item) for key, item in value.items()}
     if cls is tuple:
-        return tuple([apart(item) for item in value])
+        return tuple([copy_for_thread(item) for item in value])
     if not isinstance(value, Struct | Variant):
         return value
     parts = cls.mesh_parts(value)
-    own = [apart(part) for part in parts]
+    own = [copy_for_thread(part) for part in parts]
     if all(part is before for part, before in zip(own, parts, strict=True)):
         return value
     return cls(*own)

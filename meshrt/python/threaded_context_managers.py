@@ -13,13 +13,13 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.reason import ExitSignal
 from meshrt.process.core.suspending import call
 from meshrt.python.exception_mapping import own_panic
-from meshrt.python.thread import Site, in_thread, worker_of
-from meshrt.values.preemption_marks import transparent
+from meshrt.python.thread import CallSite, in_thread, worker_of
+from meshrt.values.preemption_marks import preemptible_in_callback
 
-_site: Final = Site(True)
+_site: Final = CallSite(True)
 
 
-@transparent
+@preemptible_in_callback
 def managed(
     me: Process,
     make: Callable[[], AbstractContextManager[Any]],

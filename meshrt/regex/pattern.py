@@ -5,10 +5,10 @@ from __future__ import annotations
 from meshrt.library import parks
 from meshrt.regex.emit import TooLarge, emit, numbering
 from meshrt.regex.re2_binding import EngineError, compile_pattern, search
-from meshrt.regex.size_estimate import weigh
+from meshrt.regex.size_estimate import estimate_size
 from meshrt.regex.syntax import parse
 from meshrt.regex.template import read_template
-from meshrt.system.offload import ASIDE
+from meshrt.system.offload import OFFLOAD
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from typing import Any, TypeVar
 
     from meshrt.regex.nodes import Pattern
-    from meshrt.regex.pike_vm import Machine
+    from meshrt.regex.pike_vm import PikeVM
     from meshrt.regex.re2_binding import Compiled, Span
     from meshrt.regex.re_fast_path import Simple
 
@@ -127,7 +127,7 @@ class Regex:
             forms.pattern.unicode_boundary and not text.isascii()
         ):
             return how(text, *more)
-        result: T = ASIDE.call(how, text, *more)
+        result: T = OFFLOAD.call(how, text, *more)
         return result
 
     # -- what programs do
@@ -257,7 +257,7 @@ class _Forms:
 
     def __init__(self, pattern: Pattern) -> None:
         self.pattern = pattern
-        weight = weigh(pattern)
+        weight = estimate_size(pattern)
         self.positions = weight.positions
         if weight.positions > _MOST_POSITIONS:
             raise TooLarge
@@ -265,7 +265,7 @@ class _Forms:
         self.for_ascii = self._form(unicode=False)
         self.numbers = numbering(pattern)
         self._unicode: Compiled | None = None
-        self._machine: Machine | None = None
+        self._machine: PikeVM | None = None
 
     def for_unicode(self) -> Compiled:
         if self._unicode is None:
@@ -274,14 +274,16 @@ class _Forms:
 
     def _form(self, *, unicode: bool) -> Compiled:
         text = emit(self.pattern, unicode=unicode)
-        form: Compiled = ASIDE.call(compile_pattern, text) if self._large else compile_pattern(text)
+        form: Compiled = (
+            OFFLOAD.call(compile_pattern, text) if self._large else compile_pattern(text)
+        )
         return form
 
-    def machine(self) -> Machine:
+    def machine(self) -> PikeVM:
         if self._machine is None:
-            from meshrt.regex.pike_vm import Machine
+            from meshrt.regex.pike_vm import PikeVM
 
-            self._machine = Machine(self.pattern)
+            self._machine = PikeVM(self.pattern)
         return self._machine
 
 
@@ -342,7 +344,7 @@ class TextSubject:
 
     __slots__ = ("_machine", "_text", "size")
 
-    def __init__(self, machine: Machine, text: str) -> None:
+    def __init__(self, machine: PikeVM, text: str) -> None:
         self._machine = machine
         self._text = text
         self.size = len(text)

@@ -59,7 +59,7 @@ def _is_word(character: str) -> bool:
     return character in _word[0]
 
 
-class Machine:
+class PikeVM:
     """A program for one pattern. Raises TooLarge."""
 
     def __init__(self, pattern: Pattern) -> None:

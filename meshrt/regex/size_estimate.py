@@ -17,7 +17,7 @@ _WRITTEN = 1
 _CLASS = 8
 
 
-class Weight:
+class SizeEstimate:
     """`positions`: how many places in the written-out pattern a match can be at, which are as
     many as a search looks at, at the worst, for each character of the text. `instructions`: how
     many the compiled form has, roughly."""
@@ -29,9 +29,9 @@ class Weight:
         self.instructions = instructions
 
 
-def weigh(pattern: Pattern) -> Weight:
+def estimate_size(pattern: Pattern) -> SizeEstimate:
     """The weight of a pattern; it grows with what is written, not with what that stands for."""
-    return Weight(*_weigh(pattern.root))
+    return SizeEstimate(*_weigh(pattern.root))
 
 
 def _weigh(node: Node) -> tuple[int, int]:

@@ -22,7 +22,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.repl.hot_reload import Modules, initialise
 from meshrt.repl.pretty import shown
 from meshrt.system.stdio import write_error
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 STOPPED: Final = Reason("custom", "stopped")
 """The reason for which an input ends at Ctrl-C."""
@@ -82,7 +82,7 @@ class Evaluator:
         if self.process is not None:
             self.process.interrupt(STOPPED)
 
-    @transparent
+    @preemptible_in_callback
     def live(self, me: Process) -> Generator[Any, Any, None]:
         """What the process does: it runs jobs until the program ends."""
         self.process = me
@@ -106,7 +106,7 @@ class Evaluator:
             self.running = False
             done(outcome)
 
-    @transparent
+    @preemptible_in_callback
     def _outcome(self, me: Process, job: Job) -> Generator[Any, Any, Outcome]:
         try:
             value = yield from self._evaluate(me, job)
@@ -124,7 +124,7 @@ class Evaluator:
         except Exception as failure:
             return Outcome("panic", report(failure))
 
-    @transparent
+    @preemptible_in_callback
     def _evaluate(self, me: Process, job: Job) -> Generator[Any, Any, Any]:
         fresh = self._modules.load(job.codes, job.renewed)
         bound = set()
@@ -155,7 +155,7 @@ def _forgive(me: Process) -> None:
     me.waiting = False
     me.stop_timer()
     if me.passed:
-        me.put_back(list(me.passed))
+        me.restore_skipped(list(me.passed))
 
 
 def _told(reason: Reason) -> str:
@@ -164,7 +164,7 @@ def _told(reason: Reason) -> str:
     return f"exit signal: {reason.text}"
 
 
-@transparent
+@preemptible_in_callback
 def _text(value: object) -> str:
     text = shown(value)
     if len(text) > MOST_TEXT:

@@ -9,13 +9,13 @@ from __future__ import annotations
 from typing import Any, Final
 
 from meshrt.values import Atom, List, Map, Queue, Set, Struct, Variant, inspect
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 # What lies deeper is shown as it shows itself.
 _DEPTH: Final = 100
 
 
-@transparent
+@preemptible_in_callback
 def shown(value: Any, depth: int = 0) -> str:
     """The text form of `value`."""
     cls = value.__class__
@@ -47,7 +47,7 @@ def shown(value: Any, depth: int = 0) -> str:
     return inspect(value)
 
 
-@transparent
+@preemptible_in_callback
 def _listed(values: Any, depth: int) -> str:
     return ", ".join([shown(value, depth + 1) for value in values])
 

@@ -23,7 +23,7 @@ from meshrt.repl.pretty import shown
 from meshrt.repl.process_queries import process_of
 from meshrt.system.stdio import write_error
 from meshrt.values import display
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 _PATIENCE: Final = 10.0  # Seconds after the last question for which messages are kept.
 _MOST_TEXT: Final = 1000
@@ -66,7 +66,7 @@ async def _forget_later(process: Process) -> None:
         forget(process)
 
 
-@transparent
+@preemptible_in_callback
 def _write(_me: Process, found: list[object], texts: list[str]) -> None:
     for message in found:
         text = display(message) if isinstance(message, Request) else shown(message)

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 import trio
 
-from meshrt.node import admin_server as operators
+from meshrt.node import admin_server
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.repl.evaluation import Evaluator, Job, Outcome
@@ -92,8 +92,8 @@ _sessions: dict[str, _Session] = {}
 
 def allow() -> None:
     """Let this node have sessions, from now on."""
-    operators.CONVERSATIONS["repl"] = _converse
-    operators.CONVERSATIONS["messages"] = messages
+    admin_server.CONVERSATIONS["repl"] = _converse
+    admin_server.CONVERSATIONS["messages"] = messages
     for standard in (OUTPUT, ERROR):
         standard.write = _returning(standard.write)
 

@@ -10,7 +10,7 @@ import socket
 from time import monotonic
 from typing import TYPE_CHECKING, Any, ClassVar, Final
 
-from meshrt.sockets.reactor import BROKEN, NEVER, READ, WRITE, Hub
+from meshrt.sockets.reactor import BROKEN, NEVER, READ, WRITE, Reactor
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -58,7 +58,7 @@ class Connection:
     transmit: Callable[[Any], int]
     unsent: bytearray
 
-    def __init__(self, hub: Hub, stream: Any, seconds: float) -> None:
+    def __init__(self, hub: Reactor, stream: Any, seconds: float) -> None:
         self.socket = stream
         self.receive = stream.recv
         self.transmit = stream.send

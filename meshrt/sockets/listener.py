@@ -11,7 +11,7 @@ from time import monotonic
 from typing import Any, Final
 
 from meshrt.crash_report import system_text
-from meshrt.sockets.reactor import NEVER, READ, Hub
+from meshrt.sockets.reactor import NEVER, READ, Reactor
 from meshrt.sockets.tls import Handshake
 from meshrt.system.stdio import write_error
 
@@ -45,7 +45,7 @@ def listen(port: int, address: str = "") -> socket.socket:
 def announce(
     kind: str,
     address: str,
-    hub: Hub,
+    hub: Reactor,
     port: int,
     connected: Callable[[Any], object],
     tls: ssl.SSLContext | None = None,
@@ -74,7 +74,7 @@ class Listener:
 
     def __init__(
         self,
-        hub: Hub,
+        hub: Reactor,
         stream: socket.socket,
         connected: Callable[[Any], object],
         tls: ssl.SSLContext | None = None,

@@ -39,7 +39,7 @@ _WAIT: Final = 0.002
 _SWEEP: Final = 1.0
 
 
-class Watched(Protocol):
+class Handler(Protocol):
     """What has a socket in the hub. `due`: when `overdue` is to be called (seconds, monotonic)."""
 
     due: float
@@ -54,15 +54,15 @@ class Watched(Protocol):
         """The program ends, or one of the above raised an exception, which has been reported."""
 
 
-class Hub:
+class Reactor:
     """The sockets of one program run, by their descriptors."""
 
     def __init__(self) -> None:
-        self._watched: dict[int, Watched] = {}
+        self._watched: dict[int, Handler] = {}
         self._waiting: _Epoll | _Tasks = _Epoll(self) if hasattr(select, "epoll") else _Tasks(self)
         self._sweeping: Timer | None = None
 
-    def add(self, descriptor: int, who: Watched, events: int) -> None:
+    def add(self, descriptor: int, who: Handler, events: int) -> None:
         """Tell `who` when the socket is ready for `events`, until `remove`."""
         self._watched[descriptor] = who
         self._waiting.add(descriptor, events)
@@ -73,7 +73,7 @@ class Hub:
         """From now on, tell of these."""
         self._waiting.change(descriptor, events)
 
-    def replace(self, descriptor: int, who: Watched) -> None:
+    def replace(self, descriptor: int, who: Handler) -> None:
         """From now on, tell `who`."""
         self._watched[descriptor] = who
 
@@ -113,7 +113,7 @@ class Hub:
             who.close()
 
 
-def _fail(who: Watched, failure: Exception) -> None:
+def _fail(who: Handler, failure: Exception) -> None:
     report(failure)
     who.close()
 
@@ -121,10 +121,10 @@ def _fail(who: Watched, failure: Exception) -> None:
 class _Epoll:
     """Waits for all sockets at once."""
 
-    def __init__(self, hub: Hub) -> None:
+    def __init__(self, hub: Reactor) -> None:
         self._hub = hub
         self._poll = select.epoll()
-        preemption.look_after(self)
+        preemption.watch_sockets(self)
         self.add = self._poll.register
         self.change = self._poll.modify
         self.remove = self._poll.unregister
@@ -134,7 +134,7 @@ class _Epoll:
         try:
             await self._serve()
         finally:
-            preemption.look_after(None)
+            preemption.watch_sockets(None)
             self._poll.close()
 
     async def _serve(self) -> None:
@@ -181,7 +181,7 @@ class _Epoll:
 class _Tasks:
     """Waits for each socket in a Trio task of its own."""
 
-    def __init__(self, hub: Hub) -> None:
+    def __init__(self, hub: Reactor) -> None:
         self._hub = hub
         self._scopes: dict[int, list[trio.CancelScope]] = {}
 
@@ -216,15 +216,15 @@ class _Tasks:
                 scheduler.in_turn(self._hub.serve, ((descriptor, event),))
 
 
-_hub: trio.lowlevel.RunVar[Hub] = trio.lowlevel.RunVar("sockets")
+_hub: trio.lowlevel.RunVar[Reactor] = trio.lowlevel.RunVar("sockets")
 
 
-def hub() -> Hub:
+def hub() -> Reactor:
     """The hub of the running program."""
     try:
         return _hub.get()
     except LookupError:
-        made = Hub()
+        made = Reactor()
         _hub.set(made)
         scheduler.at_shutdown(made.close)
         return made

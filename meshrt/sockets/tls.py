@@ -12,7 +12,7 @@ from time import monotonic
 from typing import Any, Final
 
 from meshrt.crash_report import system_text
-from meshrt.sockets.reactor import READ, WRITE, Hub
+from meshrt.sockets.reactor import READ, WRITE, Reactor
 from meshrt.system.stdio import write_error
 
 HANDSHAKE: Final = 10.0
@@ -84,7 +84,7 @@ class Handshake:
     __slots__ = ("_agreed", "_hub", "_stream", "due")
 
     def __init__(
-        self, hub: Hub, stream: ssl.SSLSocket, agreed: Callable[[EncryptedSocket], object]
+        self, hub: Reactor, stream: ssl.SSLSocket, agreed: Callable[[EncryptedSocket], object]
     ) -> None:
         self.due = monotonic() + HANDSHAKE
         self._agreed = agreed

@@ -6,13 +6,13 @@ from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
 from meshrt.sql.comparison import compared
-from meshrt.sql.fragment import ByDialect, Text, Written, identifier, join, parameter
+from meshrt.sql.fragment import ByDialect, SqlValue, Text, identifier, join, parameter
 
 if TYPE_CHECKING:
     from typing import Any
 
 
-class Expression(Written):
+class Expression(SqlValue):
     """`value` is that of a lone parameter, None of all else; `is_column` tells a lone column."""
 
     __slots__ = ("is_column", "pieces", "value")

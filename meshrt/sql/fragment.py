@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from meshrt.sql.database import Dialect
 
 
-class Bound(NamedTuple):
+class BoundParameters(NamedTuple):
     """Parameters, and the text around them. A number in `template` stands for the placeholder of
     the parameter with that index, and may occur again."""
 
@@ -31,7 +31,7 @@ class ByDialect(NamedTuple):
     sqlite: Text
 
 
-Text = tuple[str | Bound | ByDialect, ...]
+Text = tuple[str | BoundParameters | ByDialect, ...]
 
 EVERYTHING: Final[Text] = ("*",)
 
@@ -53,12 +53,12 @@ def identifiers(names: Iterable[str]) -> str:
 
 def parameter(value: str) -> Text:
     """A placeholder for a value."""
-    return (Bound((0,), (value,)),)
+    return (BoundParameters((0,), (value,)),)
 
 
 def join(separator: str, texts: Iterable[Text]) -> Text:
     """The texts, one after the other, with a separator between them."""
-    pieces: list[str | Bound | ByDialect] = []
+    pieces: list[str | BoundParameters | ByDialect] = []
     for text in texts:
         if pieces:
             pieces.append(separator)
@@ -110,7 +110,7 @@ def raw(sql: str, parameters: Sequence[str]) -> Text:
     taken = max((part + 1 for part in template if isinstance(part, int)), default=0)
     if taken != len(parameters):
         raise Panic(f"Query: `{sql}` takes {taken} parameters, but has {len(parameters)}")
-    return (Bound(tuple(template), tuple(parameters)),)
+    return (BoundParameters(tuple(template), tuple(parameters)),)
 
 
 def render(text: Text, dialect: Dialect = "postgresql") -> tuple[str, list[str]]:
@@ -125,7 +125,7 @@ def _write(text: Text, sqlite: bool, write: Callable[[str], None], parameters: l
     for piece in text:
         if isinstance(piece, str):
             write(piece)
-        elif isinstance(piece, Bound):
+        elif isinstance(piece, BoundParameters):
             # In SQLite `$1` is a name like any other, and `?1` the first parameter.
             mark, first = "?" if sqlite else "$", len(parameters) + 1
             for part in piece.template:
@@ -135,7 +135,7 @@ def _write(text: Text, sqlite: bool, write: Callable[[str], None], parameters: l
             _write(piece.sqlite if sqlite else piece.postgresql, sqlite, write, parameters)
 
 
-class Written:
+class SqlValue:
     """A value of the program that is a piece of SQL. Two are equal if the same is written for
     them; the text form ends with the parameters, as a comment."""
 

@@ -12,7 +12,7 @@ from meshrt.crash_report import report
 from meshrt.process import Suspending
 from meshrt.process.core.scheduler import Posted, ready
 from meshrt.values import Err, Ok, Variant
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Sequence
@@ -101,7 +101,7 @@ class _Closed:
 CLOSED: Final = _Closed()
 
 
-def later(
+def defer_close(
     close: Callable[[], None],
     ready: Callable[[Posted], None] = ready,
     posted: type[Posted] = Posted,
@@ -126,8 +126,8 @@ class Handle:
     def __str__(self) -> str:
         return self._name
 
-    def __del__(self, later: Callable[[Callable[[], None]], None] = later) -> None:
-        later(self.close)
+    def __del__(self, defer_close: Callable[[Callable[[], None]], None] = defer_close) -> None:
+        defer_close(self.close)
 
     @property
     def dialect(self) -> Dialect:
@@ -150,7 +150,7 @@ class Handle:
         result = yield from self.session.execute(me, sql, ())
         return Err(message(result._0)) if isinstance(result, Err) else Ok(None)
 
-    @transparent
+    @preemptible_in_callback
     def transact(self, me: Process, function: Callable[..., Any]) -> Generator[Any, Any, Variant]:
         """What `function(self)` gives, within a transaction: `Ok` commits it, `Err` and a panic roll
         it back, as does the end of the process."""
@@ -202,7 +202,7 @@ class Handle:
         return session
 
 
-@transparent
+@preemptible_in_callback
 def _call(
     me: Process, function: Callable[..., Any], connection: Handle
 ) -> Generator[Any, Any, Variant]:

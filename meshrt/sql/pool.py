@@ -14,10 +14,10 @@ from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 from weakref import ref
 
-from meshrt.sql.handle import Handle, later
-from meshrt.sql.wait_queue import Line
+from meshrt.sql.handle import Handle, defer_close
+from meshrt.sql.wait_queue import WaitQueue
 from meshrt.values import Err, Ok, Variant
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Sequence
@@ -43,7 +43,7 @@ _VACANCY: Final = type("Vacancy", (), {"__slots__": ()})()
 """Given to who may open a connection, and to all when the pool is closed."""
 
 
-class _Loan(Handle):
+class _Checkout(Handle):
     """A connection that has been lent."""
 
     __slots__ = ("_pool",)
@@ -64,7 +64,7 @@ class Pool:
         self, dialect: Dialect, opener: Opener, least: int, most: int, timeout: int
     ) -> None:
         self.dialect: Final[Dialect] = dialect
-        self.loans: dict[Session, tuple[Process, ref[_Loan]]] = {}
+        self.loans: dict[Session, tuple[Process, ref[_Checkout]]] = {}
         self._open = opener
         self._least = least
         self._most = most
@@ -72,18 +72,18 @@ class Pool:
         self._count = 0
         self._closed = False
         self._idle: list[tuple[Session, float]] = []
-        self._line: Line[Any] = Line(self._return)
+        self._line: WaitQueue[Any] = WaitQueue(self._return)
         self._borrowers: set[Process] = set()
 
     def __str__(self) -> str:
         return "PoolHandle"
 
-    def __del__(self, later: Callable[[Callable[[], None]], None] = later) -> None:
-        later(self.close)
+    def __del__(self, defer_close: Callable[[Callable[[], None]], None] = defer_close) -> None:
+        defer_close(self.close)
 
     # Single statements.
 
-    @transparent
+    @preemptible_in_callback
     def query(
         self, me: Process, sql: str, parameters: Sequence[str]
     ) -> Generator[Any, Any, Variant]:
@@ -115,7 +115,7 @@ class Pool:
         )
         yield
 
-    @transparent
+    @preemptible_in_callback
     def transact(self, me: Process, function: Callable[..., Any]) -> Generator[Any, Any, Variant]:
         """As `Handle.transact`, on a connection borrowed for it."""
         from meshrt.sql.pool_transaction import in_transaction
@@ -133,13 +133,13 @@ class Pool:
         if me not in self._borrowers:
             self._borrowers.add(me)
             me.at_exit(self._ended)
-        loan = _Loan(session, self)
+        loan = _Checkout(session, self)
         self.loans[session] = me, ref(loan)
         return Ok(loan)
 
     def checkin(self, me: Process, connection: Connection) -> Generator[Any, Any, None]:
         """Gives a connection back. To do it again, or with one of another pool, changes nothing."""
-        if isinstance(connection, _Loan) and connection._pool is self:
+        if isinstance(connection, _Checkout) and connection._pool is self:
             connection.close()
         return
         yield

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from meshrt.process import Suspending
 from meshrt.values import Err
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from meshrt.sql.execute import Running
 
 
-@transparent
+@preemptible_in_callback
 def in_transaction(me: Process, pool: Pool, function: Callable[..., Any]) -> Running:
     """What a function gives that gets a connection with a transaction."""
     lent: Any = yield from pool.checkout(me)
@@ -24,7 +24,7 @@ def in_transaction(me: Process, pool: Pool, function: Callable[..., Any]) -> Run
         return lent
     given: list[Any] = []
 
-    @transparent
+    @preemptible_in_callback
     def body(me: Process, connection: Any) -> Running:
         if isinstance(function, Suspending):
             result = yield from function.generator(me, connection)

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator, Sequence
 from itertools import islice
 from typing import TYPE_CHECKING, NamedTuple
 
-from meshrt.sql import execute as running
+from meshrt.sql import execute
 from meshrt.sql.fragment import identifier, join, parameter, qualified
 from meshrt.values import Err, List, Map, Ok
 
@@ -111,7 +111,7 @@ def _load(me: Process, pool: Pool, association: Association, rows: Iterator[Map]
         listing = join(", ", map(parameter, some))
         source = f"SELECT * FROM {qualified(association.table)}"
         condition = f" WHERE {identifier(association.other_key)} IN ("
-        result = yield from running.rows(me, pool, (source, condition, *listing, ")"))
+        result = yield from execute.rows(me, pool, (source, condition, *listing, ")"))
         if result.__class__ is Err:
             return result
         for relative in result._0:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from meshrt.sql.fragment import EVERYTHING, ByDialect, Text, Written, join, qualified
+from meshrt.sql.fragment import EVERYTHING, ByDialect, SqlValue, Text, join, qualified
 
 if TYPE_CHECKING:
     from typing import Any, Literal
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     ]
 
 
-class Query(Written):
+class Query(SqlValue):
     """Each clause is a tuple of texts, in order of the calls that added them. `limit` and `offset`
     are negative where there is none."""
 

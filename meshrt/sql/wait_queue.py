@@ -15,7 +15,7 @@ from meshrt.process.core.timers import Timer
 T = TypeVar("T")
 
 
-class _Place(Generic[T]):
+class _Waiter(Generic[T]):
     """A place in the line until `due` (seconds, monotonic). `value` is what its process was given."""
 
     __slots__ = ("due", "process", "value")
@@ -26,13 +26,13 @@ class _Place(Generic[T]):
         self.value: T | None = None
 
 
-class Line(Generic[T]):
+class WaitQueue(Generic[T]):
     """`take_back(value)` is called with what was given to a process that ended before it had it."""
 
     __slots__ = ("_places", "_take_back", "_timer")
 
     def __init__(self, take_back: Callable[[T], object]) -> None:
-        self._places: deque[_Place[T]] = deque()
+        self._places: deque[_Waiter[T]] = deque()
         self._take_back = take_back
         self._timer: Timer | None = None
 
@@ -41,7 +41,7 @@ class Line(Generic[T]):
 
     def wait(self, me: Process, due: float = inf) -> Generator[Any, Any, T | None]:
         """What the process is given; None if that is nothing by `due`."""
-        place: _Place[T] = _Place(me, due)
+        place: _Waiter[T] = _Waiter(me, due)
         me.awaiting = place
         self._places.append(place)
         if self._timer is None and due != inf:
@@ -57,7 +57,7 @@ class Line(Generic[T]):
                 self._leave(place)
         return value
 
-    def _leave(self, place: _Place[T]) -> None:
+    def _leave(self, place: _Waiter[T]) -> None:
         if place.value is not None:
             self._take_back(place.value)
         else:

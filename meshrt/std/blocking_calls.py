@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from meshrt.crash_report import system_text
-from meshrt.system.offload import ASIDE
+from meshrt.system.offload import OFFLOAD
 from meshrt.values import Err, Ok, Variant
 
 TYPE_CHECKING = False
@@ -18,6 +18,6 @@ def attempt(action: Callable[..., Any], *arguments: Any) -> Variant:
     """`Ok` of what `action(*arguments)` gives, or `Err` with the words of the system. To be called by
     functions of the library that say `parks=True`."""
     try:
-        return Ok(ASIDE.wait(action, *arguments))
+        return Ok(OFFLOAD.wait(action, *arguments))
     except (OSError, ValueError) as error:
         return Err(system_text(error))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from binascii import Error, a2b_base64, b2a_base64, unhexlify
 
 from meshrt.library import mesh
-from meshrt.system.offload import ASIDE
+from meshrt.system.offload import OFFLOAD
 from meshrt.values import NONE, Err, List, Ok, Panic, Some, Variant
 
 TYPE_CHECKING = False
@@ -146,7 +146,7 @@ def gzip(data: bytes) -> bytes:
 
     Example: Bytes.gunzip(Bytes.gzip(String.to_bytes("mesh"))) == Ok(String.to_bytes("mesh"))
     """
-    packed: bytes = _pack(data) if len(data) < _QUICKLY_PACKED else ASIDE.call(_pack, data)
+    packed: bytes = _pack(data) if len(data) < _QUICKLY_PACKED else OFFLOAD.call(_pack, data)
     return packed
 
 
@@ -164,7 +164,7 @@ def gunzip(data: bytes) -> Variant:
     Example: Bytes.gunzip(String.to_bytes("mesh")) == Err("invalid gzip data")
     """
     quick = len(data) < _QUICKLY_UNPACKED
-    unpacked: bytes | None = _unpack(data) if quick else ASIDE.call(_unpack, data)
+    unpacked: bytes | None = _unpack(data) if quick else OFFLOAD.call(_unpack, data)
     return Err("invalid gzip data") if unpacked is None else Ok(unpacked)
 
 

@@ -341,11 +341,11 @@ def parse_there(text: str, pattern: str, zone: str) -> Variant:
 
 
 def _read(text: str, pattern: str, zone: Zone | None) -> Variant:
-    from meshrt.calendar.parse import Unreadable, read
+    from meshrt.calendar.parse import ParseError, read
 
     try:
         return Ok(read(text, pattern, zone))
-    except Unreadable as error:
+    except ParseError as error:
         return Err(str(error))
     except ValueError as error:
         raise Panic(f"DateTime.parse: unknown code {error}") from None

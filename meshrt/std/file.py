@@ -9,7 +9,7 @@ from errno import EXDEV
 
 from meshrt.library import mesh
 from meshrt.std.blocking_calls import attempt
-from meshrt.system.offload import ASIDE
+from meshrt.system.offload import OFFLOAD
 from meshrt.values import Err, List, Variant
 from meshrt.values.collections.iter import Iter
 
@@ -144,7 +144,7 @@ def exists(path: str) -> bool:
 
     Example: File.exists("/nonexistent") == false
     """
-    return ASIDE.wait(os.path.exists, path)  # type: ignore[no-any-return]
+    return OFFLOAD.wait(os.path.exists, path)  # type: ignore[no-any-return]
 
 
 @mesh("File.is_dir", "(String) -> Bool", parks=True, reads=True)
@@ -153,7 +153,7 @@ def is_directory(path: str) -> bool:
 
     Example: File.is_dir("/") and not File.is_dir("/dev/null")
     """
-    return ASIDE.wait(os.path.isdir, path)  # type: ignore[no-any-return]
+    return OFFLOAD.wait(os.path.isdir, path)  # type: ignore[no-any-return]
 
 
 @mesh("File.size", "(String) -> Result<Int, String>", parks=True, reads=True)
@@ -199,7 +199,7 @@ def glob(pattern: str) -> List:
 
     Example: File.glob("/de[uv]/nul?") == ["/dev/null"]
     """
-    return ASIDE.wait(_matching, pattern)  # type: ignore[no-any-return]
+    return OFFLOAD.wait(_matching, pattern)  # type: ignore[no-any-return]
 
 
 def _matching(pattern: str) -> List:

@@ -183,9 +183,9 @@ def log(router: Router) -> Router:
     Example: HTTP.dispatch(HTTP.log(HTTP.router()), "GET", "/", "").status == 404
     """
     from meshrt.process import Suspending
-    from meshrt.web.http.middleware import note
+    from meshrt.web.http.middleware import access_log
 
-    return router.with_middleware(Suspending(note))
+    return router.with_middleware(Suspending(access_log))
 
 
 @mesh("HTTP.with_header", "(Response, String, String) -> Response", process=True)

@@ -9,7 +9,7 @@ from meshrt.std.line_reader import NOT_UTF8, STANDARD_INPUT, readable, texts_of
 from meshrt.system.stdio import write_error, write_out
 from meshrt.values import NONE, Err, Ok, Panic, Some, Variant, inspect
 from meshrt.values.collections.iter import Iter
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -66,7 +66,7 @@ def read_all() -> Variant:
 
 
 @mesh("IO.inspect", "(T) -> T where T: Debug", parks=True)
-@transparent
+@preemptible_in_callback
 def inspect_value(value: Any) -> Any:
     """Writes the text of a value for programmers to standard error and gives the value back: for the
     middle of a pipe.
@@ -78,7 +78,7 @@ def inspect_value(value: Any) -> Any:
 
 
 @mesh("IO.inspect/2", "(T, String) -> T where T: Debug", parks=True)
-@transparent
+@preemptible_in_callback
 def inspect_labelled(value: Any, label: str) -> Any:
     """As `IO.inspect`, with a label before the text.
 

@@ -12,7 +12,7 @@ from _thread import allocate_lock
 
 from meshrt.crash_report import system_text
 from meshrt.library import parks
-from meshrt.system.offload import ASIDE
+from meshrt.system.offload import OFFLOAD
 from meshrt.values import Panic
 
 TYPE_CHECKING = False
@@ -68,7 +68,7 @@ class LineReader:
             except IndexError:
                 if ended:
                     return None
-            ASIDE.wait(self._fill, reads)
+            OFFLOAD.wait(self._fill, reads)
 
     def ahead(self) -> str | None:
         """The next line, which is not taken, if it has come already."""
@@ -91,7 +91,7 @@ class LineReader:
             pieces.append(self._rest_of_come())
             if ended:
                 break
-            ASIDE.wait(self._fill, reads)
+            OFFLOAD.wait(self._fill, reads)
         try:
             return b"".join(pieces).decode()
         except UnicodeDecodeError:

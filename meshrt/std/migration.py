@@ -4,7 +4,7 @@ the result is 0."""
 from __future__ import annotations
 
 from meshrt.library import mesh
-from meshrt.sql import ddl as schema
+from meshrt.sql import ddl
 from meshrt.sql import execute as running
 from meshrt.sql.fragment import identifier, qualified
 from meshrt.values import Err, Ok
@@ -29,7 +29,7 @@ def create_table(me: Process, pool: Pool, table: str, columns: List) -> Running:
     Example: Migration.create_table(garden()?, "tools", ["id:INTEGER:PRIMARY KEY", "name:TEXT"]) \
         == Ok(0)
     """
-    return (yield from _run(me, pool, schema.create_table(table, map(schema.column, columns))))
+    return (yield from _run(me, pool, ddl.create_table(table, map(ddl.column, columns))))
 
 
 @mesh("Migration.drop_table", "(PoolHandle, String) -> Result<Int, String>", suspends=True)
@@ -47,13 +47,13 @@ def add_column(me: Process, pool: Pool, table: str, column: str) -> Running:
 
     Example: Migration.add_column(garden()?, "beds", "sown:TEXT:DEFAULT 'never'") == Ok(0)
     """
-    added = schema.column(column)
+    added = ddl.column(column)
     sqlite = pool.dialect == "sqlite"
     if sqlite and added.name:
-        found = yield from running.rows(me, pool, schema.has_column(table, added.name))
+        found = yield from running.rows(me, pool, ddl.has_column(table, added.name))
         if found.__class__ is Err or found._0:
             return found if found.__class__ is Err else Ok(0)
-    return (yield from _run(me, pool, schema.add_column(table, added, sqlite=sqlite)))
+    return (yield from _run(me, pool, ddl.add_column(table, added, sqlite=sqlite)))
 
 
 @mesh("Migration.drop_column", "(PoolHandle, String, String) -> Result<Int, String>", suspends=True)
@@ -64,10 +64,10 @@ def drop_column(me: Process, pool: Pool, table: str, column: str) -> Running:
     """
     sqlite = pool.dialect == "sqlite"
     if sqlite:
-        found = yield from running.rows(me, pool, schema.has_column(table, column))
+        found = yield from running.rows(me, pool, ddl.has_column(table, column))
         if found.__class__ is Err or not found._0:
             return found if found.__class__ is Err else Ok(0)
-    return (yield from _run(me, pool, schema.drop_column(table, column, sqlite=sqlite)))
+    return (yield from _run(me, pool, ddl.drop_column(table, column, sqlite=sqlite)))
 
 
 @mesh(
@@ -97,8 +97,8 @@ def create_index(me: Process, pool: Pool, table: str, columns: List, options: st
     Example: Migration.create_index(garden()?, "beds", ["width:desc"], "where:width > 0") == Ok(0)
     """
     try:
-        statement = schema.create_index(table, [*columns], options)
-    except schema.SchemaError as error:
+        statement = ddl.create_index(table, [*columns], options)
+    except ddl.SchemaError as error:
         return Err(f"Migration.create_index {error}")
     return (yield from _run(me, pool, statement))
 
@@ -114,7 +114,7 @@ def drop_index(me: Process, pool: Pool, table: str, columns: List) -> Running:
 
     Example: Migration.drop_index(garden()?, "beds", ["width"]) == Ok(0)
     """
-    return (yield from _run(me, pool, schema.drop_index(table, columns)))
+    return (yield from _run(me, pool, ddl.drop_index(table, columns)))
 
 
 @mesh("Migration.execute", "(PoolHandle, String) -> Result<Int, String>", suspends=True)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshrt.library import mesh
 from meshrt.values import Ok, Variant
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -71,7 +71,7 @@ def query(me: Process, conn: Handle, sql: str, params: List) -> Generator[Any, A
     " -> Result<List<Result<T, String>>, String>",
     suspends=True,
 )
-@transparent
+@preemptible_in_callback
 def query_as(
     me: Process, conn: Handle, sql: str, params: List, from_row: Callable[..., Any]
 ) -> Generator[Any, Any, Variant]:
@@ -117,7 +117,7 @@ def rollback(me: Process, conn: Handle) -> Generator[Any, Any, Variant]:
     "(PgConn, (PgConn) -> Result<T, String>) -> Result<T, String>",
     suspends=True,
 )
-@transparent
+@preemptible_in_callback
 def transaction(
     me: Process, conn: Handle, body: Callable[..., Any]
 ) -> Generator[Any, Any, Variant]:

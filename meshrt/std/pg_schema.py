@@ -6,9 +6,7 @@ The functions run through a pool. Names are trimmed, and quoted whatever is in t
 from __future__ import annotations
 
 from meshrt.library import mesh
-from meshrt.sql import ddl as schema
-from meshrt.sql import execute as running
-from meshrt.sql import partitions
+from meshrt.sql import ddl, execute, partitions
 from meshrt.sql.fragment import identifier
 from meshrt.values import Err, List, Ok
 
@@ -59,11 +57,11 @@ def create_range_partitioned_table(
         return Err(str(error))
     if not columns:
         return Err(f"Pg.{function}: at least one column is required")
-    described = [schema.column(entry) for entry in columns]
+    described = [ddl.column(entry) for entry in columns]
     name, column = table.strip(), partition_column.strip()
     if column not in [each.name for each in described]:
         return Err(f"Pg.{function}: partition column `{column}` is missing from `{name}`")
-    statement = f"{schema.create_table(name, described)} PARTITION BY RANGE ({by})"
+    statement = f"{ddl.create_table(name, described)} PARTITION BY RANGE ({by})"
     return (yield from pool.execute(me, statement, ()))
 
 
@@ -138,7 +136,7 @@ def list_daily_partitions_before(me: Process, pool: Pool, table: str, max_days: 
         return Err(str(error))
     if max_days < 0:
         return Err(f"Pg.{function}: max_days must be non-negative, got {max_days}")
-    found = yield from running.rows(me, pool, partitions.older_than(table.strip(), max_days))
+    found = yield from execute.rows(me, pool, partitions.older_than(table.strip(), max_days))
     if found.__class__ is Err:
         return found
     return Ok(List.from_iterable(row.get("name") for row in found._0))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from meshrt.library import mesh
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -88,7 +88,7 @@ def query(me: Process, pool: Pool, sql: str, params: List) -> Generator[Any, Any
     " -> Result<List<Result<T, String>>, String>",
     suspends=True,
 )
-@transparent
+@preemptible_in_callback
 def query_as(
     me: Process, pool: Pool, sql: str, params: List, from_row: Callable[..., Any]
 ) -> Generator[Any, Any, Variant]:

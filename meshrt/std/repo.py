@@ -4,12 +4,11 @@ waits for it."""
 from __future__ import annotations
 
 from meshrt.library import mesh
-from meshrt.sql import dml as changes
-from meshrt.sql import execute as running
+from meshrt.sql import dml, execute
 from meshrt.sql.dml import RETURNING, by_column
 from meshrt.sql.fragment import identifier, parameter, qualified
 from meshrt.values import Err, Ok
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -34,7 +33,7 @@ def all_(me: Process, pool: Pool, query: Query) -> Running:
     Example: Repo.all(garden()?, Query.from("beds") |> Query.select(["crop"]) \
         |> Query.order_by(:id, :asc))? == [%{"crop" => "leek"}, %{"crop" => "kale"}]
     """
-    return (yield from running.rows(me, pool, query.text()))
+    return (yield from execute.rows(me, pool, query.text()))
 
 
 @mesh("Repo.one", "(PoolHandle, Query) -> Result<Map<String, String>, String>", suspends=True)
@@ -43,7 +42,7 @@ def one(me: Process, pool: Pool, query: Query) -> Running:
 
     Example: Map.get(Repo.one(garden()?, Query.from("beds") |> Query.where(:crop, "kale"))?, "id") == "2"
     """
-    return (yield from running.first(me, pool, query.changed(limit=1).text(), "not found"))
+    return (yield from execute.first(me, pool, query.changed(limit=1).text(), "not found"))
 
 
 @mesh(
@@ -70,7 +69,7 @@ def get_by(me: Process, pool: Pool, table: str, field: str, value: str) -> Runni
     Example: Map.get(Repo.get_by(garden()?, "beds", "crop", "kale")?, "id") == "2"
     """
     found = (f"SELECT * FROM {qualified(table)}", *by_column(field, value), " LIMIT 1")
-    return (yield from running.first(me, pool, found, "not found"))
+    return (yield from execute.first(me, pool, found, "not found"))
 
 
 @mesh("Repo.count", "(PoolHandle, Query) -> Result<Int, String>", suspends=True)
@@ -80,7 +79,7 @@ def count(me: Process, pool: Pool, query: Query) -> Running:
     Example: Repo.count(garden()?, Query.from("beds"))? == 2
     """
     counting = ("SELECT COUNT(*)", *query.body())
-    result = yield from running.scalar(me, pool, counting, "count returned no rows")
+    result = yield from execute.scalar(me, pool, counting, "count returned no rows")
     return result if result.__class__ is Err else Ok(int(result._0))
 
 
@@ -91,7 +90,7 @@ def exists(me: Process, pool: Pool, query: Query) -> Running:
     Example: Repo.exists(garden()?, Query.from("beds") |> Query.where(:crop, "rice"))? == false
     """
     asking = ("SELECT EXISTS(SELECT 1", *query.filtered(), " LIMIT 1)")
-    result = yield from running.scalar(me, pool, asking, "exists returned no rows")
+    result = yield from execute.scalar(me, pool, asking, "exists returned no rows")
     return result if result.__class__ is Err else Ok(result._0 in ("t", "1"))
 
 
@@ -147,11 +146,11 @@ def insert_expr(me: Process, pool: Pool, table: str, exprs: Map) -> Running:
     return (yield from _insert(me, pool, table, _expressions(exprs), "insert_expr"))
 
 
-def _insert(me: Process, pool: Pool, table: str, fields: changes.Fields, name: str) -> Running:
+def _insert(me: Process, pool: Pool, table: str, fields: dml.Fields, name: str) -> Running:
     if not fields:
         return Err(f"{name}: no fields provided")
-    statement = (*changes.insert(table, fields), RETURNING)
-    return (yield from running.first(me, pool, statement, "insert: no row returned"))
+    statement = (*dml.insert(table, fields), RETURNING)
+    return (yield from execute.first(me, pool, statement, "insert: no row returned"))
 
 
 @mesh(
@@ -166,9 +165,9 @@ def update(me: Process, pool: Pool, table: str, id: str, fields: Map) -> Running
     """
     if not fields:
         return Err("update: no fields provided")
-    statement = changes.update(table, _values(fields), by_column("id", id))
+    statement = dml.update(table, _values(fields), by_column("id", id))
     missing = "update: no row returned (id not found)"
-    return (yield from running.first(me, pool, statement, missing))
+    return (yield from execute.first(me, pool, statement, missing))
 
 
 @mesh(
@@ -203,14 +202,14 @@ def update_where_expr(me: Process, pool: Pool, table: str, exprs: Map, query: Qu
 
 
 def _update_where(
-    me: Process, pool: Pool, table: str, fields: changes.Fields, query: Query, name: str
+    me: Process, pool: Pool, table: str, fields: dml.Fields, query: Query, name: str
 ) -> Running:
     if not fields:
         return Err(f"{name}: no fields provided")
     if not query.conditions:
         return Err(f"{name}: no WHERE conditions")
-    statement = changes.update(table, fields, query.where())
-    return (yield from running.first(me, pool, statement, "update_where: no rows matched"))
+    statement = dml.update(table, fields, query.where())
+    return (yield from execute.first(me, pool, statement, "update_where: no rows matched"))
 
 
 @mesh(
@@ -223,9 +222,9 @@ def delete(me: Process, pool: Pool, table: str, id: str) -> Running:
 
     Example: Map.get(Repo.delete(garden()?, "beds", "1")?, "crop") == "leek"
     """
-    statement = (*changes.delete(table, by_column("id", id)), RETURNING)
+    statement = (*dml.delete(table, by_column("id", id)), RETURNING)
     missing = "delete: no row returned (id not found)"
-    return (yield from running.first(me, pool, statement, missing))
+    return (yield from execute.first(me, pool, statement, missing))
 
 
 @mesh("Repo.delete_where", "(PoolHandle, String, Query) -> Result<Int, String>", suspends=True)
@@ -238,7 +237,7 @@ def delete_where(me: Process, pool: Pool, table: str, query: Query) -> Running:
     """
     if not query.conditions:
         return Err("delete_where: no WHERE conditions")
-    return (yield from running.execute(me, pool, changes.delete(table, query.where())))
+    return (yield from execute.execute(me, pool, dml.delete(table, query.where())))
 
 
 @mesh(
@@ -254,8 +253,8 @@ def delete_where_returning(me: Process, pool: Pool, table: str, query: Query) ->
     """
     if not query.conditions:
         return Err("delete_where_returning: no WHERE conditions")
-    statement = (*changes.delete(table, query.where()), RETURNING)
-    return (yield from running.rows(me, pool, statement))
+    statement = (*dml.delete(table, query.where()), RETURNING)
+    return (yield from execute.rows(me, pool, statement))
 
 
 @mesh(
@@ -298,7 +297,7 @@ def insert_or_update_expr(
 
 
 def _upsert(
-    me: Process, pool: Pool, table: str, fields: Map, targets: List, new: changes.Fields, name: str
+    me: Process, pool: Pool, table: str, fields: Map, targets: List, new: dml.Fields, name: str
 ) -> Running:
     if not fields:
         return Err(f"{name}: no fields provided")
@@ -306,15 +305,15 @@ def _upsert(
         return Err(f"{name}: no conflict targets provided")
     if not new:
         return Err(f"{name}: no update fields provided")
-    statement = changes.insert_or_update(table, _values(fields), targets, new)
-    return (yield from running.first(me, pool, statement, f"{name}: no row returned"))
+    statement = dml.insert_or_update(table, _values(fields), targets, new)
+    return (yield from execute.first(me, pool, statement, f"{name}: no row returned"))
 
 
-def _values(fields: Map) -> changes.Fields:
+def _values(fields: Map) -> dml.Fields:
     return [(name, parameter(value)) for name, value in fields.pairs()]
 
 
-def _expressions(fields: Map) -> changes.Fields:
+def _expressions(fields: Map) -> dml.Fields:
     return [(name, expression.pieces) for name, expression in fields.pairs()]
 
 
@@ -351,7 +350,7 @@ def execute_raw(me: Process, pool: Pool, sql: str, params: List) -> Running:
     "(PoolHandle, (PgConn) -> Result<T, String>) -> Result<T, String>",
     suspends=True,
 )
-@transparent
+@preemptible_in_callback
 def transaction(me: Process, pool: Pool, function: Callable[..., Any]) -> Running:
     """Calls the function with a connection of its own, for the functions of `Pg`. If it gives `Ok`,
     all that was done there is kept; after `Err` or a panic nothing of it.
@@ -398,8 +397,8 @@ def update_changeset(me: Process, pool: Pool, table: str, id: str, changeset: Ch
     """
     if changeset.errors or not changeset.changes:
         return Err(changeset)
-    statement = changes.update(table, changeset.columns(), by_column("id", id))
-    result = yield from running.rows(me, pool, statement)
+    statement = dml.update(table, changeset.columns(), by_column("id", id))
+    result = yield from execute.rows(me, pool, statement)
     if result.__class__ is Err:
         return Err(changeset.refused(result._0, table))
     if not result._0:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import sys
 from time import monotonic
 
-from meshrt.crash_report import Unseen, check_end, message_of, position_of
+from meshrt.crash_report import UnhandledErr, check_end, message_of, position_of
 from meshrt.library import mesh
 from meshrt.values import Panic, equal
 from meshrt.values.to_string import inspect
@@ -185,14 +185,14 @@ def _mock(me: Process, function: Callable[[Any], str]) -> Generator[Any, Any, No
             return
         if answer == "stop":
             return
-        yield me.breathe()
+        yield me.yield_turn()
 
 
 def end_test(found: Any) -> NoReturn:
     """End a test, or a part of one, where the program says `?`: with an `Err`, or with a `None`, which may
     have left out the assertions."""
     check_end(found, None, of_main=False)
-    raise Unseen("the test ended with `None`: a `?` found nothing", None, of_main=False)
+    raise UnhandledErr("the test ended with `None`: a `?` found nothing", None, of_main=False)
 
 
 @mesh("Test.attempt", "(() -> T) -> ()")
@@ -273,7 +273,7 @@ def record_failed(
 
 
 def _record_panic(failure: Exception) -> None:
-    word = "error" if isinstance(failure, Unseen) else "panic"
+    word = "error" if isinstance(failure, UnhandledErr) else "panic"
     record_failed(f"{word}: {message_of(failure)}", None, position_of(failure))
 
 

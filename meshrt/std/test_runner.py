@@ -149,7 +149,7 @@ def _tell_left(me: Process, before: set[Process]) -> Generator[Any, Any, None]:
         if monotonic() > end or all(status(other) not in _BUSY for other in left):
             break
         # Some may be about to end.
-        yield me.breathe()
+        yield me.yield_turn()
     for other in left:
         name, file, line = position(other)
         if name:

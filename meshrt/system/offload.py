@@ -18,7 +18,7 @@ def make(function: Callable[..., Any], *arguments: Any) -> Any:
     return function(*arguments)
 
 
-class Aside:
+class Offload:
     """How such calls are made at present: `call(function, *arguments)` if they compute, and
     `wait(function, *arguments)` if they wait, for a file or for input."""
 
@@ -31,4 +31,4 @@ class Aside:
         self.call = self.wait = make
 
 
-ASIDE = Aside()
+OFFLOAD = Offload()

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     Writer = Callable[[Any, str, bool], None]
 
 
-class Standard:
+class StdStream:
     """A standard stream: `write(stream, text, report)` is how text gets there at present."""
 
     __slots__ = ("write",)
@@ -42,10 +42,10 @@ def write_out(text: str) -> None:
     try:
         OUTPUT.write(sys.stdout, text, False)
     except (OSError, ValueError) as failure:
-        give_up(failure)
+        exit_on_write_error(failure)
 
 
-def give_up(failure: OSError | ValueError) -> None:
+def exit_on_write_error(failure: OSError | ValueError) -> None:
     """End the program, which cannot write to standard output: quietly when nobody reads it."""
     # ValueError is what a Python stream that is closed raises.
     if not isinstance(failure, (BrokenPipeError, ValueError)):
@@ -100,5 +100,5 @@ def _write_bytes(binary: Any, data: bytes) -> None:
             select.select([], [binary.fileno()], [])
 
 
-OUTPUT = Standard()
-ERROR = Standard()
+OUTPUT = StdStream()
+ERROR = StdStream()

@@ -5,16 +5,16 @@ be of emitted code and of the library (`meshrt.process.scheduling.preemption`). 
 `Hash` and the like, and its callbacks, may run for ever, or wait, so nothing that calls one may
 hold up the other processes. A module none of whose changes another process can see says
 `__mesh_preemptible__ = True`. In the others, a function that calls the program's code is
-`transparent` if
+`preemptible_in_callback` if
 
 * it has changed nothing by then, or only what nobody else has: another process may use the same
   values meanwhile, and the call may end with an exit signal;
 * what it has read of shared state it still knows to be true afterwards, or reads it again.
 
 Where such a function works for long itself, and both holds at every step of it, it is
-`interruptible`.
+`preemptible`.
 
-A function that calls the program's code through a transparent one only is `passing`: it may be
+A function that calls the program's code through a transparent one only is `preemptible_passthrough`: it may be
 interrupted there, but not where it does its own work.
 """
 
@@ -33,16 +33,16 @@ PASSING: Final[set[CodeType]] = set()
 INTERRUPTIBLE: Final[set[CodeType]] = set()
 
 
-def transparent(function: F) -> F:
+def preemptible_in_callback(function: F) -> F:
     """Mark a function as one that may be interrupted while it calls the program's code."""
     TRANSPARENT.add(function.__code__)
     return function
 
 
-def interruptible(function: F) -> F:
+def preemptible(function: F) -> F:
     """Mark a function as one that may be interrupted anywhere."""
     INTERRUPTIBLE.add(function.__code__)
-    return transparent(function)
+    return preemptible_in_callback(function)
 
 
 FOREIGN: Final[set[CodeType]] = set()
@@ -60,7 +60,7 @@ def foreign(function: F) -> F:
     return function
 
 
-def passing(function: F) -> F:
+def preemptible_passthrough(function: F) -> F:
     """Mark a function as one that may be interrupted while it calls a transparent function, or
     another that is passing."""
     PASSING.add(function.__code__)

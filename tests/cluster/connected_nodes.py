@@ -10,7 +10,7 @@ import trio
 
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import PeerInfo
-from meshrt.node.wire.dialling import Listener, Wire, bind, dial
+from meshrt.node.wire.dialling import Listener, TransportConfig, bind, dial
 from meshrt.node.wire.handshake import Identity, Refusal
 from meshrt.node.wire.messages import Message, SendMany
 from meshrt.node.wire.names import NodeName, parse
@@ -68,7 +68,7 @@ class Node:
         self.name: NodeName = wanted.with_port(self.listener.port) if not wanted.port else wanted
         self.lines: list[str] = []
         codec = MessageCodec(TermCodec(lambda value: None, lambda triple: triple))
-        self.wire = Wire(
+        self.wire = TransportConfig(
             Identity(self.name.text, 7, cookie, flags=5),
             CREDENTIALS,
             codec,

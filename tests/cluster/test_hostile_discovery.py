@@ -11,14 +11,14 @@ from typing import Any
 import pytest
 import trio
 
-from meshrt.node import discovery_task as finding
+from meshrt.node import discovery_task
 from meshrt.node.discovery import MOST
-from meshrt.node.discovery_task import MAX_DIALS, Finder
+from meshrt.node.discovery_task import MAX_DIALS, DiscoveryTask
 from meshrt.node.state.cluster import Cluster
 from meshrt.node.state.settings import Settings
 from meshrt.node.wire import dialling
 from meshrt.node.wire.codec import MessageCodec
-from meshrt.node.wire.dialling import DialFailed, Wire
+from meshrt.node.wire.dialling import DialFailed, TransportConfig
 from meshrt.node.wire.handshake import Acceptor, Hello, Identity
 from meshrt.node.wire.names import NodeName
 from meshrt.node.wire.peer_log import BURST, Reporter
@@ -41,7 +41,7 @@ class Host:
         self.report = self.lines.append
         codec = MessageCodec(TermCodec(lambda value: None, lambda triple: triple))
         identity = Identity(OWN, 1, "secret")
-        self.wire = Wire(identity, CREDENTIALS, codec, Reporter(self.lines.append))
+        self.wire = TransportConfig(identity, CREDENTIALS, codec, Reporter(self.lines.append))
 
     def arrived(self, connection: Any) -> None:
         raise AssertionError("nobody has proved to be a member")
@@ -78,8 +78,8 @@ async def claim_and_say_no_more(listener: socket.socket) -> None:
 
 
 def test_a_stranger_that_claims_a_name_is_soon_done_with(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(finding, "_resolve", answering(["127.0.0.1"]))
-    monkeypatch.setattr(finding, "PROOF_TIME", 0.05)
+    monkeypatch.setattr(discovery_task, "_resolve", answering(["127.0.0.1"]))
+    monkeypatch.setattr(discovery_task, "PROOF_TIME", 0.05)
 
     async def test() -> None:
         host = Host()
@@ -87,7 +87,7 @@ def test_a_stranger_that_claims_a_name_is_soon_done_with(monkeypatch: pytest.Mon
             port = listener.getsockname()[1]
             async with trio.open_nursery() as nursery:
                 nursery.start_soon(claim_and_say_no_more, listener)
-                await Finder(host, host.wire, "seed", port, 1000.0).look()
+                await DiscoveryTask(host, host.wire, "seed", port, 1000.0).look()
                 nursery.cancel_scope.cancel()
         assert host.failed == [(CLAIMED, f"no proof from discovery@127.0.0.1:{port}")]
 
@@ -96,10 +96,10 @@ def test_a_stranger_that_claims_a_name_is_soon_done_with(monkeypatch: pytest.Mon
 
 def test_many_addresses_do_not_use_up_the_sockets(monkeypatch: pytest.MonkeyPatch) -> None:
     addresses = [f"10.0.{i // 256}.{i % 256}" for i in range(2 * MOST)]
-    monkeypatch.setattr(finding, "_resolve", answering(addresses))
+    monkeypatch.setattr(discovery_task, "_resolve", answering(addresses))
     count = SimpleNamespace(now=0, most=0, all=0)
 
-    async def dial(_wire: Wire, _name: NodeName, **_options: Any) -> None:
+    async def dial(_wire: TransportConfig, _name: NodeName, **_options: Any) -> None:
         count.now += 1
         count.all += 1
         count.most = max(count.most, count.now)
@@ -112,7 +112,7 @@ def test_many_addresses_do_not_use_up_the_sockets(monkeypatch: pytest.MonkeyPatc
 
     async def test() -> None:
         host = Host()
-        await Finder(host, host.wire, "seed", 4370, 1000.0).look()
+        await DiscoveryTask(host, host.wire, "seed", 4370, 1000.0).look()
         assert (count.all, count.most) == (MOST, MAX_DIALS)
         assert host.lines == [f"discovery: seed has {2 * MOST} addresses; nobody there"]
 
@@ -121,9 +121,9 @@ def test_many_addresses_do_not_use_up_the_sockets(monkeypatch: pytest.MonkeyPatc
 
 def test_what_a_stranger_says_is_no_more_than_a_line(monkeypatch: pytest.MonkeyPatch) -> None:
     """Text of a refusal, which anybody may write."""
-    monkeypatch.setattr(finding, "_resolve", answering(["127.0.0.1"]))
+    monkeypatch.setattr(discovery_task, "_resolve", answering(["127.0.0.1"]))
 
-    async def dial(_wire: Wire, name: NodeName, **_options: Any) -> None:
+    async def dial(_wire: TransportConfig, name: NodeName, **_options: Any) -> None:
         raise DialFailed(f"{name} refused: \x1b[2J" + "x" * 100_000)
 
     monkeypatch.setattr(dialling, "dial", dial)
@@ -132,7 +132,7 @@ def test_what_a_stranger_says_is_no_more_than_a_line(monkeypatch: pytest.MonkeyP
         host = Host()
         written: list[str] = []
         host.report = Reporter(written.append)  # type: ignore[assignment]
-        await Finder(host, host.wire, "seed", 4370, 1000.0).look()
+        await DiscoveryTask(host, host.wire, "seed", 4370, 1000.0).look()
         (line,) = written
         assert len(line) < 400
         assert line.count("\n") == 1
@@ -146,9 +146,9 @@ def test_news_without_end_keeps_no_other_line_from_being_read(
 ) -> None:
     """Answers that differ from round to round use up only what strangers may use up."""
     answers = ["10.0.0.1"]
-    monkeypatch.setattr(finding, "_resolve", answering(answers))
+    monkeypatch.setattr(discovery_task, "_resolve", answering(answers))
 
-    async def dial(_wire: Wire, _name: NodeName, **_options: Any) -> None:
+    async def dial(_wire: TransportConfig, _name: NodeName, **_options: Any) -> None:
         raise DialFailed("nobody there", tcp=True)
 
     monkeypatch.setattr(dialling, "dial", dial)
@@ -157,7 +157,7 @@ def test_news_without_end_keeps_no_other_line_from_being_read(
         host = Host()
         of_strangers: list[str] = []
         wire = replace(host.wire, report_stranger=Reporter(of_strangers.append))
-        finder = Finder(host, wire, "seed", 4370, 1000.0)
+        finder = DiscoveryTask(host, wire, "seed", 4370, 1000.0)
         for i in range(3 * BURST):
             answers.append(f"10.0.1.{i}")
             await finder.look()

@@ -12,7 +12,7 @@ import trio
 from meshrt.node.wire import names
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import TOOL
-from meshrt.node.wire.dialling import Wire, dial
+from meshrt.node.wire.dialling import TransportConfig, dial
 from meshrt.node.wire.framing import ONE
 from meshrt.node.wire.handshake import Identity
 from meshrt.node.wire.messages import (
@@ -97,7 +97,7 @@ def against(
     async def main() -> None:
         codec = MessageCodec(TermCodec(_triple, lambda triple: triple))
         identity = Identity(OWN, CREATION, "fortress", flags)
-        wire = Wire(identity, None, codec, Reporter(lambda line: None))
+        wire = TransportConfig(identity, None, codec, Reporter(lambda line: None))
         hostile = Hostile()
         with trio.fail_after(60):
             hostile.connection = await dial(wire, names.parse(address(program)))

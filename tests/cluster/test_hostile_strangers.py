@@ -14,7 +14,7 @@ import trio
 import trio.testing
 
 from meshrt.node.wire import dialling
-from meshrt.node.wire.dialling import MAX_STRANGERS, Listener
+from meshrt.node.wire.dialling import MAX_PENDING_HANDSHAKES, Listener
 from meshrt.node.wire.handshake import Identity, Initiator
 from meshrt.node.wire.self_signed import client_context
 from tests.cluster.test_transport import TWO, nodes, raw_tcp, read_to_end, run, still_serves
@@ -39,7 +39,7 @@ def test_members_get_in_while_strangers_keep_coming() -> None:
             sock.setblocking(False)
             sock.connect_ex(("127.0.0.1", port))
             opened.append(sock)
-            if len(opened) > 3 * MAX_STRANGERS:
+            if len(opened) > 3 * MAX_PENDING_HANDSHAKES:
                 opened.popleft().close()
             # Else the kernel's queue of connections overflows, and members wait for its timers.
             stop.wait(0.0002)
@@ -51,11 +51,11 @@ def test_members_get_in_while_strangers_keep_coming() -> None:
             thread = threading.Thread(target=flood, args=(b.name.port,))
             thread.start()
             try:
-                while b.listener.strangers < MAX_STRANGERS // 2:
+                while b.listener.strangers < MAX_PENDING_HANDSHAKES // 2:
                     await trio.sleep(0.001)
                 for _ in range(CONNECTIONS):
                     await still_serves(b, a, nursery)
-                    assert b.listener.strangers <= MAX_STRANGERS
+                    assert b.listener.strangers <= MAX_PENDING_HANDSHAKES
             finally:
                 stop.set()
                 await trio.to_thread.run_sync(thread.join)

@@ -8,7 +8,7 @@ import trio
 
 from meshrt.node.wire import names
 from meshrt.node.wire.codec import MessageCodec
-from meshrt.node.wire.dialling import DialFailed, Wire, dial
+from meshrt.node.wire.dialling import DialFailed, TransportConfig, dial
 from meshrt.node.wire.handshake import Identity, Refusal
 from meshrt.node.wire.peer_log import Reporter
 from meshrt.node.wire.terms import TermCodec
@@ -21,7 +21,7 @@ def knock(name: str, at: str) -> DialFailed | None:
 
     async def main() -> DialFailed | None:
         codec = MessageCodec(TermCodec(lambda value: None, lambda triple: triple))
-        wire = Wire(Identity(name, 77, COOKIE), None, codec, Reporter(lambda line: None))
+        wire = TransportConfig(Identity(name, 77, COOKIE), None, codec, Reporter(lambda line: None))
         with trio.fail_after(30):
             while True:
                 try:

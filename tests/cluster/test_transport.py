@@ -14,7 +14,7 @@ import trio.testing
 
 from meshrt.node.state.name_table import LONGEST_NAME
 from meshrt.node.wire.connection import PeerInfo
-from meshrt.node.wire.dialling import MAX_STRANGERS, DialFailed, bind, dial
+from meshrt.node.wire.dialling import MAX_PENDING_HANDSHAKES, DialFailed, bind, dial
 from meshrt.node.wire.handshake import Refusal
 from meshrt.node.wire.messages import (
     MAX_MESSAGE,
@@ -588,13 +588,13 @@ def test_the_longest_stranger_makes_room() -> None:
     async def test() -> None:
         async with nodes(*TWO) as ((a, b), nursery):
             strangers = []
-            for count in range(1, MAX_STRANGERS + 1):
+            for count in range(1, MAX_PENDING_HANDSHAKES + 1):
                 strangers.append(await raw_tcp(b))
                 while b.listener.strangers < count:
                     await trio.lowlevel.checkpoint()
             await still_serves(b, a, nursery)
             assert await read_to_end(strangers[0]) == b""
-            assert b.listener.strangers == MAX_STRANGERS - 1
+            assert b.listener.strangers == MAX_PENDING_HANDSHAKES - 1
             with trio.move_on_after(0.05) as scope:
                 await read_to_end(strangers[1])
             assert scope.cancelled_caught

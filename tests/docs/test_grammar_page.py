@@ -16,7 +16,7 @@ from parsimonious.grammar import Grammar
 
 from meshc.source import Source
 from meshc.syntax.builder.expressions import _LEVELS
-from meshc.syntax.error_collector import Problems
+from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.grammar import translate
 from meshc.syntax.layout import layout
 from meshc.syntax.lexer import scan
@@ -92,7 +92,7 @@ def grammar() -> Any:
 def items(path: str, text: str) -> list[tuple[str, str]]:
     """The kinds of the tokens of each item of a file, and its text."""
     source = Source(path, text)
-    problems = Problems(source)
+    problems = SyntaxErrors(source)
     scanned = scan(source.text, problems)
     mark_test_words(source, scanned)
     tokens, _ = layout(source.text, scanned, problems)

@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from meshc.source import Source
-from meshc.syntax.error_collector import Problems
+from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import scan
 from meshc.syntax.token_kinds import KEYWORDS, NAME
 
@@ -53,7 +53,7 @@ def tokens(path: Path) -> list[Token]:
     """The tokens of a program that have a colour."""
     source = Source(str(path), path.read_text())
     found = []
-    for code, start, end in zip(*scan(source.text, Problems(source)), strict=True):
+    for code, start, end in zip(*scan(source.text, SyntaxErrors(source)), strict=True):
         text = source.text[start:end]
         kind = _CLASSES.get(NAME[code])
         if NAME[code] == "ID":

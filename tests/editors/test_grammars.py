@@ -17,8 +17,7 @@ from pygments.lexers import get_lexer_by_name
 from pygments.token import Comment, Keyword, Name, Number, String
 
 from meshc.syntax.token_kinds import KEYWORDS
-from meshc.tools.highlighting import token_classes as words
-from meshc.tools.highlighting import treesitter, vim
+from meshc.tools.highlighting import token_classes, treesitter, vim
 from meshc.tools.highlighting.pygments_lexer import MeshLexer
 from meshc.tools.highlighting.textmate import grammar
 from tests.editors.programs import neovim, textmate
@@ -46,7 +45,12 @@ def test_files_are_made_from_the_tables(path: Path, text: str) -> None:
 
 
 def test_every_keyword_counts_as_something_once() -> None:
-    known = [*words.CONTROL, *words.DECLARATIONS, *words.OPERATORS, *words.CONSTANTS]
+    known = [
+        *token_classes.CONTROL,
+        *token_classes.DECLARATIONS,
+        *token_classes.OPERATORS,
+        *token_classes.CONSTANTS,
+    ]
     assert sorted(known) == sorted(KEYWORDS)
 
 

@@ -29,7 +29,7 @@ TARGETS: dict[str, Target] = {
 }
 PROGRAMS = "programs"
 """The target that is no part of the cluster: it may compile and execute."""
-HERE = Path(__file__).parent
+ROOT = Path(__file__).parents[2]
 BATCH = 500
 LONGEST = 5.0
 """Seconds of processor time that no input may take."""
@@ -168,8 +168,8 @@ def guided(inputs: int, seed: int) -> int:
         print("atheris is not installed: pip install atheris", file=sys.stderr)
         return 2
     # Nothing of what is to be instrumented may be imported yet.
-    begin = f"import guided; guided.main({inputs}, {seed})"
-    return subprocess.run([sys.executable, "-c", begin], cwd=HERE, check=False).returncode
+    begin = f"from tests.fuzz import guided; guided.main({inputs}, {seed})"
+    return subprocess.run([sys.executable, "-c", begin], cwd=ROOT, check=False).returncode
 
 
 def main(arguments: list[str]) -> int:

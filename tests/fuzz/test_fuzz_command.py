@@ -30,7 +30,7 @@ TARGETS = {
 
 def start(*arguments: str) -> subprocess.Popen[str]:
     return subprocess.Popen(
-        [sys.executable, "tests/fuzz", *arguments],
+        [sys.executable, "-m", "tests.fuzz", *arguments],
         cwd=ROOT,
         env=os.environ | {"PYTHONPATH": str(ROOT)},
         stdout=subprocess.PIPE,

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 
 from meshrt.regex.emit import emit
 from meshrt.regex.pattern import Regex, RegexTooLarge
-from meshrt.regex.pike_vm import Machine
+from meshrt.regex.pike_vm import PikeVM
 from meshrt.regex.re2_binding import compile_pattern, search
 from meshrt.regex.re_fast_path import for_lines
 from meshrt.regex.syntax import RegexSyntaxError, parse
@@ -44,7 +44,7 @@ TEXTS = st.text("aabbcé👍1 \n", max_size=12)
 def test_the_machine_agrees_with_re2(source: str, text: str) -> None:
     pattern = parse(source)
     data = text.encode()
-    machine = Machine(pattern)
+    machine = PikeVM(pattern)
     if text.isascii():
         expected = search(compile_pattern(emit(pattern, unicode=False)), data, 0)
         assert machine.search(text, 0) == expected

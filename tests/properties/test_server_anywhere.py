@@ -12,7 +12,7 @@ import pytest
 from meshc.tools.lsp.dispatch import answer
 from meshc.tools.lsp.features.diagnostics import published
 from meshc.tools.lsp.projects import Projects
-from meshc.tools.lsp.protocol import Refused
+from meshc.tools.lsp.protocol import ResponseError
 from tests.properties.test_workspace_edits import ROOT, edited
 
 PROGRAMS = [
@@ -44,7 +44,7 @@ def ask_everything(projects: Projects, uri: str, random: Random, text: str) -> N
     for method in (*PLACES, *WHOLE):
         try:
             answer(projects, f"textDocument/{method}", params)
-        except Refused:
+        except ResponseError:
             continue
 
 

@@ -20,7 +20,7 @@ from hypothesis import strategies as st
 from meshc.diagnostics import render, render_json
 from meshc.source import Source, decode_source
 from meshc.syntax import grammar, parse, tree
-from meshc.syntax.error_collector import Problems
+from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.layout import TooDeep, layout
 from meshc.syntax.lexer import scan
 from meshc.syntax.nesting_limit import TREE_LIMIT, recursion_limit
@@ -29,7 +29,7 @@ from meshc.syntax.walk import children
 
 ROOT = Path(__file__).parents[2]
 PROGRAMS = sorted(
-    path for folder in ("tests", "samples") for path in (ROOT / folder).rglob("*.mpl")
+    path for folder in ("scripts", "tests", "samples") for path in (ROOT / folder).rglob("*.mpl")
 )
 # Generous: the machine may be busy. Quadratic behaviour takes minutes.
 SECONDS = 10.0
@@ -297,7 +297,7 @@ def test_many_unclosed(unit: str) -> None:
 
 def token_kinds(text: str) -> list[str]:
     """The kinds of every item, or nothing when scanner or layout find errors."""
-    problems = Problems(Source("t.mpl", text))
+    problems = SyntaxErrors(Source("t.mpl", text))
     try:
         tokens, _ = layout(text, scan(text, problems), problems)
     except TooDeep:

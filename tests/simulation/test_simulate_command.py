@@ -20,7 +20,7 @@ ROOT = Path(__file__).parents[2]
 
 def start(*arguments: str, **environment: str) -> subprocess.Popen[str]:
     return subprocess.Popen(
-        [sys.executable, "tests/simulation", *arguments],
+        [sys.executable, "-m", "tests.simulation", *arguments],
         cwd=ROOT,
         env=os.environ | {"PYTHONPATH": str(ROOT)} | environment,
         stdout=subprocess.PIPE,

@@ -75,7 +75,8 @@ def test_a_short_soak() -> None:
     ran = subprocess.run(
         [
             sys.executable,
-            "tests/soak",
+            "-m",
+            "tests.soak",
             *("--members=3", "--seconds=0", "--faults=2.5", "--within=60", "--seed=4"),
         ],
         cwd=ROOT,

@@ -76,16 +76,16 @@ class Clock:
 
 def tickers(ticks: int) -> list[int]:
     """Tickers, for hours and days of a mock clock: the blocks of memory in use, at intervals."""
-    from meshrt.process.behaviours import call_timeout as patience
-    from meshrt.process.behaviours import job, service, supervisor
-    from meshrt.process.core import carrier as seat
-    from meshrt.process.core import process, receiver
+    from meshrt.process.behaviours import call_timeout, job, service, supervisor
+    from meshrt.process.core import carrier, process, receiver
     from meshrt.process.scheduling import dispatcher
     from meshrt.std import timer
 
     clock = Clock()
     # All that start timers: a time of another clock would be due at once, or never.
-    clock.govern(dispatcher, job, patience, process, receiver, seat, service, supervisor, timer)
+    clock.govern(
+        dispatcher, job, call_timeout, process, receiver, carrier, service, supervisor, timer
+    )
     _program("tickers", str(ticks))
     flat(clock.blocks)
     return clock.blocks

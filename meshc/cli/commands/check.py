@@ -113,12 +113,12 @@ def _findings(
         for analysis in analyses.values():
             found += [*unused_names(analysis), *lost_messages(analysis), *circular_calls(analysis)]
     if python and not any(each.severity == "error" for each in found):
-        from meshc.tools.python_signatures.checking import TookTooLong, check_signatures
+        from meshc.tools.python_signatures.checking import InspectionTimeout, check_signatures
 
         modules = [analysis.typed for analysis in analyses.values()]
         try:
             found += check_signatures(modules, directory_of(inputs))
-        except TookTooLong as failure:
+        except InspectionTimeout as failure:
             raise ProjectError(str(failure)) from None
     return found, workspace.missing_main() if needs_main else None
 

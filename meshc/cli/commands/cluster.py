@@ -7,7 +7,7 @@ import json
 from functools import partial
 from typing import Any
 
-from meshc.cli.commands import cluster_continuity as clustered_work
+from meshc.cli.commands import cluster_continuity
 from meshc.cli.node_client import show_answers, table
 from meshrt.node.admin_client import ask_status
 from meshrt.node.wire.peer_log import printable
@@ -23,9 +23,11 @@ def _answer(options: argparse.Namespace, cookie: str, timeout: float) -> str:
     if options.action == "status":
         status = ask_status(target, cookie, timeout)
         return _json(as_json(target, status), options) if options.json else as_text(target, status)
-    limit = clustered_work.LIMIT if options.limit is None else options.limit
-    found = clustered_work.ask(options.action, options.key or "", limit, target, cookie, timeout)
-    return _json(found, options) if options.json else clustered_work.as_text(found)
+    limit = cluster_continuity.LIMIT if options.limit is None else options.limit
+    found = cluster_continuity.ask(
+        options.action, options.key or "", limit, target, cookie, timeout
+    )
+    return _json(found, options) if options.json else cluster_continuity.as_text(found)
 
 
 def _json(found: dict[str, Any], options: argparse.Namespace) -> str:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from meshrt.node.admin_client import InquiryFailed, ask_about
+from meshrt.node.admin_client import AdminRequestError, ask_about
 from meshrt.node.wire.peer_log import printable
 
 LIMIT = 100
@@ -12,10 +12,10 @@ LIMIT = 100
 
 
 def ask(subject: str, key: str, limit: int, target: str, cookie: str, timeout: float) -> Any:
-    """The answer to a question about clustered work, as `--json` prints it. Raises `InquiryFailed`."""
+    """The answer to a question about clustered work, as `--json` prints it. Raises `AdminRequestError`."""
     found = ask_about(subject, key, limit, target, cookie, timeout)
     if key and found["record"] is None:
-        raise InquiryFailed(f"{target} has no record of {key}")
+        raise AdminRequestError(f"{target} has no record of {key}")
     return {"target": target, **found}
 
 

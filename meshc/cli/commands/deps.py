@@ -12,7 +12,7 @@ from contextlib import suppress
 
 from meshc.cli.report import Reporter
 from meshc.discovery import MANIFEST, ProjectError
-from meshc.manifest.graph import Wish, manifest_in, resolve
+from meshc.manifest.graph import Requirement, manifest_in, resolve
 from meshc.manifest.installed import checkout_directory, release_directory
 from meshc.manifest.lock import LOCK, Locked, lock_text, read_lock
 from meshc.tools.packages.git import check_out, has_changed
@@ -62,18 +62,18 @@ class _Packages:
         self.found: list[Locked] = []
         self.changed = False
 
-    def locate(self, wish: Wish) -> str:
+    def locate(self, wish: Requirement) -> str:
         """The directory of a package, which is there afterwards."""
         locate = {"path": self._local, "git": self._repository, "version": self._release}
         directory, locked = locate[wish.dependency.kind](wish)
         self.found.append(locked)
         return directory
 
-    def _local(self, wish: Wish) -> tuple[str, Locked]:
+    def _local(self, wish: Requirement) -> tuple[str, Locked]:
         directory = wish.local_directory()
         return directory, Locked(wish.dependency.name, "", os.path.realpath(directory), "local")
 
-    def _repository(self, wish: Wish) -> tuple[str, Locked]:
+    def _repository(self, wish: Requirement) -> tuple[str, Locked]:
         dependency = wish.dependency
         known = self.locked.get(dependency.name)
         directory = checkout_directory(self.root, dependency.name)
@@ -87,7 +87,7 @@ class _Packages:
             dependency.name, "", dependency.source, commit, dependency.revision
         )
 
-    def _release(self, wish: Wish) -> tuple[str, Locked]:
+    def _release(self, wish: Requirement) -> tuple[str, Locked]:
         name, version = wish.dependency.name, wish.dependency.source
         known = self.locked.get(name)
         directory = release_directory(self.root, name, version)

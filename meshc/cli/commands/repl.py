@@ -15,7 +15,7 @@ from typing import Any
 import trio
 
 from meshc.cli.commands.doc import doc
-from meshc.cli.commands.repl_remote import There
+from meshc.cli.commands.repl_remote import RemoteEvaluator
 from meshc.cli.node_client import cookie_of
 from meshc.cli.report import Reporter
 from meshc.discovery import InputFile, ProjectError, discover, project_root
@@ -27,9 +27,9 @@ from meshc.tools.repl.input.history import History, history_path
 from meshc.tools.repl.input.pipe import Pipe
 from meshc.tools.repl.input.terminal_lock import FOREGROUND
 from meshc.tools.repl.session import Session
-from meshc.tools.repl.shell import BANNER, Machine, Shell
+from meshc.tools.repl.shell import BANNER, Backend, Shell
 from meshrt.loader import install
-from meshrt.node.admin_client import InquiryFailed
+from meshrt.node.admin_client import AdminRequestError
 from meshrt.node.wire.cookies import NoCookie
 from meshrt.process import Process, run
 from meshrt.process.core.scheduler import scheduler
@@ -41,7 +41,7 @@ from meshrt.std.line_reader import STANDARD_INPUT
 from meshrt.system.stdio import OUTPUT, write_out
 
 
-class Here:
+class LocalEvaluator:
     """The machine that is this program."""
 
     def __init__(self) -> None:
@@ -93,18 +93,18 @@ def repl(options: argparse.Namespace) -> int:
         if path is not None and not os.path.exists(path):
             raise ProjectError(f"'{path}' does not exist")
         session = Session(files(), secrets.randbits(40) if options.node else 0)
-        there = None if options.node is None else There(options.node, cookie_of(options))
+        there = None if options.node is None else RemoteEvaluator(options.node, cookie_of(options))
     except (ProjectError, NoCookie) as error:
         return reporter.failure(str(error))
     install({})
-    here = Here()
+    here = LocalEvaluator()
     lines = lines_for(lambda before: complete(shell.session, before))
 
-    async def connected(node: str) -> Machine:
+    async def connected(node: str) -> Backend:
         try:
-            machine = There(node, cookie_of(options))
+            machine = RemoteEvaluator(node, cookie_of(options))
             await machine.open()
-        except (InquiryFailed, NoCookie) as error:
+        except (AdminRequestError, NoCookie) as error:
             raise ProjectError(str(error)) from None
         return machine
 
@@ -125,7 +125,7 @@ def repl(options: argparse.Namespace) -> int:
         if there is not None:
             try:
                 await there.open()
-            except InquiryFailed as error:
+            except AdminRequestError as error:
                 status = reporter.failure(str(error))
                 scheduler.end(status)
                 return

@@ -9,7 +9,7 @@ from typing import Any
 
 import trio
 
-from meshrt.node.admin_client import InquiryFailed, converse
+from meshrt.node.admin_client import AdminRequestError, request
 from meshrt.process.core.scheduler import scheduler
 from meshrt.repl.evaluation import Job, Outcome
 from meshrt.repl.remote import packed
@@ -18,7 +18,7 @@ from meshrt.system.stdio import write_out
 _SECONDS = 10.0
 
 
-class There:
+class RemoteEvaluator:
     """The machine that is another node."""
 
     def __init__(self, target: str, cookie: str) -> None:
@@ -27,7 +27,7 @@ class There:
         self._name = secrets.token_hex(4)
 
     async def open(self) -> None:
-        """Begin the session. Raises `InquiryFailed`."""
+        """Begin the session. Raises `AdminRequestError`."""
         try:
             who = f"{getpass.getuser()}@{socket.gethostname()}"
         except (KeyError, OSError):
@@ -44,7 +44,7 @@ class There:
                     write_out(printed)
                 if kind:
                     return Outcome(kind, said)
-        except InquiryFailed as failure:
+        except AdminRequestError as failure:
             return Outcome("signal", str(failure))
 
     async def ask(self, command: str, argument: str) -> str:
@@ -52,7 +52,7 @@ class There:
         try:
             answer: str = (await self._ask(f"{command} {argument}"))[0]
             return answer
-        except InquiryFailed as failure:
+        except AdminRequestError as failure:
             return f"Error: {failure}"
 
     def interrupt(self) -> None:
@@ -71,9 +71,9 @@ class There:
         with trio.move_on_after(_SECONDS):
             try:
                 await self._ask(action)
-            except InquiryFailed:
+            except AdminRequestError:
                 return
 
     async def _ask(self, action: str, text: str = "", data: bytes = b"") -> tuple[Any, ...]:
         arguments = (self._name, action, text, data)
-        return await converse("repl", arguments, self._target, self._cookie, _SECONDS)
+        return await request("repl", arguments, self._target, self._cookie, _SECONDS)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 
-from meshc.cli.parser import Misuse, Parser, add_diagnostics
+from meshc.cli.parser import Parser, UsageError, add_diagnostics
 from meshc.cli.report import Reporter
 from meshc.discovery import ProjectError, discover
 
@@ -33,7 +33,7 @@ def add_options(parser: Parser) -> None:
 def execute(options: argparse.Namespace) -> int:
     if options.watch:
         if options.json:
-            raise Misuse("--json is for programs, --watch is for people")
+            raise UsageError("--json is for programs, --watch is for people")
         from meshc.cli.commands.check import watch
 
         return watch(

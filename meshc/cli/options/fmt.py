@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 
-from meshc.cli.parser import Misuse, Parser, whole_number
+from meshc.cli.parser import Parser, UsageError, whole_number
 
 HELP = "lay programs out in the one standard form"
 DESCRIPTION = (
@@ -45,7 +45,7 @@ def execute(options: argparse.Namespace) -> int:
     from meshc.cli.commands.fmt import STDIN, Options, format_paths
 
     if STDIN in options.paths and len(options.paths) > 1:
-        raise Misuse(f"'{STDIN}' stands for standard input and goes with no other path")
+        raise UsageError(f"'{STDIN}' stands for standard input and goes with no other path")
     return format_paths(
         options.paths,
         Options(

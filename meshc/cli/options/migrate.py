@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 
-from meshc.cli.parser import Misuse, Parser
+from meshc.cli.parser import Parser, UsageError
 
 HELP = "change the tables of a database, step by step"
 DESCRIPTION = (
@@ -30,7 +30,7 @@ def execute(options: argparse.Namespace) -> int:
     directory, action, *rest = *words, ""
     if action not in actions or len(rest) > 1 + (action == "generate"):
         wrong = rest[-2] if action in actions else action
-        raise Misuse(f"unexpected '{wrong}'")
+        raise UsageError(f"unexpected '{wrong}'")
     from meshc.cli.commands.migrate import migrate
 
     return migrate(directory, action, rest[0])

@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 import os
 
-from meshc.cli.parser import Misuse, Parser
+from meshc.cli.parser import Parser, UsageError
 from meshc.cli.report import Reporter
 from meshc.discovery import ProjectError
 
@@ -31,9 +31,9 @@ def execute(options: argparse.Namespace) -> int:
     reporter = Reporter()
     registry = options.registry or os.environ.get(SETTING)
     if not registry:
-        raise Misuse(f"--registry DIR or {SETTING} says where to")
+        raise UsageError(f"--registry DIR or {SETTING} says where to")
     if "://" in registry:
-        raise Misuse(f"'{registry}' is no directory: publish to the one that the server offers")
+        raise UsageError(f"'{registry}' is no directory: publish to the one that the server offers")
     try:
         reporter.status(f"  Published: {publish(options.path, registry)}")
     except ProjectError as error:

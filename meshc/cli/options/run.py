@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 
-from meshc.cli.parser import Misuse, Parser, add_diagnostics
+from meshc.cli.parser import Parser, UsageError, add_diagnostics
 
 PORT = "5678"
 """Where debuggers look by themselves."""
@@ -48,9 +48,9 @@ def execute(options: argparse.Namespace) -> int:
         # `--debug PATH`, without a port.
         options.path, options.debug = options.debug, PORT
     if options.path is None:
-        raise Misuse("the following arguments are required: PATH")
+        raise UsageError("the following arguments are required: PATH")
     if options.debug is not None and not options.debug.isdigit():
-        raise Misuse(f"argument --debug: not a port: '{options.debug}'")
+        raise UsageError(f"argument --debug: not a port: '{options.debug}'")
     if options.pdb or options.debug or options.profile:
         from meshc.cli.commands.run_debug import instrument
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 from importlib.util import find_spec
 
-from meshc.cli.parser import Misuse, Parser, add_jobs, whole_number
+from meshc.cli.parser import Parser, UsageError, add_jobs, whole_number
 from meshc.cli.report import Reporter
 
 HELP = "run the tests of a project"
@@ -74,9 +74,9 @@ def add_options(parser: Parser) -> None:
 
 def execute(options: argparse.Namespace) -> int:
     if (options.html or options.lcov) and not options.coverage:
-        raise Misuse("--html and --lcov are for --coverage")
+        raise UsageError("--html and --lcov are for --coverage")
     if options.json and (options.watch or options.quiet):
-        raise Misuse("--json is for programs, --watch and --quiet are for people")
+        raise UsageError("--json is for programs, --watch and --quiet are for people")
     if options.coverage and find_spec("coverage") is None:
         return Reporter(json=options.json, no_color=options.no_color).failure(
             "--coverage needs a package that is not installed: pip install 'coverage>=7.7'"

@@ -9,11 +9,11 @@ from time import monotonic
 
 from meshc.cli.report import Reporter
 from meshc.cli.testing.console import say
-from meshc.cli.testing.last_failed import WHOLE, remember, remembered
+from meshc.cli.testing.last_failed import WHOLE, load_failed, save_failed
 from meshc.cli.testing.pool import in_parallel
 from meshc.cli.testing.results import FileResult
 from meshc.cli.testing.runner import Options, Runner
-from meshc.cli.testing.targets import forsaken_snapshots, project_modules, select
+from meshc.cli.testing.targets import orphaned_snapshots, project_modules, select
 from meshc.discovery import ProjectError
 
 NO_FILES = "No *.test.mpl files found."
@@ -59,7 +59,7 @@ def _run(path: str | None, options: Options, reporter: Reporter, changed: set[st
         Random(options.seed).shuffle(files)
     run = Runner(options, reporter, project)
     if options.failed or options.watch:
-        run.failed = remembered(selection.root)
+        run.failed = load_failed(selection.root)
     if options.failed:
         files = [file for file in files if os.path.abspath(file) in run.failed]
     if changed is not None:
@@ -88,7 +88,7 @@ def _nothing(options: Options, reporter: Reporter, reason: str) -> int:
 
 def _forget_snapshots(path: str | None, reporter: Reporter) -> None:
     """Remove what was kept for test files that are gone. Raises ProjectError if that cannot be."""
-    for file in forsaken_snapshots(path):
+    for file in orphaned_snapshots(path):
         try:
             os.remove(file)
         except OSError as error:
@@ -114,7 +114,7 @@ def _run_files(run: Runner, files: list[str], started: float) -> int:
     if not (options.listing or options.json):
         _summarise(run, results, seconds)
     if not options.listing:
-        remember(run.project.root, results)
+        save_failed(run.project.root, results)
     for result in results:
         _annotate(result, reporter)
     if run.notes:

@@ -15,7 +15,7 @@ from io import StringIO
 from coverage import Coverage, CoverageData
 from coverage.exceptions import CoverageException
 
-from meshc.build.module_cache import Shared
+from meshc.build.module_cache import ModuleCache
 from meshc.build.pipeline import CompilationFailed, analyse_program, program_of
 from meshc.cli.testing.coverage_plugin import CoveredFile, MeshFiles, covered_file
 from meshc.cli.testing.targets import program_of as inputs_of
@@ -48,7 +48,7 @@ def measured(directory: str, project: Inputs) -> Iterator[None]:
 
 
 def covered_files(
-    directory: str, project: Inputs, tests: Sequence[str], shared: Shared
+    directory: str, project: Inputs, tests: Sequence[str], shared: ModuleCache
 ) -> dict[str, CoveredFile]:
     """The modules of a project by their absolute paths, with what the notes in `directory` say. There are none if
     no file of `tests` can be compiled."""

@@ -17,7 +17,7 @@ its end."""
 WHOLE = ""
 
 
-def remembered(root: str) -> Failed:
+def load_failed(root: str) -> Failed:
     """The failed tests of the project in the directory `root`; none if nothing is known."""
     try:
         with open(_path(root), encoding="utf-8") as file:
@@ -27,9 +27,9 @@ def remembered(root: str) -> Failed:
         return {}
 
 
-def remember(root: str, results: Sequence[FileResult]) -> None:
+def save_failed(root: str, results: Sequence[FileResult]) -> None:
     """Keep what has failed. Tests that were not run now are as they were."""
-    known = remembered(root)
+    known = load_failed(root)
     for result in results:
         path = os.path.abspath(result.file)
         ran = {test.name for test in result.tests} | {WHOLE}

@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from functools import partial
 from time import monotonic
 
-from meshc.build.module_cache import Shared
+from meshc.build.module_cache import ModuleCache
 from meshc.build.pipeline import CompilationFailed, analyse_program, compile_program
 from meshc.build.program import ENTRY_MODULE, Program
 from meshc.cli.report import Reporter, wants_colour
@@ -68,7 +68,7 @@ class Runner:
         self.options = options
         self.reporter = reporter
         self.project = project
-        self.shared = Shared()
+        self.shared = ModuleCache()
         self.failed: Failed = {}  # Those that are run alone, or first.
         self.notes = ""  # The directory for what runs, where that is measured.
         self.terminal = sys.stdout.isatty()

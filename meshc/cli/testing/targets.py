@@ -61,7 +61,7 @@ def snapshots_of(file: str) -> str:
     return file.removesuffix(".mpl") + SNAPSHOTS
 
 
-def forsaken_snapshots(path: str | None) -> list[str]:
+def orphaned_snapshots(path: str | None) -> list[str]:
     """The files with snapshots below a directory, by default the current one, whose test files are gone.
 
     Raises ProjectError for a directory that cannot be read."""

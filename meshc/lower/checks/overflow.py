@@ -18,7 +18,7 @@ from __future__ import annotations
 import ast
 from dataclasses import dataclass
 
-from meshc.lower.pyast.builder import Python
+from meshc.lower.pyast.builder import AstBuilder
 from meshc.lower.pyast.queries import is_stable, measured
 from meshc.lower.pyast.rewriting import N, Statements, is_name, replace, rewritten
 from meshc.lower.pyast.walking import walk
@@ -36,7 +36,7 @@ class _Check:
     wrap: ast.Call
 
 
-def checks_as_statements(py: Python, body: Statements) -> Statements:
+def checks_as_statements(py: AstBuilder, body: Statements) -> Statements:
     """The statements with checks behind the assignments and before the returns whose values
     they were part of, and those inside comprehensions changed. Functions inside are left
     alone."""
@@ -53,7 +53,7 @@ def checks_as_statements(py: Python, body: Statements) -> Statements:
     return out
 
 
-def _with_blocks(py: Python, statement: ast.stmt) -> ast.stmt:
+def _with_blocks(py: AstBuilder, statement: ast.stmt) -> ast.stmt:
     """A statement that has others inside, with the checks of those and of its own expression."""
     changed: dict[str, object] = {
         name: checks_as_statements(py, getattr(statement, name)) for name in ("body", "orelse")
@@ -64,11 +64,11 @@ def _with_blocks(py: Python, statement: ast.stmt) -> ast.stmt:
     return replace(statement, **changed)
 
 
-def _in_comprehensions(py: Python, node: N) -> N:
+def _in_comprehensions(py: AstBuilder, node: N) -> N:
     return rewritten(node, lambda part: _comprehension(py, part))
 
 
-def _split(py: Python, statement: ast.stmt) -> Statements:
+def _split(py: AstBuilder, statement: ast.stmt) -> Statements:
     if isinstance(statement, ast.Assign):
         target, value = statement.targets[0], statement.value
         check = _check(value)
@@ -92,7 +92,9 @@ def _split(py: Python, statement: ast.stmt) -> Statements:
     return [statement]
 
 
-def _several(py: Python, statement: ast.Assign, target: ast.Tuple, value: ast.Tuple) -> Statements:
+def _several(
+    py: AstBuilder, statement: ast.Assign, target: ast.Tuple, value: ast.Tuple
+) -> Statements:
     checks = [_check(part) for part in value.elts]
     if not any(checks):
         return [statement]
@@ -109,12 +111,12 @@ def _several(py: Python, statement: ast.Assign, target: ast.Tuple, value: ast.Tu
     return [py.assign_many(names, values), *guards]
 
 
-def _guarded(py: Python, check: _Check, name: str) -> ast.stmt:
+def _guarded(py: AstBuilder, check: _Check, name: str) -> ast.stmt:
     wrapped = py.call(check.wrap.func, [py.name(name)])
     return py.if_(_is_outside(py, check, name), [py.assign(name, wrapped)])
 
 
-def _is_outside(py: Python, check: _Check, name: str) -> ast.expr:
+def _is_outside(py: AstBuilder, check: _Check, name: str) -> ast.expr:
     value = py.name(name)
     if not check.low:
         return py.compare(value, ">", py.constant(INT_MAX))
@@ -123,7 +125,7 @@ def _is_outside(py: Python, check: _Check, name: str) -> ast.expr:
     return py.negated(py.fits(value))
 
 
-def _comprehension(py: Python, node: ast.AST) -> ast.AST | None:
+def _comprehension(py: AstBuilder, node: ast.AST) -> ast.AST | None:
     """A list comprehension whose item is a check, without `:=`."""
     if not (isinstance(node, ast.ListComp) and isinstance(node.elt, ast.IfExp)):
         return None
@@ -159,7 +161,7 @@ def checked_number(node: ast.AST) -> ast.expr | None:
 _MIRRORED = {"<": ">", ">": "<", "<=": ">=", ">=": "<="}
 
 
-def compared(py: Python, left: ast.expr, op: str, right: ast.expr) -> ast.expr:
+def compared(py: AstBuilder, left: ast.expr, op: str, right: ast.expr) -> ast.expr:
     """Whether two Ints are in an order. Where one may be too large, it is checked only if it is the larger one:
 
     (wide := i * i) > n and (wide <= MAX or wrap(wide) > n)

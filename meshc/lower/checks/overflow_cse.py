@@ -12,7 +12,7 @@ import ast
 from collections.abc import Iterator
 
 from meshc.lower.checks.overflow import checked_number
-from meshc.lower.pyast.builder import Python
+from meshc.lower.pyast.builder import AstBuilder
 from meshc.lower.pyast.rewriting import Statements, replace, rewritten
 from meshc.lower.pyast.walking import parts_of, walk
 
@@ -20,7 +20,7 @@ _COMPREHENSIONS = (ast.ListComp, ast.SetComp, ast.GeneratorExp, ast.DictComp)
 _BLOCKS = (ast.If, ast.For, ast.While, ast.Try)
 
 
-def repeated_checks_once(py: Python, body: Statements) -> Statements:
+def repeated_checks_once(py: AstBuilder, body: Statements) -> Statements:
     """The statements with such numbers before those that need them. Functions inside are left alone."""
     out: Statements = []
     for statement in body:
@@ -44,7 +44,7 @@ def repeated_checks_once(py: Python, body: Statements) -> Statements:
     return out
 
 
-def _once(py: Python, statement: ast.stmt, value: ast.expr) -> Statements:
+def _once(py: AstBuilder, statement: ast.stmt, value: ast.expr) -> Statements:
     found: dict[object, list[ast.AST]] = {}
     for node in _always_evaluated(value):
         number = checked_number(node)

@@ -11,7 +11,7 @@ One with a `receive` has a function for it. That one, and one whose state has ob
 its own process:
 
 def Watch_on_message(me, lost, message): …
-Watch = ListeningService("Main.Watch", Watch_on_message)
+Watch = ReceivingService("Main.Watch", Watch_on_message)
 def Watch_start(me, workers):
     return (yield from begin(Watch, me, Watch_init, workers))
 """
@@ -50,7 +50,7 @@ def service(module: ModuleContext, definition: Service) -> Statements:
         out.append(_messages(module, name, definition.definition.messages))
         arguments.append(py.name(names[("messages", name)]))
         made = py.call(
-            module.runtime("meshrt.process.behaviours.service_receive", "ListeningService"),
+            module.runtime("meshrt.process.behaviours.service_receive", "ReceivingService"),
             arguments,
         )
     out.append(py.assign(names[("service", name)], made))

@@ -8,10 +8,10 @@ from meshc.lower.constants import module_constant
 from meshc.lower.core import Lowerer
 from meshc.lower.dictionaries.dispatch_tables import library_classes
 from meshc.lower.dictionaries.references import library_name, method_value, table
-from meshc.types.environment.refs import OpenRef
+from meshc.types.environment.refs import DynamicMethodRef
 
 
-def methods_table(f: Lowerer, ref: OpenRef) -> ast.expr:
+def methods_table(f: Lowerer, ref: DynamicMethodRef) -> ast.expr:
     """The module-level table of the functions by class."""
     py, names = f.py, f.module.names
     keys: list[ast.expr | None] = []

@@ -11,12 +11,12 @@ from __future__ import annotations
 import ast
 from collections.abc import Sequence
 
-from meshc.lower.core import Lowerer, Told
+from meshc.lower.core import DictionaryScope, Lowerer
 from meshc.lower.json.decoders import decoder
 from meshc.lower.json.encoders import encoder
 from meshc.types.constraints.traits import ZEROS
 from meshc.types.dictionaries.type_evidence import decides
-from meshc.types.environment.refs import Dictionary, OfType
+from meshc.types.environment.refs import Dictionary, TypeEvidence
 from meshc.types.terms.term import TCon, TVar, Type
 
 Taken = list[tuple[str, Dictionary]]
@@ -38,7 +38,7 @@ def take_dictionaries(f: Lowerer, dictionaries: Sequence[Dictionary]) -> Taken:
         else:
             name = zeros[each.variable] = f.names.claim("zero")
         taken.append((name, each))
-    f.told = Told(methods, decoders, encoders, zeros)
+    f.told = DictionaryScope(methods, decoders, encoders, zeros)
     return taken
 
 
@@ -56,7 +56,7 @@ def add_dictionaries(f: Lowerer, arguments: ast.arguments, taken: Taken) -> None
             arguments.defaults.append(f.py.constant(None))
 
 
-def of_type(f: Lowerer, passed: OfType) -> ast.expr:
+def of_type(f: Lowerer, passed: TypeEvidence) -> ast.expr:
     """The decoder, the encoder or the zero of a type."""
     if passed.trait == "FromJson":
         return decoder(f.module, passed.type, f.told.decoders)
@@ -65,7 +65,7 @@ def of_type(f: Lowerer, passed: OfType) -> ast.expr:
     return zero(f, passed.type) or f.py.constant(None)
 
 
-def is_default(f: Lowerer, passed: OfType) -> bool:
+def is_default(f: Lowerer, passed: TypeEvidence) -> bool:
     """Whether the default does for a type."""
     known = f.told.encoders if passed.trait == "ToJson" else f.told.zeros
     return not decides(passed.type, passed.trait, known.__contains__)

@@ -20,7 +20,6 @@ from meshc.types.environment.refs import (
     GlobalRef,
     LibraryRef,
     LocalRef,
-    OfType,
     PartialRef,
     Passed,
     Ref,
@@ -28,6 +27,7 @@ from meshc.types.environment.refs import (
     StructRef,
     SupervisorRef,
     TraitRef,
+    TypeEvidence,
     VariantRef,
 )
 from meshc.types.terms.term import TFun
@@ -84,10 +84,11 @@ def _passed_values(f: Lowerer, passed: Sequence[Passed | None]) -> list[ast.expr
     """What is passed for dictionary parameters, as values; nothing for the last ones where the
     defaults do."""
     known = [each for each in passed if each is not None]
-    while known and isinstance(known[-1], OfType) and is_default(f, known[-1]):
+    while known and isinstance(known[-1], TypeEvidence) and is_default(f, known[-1]):
         known.pop()
     return [
-        of_type(f, each) if isinstance(each, OfType) else function_value(f, each) for each in known
+        of_type(f, each) if isinstance(each, TypeEvidence) else function_value(f, each)
+        for each in known
     ]
 
 

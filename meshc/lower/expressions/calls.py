@@ -43,19 +43,19 @@ from meshc.lower.loops.pure_constructors import is_only_made
 from meshc.lower.pyast.builder import LOAD, SENDING
 from meshc.lower.pyast.queries import is_stable
 from meshc.lower.pyast.rewriting import as_python
-from meshc.lower.stdlib_inliner import written_out
+from meshc.lower.stdlib_inliner import inline_stdlib_call
 from meshc.syntax import tree
 from meshc.types.environment.declarations import ClusteredRoute
 from meshc.types.environment.refs import (
     ActorRef,
     ClientRef,
     Dictionary,
+    DynamicMethodRef,
     FunctionRef,
     GlobalRef,
     LibraryRef,
     LocalRef,
     MethodRef,
-    OpenRef,
     StaticRef,
     SupervisorRef,
     TraitRef,
@@ -258,7 +258,9 @@ def _invoke(
         assert isinstance(ref, ClientRef)
         return _limited_call(f, ref, args, keywords[0].value, out)
     if isinstance(ref, LibraryRef) and ref.function.name in _ATTEMPTS:
-        f.module.unheard |= {arg: TEST_ENDING for arg in args if isinstance(arg, tree.Closure)}
+        f.module.discarded_results |= {
+            arg: TEST_ENDING for arg in args if isinstance(arg, tree.Closure)
+        }
     values = _arguments(f, args, keywords, out)
     if isinstance(ref, GlobalRef):
         return _call_value(f, target(f, ref), values, out, dictionaries_of(f, callee))
@@ -268,7 +270,7 @@ def _invoke(
         return _dispatch(f, ref, values, out)
     if isinstance(ref, Dictionary):
         return _call_value(f, target(f, ref), values, out)
-    if isinstance(ref, OpenRef):
+    if isinstance(ref, DynamicMethodRef):
         if ref.name == "sum" and not ref.traits:
             special = by_result_type(f, "List.sum", values, f.type_of(node))
             if special is not None:
@@ -297,7 +299,7 @@ def _invoke(
                 return item
         if ref.function.name == "String.slice":
             f.module.positions.update(zip(values, map(f.module.ranges.of, args), strict=True))
-        written = written_out(f, ref.function, values)
+        written = inline_stdlib_call(f, ref.function, values)
         if written is not None:
             return distinct(f, written, f.type_of(node))
     colour = suspends(f, ref)
@@ -438,7 +440,7 @@ def _start(f: Lowerer, node: tree.Spawn, out: Statements, *, link: bool) -> ast.
         values += dictionaries_of(f, node.target)
         return f.py.call(f.runtime("meshrt.process", "spawn" + ending), [target(f, ref), *values])
     if isinstance(node.target, tree.Closure):
-        f.module.unheard[node.target] = PROCESS_ENDING
+        f.module.discarded_results[node.target] = PROCESS_ENDING
     values = f.values([node.target, *node.args], out)
     return f.py.call(f.runtime("meshrt.process", f"spawn_value{ending}"), values)
 

@@ -25,9 +25,9 @@ from meshc.lower.pyast.builder import Names
 from meshc.lower.pyast.option_result import ERR, NONE, OK, SOME
 from meshc.lower.pyast.queries import contains_walrus, contains_yield
 from meshc.lower.pyast.rewriting import assigned
-from meshc.lower.stdlib_inliner import Opened, gone_through, gone_through_whole, made, opened
+from meshc.lower.stdlib_inliner import KnownVariant, as_iterable, gone_through_whole, made, opened
 from meshc.syntax import tree
-from meshc.syntax.walk import below, children
+from meshc.syntax.walk import children, descendants
 from meshc.types.terms.term import UNIT, TVar
 
 # ---------------------------------------------------------------- if
@@ -246,8 +246,8 @@ def _iterable(f: Lowerer, node: tree.For, out: Statements) -> ast.expr:
     if isinstance(f.type_of(source), TVar):
         cursor_of = f.module.names.import_name("meshrt.values.collections.iter", "cursor_of")
         return f.py.call(cursor_of, [value])
-    leaves = any(isinstance(n, tree.Break | tree.Return | tree.Try) for n in below(node))
-    return gone_through(f, value) if leaves else gone_through_whole(f, value)
+    leaves = any(isinstance(n, tree.Break | tree.Return | tree.Try) for n in descendants(node))
+    return as_iterable(f, value) if leaves else gone_through_whole(f, value)
 
 
 def _comprehension(
@@ -309,7 +309,7 @@ def try_(f: Lowerer, node: tree.Try, out: Statements) -> ast.expr:
     return py.field(result, "_0", SOME if is_option else OK)
 
 
-def _opened_try(f: Lowerer, node: tree.Try, taken: Opened, out: Statements) -> ast.expr:
+def _opened_try(f: Lowerer, node: tree.Try, taken: KnownVariant, out: Statements) -> ast.expr:
     """`?` behind a library function whose result need not be made."""
     failed, failure, success = taken
     if failure.name in ("Some", "Ok"):

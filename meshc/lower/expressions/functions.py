@@ -32,7 +32,7 @@ from meshc.lower.expressions.parameter_names import parameter_name
 from meshc.lower.loops.mutual_recursion import cycle_name, cycles, joined
 from meshc.lower.loops.scalar_replacement import structs_of
 from meshc.lower.loops.tail_calls import as_loop
-from meshc.lower.loops.tail_modulo_cons import behind_front, is_abandoned, is_front
+from meshc.lower.loops.tail_modulo_cons import is_abandoned, is_cons_step, prepend_collected
 from meshc.lower.loops.transient_maps import plain_tables
 from meshc.lower.matching.decision_tree import Arm
 from meshc.lower.matching.strategy import choose
@@ -85,8 +85,8 @@ def function(module: ModuleContext, definition: Function) -> ast.stmt:
 
 def _note(module: ModuleContext, unit: Unit, result: ast.AST) -> None:
     """Remember that this became of a unit, if it travels."""
-    if unit in module.effects.travelling:
-        module.travelling.append(result)
+    if unit in module.effects.portable:
+        module.portable.append(result)
 
 
 def _ends_in_branches(clause: tree.Clause) -> bool:
@@ -250,7 +250,7 @@ def closure(
         if short is not None:
             return short
     child = _child(f, node, suspends)
-    child.ending = f.module.unheard.get(node)
+    child.ending = f.module.discarded_results.get(node)
     own = _take_bound(child, bound)
     name = f.names.claim("closure")
     arity = len(node.clauses[0].params)
@@ -382,7 +382,7 @@ def _define(
         _clauses(f, clauses, params, title, body)
     if f.tail is not None and f.tail.front is not None:
         prologue.append(py.assign(f.tail.front, py.list_([])))
-        body = behind_front(f, f.tail.front, body)
+        body = prepend_collected(f, f.tail.front, body)
     if terminate is None:
         body = checks_as_statements(py, repeated_checks_once(py, body))
     if f.tail is not None:
@@ -419,7 +419,7 @@ def _tail(
     plain = jumps(None)
     # Who is a part of a cycle goes on as another, who knows nothing of what has been collected.
     is_alone = not f.rebinds and not isinstance(ref, ActorRef)
-    has_front = is_alone and jumps(partial(is_front, f)) > plain
+    has_front = is_alone and jumps(partial(is_cons_step, f)) > plain
     has_front = has_front and not any(is_abandoned(clause.body) for clause in clauses)
     if not (plain or has_front):
         return None

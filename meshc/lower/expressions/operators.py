@@ -30,11 +30,11 @@ from meshc.lower.expressions.arithmetic import (
     is_zero_remainder,
 )
 from meshc.lower.expressions.functions import is_same
-from meshc.lower.loops.tail_modulo_cons import add_front, is_front
+from meshc.lower.loops.tail_modulo_cons import add_front, is_cons_step
 from meshc.lower.loops.transient_list_base import is_empty_list
 from meshc.lower.pyast.native_types import has_python_equality, is_plain_key, is_plain_type
 from meshc.lower.pyast.option_result import SOME
-from meshc.lower.pyast.queries import is_quiet, is_stable, is_unnoticed
+from meshc.lower.pyast.queries import is_pure, is_stable, is_unnoticed
 from meshc.lower.pyast.rewriting import as_python
 from meshc.lower.stdlib_inliner import opened, python_list
 from meshc.syntax import tree
@@ -69,7 +69,7 @@ def binary(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
             return found
     left, right = f.values([node.left, node.right], out)
     if op == "::":
-        if not (is_stable(right) or is_quiet(left)):
+        if not (is_stable(right) or is_pure(left)):
             left = f.saved(left, out, "item")
         return f.py.method(right, "prepend", [left])
     ref = f.ref(node)
@@ -96,7 +96,7 @@ def binary_into(f: Lowerer, node: tree.Binary, dest: Destination, out: Statement
         dest is RETURN
         and f.tail
         and f.tail.front
-        and is_front(f, node)
+        and is_cons_step(f, node)
         and _ends_in_jump(f, node.right)
     ):
         add_front(f, node, f.tail.front, out)
@@ -109,7 +109,7 @@ def _ends_in_jump(f: Lowerer, node: tree.Expr) -> bool:
     """Whether a function goes on as itself, or another one of its cycle, in tail position of `node`."""
     if f.in_python_loop:
         return False
-    behind = partial(is_front, f) if f.tail and f.tail.front else None
+    behind = partial(is_cons_step, f) if f.tail and f.tail.front else None
     for callee in tail_callees(tree.Block(node.span, (node,)), behind):
         if f.module.in_cycle(f.ref(callee)) or (f.tail and is_same(f, callee, f.tail.ref)):
             return True

@@ -66,7 +66,7 @@ def _me(f: Lowerer, name: str) -> ast.expr:
 
 
 def _breathe(f: Lowerer) -> ast.stmt:
-    return f.py.expression(f.py.yield_(f.py.call(_me(f, "breathe"), [])))
+    return f.py.expression(f.py.yield_(f.py.call(_me(f, "yield_turn"), [])))
 
 
 def _waiting(f: Lowerer) -> ast.stmt:
@@ -121,7 +121,7 @@ def _select(
     ]
     tests, bodies = _tests(f, node.arms, message, arm, dest)
     none = py.constant(None)
-    first = py.assign(passed, py.call(_me(f, "pass_over"), [py.name(message)]))
+    first = py.assign(passed, py.call(_me(f, "skip"), [py.name(message)]))
     another = py.change(py.name(passed), "append", [py.name(message)])
     out.append(py.assign(passed, none))
     loop: Statements = [
@@ -132,8 +132,8 @@ def _select(
     out.append(py.forever(loop))
     if node.timeout is not None:
         out.append(py.expression(py.call(_me(f, "stop_timer"), [])))
-    put_back = py.expression(py.call(_me(f, "put_back"), [py.name(passed)]))
-    out.append(py.if_(py.compare(py.name(passed), "is not", none), [put_back]))
+    restore_skipped = py.expression(py.call(_me(f, "restore_skipped"), [py.name(passed)]))
+    out.append(py.if_(py.compare(py.name(passed), "is not", none), [restore_skipped]))
     out.append(py.if_(py.name(queued), [_spend(f)]))
     after: Statements = []
     if node.after_body is not None:

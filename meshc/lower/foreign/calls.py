@@ -164,7 +164,7 @@ class _Call:
     def site(self) -> ast.expr:
         """What the runtime remembers of the calls of this function."""
         keeps = holds_object(self.f.module, self.result)
-        made = placed(self.f, f"{self.runtime('thread', 'Site')}({keeps})")
+        made = placed(self.f, f"{self.runtime('thread', 'CallSite')}({keeps})")
         key = f"calls from {self.node.span.start}"
         return module_constant(self.f, key, f"{self.function}_calls", made)
 

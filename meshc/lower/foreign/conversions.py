@@ -13,7 +13,7 @@ from meshc.lower.core import Lowerer, ModuleContext
 from meshc.lower.foreign.names import meaning, placed, runtime
 from meshc.lower.pyast.names import Locals, slot_name
 from meshc.types.environment.declarations import StructInfo, SumInfo, TypeInfo
-from meshc.types.foreign.marshalling import Crossing
+from meshc.types.foreign.marshalling import Marshalling
 from meshc.types.terms.term import (
     TCon,
     TFun,
@@ -102,7 +102,7 @@ class Conversions:
 
     def _address(self, type_: TCon, value: str) -> str:
         message = prune(type_.args[0]) if type_.args else None
-        address = self.runtime("Address", "meshrt.python.pid_handle")
+        address = self.runtime("PidHandle", "meshrt.python.pid_handle")
         if message is None or isinstance(message, TVar):
             return f"{address}({value})"
         name = self.f.names.claim("message")
@@ -231,7 +231,7 @@ class Conversions:
             types = [substitute(t, fields) for t in info.fields.values()]
             variables = set(free_variables(types))
             # Iterators stay with the call that gave them.
-            crossing = Crossing(variables, is_async=True, given=variables)
+            crossing = Marshalling(variables, is_async=True, given=variables)
             if types and crossing.first(types, to_python=False) is None:
                 return f"{self._struct_reader(type_, info, types)}({value})"
         return f"{self.runtime('to_own')}({value}, {f'{type_.module}.{type_.name}'!r})"

@@ -14,9 +14,9 @@ from meshc.lower.inlining.pipeline_fusion import Source
 from meshc.lower.matching.unpacking import binds_only, declared
 from meshc.lower.pyast.builder import Names
 from meshc.lower.pyast.rewriting import is_name
-from meshc.lower.stdlib_inliner import written_out
+from meshc.lower.stdlib_inliner import inline_stdlib_call
 from meshc.syntax import tree
-from meshc.syntax.walk import below, children
+from meshc.syntax.walk import children, descendants
 from meshc.types.environment.refs import FunctionRef, LibraryRef, LocalRef, TraitRef
 
 # So many closures and loops may be one inside another in what stands in a loop, and so many named functions.
@@ -27,7 +27,7 @@ _MOST_NAMED = 2
 _SHORT = 80
 
 
-class Each(NamedTuple):
+class InlinedCallback(NamedTuple):
     """What is done with each element: the patterns of the parameters, and the body that they are for, or
     what makes the value of arguments."""
 
@@ -35,18 +35,18 @@ class Each(NamedTuple):
     does: tree.Block | Callable[[list[ast.expr]], ast.expr]
     named: bool = False
 
-    def standing_in(self, f: Lowerer, name: str) -> Statements:
+    def inline(self, f: Lowerer, name: str) -> Statements:
         """The body where it stands now, giving its value to `name`."""
         assert isinstance(self.does, tree.Block)
         if not self.named:
             return f.block_statements(self.does, Assign(name))
-        f.module.standing_in.append(self.does)
+        f.module.inlining_stack.append(self.does)
         statements = f.block_statements(self.does, Assign(name))
-        f.module.standing_in.pop()
+        f.module.inlining_stack.pop()
         return statements
 
 
-def each(f: Lowerer, function: tree.Expr | ast.expr, count: int) -> Each | None:
+def each(f: Lowerer, function: tree.Expr | ast.expr, count: int) -> InlinedCallback | None:
     """What a loop does with each element, if it need not call a function value for that."""
     if not f.module.inlining:
         return None
@@ -60,24 +60,27 @@ def each(f: Lowerer, function: tree.Expr | ast.expr, count: int) -> Each | None:
     patterns: list[tree.Pattern] = [tree.PWildcard(function.span)] * count
     if isinstance(ref, LibraryRef) and not f.passed(function):
         names = [f.py.name(str(at)) for at in range(count)]
-        if written_out(f, ref.function, names) is not None:
-            return Each(patterns, lambda values: written_out(f, ref.function, values))  # type: ignore[arg-type, return-value]
+        if inline_stdlib_call(f, ref.function, names) is not None:
+            return InlinedCallback(
+                patterns,
+                lambda values: inline_stdlib_call(f, ref.function, values),  # type: ignore[arg-type, return-value]
+            )
     if isinstance(ref, TraitRef) and not suspends(f, ref) and not f.passed(function):
         only = only_function(f.module, ref)
         if only is not None:
-            return Each(patterns, lambda values: f.py.call(target(f, only), values))
-        return Each(patterns, lambda values: _by_class(f, ref, values))
+            return InlinedCallback(patterns, lambda values: f.py.call(target(f, only), values))
+        return InlinedCallback(patterns, lambda values: _by_class(f, ref, values))
     if isinstance(ref, FunctionRef) and not suspends(f, ref) and not f.passed(function):
         clause = _short(f, ref)
         written = _written(f, clause, count) if clause is not None else None
         if written is not None:
-            f.module.stood_in.add(f.module.own.names["fn", ref.name, ref.arity])
+            f.module.inlined.add(f.module.own.names["fn", ref.name, ref.arity])
             return written._replace(named=True)
-        return Each(patterns, lambda values: f.py.call(target(f, ref), values))
+        return InlinedCallback(patterns, lambda values: f.py.call(target(f, ref), values))
     if isinstance(ref, LocalRef) and not f.passed(function):
         value = f.value(function, [])
         if isinstance(value, ast.Name):
-            return Each(patterns, lambda values: f.py.call(value, values))
+            return InlinedCallback(patterns, lambda values: f.py.call(value, values))
     return None
 
 
@@ -91,17 +94,17 @@ def _short(f: Lowerer, ref: FunctionRef) -> tree.Clause | None:
     """The clause of a short function of this module, whose body may as well stand in the loop: what it
     makes of an accumulator has one owner there."""
     typed = f.module.typed
-    if ref.module != typed.name or len(f.module.standing_in) == _MOST_NAMED:
+    if ref.module != typed.name or len(f.module.inlining_stack) == _MOST_NAMED:
         return None
     for function in typed.functions:
         if (function.name, function.arity) == (ref.name, ref.arity) and len(function.clauses) == 1:
             clause = function.clauses[0].clause
-            nodes = list(below(clause.body))
+            nodes = list(descendants(clause.body))
             return clause if len(nodes) <= _SHORT and ref not in map(f.ref, nodes) else None
     return None
 
 
-def _written(f: Lowerer, clause: tree.Clause, count: int) -> Each | None:
+def _written(f: Lowerer, clause: tree.Clause, count: int) -> InlinedCallback | None:
     """The clause of a function as the body of a loop, if it can be that."""
     if clause.guard is not None or len(clause.params) != count:
         return None
@@ -111,7 +114,7 @@ def _written(f: Lowerer, clause: tree.Clause, count: int) -> Each | None:
         return None
     if len(set(names)) != len(names) or _leaves_early(clause.body) or _depth(clause) > _DEEPEST:
         return None
-    return Each(patterns, clause.body)
+    return InlinedCallback(patterns, clause.body)
 
 
 def _leaves_early(body: tree.Block) -> bool:
@@ -143,7 +146,7 @@ class Scope:
     """The scope of a closure's body inside a loop. `names` are the Python names of its
     parameters."""
 
-    def __init__(self, f: Lowerer, function: Each, source: Source) -> None:
+    def __init__(self, f: Lowerer, function: InlinedCallback, source: Source) -> None:
         self._f = f
         self._function = function
         self._saved = f.env, f.in_python_loop, f.rebinds
@@ -169,7 +172,7 @@ class Scope:
         """What gives `name` the value of the function."""
         f, does = self._f, self._function.does
         if isinstance(does, tree.Block):
-            return self._function.standing_in(f, name)
+            return self._function.inline(f, name)
         return [f.py.assign(name, does([again(f, names) for names in self.names]))]
 
     def leave(self) -> None:

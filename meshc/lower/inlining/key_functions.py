@@ -13,7 +13,7 @@ import ast
 from collections.abc import Callable, Sequence
 
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.inlining.callbacks import Each, each
+from meshc.lower.inlining.callbacks import InlinedCallback, each
 from meshc.lower.inlining.search_combinators import distinct
 from meshc.lower.pyast.native_types import is_plain_type
 from meshc.lower.pyast.option_result import EITHER
@@ -23,7 +23,7 @@ from meshc.types.terms.term import TFun, Type, prune
 
 WITH_KEYS = frozenset({"List.group_by", "List.max_by", "List.min_by", "List.sort_by"})
 
-Mapper = Callable[[ast.expr, Each], ast.expr]
+Mapper = Callable[[ast.expr, InlinedCallback], ast.expr]
 """Gives the Python list of what a function makes of the items of another."""
 
 

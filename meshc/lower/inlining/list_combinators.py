@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from functools import partial
 
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.inlining.callbacks import Each, Scope, again, each, only_value
+from meshc.lower.inlining.callbacks import InlinedCallback, Scope, again, each, only_value
 from meshc.lower.inlining.key_functions import WITH_KEYS, with_keys
 from meshc.lower.inlining.map_combinators import merged_with, updated
 from meshc.lower.inlining.pipeline_fusion import Source, is_element
@@ -30,7 +30,7 @@ from meshc.lower.loops.accumulator_coalescing import with_same_variables
 from meshc.lower.loops.parallel_assignment import in_place, update
 from meshc.lower.loops.pure_constructors import is_only_made, is_struct_literal
 from meshc.lower.loops.scalar_replacement import (
-    Apart,
+    ScalarizedStruct,
     structs_of,
     with_own_structs,
     without_passing_structs,
@@ -41,7 +41,7 @@ from meshc.lower.pyast.builder import METHOD, Names
 from meshc.lower.pyast.option_result import SOME
 from meshc.lower.pyast.queries import contains_walrus
 from meshc.lower.pyast.rewriting import as_python, assigned, is_name, replace
-from meshc.lower.stdlib_inliner import gone_through, gone_through_whole, opened, python_list
+from meshc.lower.stdlib_inliner import as_iterable, gone_through_whole, opened, python_list
 from meshc.syntax import tree
 from meshc.types.terms.term import Type
 
@@ -80,7 +80,7 @@ def inline_call(
         name in ("Range.to_list", "List.collect", "Iter.collect")
         and f.type_name(args[0]) == "Range"
     ):
-        return f.adopted(f.py.call("list", [gone_through(f, f.value(args[0], out))]))
+        return f.adopted(f.py.call("list", [as_iterable(f, f.value(args[0], out))]))
     if name in ("List.flatten", "List.unzip") and f.module.inlining:
         return (_flatten if name == "List.flatten" else _unzip)(f, f.value(args[0], out), out)
     if name == "Map.update" and len(args) == 4:
@@ -121,7 +121,13 @@ def inline_call(
 
 
 def _rounds(
-    f: Lowerer, items: ast.expr, function: Each, hint: str, out: Statements, *, in_list: bool
+    f: Lowerer,
+    items: ast.expr,
+    function: InlinedCallback,
+    hint: str,
+    out: Statements,
+    *,
+    in_list: bool,
 ) -> tuple[Source, Scope, str, Statements]:
     """What a loop goes through, the names of an element there, and a variable with the statements that give it the
     value of the function. `in_list`: see `sources.source`."""
@@ -133,7 +139,9 @@ def _rounds(
     return source, scope, name, body
 
 
-def _filter_map(f: Lowerer, items: ast.expr, function: Each, out: Statements) -> ast.expr:
+def _filter_map(
+    f: Lowerer, items: ast.expr, function: InlinedCallback, out: Statements
+) -> ast.expr:
     py = f.py
     source, scope, found, body = _rounds(f, items, function, "found", out, in_list=False)
     value = only_value(body, found)
@@ -150,7 +158,9 @@ def _filter_map(f: Lowerer, items: ast.expr, function: Each, out: Statements) ->
     return _collect(f, scope, source, body, py.field(py.name(found), "_0", SOME), out, there)
 
 
-def _map(f: Lowerer, items: ast.expr, function: Each, out: Statements, *, flat: bool) -> ast.expr:
+def _map(
+    f: Lowerer, items: ast.expr, function: InlinedCallback, out: Statements, *, flat: bool
+) -> ast.expr:
     source, scope, item, body = _rounds(f, items, function, "item", out, in_list=True)
     value = only_value(body, item)
     if flat and value is not None:
@@ -182,7 +192,7 @@ def _unzip(f: Lowerer, pairs: ast.expr, out: Statements) -> ast.expr:
     return py.tuple_([*map(f.adopted, halves)])
 
 
-def _mapped(f: Lowerer, out: Statements, items: ast.expr, function: Each) -> ast.expr:
+def _mapped(f: Lowerer, out: Statements, items: ast.expr, function: InlinedCallback) -> ast.expr:
     """The Python list of what a function makes of the items of another."""
     return as_python(_map(f, f.adopted(items), function, out, flat=False))
 
@@ -198,7 +208,7 @@ def _map_values(
     return f.py.method(table, "with_values", [values])
 
 
-def _filter(f: Lowerer, items: ast.expr, function: Each, out: Statements) -> ast.expr:
+def _filter(f: Lowerer, items: ast.expr, function: InlinedCallback, out: Statements) -> ast.expr:
     source, scope, holds, body = _rounds(f, items, function, "holds", out, in_list=True)
     names = scope.names[-1]
     item = again(f, names)
@@ -208,7 +218,7 @@ def _filter(f: Lowerer, items: ast.expr, function: Each, out: Statements) -> ast
     return f.adopted(source.comprehension(f.py, item, names, [condition]))
 
 
-def _partition(f: Lowerer, items: ast.expr, function: Each, out: Statements) -> ast.expr:
+def _partition(f: Lowerer, items: ast.expr, function: InlinedCallback, out: Statements) -> ast.expr:
     py = f.py
     source, scope, holds, body = _rounds(f, items, function, "holds", out, in_list=False)
     test = only_value(body, holds)
@@ -235,7 +245,7 @@ def _filter_entries(
         does = lambda values: of_two(values[0].elts)  # type: ignore[attr-defined]  # noqa: E731
     (table,) = f.values(args[:1], out)
     pairs = f.py.method(table, "pairs", [])
-    chosen = as_python(_filter(f, pairs, Each([pattern], does), out))
+    chosen = as_python(_filter(f, pairs, InlinedCallback([pattern], does), out))
     return f.py.method(
         f.py.name(f.runtime("meshrt.values.collections.map", "Map")), "of_list", [chosen]
     )
@@ -265,7 +275,7 @@ def _is_method(value: ast.expr, name: str) -> bool:
 
 
 def _reduce(
-    f: Lowerer, items: ast.expr, initial: ast.expr, function: Each, out: Statements
+    f: Lowerer, items: ast.expr, initial: ast.expr, function: InlinedCallback, out: Statements
 ) -> ast.expr:
     if not is_only_made(f, initial):
         items = f.saved(gone_through_whole(f, items), out, "items")
@@ -322,7 +332,7 @@ def _in_fields(
     pattern: tree.Pattern,
     initial: ast.expr,
     out: Statements,
-) -> tuple[Apart | None, Statements, dict[str, ast.expr]]:
+) -> tuple[ScalarizedStruct | None, Statements, dict[str, ast.expr]]:
     """The body of a loop that makes a struct anew in every round, with variables for the fields, and what
     those begin with."""
     unpacked: Statements = []

@@ -11,7 +11,7 @@ import ast
 from collections.abc import Sequence
 
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.inlining.callbacks import Each, Scope, each, only_value
+from meshc.lower.inlining.callbacks import InlinedCallback, Scope, each, only_value
 from meshc.lower.inlining.pipeline_fusion import Source
 from meshc.lower.loops.pure_constructors import is_only_made
 from meshc.syntax import tree
@@ -53,7 +53,7 @@ def merged_with(f: Lowerer, args: Operands, out: Statements) -> ast.expr | None:
     return table
 
 
-def _of_names(f: Lowerer, function: tree.Expr | ast.expr, count: int) -> Each | None:
+def _of_names(f: Lowerer, function: tree.Expr | ast.expr, count: int) -> InlinedCallback | None:
     """What can stand in the place of a function that does not take its arguments apart."""
     found = each(f, function, count)
     if found is None or not all(isinstance(p, tree.PName | tree.PWildcard) for p in found.patterns):

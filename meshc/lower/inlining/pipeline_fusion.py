@@ -16,7 +16,7 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.pyast.builder import Names, Python
+from meshc.lower.pyast.builder import AstBuilder, Names
 from meshc.lower.pyast.queries import contains_walrus, is_unnoticed
 from meshc.lower.pyast.rewriting import is_name, rewritten
 from meshc.lower.stdlib_inliner import gone_through_whole
@@ -34,7 +34,7 @@ class Source(NamedTuple):
 
     def comprehension(
         self,
-        py: Python,
+        py: AstBuilder,
         value: ast.expr,
         names: Names,
         conditions: Sequence[ast.expr] = (),
@@ -62,7 +62,7 @@ class Source(NamedTuple):
                 loops.append(py.going_through(more, items))
         return ast.ListComp(value, loops, **py.place)
 
-    def loop(self, py: Python, names: Names, body: Statements) -> ast.stmt:
+    def loop(self, py: AstBuilder, names: Names, body: Statements) -> ast.stmt:
         """The loop that runs `body` for each element, called `names`."""
         if self.made is not None:
             body = [py.unpack(names, self.made), *body]
@@ -71,7 +71,7 @@ class Source(NamedTuple):
         return as_loops(py, self.loops, body)
 
 
-def as_loops(py: Python, loops: Sequence[ast.comprehension], body: Statements) -> ast.For:
+def as_loops(py: AstBuilder, loops: Sequence[ast.comprehension], body: Statements) -> ast.For:
     """The loops of a comprehension as statements, around `body`."""
     for loop in reversed(loops):
         if loop.ifs:
@@ -84,7 +84,7 @@ def as_loops(py: Python, loops: Sequence[ast.comprehension], body: Statements) -
     return body[0]
 
 
-def _merged(py: Python, value: ast.expr, names: Names, items: ast.expr) -> ast.expr | None:
+def _merged(py: AstBuilder, value: ast.expr, names: Names, items: ast.expr) -> ast.expr | None:
     """The list of a value for each of the items that a list has been chosen from, where nobody can notice when the
     values are made, hence when the items are chosen."""
     if not (isinstance(items, ast.ListComp) and isinstance(items.elt, ast.Name)):

@@ -16,12 +16,12 @@ from collections.abc import Sequence
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.foreign.conversions import class_of
-from meshc.lower.inlining.callbacks import Each, Scope, again, each, only_value
+from meshc.lower.inlining.callbacks import InlinedCallback, Scope, again, each, only_value
 from meshc.lower.inlining.pipeline_fusion import Source
 from meshc.lower.pyast.native_types import is_plain_type
 from meshc.lower.pyast.option_result import DISTINCT, EITHER, OK, SOME
 from meshc.lower.pyast.rewriting import replace
-from meshc.lower.stdlib_inliner import Variant, gone_through, made, opened, python_list
+from meshc.lower.stdlib_inliner import Variant, as_iterable, made, opened, python_list
 from meshc.syntax import tree
 from meshc.types.terms.term import TCon, TTuple, Type, prune
 
@@ -55,11 +55,16 @@ def distinct(f: Lowerer, value: ast.expr, type_: Type | None) -> ast.expr:
 
 
 def search(
-    f: Lowerer, question: str, items: ast.expr, function: Each, type_: Type | None, out: Statements
+    f: Lowerer,
+    question: str,
+    items: ast.expr,
+    function: InlinedCallback,
+    type_: Type | None,
+    out: Statements,
 ) -> ast.expr:
     """`any`, `all`, `find` or `find_index`: a loop that ends at the first element that decides it."""
     py = f.py
-    items = gone_through(f, items)
+    items = as_iterable(f, items)
     scope = Scope(f, function, Source())
     holds, found = f.temporary("holds"), f.temporary("every" if question == "all" else "found")
     body = scope.body(holds)
@@ -81,7 +86,9 @@ def search(
     return py.name(found)
 
 
-def leading(f: Lowerer, method: str, items: ast.expr, function: Each, out: Statements) -> ast.expr:
+def leading(
+    f: Lowerer, method: str, items: ast.expr, function: InlinedCallback, out: Statements
+) -> ast.expr:
     """`take_while` or `drop_while`: a loop that counts, and the `method` of the list for so many."""
     py = f.py
     items = f.saved(items, out, "items")
@@ -96,10 +103,12 @@ def leading(f: Lowerer, method: str, items: ast.expr, function: Each, out: State
     return py.method(items, method, [py.name(count)])
 
 
-def first_found(f: Lowerer, items: ast.expr, function: Each, out: Statements) -> ast.expr:
+def first_found(
+    f: Lowerer, items: ast.expr, function: InlinedCallback, out: Statements
+) -> ast.expr:
     """`find_map`: a loop that ends when the function gives something."""
     py = f.py
-    items = gone_through(f, items)
+    items = as_iterable(f, items)
     scope = Scope(f, function, Source())
     found = f.temporary("found")
     body = scope.body(found)

@@ -13,7 +13,7 @@ import ast
 from meshc.lower.core import Local, Lowerer, Statements
 from meshc.lower.pyast.queries import is_stable
 from meshc.syntax import tree
-from meshc.syntax.walk import below
+from meshc.syntax.walk import descendants
 from meshc.types.environment.refs import FunctionRef, MethodRef
 
 # Nodes of the tree.
@@ -44,7 +44,7 @@ def body_in_place(f: Lowerer, ref: FunctionRef, values: list[ast.expr]) -> ast.e
     f.env = outer
     if more:
         return None
-    module.stood_in.add(module.own.names["fn", ref.name, ref.arity])
+    module.inlined.add(module.own.names["fn", ref.name, ref.arity])
     return value
 
 
@@ -60,7 +60,7 @@ def _tiny(f: Lowerer, ref: FunctionRef) -> tree.Clause | None:
             patterns = [param.pattern for param in clause.params]
             if not all(isinstance(p, tree.PName) and f.ref(p) is None for p in patterns):
                 return None
-            nodes = [*below(clause.body.statements[0])]
+            nodes = [*descendants(clause.body.statements[0])]
             is_tiny = len(nodes) <= _TINY and all(isinstance(node, _SIMPLE) for node in nodes)
             return clause if is_tiny and not any(map(_is_function, map(f.ref, nodes))) else None
     return None

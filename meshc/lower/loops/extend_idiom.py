@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import ast
 
-from meshc.lower.pyast.builder import CHANGING, Python
+from meshc.lower.pyast.builder import CHANGING, AstBuilder
 from meshc.lower.pyast.rewriting import as_python, is_name, mentions
 
 
-def as_extension(py: Python, loop: ast.For) -> ast.stmt | None:
+def as_extension(py: AstBuilder, loop: ast.For) -> ast.stmt | None:
     """That call; None for another loop."""
     [first, *others] = loop.body
     call = first.value if isinstance(first, ast.Expr) else None

@@ -13,12 +13,12 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.loops.transient_list_base import LentList, Otherwise, Step
+from meshc.lower.loops.transient_list_base import Step, TransientListRewriter, UnsupportedUse
 from meshc.lower.pyast.rewriting import mentions
 from meshc.lower.stdlib_inliner import python_list
 
 
-class Deque(LentList):
+class Deque(TransientListRewriter):
     """Lent by `List.deque` or `Queue.deque`; `cls` is the name of the class."""
 
     def __init__(self, f: Lowerer, name: str, cls: str) -> None:
@@ -46,7 +46,7 @@ class Deque(LentList):
     def exchange(self, gone: int, steps: list[Step]) -> Statements:
         py = self.f.py
         if any(how == "precede" for how, _ in steps):
-            raise Otherwise
+            raise UnsupportedUse
         out: Statements = []
         if gone or any(how == "prepend" for how, _ in steps):
             self.is_taken_from = True

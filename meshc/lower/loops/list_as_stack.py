@@ -13,11 +13,11 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.core import Statements
-from meshc.lower.loops.transient_list_base import LentList, Otherwise, Step
+from meshc.lower.loops.transient_list_base import Step, TransientListRewriter, UnsupportedUse
 from meshc.lower.pyast.rewriting import as_python, mentions
 
 
-class Stack(LentList):
+class Stack(TransientListRewriter):
     """Lent by `List.stack`."""
 
     def closed(self) -> ast.expr:
@@ -39,7 +39,7 @@ class Stack(LentList):
                 )
                 return [*self.exchange(gone, []), self.call("extend", [turned])]
         if any(how != "prepend" for how, _ in steps):
-            raise Otherwise
+            raise UnsupportedUse
         items = [item for _, item in steps]
         if gone == len(items) == 1:
             return [py.assign_item(self.own(), py.constant(-1), items[0])]

@@ -27,15 +27,15 @@ from dataclasses import dataclass
 from typing import TypeVar
 
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.loops.tail_calls import augmented, straightened
+from meshc.lower.loops.tail_calls import augmented, drop_redundant_continues
 from meshc.lower.matching.arm_dispatch import LONGEST_CHAIN
-from meshc.lower.pyast.builder import Python
+from meshc.lower.pyast.builder import AstBuilder
 from meshc.lower.pyast.queries import contains_yield, loaded_names
 from meshc.lower.pyast.rewriting import all_rewritten, as_generator, leaves, rewritten
 from meshc.lower.pyast.walking import walk
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import tail_callees
-from meshc.types.declarations.call_graph import groups
+from meshc.types.declarations.call_graph import strongly_connected_components
 
 T = TypeVar("T")
 
@@ -51,7 +51,7 @@ def cycles(
     for key in keys:
         called = (means(callee) for body in bodies[key] for callee in tail_callees(body))
         graph.append([numbers[other] for other in called if other in numbers])
-    found = [[keys[member] for member in group] for group in groups(graph)]
+    found = [[keys[member] for member in group] for group in strongly_connected_components(graph)]
     return [group for group in found if 1 < len(group) <= LONGEST_CHAIN]
 
 
@@ -80,7 +80,7 @@ def joined(f: Lowerer, name: str, functions: Sequence[ast.FunctionDef]) -> list[
         chain = [py.if_(test, branch, chain)] if chain else branch
     arguments = py.arguments([*leading, *params])
     arguments.defaults = [py.constant(None) for _ in params]
-    body = augmented(py, [py.forever(straightened(py, chain))])
+    body = augmented(py, [py.forever(drop_redundant_continues(py, chain))])
     if any(map(contains_yield, functions[0].body)):
         body = as_generator(py, body)
     entrance = _Entrance(py, name, [*leading, *params], at, loop.functions)
@@ -127,7 +127,7 @@ def _bound_names(function: ast.FunctionDef) -> set[str]:
 class _Entrance:
     """How the loop called `loop` is begun: with `params`, of which `at` says at which branch."""
 
-    py: Python
+    py: AstBuilder
     loop: str
     params: list[str]
     at: str
@@ -170,7 +170,7 @@ class _Entrance:
 class _Loop:
     """Turns the bodies of functions into branches of their loop."""
 
-    def __init__(self, py: Python, at: str, functions: Mapping[str, ast.FunctionDef]) -> None:
+    def __init__(self, py: AstBuilder, at: str, functions: Mapping[str, ast.FunctionDef]) -> None:
         self.py = py
         self.at = at
         self.functions = functions

@@ -13,7 +13,7 @@ from collections.abc import Collection, Sequence
 
 from meshc.lower.core import Lowerer, Statements
 from meshc.lower.pyast.builder import KEYED, MATCHED, METHOD
-from meshc.lower.pyast.queries import is_quiet, is_stable, is_unnoticed, loaded_names
+from meshc.lower.pyast.queries import is_pure, is_stable, is_unnoticed, loaded_names
 from meshc.lower.pyast.rewriting import (
     assigned,
     is_name,
@@ -141,8 +141,8 @@ def _is_quiet(f: Lowerer, param: str, value: ast.expr) -> bool:
         isinstance(changed, ast.Call)
         and isinstance(changed.func, ast.Attribute)
         and changed.func.attr == "append_owned"
-        and is_quiet(changed.func.value)
-        and is_quiet(changed.args[0])
+        and is_pure(changed.func.value)
+        and is_pure(changed.args[0])
     )
 
 

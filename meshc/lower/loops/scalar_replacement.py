@@ -49,18 +49,18 @@ def structs_of(f: Lowerer, types: Mapping[str, Type | None]) -> dict[str, Struct
     return found
 
 
-class _Whole(Exception):
+class _Escapes(Exception):
     """The struct itself is asked for while the loop goes on."""
 
 
 def with_own_structs(
     f: Lowerer, structs: Mapping[str, StructRef], body: Statements, before: Statements
-) -> tuple[Statements, dict[str, Apart]]:
+) -> tuple[Statements, dict[str, ScalarizedStruct]]:
     """The body of a loop, whose end continues it, with variables for the fields of those of its variables
     `structs` that it makes anew; and these by their names. `before` gets what stands before the loop."""
-    found: dict[str, Apart] = {}
+    found: dict[str, ScalarizedStruct] = {}
     for name, ref in structs.items():
-        apart = Apart(f, name, ref)
+        apart = ScalarizedStruct(f, name, ref)
         changed = apart.taken_apart(body)
         if changed is not None:
             body = changed
@@ -72,7 +72,7 @@ def with_own_structs(
     return body, found
 
 
-class Apart:
+class ScalarizedStruct:
     """The struct `name` in variables: those by the slots of the fields."""
 
     def __init__(self, f: Lowerer, name: str, ref: StructRef) -> None:
@@ -99,7 +99,7 @@ class Apart:
         }
         try:
             return self._loop(body)
-        except _Whole:
+        except _Escapes:
             return None
 
     def made(self) -> ast.expr:
@@ -143,7 +143,7 @@ class Apart:
     def _move(self, value: ast.expr) -> Statements:
         """The struct gets a new value."""
         if not (isinstance(value, ast.Call) and is_name(value.func, self._cls)):
-            raise _Whole
+            raise _Escapes
         values = [self._read(argument) for argument in value.args]
         return update(self._f, list(self.variables.values()), [None] * len(values), values)
 
@@ -151,7 +151,7 @@ class Apart:
         """Code that goes on with the loop, and may look at the fields."""
         node = rewritten(node, self._field)
         if mentions(node, self._name):
-            raise _Whole
+            raise _Escapes
         return node
 
     def _field(self, node: ast.AST) -> ast.AST | None:

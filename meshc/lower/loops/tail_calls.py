@@ -21,8 +21,8 @@ from meshc.lower.loops.list_cursors import with_cursors
 from meshc.lower.loops.scalar_replacement import with_own_structs, without_passing_structs
 from meshc.lower.loops.transient_lists import with_own_lists
 from meshc.lower.loops.transient_maps import plain_tables, with_open_tables
-from meshc.lower.pyast.builder import Python
-from meshc.lower.pyast.queries import is_quiet
+from meshc.lower.pyast.builder import AstBuilder
+from meshc.lower.pyast.queries import is_pure
 from meshc.lower.pyast.rewriting import assigned, exits, is_name, jumps, leaves, mentions, replace
 from meshc.lower.pyast.walking import walk
 
@@ -31,7 +31,7 @@ def as_loop(f: Lowerer, body: Statements) -> Statements:
     """The loop that runs `body`, which ends each path by `continue` or by leaving the function,
     again and again; and what has to stand before and behind it."""
     assert f.tail is not None
-    body = straightened(f.py, body)
+    body = drop_redundant_continues(f.py, body)
     if not body:
         return [f.py.forever([])]
     before: Statements = []
@@ -64,7 +64,9 @@ def as_loop(f: Lowerer, body: Statements) -> Statements:
 # ---------------------------------------------------------------- continue
 
 
-def straightened(py: Python, body: Statements, *, is_elif: bool = False) -> Statements:
+def drop_redundant_continues(
+    py: AstBuilder, body: Statements, *, is_elif: bool = False
+) -> Statements:
     """The statements without any `continue` that only comes to the loop's end: whatever runs off
     the end of the result goes on with the loop. `is_elif`: they are what an `else` has."""
     out: Statements = []
@@ -79,8 +81,8 @@ def straightened(py: Python, body: Statements, *, is_elif: bool = False) -> Stat
             elif rest and _goes_on(orelse):
                 then, rest = [*then, *rest], []
             if not rest:
-                then = straightened(py, then)
-                orelse = straightened(py, orelse, is_elif=True)
+                then = drop_redundant_continues(py, then)
+                orelse = drop_redundant_continues(py, orelse, is_elif=True)
                 before = py.beside(statement)
                 out.extend(_branches(py, statement.test, then, orelse, is_elif and not out))
                 py.back(before)
@@ -97,7 +99,7 @@ def _goes_on(branch: Statements) -> bool:
 
 
 def _branches(
-    py: Python, test: ast.expr, then: Statements, orelse: Statements, is_elif: bool
+    py: AstBuilder, test: ast.expr, then: Statements, orelse: Statements, is_elif: bool
 ) -> Statements:
     """`if` with the two branches, and what both end with behind it."""
     if not exits(then) and not exits(orelse):
@@ -130,7 +132,7 @@ def _movable(branch: Statements) -> list[int]:
     found: list[int] = []
     for at, statement in enumerate(branch):
         pair = assigned(statement)
-        if pair is None or not is_quiet(pair[1]):
+        if pair is None or not is_pure(pair[1]):
             continue
         name, value = pair
         rest = branch[at + 1 :]
@@ -157,7 +159,7 @@ def _assigns(statement: ast.stmt, names: set[str]) -> bool:
 # ---------------------------------------------------------------- assignments
 
 
-def augmented(py: Python, body: Statements) -> Statements:
+def augmented(py: AstBuilder, body: Statements) -> Statements:
     """The statements with `n += 1` for `n = n + 1`."""
     out: Statements = []
     for statement in body:

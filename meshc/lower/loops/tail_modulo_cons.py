@@ -25,7 +25,7 @@ from meshc.types.environment.refs import LibraryRef, MethodRef
 _MAKING = ("List.map", "List.filter", "List.filter_map", "List.flat_map", "Range.map")
 
 
-def is_front(f: Lowerer, node: tree.Binary) -> bool:
+def is_cons_step(f: Lowerer, node: tree.Binary) -> bool:
     """Whether an operation puts an element before a list, or a list that has just been made: to copy any other may take
     longer than `++` does."""
     if node.op != "<>" or f.type_name(node) != "List":
@@ -58,7 +58,7 @@ def add_front(f: Lowerer, node: tree.Binary, front: str, out: Statements) -> Non
     out.append(f.py.change(f.py.name(front), change[0], [change[1]]))
 
 
-def behind_front(f: Lowerer, front: str, body: Statements) -> Statements:
+def prepend_collected(f: Lowerer, front: str, body: Statements) -> Statements:
     """The statements of such a function, with what has been collected before whatever they return."""
     py = f.py
 

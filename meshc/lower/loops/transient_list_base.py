@@ -54,7 +54,7 @@ _STEPS = {
 }
 
 
-class Otherwise(Exception):
+class UnsupportedUse(Exception):
     """The list is used otherwise."""
 
 
@@ -104,7 +104,7 @@ def growth(name: str, body: Statements) -> set[str]:
     return found
 
 
-class LentList(ABC):
+class TransientListRewriter(ABC):
     """Rewrites a loop for the list `name`."""
 
     def __init__(self, f: Lowerer, name: str) -> None:
@@ -118,7 +118,7 @@ class LentList(ABC):
         self._rests = self._aliases(body)
         try:
             return self._block(body, _Known())[0]
-        except Otherwise:
+        except UnsupportedUse:
             return None
 
     @abstractmethod
@@ -206,7 +206,7 @@ class LentList(ABC):
     def _inner(self, loop: ast.For | ast.While, known: _Known) -> ast.stmt:
         """A loop within the loop that changes the list too."""
         if loop.orelse:
-            raise Otherwise
+            raise UnsupportedUse
         body = self._block(loop.body, _Known())[0] or [self.f.py.pass_()]
         parts: dict[str, object] = {"body": body}
         if isinstance(loop, ast.For):
@@ -219,7 +219,7 @@ class LentList(ABC):
             return body
         try:
             return [self._read(statement, known) for statement in body]
-        except Otherwise:
+        except UnsupportedUse:
             pass
         py = self.f.py
         before = py.beside(body[0])
@@ -227,7 +227,7 @@ class LentList(ABC):
         rests = [name for name in known.rests if mentions(body, name)]
         bound = {name for statement in body for name in stored_names(statement)}
         if mentions(body, *self._rests - bound - {self.name, *rests}):
-            raise Otherwise
+            raise UnsupportedUse
         if not rests and occurrences(body, [self.name]) == 1 and not contains(body, _REPEATED):
             out = all_rewritten(body, lambda node: closed if is_name(node, self.name) else None)
         else:
@@ -262,7 +262,7 @@ class LentList(ABC):
             gone -= 1
         steps = [(how, self._read(items, known)) for how, items in steps]
         if out and mentions([items for _, items in steps], self.name):
-            raise Otherwise
+            raise UnsupportedUse
         known.rests.clear()
         known.items.clear()
         return [*out, *self.exchange(gone, steps)]
@@ -270,7 +270,7 @@ class LentList(ABC):
     def _step(self, value: ast.expr) -> tuple[Step, ast.expr]:
         """How a value is a longer list, and the list without that."""
         if not (isinstance(value, ast.Call) and isinstance(value.func, METHOD)):
-            raise Otherwise
+            raise UnsupportedUse
         of, how = value.func.value, _STEPS.get(value.func.attr)
         if how == "extend":
             if mentions(of, *self._rests):
@@ -279,12 +279,12 @@ class LentList(ABC):
             item = only_item(of)
             if not (isinstance(value.args[0], ast.Name) or is_unnoticed(as_python(of))):
                 # It is computed before what it is put in front of, and the list grows from the inside out.
-                raise Otherwise
+                raise UnsupportedUse
             if item is not None:
                 return ("prepend", item), value.args[0]
             return ("precede", of), value.args[0]
         if how is None:
-            raise Otherwise
+            raise UnsupportedUse
         return (how, value.args[0]), of
 
     # ------------------------------------------------------------ reading
@@ -315,13 +315,13 @@ class LentList(ABC):
         def rule(part: ast.AST) -> ast.AST | None:
             if isinstance(part, _LATER):
                 if mentions(part, *self._rests):
-                    raise Otherwise
+                    raise UnsupportedUse
                 return part
             asked = asked_item(self.f, part)
             if asked is not None and asked[1] in self._rests:
                 return self._asked(part, asked[0], known)  # type: ignore[arg-type]
             if isinstance(part, ast.Name) and part.id in self._rests:
-                raise Otherwise
+                raise UnsupportedUse
             if isinstance(part, ast.expr) and not isinstance(part, ast.Name):
                 index = self._index(part, known)
                 if index is not None:
@@ -334,7 +334,7 @@ class LentList(ABC):
         """The first or last item, where `List.head` or `List.last` asks for it."""
         gone = self._rest(call.args[0], known)
         if gone is None:
-            raise Otherwise
+            raise UnsupportedUse
         py = self.f.py
         length = py.call("len", [self.own()])
         there = py.compare(length, ">", py.constant(gone)) if gone else self.own()

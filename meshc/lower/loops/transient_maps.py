@@ -6,7 +6,7 @@
     counts = Map(counts)
 
 A table that a function gets, and changes in a loop, is such a dict as long as the loop goes on; others
-may have it too, so the table itself says what the loop gets (`Table.open`).
+may have it too, so the table itself says what the loop gets (`PersistentDict.open`).
 
 That is possible where the loop does nothing with them but change them, look a key up and ask for the
 size, and where Python compares keys as Mesh does.

@@ -22,13 +22,13 @@ from functools import cached_property
 from typing import Any
 
 from meshc.lower.core import RETURN, Destination, Local, Lowerer, Statements
-from meshc.lower.matching.arm_dispatch import LONGEST_CHAIN, MANY, chain, halved
+from meshc.lower.matching.arm_dispatch import LONGEST_CHAIN, MANY, binary_dispatch, chain
 from meshc.lower.matching.constructor_tests import constants_table, has_class, part, test_for_any
 from meshc.lower.pyast.queries import is_stable
 from meshc.lower.pyast.rewriting import leaves
 from meshc.lower.pyast.walking import walk
 from meshc.syntax import tree
-from meshc.syntax.walk import below, children
+from meshc.syntax.walk import children, descendants
 from meshc.types.environment.refs import VariantRef
 from meshc.types.matching.decision_tree import Bindings, Fail, Guard, Leaf, Node, Place, Switch
 from meshc.types.matching.normalized_patterns import LITERALS, Head
@@ -201,7 +201,7 @@ class Tree:
         row = self.rows[node.row]
         assert row.arm.guard is not None
         # The rest of a list has to be made, which can wait until the guard has held.
-        asked = {part.name for part in below(row.arm.guard) if isinstance(part, tree.Name)}
+        asked = {part.name for part in descendants(row.arm.guard) if isinstance(part, tree.Name)}
         later = tuple(
             (name, place)
             for name, place in node.bindings
@@ -311,7 +311,7 @@ class Tree:
             (number, self.emit(branch.then))
             for number, branch in zip(numbers, branching.branches, strict=True)
         ]
-        out.extend(halved(f, name, sorted(bodies, key=lambda body: body[0])))
+        out.extend(binary_dispatch(f, name, sorted(bodies, key=lambda body: body[0])))
 
     def _by_literal(
         self,
@@ -339,7 +339,7 @@ class Tree:
             return
         table = constants_table(f, groups, list(range(len(groups))))
         out.append(py.assign(name, py.method(table, "get", [value, py.constant(-1)])))
-        chosen = halved(f, name, list(enumerate(bodies)))
+        chosen = binary_dispatch(f, name, list(enumerate(bodies)))
         if has_default:
             missed = py.compare(py.name(name), "<", py.constant(0))
             self._if(missed, default, chosen, out, flat=True)
@@ -394,9 +394,9 @@ class Choice(Tree):
             return
         bodies = [(row.number, row.body) for row in numbered]
         if dest is RETURN:
-            out.extend(halved(f, self._arm, bodies))
+            out.extend(binary_dispatch(f, self._arm, bodies))
             return
-        rest = halved(f, self._arm, bodies)
+        rest = binary_dispatch(f, self._arm, bodies)
         if len(bodies) < MANY:
             one = f.py.compare(f.py.name(self._arm), "==", f.py.constant(len(bodies)))
             rest = chain(f, self._arm, bodies[:-1], [f.py.if_(one, bodies[-1][1])])

@@ -14,7 +14,7 @@ from meshc.lower.matching.patterns import Match, Way, match, ways
 from meshc.lower.matching.sequential import Branch, branches
 from meshc.syntax import tree
 from meshc.syntax.walk import children
-from meshc.types.matching.decision_tree import Decision, TooHard, decide
+from meshc.types.matching.decision_tree import Decision, TreeTooLarge, decide
 from meshc.types.matching.normalized_patterns import Shapes
 
 
@@ -53,7 +53,7 @@ def decided(
     size = sum(_size(pattern) for row in rows for pattern in row)
     try:
         return decide(shapes, columns, [arm.guard is not None for arm in arms], 200 + 20 * size)
-    except TooHard:
+    except TreeTooLarge:
         return None
 
 

@@ -104,7 +104,7 @@ ARITHMETIC: dict[str, type[ast.operator]] = {
 }
 
 
-class Python:
+class AstBuilder:
     """A maker of nodes at a current place, which `at` moves."""
 
     def __init__(self, source: Source) -> None:

@@ -74,11 +74,11 @@ RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
         "Suspending", "TIMEOUT", "current", "register_functions", "spawn", "spawn_link",
         "spawn_value", "spawn_value_link", "terminating",
     ),
-    "meshrt.process.core.process": ("DIRECT",),
+    "meshrt.process.core.process": ("FAST_SEND",),
     "meshrt.values.structural": ("LEAVES",),
     "meshrt.process.cluster_functions": ("declare_works",),
     "meshrt.process.behaviours.service": ("Service", "call_within"),
-    "meshrt.process.behaviours.service_receive": ("ListeningService",),
+    "meshrt.process.behaviours.service_receive": ("ReceivingService",),
     "meshrt.process.behaviours.service_init": ("begin",),
     "meshrt.process.behaviours.supervisor": ("Child", "start_supervisor", "supervise"),
     "meshrt.std.node": (

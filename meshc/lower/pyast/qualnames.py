@@ -14,7 +14,7 @@ from meshc.lower.pyast.global_names import plan
 from meshc.types.typed import TypedModule
 
 
-def titled(code: CodeType, module: TypedModule) -> CodeType:
+def with_qualnames(code: CodeType, module: TypedModule) -> CodeType:
     """The code of a module, its functions called as in Mesh."""
     titles = _titles(module)
     functions = [constant for constant in code.co_consts if isinstance(constant, CodeType)]

@@ -84,7 +84,7 @@ def loaded_names(node: ast.AST) -> set[str]:
 _COMPREHENSIONS = (ast.ListComp, ast.SetComp, ast.GeneratorExp, ast.DictComp)
 
 
-def is_quiet(value: ast.expr) -> bool:
+def is_pure(value: ast.expr) -> bool:
     """Whether evaluating a value, now or later, can neither fail nor be noticed."""
     stack: list[ast.AST] = [value]
     while stack:

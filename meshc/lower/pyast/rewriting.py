@@ -10,7 +10,7 @@ import ast
 from collections.abc import Callable, Iterable
 from typing import TypeVar
 
-from meshc.lower.pyast.builder import METHOD, Python
+from meshc.lower.pyast.builder import METHOD, AstBuilder
 from meshc.lower.pyast.queries import contains_yield
 from meshc.lower.pyast.walking import FIELDS, parts_of, walk
 
@@ -158,7 +158,7 @@ def leaves(statements: Statements) -> bool:
     return isinstance(last, ast.Return | ast.Raise | ast.Continue | ast.Break)
 
 
-def as_generator(py: Python, body: Statements) -> Statements:
+def as_generator(py: AstBuilder, body: Statements) -> Statements:
     """The body of a function that is a generator by contract, even where it happens never to
     wait."""
     if any(map(contains_yield, body)):

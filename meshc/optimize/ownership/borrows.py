@@ -19,15 +19,15 @@ from collections import defaultdict
 
 from meshc.optimize.ownership.ops import (
     VALUES,
+    EndBorrow,
     Flow,
-    Get,
-    GiveBack,
-    Look,
+    MapGet,
     Missing,
+    Move,
     Path,
+    Read,
     Return,
     Step,
-    Take,
     overlap,
     reads,
 )
@@ -39,7 +39,7 @@ _NOBODY = ""
 _MOST = 150
 
 
-def lend_values(flow: Flow) -> None:
+def infer_borrows(flow: Flow) -> None:
     """Mark the steps whose values are lent, and add those that give them back."""
     readers: defaultdict[str, list[Path]] = defaultdict(list)
     entries: defaultdict[Step, list[Step]] = defaultdict(list)
@@ -54,7 +54,7 @@ def lend_values(flow: Flow) -> None:
     room = _MOST
     # In their order: a value goes back before what it is from does, if that has been lent itself.
     for step in flow.steps:
-        if isinstance(step, Get | Take) and _may_lend(step, holders, readers, flow.fixed):
+        if isinstance(step, MapGet | Move) and _may_lend(step, holders, readers, flow.fixed):
             step.is_lent = True
             room -= 1 + _Loan(step, holders).give_back(entries, added)
             if room < 0:
@@ -68,12 +68,12 @@ def lend_values(flow: Flow) -> None:
 
 
 def _may_lend(
-    step: Get | Take, holders: set[str], readers: dict[str, list[Path]], fixed: frozenset[str]
+    step: MapGet | Move, holders: set[str], readers: dict[str, list[Path]], fixed: frozenset[str]
 ) -> bool:
     """Whether a step can lend, and that may be of use."""
     if step.target not in holders or step.target in _naming(step):
         return False
-    if isinstance(step, Get):
+    if isinstance(step, MapGet):
         return True
     whole = step.path[0]
     if step.target.isdecimal() or whole.isdecimal():
@@ -81,15 +81,15 @@ def _may_lend(
     return whole in fixed or sum(overlap(path, step.path) for path in readers[whole]) > 1
 
 
-def _naming(step: Get | Take) -> tuple[str, ...]:
+def _naming(step: MapGet | Move) -> tuple[str, ...]:
     """The variables that say which place a step takes from."""
-    return (step.path[0], *(step.key or ())) if isinstance(step, Get) else step.path[:1]
+    return (step.path[0], *(step.key or ())) if isinstance(step, MapGet) else step.path[:1]
 
 
 class _Loan:
     """What one step lends. It is over before each of `_ends`."""
 
-    def __init__(self, start: Get | Take, holders: set[str]) -> None:
+    def __init__(self, start: MapGet | Move, holders: set[str]) -> None:
         self._start = start
         self._holders = holders
         self._naming = _naming(start)
@@ -105,14 +105,14 @@ class _Loan:
             if self._ends.intersection(held) == {start}:
                 break
         path, key = (
-            ((*start.path, VALUES), start.key) if isinstance(start, Get) else (start.path, None)
+            ((*start.path, VALUES), start.key) if isinstance(start, MapGet) else (start.path, None)
         )
         names, count = set(held.values()), 0
         for step, holder in held.items():
             for at, following in enumerate(step.after if holder else ()):
                 if following is start or following not in held:
                     is_early = not names.isdisjoint(following.beside)
-                    back = step.after[at] = GiveBack(None, path, key, holder, is_early)
+                    back = step.after[at] = EndBorrow(None, path, key, holder, is_early)
                     back.beside = following.beside
                     back.after.append(following)
                     entries[back] = [step]
@@ -149,11 +149,11 @@ class _Loan:
         if isinstance(step, Return) or step.target == holder or step.target in self._naming:
             return None
         # To look at a map is not to look at its values.
-        is_apart = isinstance(step, Look) and isinstance(start, Get)
+        is_apart = isinstance(step, Read) and isinstance(start, MapGet)
         if not is_apart and any(overlap(path, start.path) for path in reads(step)):
             return None
         if isinstance(step, Missing) and step.variable == holder == start.target:
             return _NOBODY
-        if isinstance(step, Take) and step.path == (holder,) and step.target in self._holders:
+        if isinstance(step, Move) and step.path == (holder,) and step.target in self._holders:
             return step.target
         return holder

@@ -6,13 +6,13 @@ import ast
 from collections.abc import Callable
 from itertools import count
 
-from meshc.optimize.ownership.ops import Flow, Fork, Look, Path, Return, Step, Take
+from meshc.optimize.ownership.ops import Branch, Flow, Move, Path, Read, Return, Step
 
 # The time for a function grows with the square of its steps.
 _MOST_STEPS = 2000
 
 
-class NotUnderstood(Exception):
+class Unsupported(Exception):
     """The function is left as it is."""
 
 
@@ -29,7 +29,7 @@ class Graph:
 
     def _add(self, step: Step) -> Step:
         if len(self.flow.steps) > _MOST_STEPS:
-            raise NotUnderstood
+            raise Unsupported
         step.beside = self._beside
         self._go_to(step)
         self._ends = [step]
@@ -46,7 +46,7 @@ class Graph:
 
     def _fork(self, variable: str) -> tuple[list[Step], list[Step]]:
         """Where it goes on after a success, and after a failure."""
-        fork = self._add(Fork(None, variable))
+        fork = self._add(Branch(None, variable))
         success = self._add(Step(None))
         self._ends = [fork]
         return [success], [self._add(Step(None))]
@@ -64,11 +64,11 @@ class Graph:
 
     def _look(self, path: Path | None, site: ast.AST | None = None) -> None:
         if path is not None:
-            self._add(Look(None, path, site))
+            self._add(Read(None, path, site))
 
     def _take(self, target: str | None, path: Path | None) -> str | None:
         if path is not None:
-            self._add(Take(target, path))
+            self._add(Move(target, path))
         elif target is not None:
             self._add(Step(target))
         return target

@@ -13,8 +13,8 @@ from meshc.lower.pyast.option_result import succeeds, tested
 from meshc.lower.pyast.queries import is_few, loaded_names
 from meshc.lower.pyast.rewriting import stored_names
 from meshc.lower.pyast.walking import parts_of
-from meshc.optimize.ownership.borrows import lend_values
-from meshc.optimize.ownership.cfg import Graph, NotUnderstood
+from meshc.optimize.ownership.borrows import infer_borrows
+from meshc.optimize.ownership.cfg import Graph, Unsupported
 from meshc.optimize.ownership.known_calls import (
     FACTS,
     MAKING_METHODS,
@@ -22,7 +22,7 @@ from meshc.optimize.ownership.known_calls import (
     READING_METHODS,
     SEQUENCE_CHANGES,
     TABLE_CHANGES,
-    Vocabulary,
+    KnownCalls,
     certain_fields,
     is_of_runtime,
     is_worth_adding,
@@ -34,35 +34,35 @@ from meshc.optimize.ownership.known_calls import (
 from meshc.optimize.ownership.ops import (
     VALUES,
     Call,
-    Change,
+    Construct,
     Flow,
-    Get,
     Key,
-    Look,
-    Make,
+    MapGet,
     Missing,
     Path,
+    Read,
     Step,
+    Update,
     overlap,
 )
 
 
-def flow_of(function: ast.FunctionDef, known: Vocabulary) -> Flow | None:
+def flow_of(function: ast.FunctionDef, known: KnownCalls) -> Flow | None:
     """None for a function that may go on after a failure, or is too long."""
     if function.decorator_list:
         return None
     try:
         flow = _Builder(function, known).flow
-    except NotUnderstood:
+    except Unsupported:
         return None
-    lend_values(flow)
+    infer_borrows(flow)
     return flow
 
 
 class _Builder(Graph):
     """`_walked` are the variables in the heads of the loops around a statement."""
 
-    def __init__(self, function: ast.FunctionDef, known: Vocabulary) -> None:
+    def __init__(self, function: ast.FunctionDef, known: KnownCalls) -> None:
         parameters = [arg.arg for arg in function.args.args]
         stored, plain = variables(function)
         self._known = known
@@ -141,7 +141,7 @@ class _Builder(Graph):
             case ast.FunctionDef(name) if name != "terminate":
                 self._capture(node)
             case _:
-                raise NotUnderstood
+                raise Unsupported
 
     def _assign(self, name: str, value: ast.expr) -> None:
         if name in self._followed:
@@ -160,7 +160,7 @@ class _Builder(Graph):
                     self._store(part, value and self._take(self._temporary(), (value, str(at))))
             case ast.Subscript(ast.Name(name), key) if name in self._followed:
                 self._give(key)
-                self._add(Change(name, (name,), key_of(key), {VALUES: value}, target))
+                self._add(Update(name, (name,), key_of(key), {VALUES: value}, target))
             case _:
                 self._give_parts(target)
 
@@ -188,7 +188,7 @@ class _Builder(Graph):
         if path is not None and (not self._known.loops_only_read or path[0] in stored_names(loop)):
             self._take(None, path)
             path = None
-        head = self._add(Step(None) if path is None else Look(None, path))
+        head = self._add(Step(None) if path is None else Read(None, path))
         self._store(target, None)
         self._repeat(head, [head], body)
 
@@ -241,7 +241,7 @@ class _Builder(Graph):
         """As `_value`, of what is put into a map. Numbers there would make the maps of a tree shared at paths
         without end."""
         value = self._value(node)
-        return self._result(Make(None, {}))[0] if self._known.is_scalar(node) else value
+        return self._result(Construct(None, {}))[0] if self._known.is_scalar(node) else value
 
     def _into(self, target: str, node: ast.expr) -> None:
         path = self._path(node)
@@ -260,7 +260,7 @@ class _Builder(Graph):
             case ast.Name(name):
                 return self._name(name)
             case ast.Constant():
-                return self._result(Make(None, {}))
+                return self._result(Construct(None, {}))
             case ast.Call():
                 return self._call(node)
             case ast.YieldFrom(ast.Call() as call):
@@ -272,12 +272,12 @@ class _Builder(Graph):
                 return self._name(name)
             case ast.Tuple(items):
                 parts = {str(at): value for at, value in enumerate(self._values(items))}
-                return self._result(Make(None, parts))
+                return self._result(Construct(None, parts))
             case ast.Dict(keys, values):
                 for pair in zip(keys, values, strict=True):
                     for part in filter(None, pair):
                         self._give(part)
-                return self._result(Make(None, {VALUES: None} if values else {}))
+                return self._result(Construct(None, {VALUES: None} if values else {}))
             case ast.IfExp(test, then, orelse):
                 own = self._temporary()
                 self._branch(test, lambda: self._into(own, then), lambda: self._into(own, orelse))
@@ -302,7 +302,7 @@ class _Builder(Graph):
             case ast.ListComp():
                 self._comprehension(node, node.generators)
             case ast.GeneratorExp() | ast.DictComp() | ast.SetComp() | ast.Starred():
-                raise NotUnderstood
+                raise Unsupported
             case _:
                 self._give_parts(node)
         return None
@@ -312,7 +312,7 @@ class _Builder(Graph):
             self.flow.escaping.add(name)
         if name in self._locals:
             return (name,) if name in self._followed else None
-        return self._result(Make(None, {})) if name in self._known.unchanging else None
+        return self._result(Construct(None, {})) if name in self._known.unchanging else None
 
     def _part(self, node: ast.Attribute | ast.Subscript) -> Path | None:
         if isinstance(node, ENTRY):
@@ -354,12 +354,12 @@ class _Builder(Graph):
                 return None
             case ast.Name(name) if name in known.makers:
                 self._give_parts(node)
-                return self._result(Make(None, {VALUES: None}))
+                return self._result(Construct(None, {VALUES: None}))
             case ast.Name("view"):
                 return self._with_arguments(args[0], args[1:])
             case ast.Name("panic"):
                 self._give_parts(node)
-                return self._result(Make(None, {}))
+                return self._result(Construct(None, {}))
             case ast.Name("Map" | "Set") | ast.Attribute(ast.Name("Map" | "Set"), "closed"):
                 entries = self._value(args[0] if args else ast.Constant(None))
                 return None if entries is None else (entries,)
@@ -367,7 +367,7 @@ class _Builder(Graph):
                 name in MAKING_METHODS
             ):
                 self._give_parts(node)
-                return self._result(Make(None, {VALUES: None} if cls == "Map" else {}))
+                return self._result(Construct(None, {VALUES: None} if cls == "Map" else {}))
             case ast.Attribute() as method if isinstance(method, METHOD):
                 return self._method(node, method)
         self._give_parts(node)
@@ -388,23 +388,23 @@ class _Builder(Graph):
             value = self._stored(args[1])
             # Other keys may differ from themselves.
             key = self._same_key(args[0]) if isinstance(method, KEYED) else None
-            return path and self._result(Change(None, path, key, {VALUES: value}, node))
+            return path and self._result(Update(None, path, key, {VALUES: value}, node))
         path = self._with_arguments(method.value, args)
         if name == "with_values" or (
             name in ("difference", "intersection") and isinstance(method, KEYED)
         ):
             self._look(path)
-            return self._result(Make(None, {VALUES: None}))
+            return self._result(Construct(None, {VALUES: None}))
         if name == "take" and is_few(args[0]):
             self._look(path)
-            return self._result(Make(None, {}))
+            return self._result(Construct(None, {}))
         if path is None:
             return None
         is_added = name == "concat" and is_worth_adding(method.attr, args[0])
         if name in TABLE_CHANGES or name in SEQUENCE_CHANGES or name == "open" or is_added:
-            return self._result(Change(None, path, None, {}, node))
+            return self._result(Update(None, path, None, {}, node))
         if name in MERGES and isinstance(method, KEYED):
-            return self._result(Change(None, path, None, {VALUES: None}, node))
+            return self._result(Update(None, path, None, {VALUES: None}, node))
         if name in READING_METHODS:
             self._look(path)
         elif name in ("pairs", "values"):
@@ -417,7 +417,7 @@ class _Builder(Graph):
     def _get(self, site: ast.AST, table: ast.expr, key: ast.expr, default: ast.expr) -> Path | None:
         path = self._with_arguments(table, [key])
         other = self._value(default)
-        return path and self._result(Get(None, path, self._same_key(key), other, site))
+        return path and self._result(MapGet(None, path, self._same_key(key), other, site))
 
     def _same_key(self, node: ast.expr) -> Key | None:
         """A key that has been evaluated, and has to mean the same until now."""
@@ -435,7 +435,7 @@ class _Builder(Graph):
             if field.owner == made.owner and isinstance(field.value, ast.Name)
         ]
         donors = [name for name in read if name in self._followed and made.owner.module]
-        return self._result(Make(None, parts, node, max(donors, key=read.count, default=None)))
+        return self._result(Construct(None, parts, node, max(donors, key=read.count, default=None)))
 
 
 def _is_temporary(path: Path) -> bool:

@@ -38,7 +38,7 @@ _MAKING_FUNCTIONS = [
 ]
 
 
-class Vocabulary:
+class KnownCalls:
     """What the globals of a module mean."""
 
     def __init__(

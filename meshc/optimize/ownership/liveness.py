@@ -21,10 +21,10 @@ from enum import IntEnum
 
 from meshc.optimize.ownership.ops import (
     BUT,
+    Branch,
     Call,
+    EndBorrow,
     Flow,
-    Fork,
-    GiveBack,
     Key,
     Path,
     Return,
@@ -86,7 +86,7 @@ class Liveness:
                 live = self._at(step.after, step.target)
             used.update(step.after)
             self.behind[step] = live
-            if not isinstance(step, GiveBack) or is_entry_live(step.path, step.key, live):
+            if not isinstance(step, EndBorrow) or is_entry_live(step.path, step.key, live):
                 live = live.union(reads(step))
             if live != self._before.get(step):
                 self._before[step] = live
@@ -105,7 +105,7 @@ class Liveness:
         needs = self.needs.get(call.function, {})
         on_success = self.behind[call]
         match call.after:
-            case [Fork(variable=call.target) as fork]:
+            case [Branch(variable=call.target) as fork]:
                 on_success = self._at(fork.after[:1], call.target)
         before = dict(needs)
         for name, path in zip(needs, call.arguments, strict=False):

@@ -38,7 +38,7 @@ class Step:
 
 
 @dataclass(slots=True, eq=False)
-class Look(Step):
+class Read(Step):
     """Reads a value and keeps nothing of it. `site` looks a key up."""
 
     path: Path
@@ -46,8 +46,8 @@ class Look(Step):
 
 
 @dataclass(slots=True, eq=False)
-class Take(Step):
-    """Gives a value to the target, or to somebody unknown. If it `is_lent`, a `GiveBack` comes before its place is
+class Move(Step):
+    """Gives a value to the target, or to somebody unknown. If it `is_lent`, a `EndBorrow` comes before its place is
     read again."""
 
     path: Path
@@ -55,7 +55,7 @@ class Take(Step):
 
 
 @dataclass(slots=True, eq=False)
-class Make(Step):
+class Construct(Step):
     """A new value, with those of temporaries in it. The object in the variable `donor` is of its class."""
 
     parts: dict[str, str | None]
@@ -64,8 +64,8 @@ class Make(Step):
 
 
 @dataclass(slots=True, eq=False)
-class Get(Step):
-    """Takes the value under a key out of a map; or else that of the temporary `default`. `is_lent` as in `Take`."""
+class MapGet(Step):
+    """Takes the value under a key out of a map; or else that of the temporary `default`. `is_lent` as in `Move`."""
 
     path: Path
     key: Key | None
@@ -75,7 +75,7 @@ class Get(Step):
 
 
 @dataclass(slots=True, eq=False)
-class GiveBack(Step):
+class EndBorrow(Step):
     """The value in the variable `holder` is at a path again, if that will be read. Among the values of a map it is the one
     under `key`. `is_early`: the holder has to be taken for being read again.
     """
@@ -94,7 +94,7 @@ class Missing(Step):
 
 
 @dataclass(slots=True, eq=False)
-class Change(Step):
+class Update(Step):
     """Another version of a collection; `parts` are put into it, under `key` if it is a map."""
 
     path: Path
@@ -112,7 +112,7 @@ class Call(Step):
 
 
 @dataclass(slots=True, eq=False)
-class Fork(Step):
+class Branch(Step):
     """Goes on with the first step after it if a variable is `Some` or `Ok`, and else with the second."""
 
     variable: str
@@ -150,17 +150,17 @@ def other_values(table: Path, key: Key | None) -> Path:
 def reads(step: Step) -> Iterable[Path]:
     """What a step reads. Temporaries that are taken whole are left out: nothing else reads them."""
     match step:
-        case Take():
+        case Move():
             return (step.path,)
-        case Look():
+        case Read():
             return ((*step.path, SHELL),)
-        case Fork():
+        case Branch():
             return ((step.variable, SHELL),)
-        case Get():
+        case MapGet():
             return (step.path,)
-        case GiveBack():
+        case EndBorrow():
             return ((step.holder,),)
-        case Change():
+        case Update():
             return ((*step.path, SHELL), other_values(step.path, step.key))
         case Call():
             return filter(None, step.arguments)

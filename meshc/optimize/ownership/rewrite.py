@@ -35,7 +35,7 @@ from meshc.lower.pyast.rewriting import (
 )
 from meshc.lower.pyast.walking import walk
 from meshc.optimize.ownership.cfg_builder import flow_of
-from meshc.optimize.ownership.known_calls import MERGES, SEQUENCE_CHANGES, TABLE_CHANGES, Vocabulary
+from meshc.optimize.ownership.known_calls import MERGES, SEQUENCE_CHANGES, TABLE_CHANGES, KnownCalls
 from meshc.optimize.ownership.sharing import Sites, owned_sites
 
 
@@ -43,7 +43,7 @@ def change_in_place(module: ModuleContext, body: Statements) -> None:
     """Give the functions among the statements of a module such bodies."""
     functions = {node.name: node for node in body if isinstance(node, ast.FunctionDef)}
     classes = constructors(module)
-    known = Vocabulary(module, classes, functions)
+    known = KnownCalls(module, classes, functions)
     flows = {name: flow for name, node in functions.items() if (flow := flow_of(node, known))}
     entries = functions.keys() - module.private_functions()
     for node in body:

@@ -15,18 +15,18 @@ from meshc.lower.pyast.option_result import ERR
 from meshc.optimize.ownership.liveness import Liveness, is_entry_live, is_live
 from meshc.optimize.ownership.ops import (
     VALUES,
+    Branch,
     Call,
-    Change,
+    Construct,
+    EndBorrow,
     Flow,
-    Fork,
-    Get,
-    GiveBack,
-    Look,
-    Make,
+    MapGet,
+    Move,
     Path,
+    Read,
     Return,
     Step,
-    Take,
+    Update,
     overlap,
 )
 
@@ -112,7 +112,7 @@ class _Analysis:
                 if step.target is not None:
                     _set(state, step.target, result)
                 for following in step.after:
-                    if isinstance(step, Fork) and following is step.after[1]:
+                    if isinstance(step, Branch) and following is step.after[1]:
                         state = state | {step.variable: _failed(_of(state, (step.variable,)))}
                     known = states.get(following)
                     both = state if known is None else _either(known, state)
@@ -124,29 +124,29 @@ class _Analysis:
         """Do a step: what its target gets."""
         live = self._liveness.behind[step]
         match step:
-            case Take(is_lent=True):
+            case Move(is_lent=True):
                 return _of(state, step.path)
-            case Take():
+            case Move():
                 return self._taken(state, step.path, live)
-            case Look(site=ast.AST() as site):
+            case Read(site=ast.AST() as site):
                 self._decide(site, step.path, _of(state, step.path))
-            case Make():
+            case Construct():
                 if step.donor is not None and step.site is not None:
                     donor = (step.donor,)
                     is_free = not is_live(donor, live)
                     self._decide(step.site, donor, _moved(state, donor) if is_free else _SHARED)
                 return _made(state, step.parts)
-            case Get():
+            case MapGet():
                 self._decide(step.site, step.path, _of(state, step.path))
                 values = (*step.path, VALUES)
                 if not step.is_lent and is_entry_live(values, step.key, live):
                     self._leak(state, values, _SHARED)
                 return _of(state, values) | _used(state, step.default)
-            case GiveBack() if is_entry_live(step.path, step.key, live):
+            case EndBorrow() if is_entry_live(step.path, step.key, live):
                 holder = (step.holder,)
                 taken = self._taken(state, holder, [holder] if step.is_early else live)
                 self._leak(state, step.path, taken)
-            case Change():
+            case Update():
                 before = self._taken(state, step.path, live)
                 if self._decide(step.site, step.path, before):
                     return before | _made(state, step.parts)

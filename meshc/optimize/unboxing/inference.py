@@ -23,7 +23,7 @@ from meshc.optimize.unboxing.shapes import (
     UNKNOWN,
     Shape,
     Sites,
-    lose,
+    escape,
     made_of,
     note,
     part,
@@ -47,7 +47,7 @@ def infer_shapes(module: ModuleContext, body: Statements) -> Sites:
         if isinstance(node, ast.FunctionDef):
             inference.top_level(node)
         else:
-            lose(*map(inference.followed.get, loaded_names(node)))
+            escape(*map(inference.followed.get, loaded_names(node)))
     return inference.settled()
 
 
@@ -86,7 +86,7 @@ class _Inference(Operations):
             self._variables[name] = self.followed.get(name, UNKNOWN)
         elif name in self._globals:
             # It may mean something else in another part of the function.
-            self._variables[name] = lose(self.followed.get(name))
+            self._variables[name] = escape(self.followed.get(name))
         elif name not in self._variables:
             self._variables[name] = Shape()
 
@@ -112,7 +112,7 @@ class _Inference(Operations):
             parts[RESULT], self._result = self._result, outer
         shape = made_of(parts)
         decorators = getattr(node, "decorator_list", ())
-        return lose(shape, *map(self.value, decorators)) if decorators else shape
+        return escape(shape, *map(self.value, decorators)) if decorators else shape
 
     def _closure(self, node: ast.FunctionDef | ast.Lambda) -> Shape | None:
         """What it has captured may travel with it to another process of the operating system."""
@@ -150,7 +150,7 @@ class _Inference(Operations):
                 self._block([*body, *orelse])
             case ast.Delete([ast.Subscript(whole, index)]):
                 note(self.value(whole), CHANGED)
-                lose(self.value(index))
+                escape(self.value(index))
             case ast.FunctionDef(name):
                 unite(self._variables[name], self._closure(node))
             case ast.AsyncFunctionDef():
@@ -179,7 +179,7 @@ class _Inference(Operations):
             case ast.Subscript(whole, index):
                 own = self.value(whole)
                 note(own, CHANGED)
-                lose(self.value(index))
+                escape(self.value(index))
                 unite(part(own, AT), part(value, EACH) if isinstance(index, ast.Slice) else value)
             case _:
                 unite(self.value(target), value)
@@ -187,7 +187,7 @@ class _Inference(Operations):
     def _unknown(self, node: ast.AST) -> Shape:
         for inner in parts_of(node):
             if isinstance(inner, ast.expr):
-                lose(self.value(inner))
+                escape(self.value(inner))
             elif isinstance(inner, ast.stmt):
                 self._statement(inner)
             else:
@@ -224,7 +224,7 @@ class _Inference(Operations):
                 both = part(self.value(left), EACH), part(self.value(right), EACH)
                 return None if None in both else sequence(unite(*both))
             case ast.BinOp(ast.List() as items, ast.Mult(), count):
-                lose(self.value(count))
+                escape(self.value(count))
                 return sequence(self.items(items))
             case ast.NamedExpr(target, inner):
                 self._store(target, self.value(inner))
@@ -239,7 +239,7 @@ class _Inference(Operations):
             case ast.List(items):
                 return sequence(unite(*map(self.value, items)))
             case ast.Dict(keys, values):
-                lose(*map(self.value, filter(None, keys)))
+                escape(*map(self.value, filter(None, keys)))
                 return table(unite(*map(self.value, values)))
             case ast.ListComp(item, loops):
                 for loop in loops:
@@ -260,17 +260,17 @@ class _Inference(Operations):
     def _attribute(self, node: ast.Attribute) -> Shape | None:
         whole = self.value(node.value)
         if isinstance(node, Field):
-            return part(whole, (node.owner, node.attr)) if node.owner else lose(whole)
+            return part(whole, (node.owner, node.attr)) if node.owner else escape(whole)
         if node.attr in ("items", "entries"):
             return self.site(node, [whole], whole)
         if node.attr in ("start", "stop"):
             self.site(node, [whole], None)
             return None
-        return None if node.attr in ("__class__", "mesh_tag") else lose(whole)
+        return None if node.attr in ("__class__", "mesh_tag") else escape(whole)
 
     def _subscript(self, node: ast.Subscript) -> Shape | None:
         whole = self.value(node.value)
-        lose(self.value(node.slice))
+        escape(self.value(node.slice))
         match node.slice:
             case ast.Slice():
                 return whole and sequence(part(whole, EACH))
@@ -282,7 +282,7 @@ class _Inference(Operations):
         operands = [self.value(each) for each in (node.left, *node.comparators)]
         match node.ops:
             case [ast.In() | ast.NotIn()]:
-                lose(operands[0], part(operands[1], EACH))
+                escape(operands[0], part(operands[1], EACH))
                 note(operands[1], SEARCHED)
             case [ast.Eq() | ast.NotEq()]:
                 # It stands only where Python's own equality is right, with boxes or without.
@@ -290,7 +290,7 @@ class _Inference(Operations):
             case [ast.Is() | ast.IsNot()]:
                 pass
             case _:
-                lose(*operands)
+                escape(*operands)
 
     def _call(self, node: ast.Call) -> Shape | None:
         if node.keywords or any(isinstance(each, ast.Starred) for each in node.args):

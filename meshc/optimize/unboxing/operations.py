@@ -26,8 +26,8 @@ from meshc.optimize.unboxing.shapes import (
     Site,
     Sites,
     bare_kind,
+    escape,
     has,
-    lose,
     made_of,
     note,
     on_cycles,
@@ -128,7 +128,7 @@ class Operations:
         """The shape of what a loop gets of an expression."""
         whole = self.value(node)
         if self._loops_call and not _is_python_list(node):
-            return lose(whole)
+            return escape(whole)
         note(whole, WALKED)
         return part(whole, EACH)
 
@@ -139,15 +139,15 @@ class Operations:
         match name, node.args:
             case (("len" | "no_item"), [whole, *index]):
                 self.value(whole)
-                lose(*map(self.value, index))
+                escape(*map(self.value, index))
                 return None
             case "place_in", [whole, item]:
-                return lose(part(self.value(whole), EACH), self.value(item))
+                return escape(part(self.value(whole), EACH), self.value(item))
             case "panic", [text]:
-                lose(self.value(text))
+                escape(self.value(text))
                 return None
             case (("list" | "listed" | "reversed"), [items, *length]):
-                lose(*map(self.value, length))
+                escape(*map(self.value, length))
                 return sequence(self.items(items))
             case "enumerate", [items]:
                 return sequence(made_of({1: self.items(items)}))
@@ -169,13 +169,13 @@ class Operations:
                 | ("place_of", [_, items])
                 | ("text_of_codes", [items])
             ):
-                lose(self.items(items))
+                escape(self.items(items))
                 return table(UNKNOWN) if name == "frequencies_of" else UNKNOWN
             case (("by_keys" | "by_plain_keys"), [values, keys]):
-                lose(self.items(keys))
+                escape(self.items(keys))
                 return sequence(self.items(values))
             case "grouped", [values, keys]:
-                lose(self.items(keys))
+                escape(self.items(keys))
                 group = sequence(self.items(values), LIST)
                 groups = self._maker(node, table(group, MAP))
                 self._following += [(group, groups), (groups, group)]
@@ -185,7 +185,7 @@ class Operations:
             case (("Map" | "Set"), [entries]):
                 return self._boxed_dict(node, name, entries)
             case "view", [items, *bounds]:
-                lose(*map(self.value, bounds))
+                escape(*map(self.value, bounds))
                 own = self.value(items)
                 note(own, BOXED)
                 return own
@@ -195,7 +195,7 @@ class Operations:
         operands = [self.value(each) for each in node.args]
         function = self._library.get(name)
         if function is not None and function.name in ASKERS:
-            lose(*operands[1:])
+            escape(*operands[1:])
             return self.site(node, operands, part(operands[0], AT))
         if function is not None and function.name == "Queue.new":
             return self.site(node, [], sequence(None, QUEUE))
@@ -205,7 +205,7 @@ class Operations:
             return self.site(node, operands, UNKNOWN)
         found = None if function is None else library_call(function, operands)
         if found is None:
-            return lose(*operands)
+            return escape(*operands)
         site, result = found
         self._maker(node, site.result, site.operands)
         return result
@@ -235,7 +235,7 @@ class Operations:
         if name == "to_python":
             return self._copy(node, method.value)
         if name in ("fromkeys", "join") and len(args) == 1:
-            return lose(self.value(method.value), self.items(args[0]))
+            return escape(self.value(method.value), self.items(args[0]))
         own = self.value(method.value)
         if is_of_python(method):
             return self.site(node, [own], self._of_python(own, name, args))
@@ -247,13 +247,13 @@ class Operations:
             return self.site(node, operands, made)
         if name == "take" and len(args) == 1 and not is_few(args[0]):
             # It may give the list itself, which takes no time however long that is.
-            lose(operands[1])
+            escape(operands[1])
             return self.site(node, operands, unite(own, sequence(None, LIST)))
         for rules in (self._of_list, self._of_table):
             result = rules(name, operands)
             if result is not None:
                 return self.site(node, operands, result)
-        return lose(*operands)
+        return escape(*operands)
 
     def _of_python(self, own: Shape | None, name: str, args: list[ast.expr]) -> Shape | None:
         """A method of a list, a deque or a dict that is Python's in any case."""
@@ -264,15 +264,15 @@ class Operations:
             case (("extend" | "extendleft"), [items]):
                 unite(part(own, EACH), self.items(items))
             case (("pop" | "popleft"), _):
-                lose(*map(self.value, args))
+                escape(*map(self.value, args))
                 return part(own, AT)
             case _:
-                return lose(own, *map(self.value, args))
+                return escape(own, *map(self.value, args))
         return None if own is None or own.found() is not UNKNOWN else UNKNOWN
 
     def _new_list(self, node: ast.Call, name: str) -> Shape | None:
         if name not in ("adopt", "of_deque", "of_stack"):
-            return lose(*map(self.value, node.args))
+            return escape(*map(self.value, node.args))
         (items,) = node.args
         given = self.value(items)
         note(given, CHANGED)
@@ -288,9 +288,9 @@ class Operations:
         if name == "closed":
             return self._boxed_dict(node, kind, node.args[0])
         if name not in ("of_list", "from_pairs"):
-            return lose(*map(self.value, node.args))
+            return escape(*map(self.value, node.args))
         item = self.items(node.args[0])
-        lose(part(item, 0) if kind == "Map" else item)
+        escape(part(item, 0) if kind == "Map" else item)
         return self._maker(node, table(part(item, 1) if kind == "Map" else None, _TABLES[kind]))
 
     def _copy(self, node: ast.Call, items: ast.expr) -> Shape | None:
@@ -315,10 +315,10 @@ class Operations:
         elif name == "extended":
             unite(part(own, EACH), part(args[0], EACH))
         elif name in ("append", "prepend", "push", "replaced"):
-            lose(*args[:-1])
+            escape(*args[:-1])
             unite(part(own, EACH), args[-1])
         else:
-            lose(*args)
+            escape(*args)
 
     def _of_list(self, name: str, operands: list[Shape | None]) -> Shape | None:
         own = operands[0]
@@ -362,7 +362,7 @@ class Operations:
         own, *args = operands
         match plain_name(name), args:
             case "get", [key, default]:
-                lose(key)
+                escape(key)
                 return unite(part(own, AT), default)
             case (("keys" | "values" | "pairs"), []):
                 note(own, WALKED)
@@ -380,7 +380,7 @@ class Operations:
                 self._following.append((own, made))
                 return made
             case (("put" | "add" | "delete" | "remove"), [key, *value]):
-                lose(key)
+                escape(key)
                 unite(part(own, AT), *value)
             case (("merge" | "union"), [other]):
                 note(unite(own, other), WALKED)

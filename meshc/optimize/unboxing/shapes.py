@@ -9,7 +9,7 @@ import ast
 from collections.abc import Hashable, Sequence
 from typing import Final, NamedTuple
 
-from meshc.types.declarations.call_graph import groups
+from meshc.types.declarations.call_graph import strongly_connected_components
 
 LIST, MAP, SET, QUEUE = 1, 2, 4, 256
 """Facts: some are Mesh's collections of that kind."""
@@ -98,7 +98,7 @@ def unite(*shapes: Shape | None) -> Shape | None:
     return found[0] if found else None
 
 
-def lose(*shapes: Shape | None) -> Shape:
+def escape(*shapes: Shape | None) -> Shape:
     """Unknown code gets such values. Gives the shape of what it gives."""
     unite(UNKNOWN, *shapes)
     return UNKNOWN
@@ -146,7 +146,11 @@ def on_cycles(edges: Sequence[tuple[Shape | None, Shape]]) -> list[Shape]:
     graph: list[list[int]] = [[] for _ in shapes]
     for start, end in pairs:
         graph[numbers[start]].append(numbers[end])
-    cycles = [group for group in groups(graph) if len(group) > 1 or group[0] in graph[group[0]]]
+    cycles = [
+        group
+        for group in strongly_connected_components(graph)
+        if len(group) > 1 or group[0] in graph[group[0]]
+    ]
     return [shapes[at] for group in cycles for at in group]
 
 

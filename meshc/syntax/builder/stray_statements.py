@@ -5,11 +5,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from meshc.syntax.error_collector import Problems
+from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.tree import Call, Import, Name, Statement
 
 
-def check_stray_words(text: str, statements: Sequence[Statement], problems: Problems) -> None:
+def check_stray_words(text: str, statements: Sequence[Statement], problems: SyntaxErrors) -> None:
     """Report `import A as B`, which would be an import and two names, and
     `clustered(work) fn …`, an older way to write `@cluster`."""
     for at, statement in enumerate(statements):

@@ -17,7 +17,7 @@ from typing import Any, ClassVar
 from parsimonious.nodes import Node
 
 from meshc.syntax import literals
-from meshc.syntax.error_collector import Problems
+from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.token_kinds import CODE
 from meshc.syntax.tree import (
     Param,
@@ -57,7 +57,7 @@ class Walker:
         kinds: str,
         starts: Sequence[int],
         ends: Sequence[int],
-        problems: Problems,
+        problems: SyntaxErrors,
     ) -> None:
         self.text = text
         self.kinds = kinds

@@ -15,8 +15,7 @@ from typing import Any, NamedTuple
 from parsimonious.exceptions import ParseError
 from parsimonious.expressions import Expression, Literal, Lookahead, Regex
 
-from meshc.syntax import grammar
-from meshc.syntax import peg_engine as engine
+from meshc.syntax import grammar, peg_engine
 from meshc.syntax.token_kinds import CODE, kind_set, pretty
 
 _NL, _ERROR = CODE["NL"], CODE["ERROR"]
@@ -51,7 +50,7 @@ class Expected(NamedTuple):
 
 
 class _Detailed(NamedTuple):
-    rules: engine.Rules
+    rules: peg_engine.Rules
     first: dict[int, tuple[frozenset[str], bool]]
     terminals: list[Expression]
 
@@ -59,10 +58,10 @@ class _Detailed(NamedTuple):
 @cache
 def _detailed() -> _Detailed:
     rules = grammar.detailed_rules()
-    expressions = engine.expressions_of(rules)
+    expressions = peg_engine.expressions_of(rules)
     refused = {id(e.members[0]) for e in expressions if isinstance(e, Lookahead) and e.negativity}
     terminals = [e for e in expressions if isinstance(e, Literal | Regex) and id(e) not in refused]
-    return _Detailed(rules, engine.first_sets(expressions), terminals)
+    return _Detailed(rules, peg_engine.first_sets(expressions), terminals)
 
 
 def furthest(kinds: str) -> Expected | None:

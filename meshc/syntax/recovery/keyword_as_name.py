@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import re
 
-from meshc.syntax.error_collector import Problems
+from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import Scan
 from meshc.syntax.token_kinds import CODE, KEYWORDS, kind_set
 
@@ -42,7 +42,7 @@ _DOUBTFUL_OR_NAME = _DOUBTFUL | {_ID}
 _SOME_ELIF = re.compile("|".join(_CHAINED_IF))
 
 
-def correct_words(text: str, scan: Scan, problems: Problems) -> Scan:
+def correct_words(text: str, scan: Scan, problems: SyntaxErrors) -> Scan:
     """The tokens with misused words read as what they were meant to be; `scan` itself if there are
     none."""
     return _Correction(text, scan, problems).run()
@@ -52,7 +52,7 @@ class _Correction:
     """One run over the tokens. `braces` tells of each open one whether it stands for
     `do … end`; tokens before `skip_to` have been dealt with, those before `copied` are in `result`."""
 
-    def __init__(self, text: str, scan: Scan, problems: Problems) -> None:
+    def __init__(self, text: str, scan: Scan, problems: SyntaxErrors) -> None:
         self.text = text
         self.scan = scan
         self.kinds, self.starts, self.ends = scan

@@ -8,7 +8,7 @@ it is reported and read as that keyword, so that its block is understood.
 from __future__ import annotations
 
 from meshc.diagnostics.other_language_names import keyword_for, misspelt_keyword
-from meshc.syntax.error_collector import Problems
+from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import Scan
 from meshc.syntax.token_kinds import CODE, kind_set
 
@@ -34,7 +34,7 @@ _DOS = frozenset({"od", "dp", "doo", "ddo", "Do", "DO", "begin"})
 _WHENS = frozenset({"whne", "wehn", "hwen", "whn", "wen", "whenn", "When"})
 
 
-def correct_keywords(text: str, scan: Scan, problems: Problems) -> Scan:
+def correct_keywords(text: str, scan: Scan, problems: SyntaxErrors) -> Scan:
     """The tokens with misspelt keywords read as keywords; `scan` itself if there are none."""
     kinds, starts, ends = scan
     result = scan

@@ -23,9 +23,9 @@ from meshc.syntax import grammar
 from meshc.syntax.builder.items import TreeBuilder
 from meshc.syntax.delimiter_stack import Recovery, Tokens
 from meshc.syntax.doc_comments import module_doc
-from meshc.syntax.error_collector import MAX_ERRORS, Problems, unread
+from meshc.syntax.error_collector import MAX_ERRORS, SyntaxErrors, unread
 from meshc.syntax.grammar import BINARY_OPERATORS
-from meshc.syntax.item_cache import KeptItems, item_key
+from meshc.syntax.item_cache import ItemCache, item_key
 from meshc.syntax.layout import TooDeep, layout
 from meshc.syntax.lexer import scan
 from meshc.syntax.recovery.expected_tokens import Expected, described, furthest
@@ -210,12 +210,12 @@ class _Item:
 
 
 class _Recovery:
-    def __init__(self, source: Source, structure: Recovery, kept: KeptItems | None) -> None:
+    def __init__(self, source: Source, structure: Recovery, kept: ItemCache | None) -> None:
         self.structure = structure
         self.kept = kept
         self.source = source
         self.text = source.text
-        self.problems = Problems(source)
+        self.problems = SyntaxErrors(source)
         self.statements: list[Any] = []
         self.lost: set[str] = set()
 
@@ -227,7 +227,7 @@ class _Recovery:
         raw = correct_words(text, raw, problems)
         mark_test_words(self.source, raw)
         scanned = len(problems.found)
-        first_look = Problems(self.source)
+        first_look = SyntaxErrors(self.source)
         structure = self.structure
         known = kept.layouts if kept is not None else None
         try:
@@ -373,7 +373,7 @@ class _Recovery:
 
 
 def parse_broken(
-    source: Source, structure: Recovery, kept: KeptItems | None = None
+    source: Source, structure: Recovery, kept: ItemCache | None = None
 ) -> tuple[Module, list[Diagnostic]]:
     """The tree and the errors of a file that does not parse. `structure` is what the layout pass
     has found wrong with its tokens.

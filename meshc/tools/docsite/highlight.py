@@ -7,7 +7,7 @@ from html import escape
 from typing import Final
 
 from meshc.source import Source
-from meshc.syntax.error_collector import Problems
+from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import scan
 from meshc.syntax.token_kinds import KEYWORDS, NAME
 
@@ -28,7 +28,7 @@ def framed(code: str, *, kind: str = "mesh", title: str = "") -> str:
 
 def highlighted(code: str) -> str:
     """HTML of a piece of Mesh, also of one that is not complete."""
-    tokens = scan(code, Problems(Source("", code)))
+    tokens = scan(code, SyntaxErrors(Source("", code)))
     pieces: list[str] = []
     at = 0
     for kind, start, end in zip(*tokens, strict=True):

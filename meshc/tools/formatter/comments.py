@@ -32,7 +32,7 @@ class CommentLine(NamedTuple):
     blank: bool
 
 
-class Behind(NamedTuple):
+class TrailingComment(NamedTuple):
     """A comment behind a token; `ends_line` unless it is a word among others."""
 
     text: str
@@ -48,7 +48,7 @@ class Comments:
         """Comments on lines of their own above a token."""
         self.before: dict[int, str] = {}
         """Comments directly before a token that is the first in its line."""
-        self.behind: dict[int, list[Behind]] = {}
+        self.behind: dict[int, list[TrailingComment]] = {}
         self.blank: set[int] = set()
         """Tokens with an empty line between them and what precedes them, be it a comment."""
         self.last = len(tokens.kinds) - 1
@@ -85,7 +85,7 @@ class Comments:
             if behind_token:
                 ends_line = [text.startswith("#") and not text.startswith("#=") for text in texts]
                 self.behind[previous] = [
-                    Behind(text, end, ends)
+                    TrailingComment(text, end, ends)
                     for (text, _, end), ends in zip(line, ends_line, strict=True)
                 ]
             elif at_token:

@@ -121,7 +121,7 @@ class Raw(Doc):
         self.begins = self.ends = TEXT
 
 
-class IfSpread(Doc):
+class IfBreak(Doc):
     """Text that stands only where the group around it is not on one line."""
 
     __slots__ = ("content",)
@@ -236,7 +236,7 @@ def _row_with_comments(parts: Sequence[Part]) -> Part:
 
 
 def _closes(part: Part) -> bool:
-    return isinstance(part, IfSpread) or (isinstance(part, str) and part[0] in _CLOSING)
+    return isinstance(part, IfBreak) or (isinstance(part, str) and part[0] in _CLOSING)
 
 
 def on_one_line(part: Part) -> str | None:

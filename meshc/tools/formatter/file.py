@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from meshc.source import Source
 from meshc.syntax.nesting_limit import TREE_LIMIT, recursion_limit
-from meshc.syntax.parser import parse_spelling
+from meshc.syntax.parser import parse_concrete
 from meshc.tools.formatter.equivalence import same
 from meshc.tools.formatter.items import ItemRules
 from meshc.tools.formatter.printer import printed
@@ -35,7 +35,7 @@ def formatted(source: Source, style: Style = Style()) -> str | None:  # noqa: B0
 
     Raises FormattingDefect instead of ever giving a text that means something else.
     """
-    parsed = parse_spelling(source)
+    parsed = parse_concrete(source)
     if parsed is None:
         return None
     rules = ItemRules(source.text, parsed.tokens)
@@ -43,7 +43,7 @@ def formatted(source: Source, style: Style = Style()) -> str | None:  # noqa: B0
     text = printed(document, width=style.width, indent=style.indent)
     text = text + "\n" if text else text
     if text != source.text:
-        again = parse_spelling(Source(source.path, text))
+        again = parse_concrete(Source(source.path, text))
         if again is None or not same(parsed.module, again.module):
             raise FormattingDefect(f"formatting '{source.path}' would change the program")
     return text

@@ -15,7 +15,7 @@ from meshc.tools.formatter.document import (
     WORD,
     Doc,
     Group,
-    IfSpread,
+    IfBreak,
     Line,
     Nest,
     Part,
@@ -114,7 +114,7 @@ class ListRules(Rules):
             return row(*flat)
         inner = [Line(" ") if part == " " else part for part in (*parts, last)]
         if last_comma is not None:
-            inner.append(IfSpread(","))
+            inner.append(IfBreak(","))
         content = row(head, Nest(row(Line(pad), *inner)), Line(shape.pad), close)
         yields = not shape.pliable and not any(map(is_hard, others))
         hugged = flat if yields and self._gives_way(last, elements[-1]) else None

@@ -7,7 +7,7 @@ from typing import Final
 from meshc.tools.formatter.document import (
     Comment,
     Group,
-    IfSpread,
+    IfBreak,
     Line,
     Nest,
     Part,
@@ -69,7 +69,7 @@ def printed(document: Part, *, width: int, indent: int) -> str:
                 ]
             else:
                 todo.append((level, mode, part.content))
-        elif isinstance(part, IfSpread):
+        elif isinstance(part, IfBreak):
             if mode != _FLAT:
                 todo.append((level, mode, part.content))
         elif isinstance(part, Raw | Comment):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from meshc.tools.highlighting import token_classes as words
+from meshc.tools.highlighting import token_classes
 
 Rule = dict[str, Any]
 
@@ -112,8 +112,10 @@ def _declarations() -> list[Rule]:
             "keyword.declaration",
             "entity.name.function",
         ),
-        _parts(rf"^\s*({'|'.join(words.TESTS)})(?=\s*\(.*\)\s*do\b)", "keyword.declaration"),
-        _parts(rf"^\s*({'|'.join(words.AROUND_TESTS)})(?=\s+do\b)", "keyword.declaration"),
+        _parts(
+            rf"^\s*({'|'.join(token_classes.TESTS)})(?=\s*\(.*\)\s*do\b)", "keyword.declaration"
+        ),
+        _parts(rf"^\s*({'|'.join(token_classes.AROUND_TESTS)})(?=\s+do\b)", "keyword.declaration"),
         _parts(r"^\s*(assert_receive)\b(?!\s*\()", "keyword.declaration"),
         _parts(r"^\s*(child)(?=\s+[a-z_]\w*\s+do\b)", "keyword.declaration"),
         _parts(r"\b(deriving)(?=\s*\()", "keyword.declaration"),
@@ -134,19 +136,19 @@ def _names() -> list[Rule]:
         _parts(r"(?<!\.)(\.)([a-z_]\w*)(?=\s*\()", dot, "entity.name.function"),
         _parts(r"(?<!\.)(\.)([a-z_]\w*)", dot, "variable.other.member"),
         # Keywords can be names of fields.
-        _match(rf"\b(?:{'|'.join(words.KEYS)})(?=[ \t]*::)", "variable.other.member"),
+        _match(rf"\b(?:{'|'.join(token_classes.KEYS)})(?=[ \t]*::)", "variable.other.member"),
         _match(r"\b[a-z_]\w*(?=:\s)", "variable.other.member"),
     ]
 
 
 def _words() -> list[Rule]:
     return [
-        _match(words.one_of(words.CONTROL), "keyword.control"),
-        _match(words.one_of(words.DECLARATIONS), "keyword.declaration"),
-        _match(words.one_of(words.OPERATORS), "keyword.operator"),
-        _match(words.one_of(words.CONSTANTS), "constant.language"),
-        _match(words.one_of(words.TYPES), "support.type"),
-        _match(words.one_of(words.VARIANTS), "support.function"),
+        _match(token_classes.one_of(token_classes.CONTROL), "keyword.control"),
+        _match(token_classes.one_of(token_classes.DECLARATIONS), "keyword.declaration"),
+        _match(token_classes.one_of(token_classes.OPERATORS), "keyword.operator"),
+        _match(token_classes.one_of(token_classes.CONSTANTS), "constant.language"),
+        _match(token_classes.one_of(token_classes.TYPES), "support.type"),
+        _match(token_classes.one_of(token_classes.VARIANTS), "support.function"),
         _match(r"\b[A-Z]\w*", "entity.name.type"),
         _match(r"\b[a-z_]\w*", "variable.other"),
     ]

@@ -5,14 +5,14 @@ from __future__ import annotations
 from typing import Final
 
 from meshc.syntax.token_kinds import KEYWORDS, OPERATORS
-from meshc.tools.highlighting import token_classes as words
+from meshc.tools.highlighting import token_classes
 
 _STRUCTURE: Final = frozenset(("(", ")", "[", "]", "{", "}", "%{", "@", ":", ".", "=", "->"))
 """Operators that rules of the grammar name."""
 
 _BY_PLACE: Final = {
-    "(parentheses) . (block)": (*words.TESTS, *words.AROUND_TESTS),
-    "(block)": words.AROUND_TESTS,
+    "(parentheses) . (block)": (*token_classes.TESTS, *token_classes.AROUND_TESTS),
+    "(block)": token_classes.AROUND_TESTS,
     "(identifier) . (block)": ("child",),
     "(parentheses)": ("deriving",),
     "(type)": ("from",),
@@ -25,7 +25,7 @@ def tables() -> dict[str, list[str]]:
     """The value of `words.json`, which `grammar.js` reads."""
     return {
         "keywords": list(KEYWORDS),
-        "fields": list(words.KEYS),
+        "fields": list(token_classes.KEYS),
         "operators": [each for each in OPERATORS if each not in _STRUCTURE],
     }
 
@@ -33,9 +33,9 @@ def tables() -> dict[str, list[str]]:
 def highlights() -> str:
     """The text of `highlights.scm`. Of patterns for one place the last one counts."""
     quoted = {
-        "keyword": (*words.CONTROL, *words.DECLARATIONS),
-        "keyword.operator": words.OPERATORS,
-        "constant.builtin": words.CONSTANTS,
+        "keyword": (*token_classes.CONTROL, *token_classes.DECLARATIONS),
+        "keyword.operator": token_classes.OPERATORS,
+        "constant.builtin": token_classes.CONSTANTS,
     }
     lines = [
         "; Made from the tables of the lexer by meshc.tools.highlighting.treesitter.",
@@ -43,7 +43,10 @@ def highlights() -> str:
         "(type) @type",
         *(
             f"((type) @{name} (#any-of? @{name} {' '.join(_quoted(group))}))"
-            for name, group in (("type.builtin", words.TYPES), ("constructor", words.VARIANTS))
+            for name, group in (
+                ("type.builtin", token_classes.TYPES),
+                ("constructor", token_classes.VARIANTS),
+            )
         ),
         "(function name: (identifier) @function)",
         "(definition name: (identifier) @function)",

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshc.tools.highlighting import token_classes as words
+from meshc.tools.highlighting import token_classes
 
 LINKS = {
     "Comment": "Comment",
@@ -40,17 +40,17 @@ def syntax() -> str:
     """The file's text. Of matches at one place the last one counts."""
     matches = [
         ("Type", r"\<\u\w*\>"),
-        ("BuiltIn", _any(words.TYPES)),
-        ("Variant", _any(words.VARIANTS)),
-        ("Control", _any(words.CONTROL)),
-        ("Declaration", _any(words.DECLARATIONS)),
-        ("Operator", _any(words.OPERATORS)),
-        ("Constant", _any(words.CONSTANTS)),
+        ("BuiltIn", _any(token_classes.TYPES)),
+        ("Variant", _any(token_classes.VARIANTS)),
+        ("Control", _any(token_classes.CONTROL)),
+        ("Declaration", _any(token_classes.DECLARATIONS)),
+        ("Operator", _any(token_classes.OPERATORS)),
+        ("Constant", _any(token_classes.CONSTANTS)),
         ("Control", r"^\s*\zsfrom\ze\s\+\u"),
         ("Declaration", r"\<deriving\ze\s*("),
-        ("Declaration", rf"^\s*\zs\%({_or(words.TESTS)}\)\ze\s*(.*)\s*do\>"),
-        ("Declaration", rf"^\s*\zs\%({_or(words.AROUND_TESTS)}\)\ze\s\+do\>"),
-        ("Key", rf"{_any(words.KEYS)}\ze\s*::"),
+        ("Declaration", rf"^\s*\zs\%({_or(token_classes.TESTS)}\)\ze\s*(.*)\s*do\>"),
+        ("Declaration", rf"^\s*\zs\%({_or(token_classes.AROUND_TESTS)}\)\ze\s\+do\>"),
+        ("Key", rf"{_any(token_classes.KEYS)}\ze\s*::"),
         ("Key", r"\<[a-z_]\w*\ze:\%(\s\|$\)"),
         ("Function", r"\%(\<\%(fn\|def\)\s\+\)\@<=[a-z_]\w*\ze\%(\s*[(<=]\|\s\+do\>\)"),
         ("Member", r"\.\@1<!\.[a-z_]\w*"),

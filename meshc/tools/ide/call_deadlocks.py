@@ -25,7 +25,7 @@ _Service = tuple[str, str]
 
 
 @dataclass(frozen=True, slots=True)
-class _Asking:
+class _CallSite:
     """A place in what a service runs that calls another one, and waits for its answer."""
 
     of: _Service
@@ -39,7 +39,7 @@ def circular_calls(analysis: Analysis) -> list[Diagnostic]:
     if not analysis.typed.services:
         return []
     modules = modules_of(analysis)
-    calls: dict[_Service, list[_Asking]] = {}
+    calls: dict[_Service, list[_CallSite]] = {}
     for typed in modules:
         for service in typed.services:
             key = (typed.name, service.definition.name)
@@ -70,16 +70,16 @@ def circular_calls(analysis: Analysis) -> list[Diagnostic]:
     return found
 
 
-def _names(steps: list[_Asking]) -> str:
+def _names(steps: list[_CallSite]) -> str:
     return ", ".join(f"`{step.of[1]}` calls `{step.other[1]}`" for step in steps)
 
 
-def _way_back(start: _Asking, calls: dict[_Service, list[_Asking]]) -> list[_Asking] | None:
+def _way_back(start: _CallSite, calls: dict[_Service, list[_CallSite]]) -> list[_CallSite] | None:
     """The calls by which what `start` asks comes back to who asks; None if it does not."""
     if start.other == start.of:
         return []
     seen = {start.other}
-    ways: list[list[_Asking]] = [[step] for step in calls.get(start.other, ())]
+    ways: list[list[_CallSite]] = [[step] for step in calls.get(start.other, ())]
     while ways:
         way = ways.pop(0)
         last = way[-1].other
@@ -93,7 +93,7 @@ def _way_back(start: _Asking, calls: dict[_Service, list[_Asking]]) -> list[_Ask
 
 def _asked(
     key: _Service, service: tree.ServiceDef, typed: TypedModule, modules: list[TypedModule]
-) -> Iterator[_Asking]:
+) -> Iterator[_CallSite]:
     """What the handlers of a service ask, also in the functions that they call."""
     functions = {
         (module.name, function.name, function.arity): (function, module)
@@ -123,7 +123,7 @@ def _asked(
             if isinstance(ref, MethodRef):
                 ref = ref.target
             if isinstance(ref, ClientRef) and (ref.module, ref.service, ref.name) in calling:
-                yield _Asking(key, (ref.module, ref.service), node, module.source)
+                yield _CallSite(key, (ref.module, ref.service), node, module.source)
             elif isinstance(ref, FunctionRef):
                 unit = (ref.module, ref.name, ref.arity)
                 if unit in functions and unit not in seen:

@@ -13,7 +13,7 @@ from meshc.types.typed import Function, TypedModule
 _TYPES = (tree.StructDef, tree.SumDef, tree.AliasDef, tree.InterfaceDef)
 
 
-class Documented(NamedTuple):
+class DocItem(NamedTuple):
     """A definition: `header` is Mesh, `doc` the text of the comment, empty without one."""
 
     name: str
@@ -21,7 +21,7 @@ class Documented(NamedTuple):
     doc: str
 
 
-def documented(module: TypedModule) -> Iterator[Documented]:
+def documented(module: TypedModule) -> Iterator[DocItem]:
     """What is public in a module or has a `##` comment, in the order of the file."""
     functions = {clause: f for f in module.functions for clause in f.clauses[:1]}
     text = module.source.text
@@ -29,14 +29,14 @@ def documented(module: TypedModule) -> Iterator[Documented]:
         if isinstance(item, tree.FunctionDef):
             function = functions.get(item)
             if function is not None and (item.public or item.doc):
-                yield Documented(item.name, _header(function), item.doc or "")
+                yield DocItem(item.name, _header(function), item.doc or "")
         elif isinstance(item, _TYPES) and (item.public or item.doc):
             written = text[item.span.start : item.span.end]
-            yield Documented(item.name, written, item.doc or "")
+            yield DocItem(item.name, written, item.doc or "")
         elif isinstance(item, (tree.ActorDef, tree.ServiceDef, tree.SupervisorDef)):
             parts = item.handlers if isinstance(item, tree.ServiceDef) else ()
             lines = [_first_line(text, item), *(f"  {_first_line(text, part)}" for part in parts)]
-            yield Documented(item.name, "\n".join(lines), item.doc or "")
+            yield DocItem(item.name, "\n".join(lines), item.doc or "")
 
 
 def _first_line(text: str, item: tree.Node) -> str:

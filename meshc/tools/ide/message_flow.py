@@ -38,7 +38,7 @@ class Mailbox:
 
 
 @dataclass(frozen=True, slots=True)
-class Sending:
+class SendSite:
     """A `send` of a variant: `variant` is the node that makes it."""
 
     node: tree.Send
@@ -111,7 +111,7 @@ def _below(root: tree.Node) -> Iterator[tree.Node]:
         stack.extend(reversed(list(children(node))))
 
 
-def sendings(typed: TypedModule) -> Iterator[Sending]:
+def send_sites(typed: TypedModule) -> Iterator[SendSite]:
     """The places of a module that send a variant to somebody whose messages are known."""
     sent = [node for node in typed.types if isinstance(node, tree.Send) and len(node.args) == 2]
     for node in sorted(sent, key=lambda node: node.span):
@@ -120,7 +120,7 @@ def sendings(typed: TypedModule) -> Iterator[Sending]:
         variant = made.callee if isinstance(made, tree.Call) else made
         ref = typed.refs.get(variant)
         if isinstance(ref, VariantRef) and isinstance(pid, TCon) and pid.args:
-            yield Sending(node, typed, pid.args[0], variant, ref)
+            yield SendSite(node, typed, pid.args[0], variant, ref)
 
 
 def modules_of(analysis: Analysis) -> list[TypedModule]:
@@ -129,7 +129,7 @@ def modules_of(analysis: Analysis) -> list[TypedModule]:
     return [*others, analysis.typed]
 
 
-def receivers(sending: Sending, known: list[Mailbox]) -> list[Mailbox]:
+def receivers(sending: SendSite, known: list[Mailbox]) -> list[Mailbox]:
     """Those whose messages are of the type that is sent."""
     head = prune(sending.message)
     return [
@@ -143,7 +143,7 @@ def receivers(sending: Sending, known: list[Mailbox]) -> list[Mailbox]:
 
 def lost_messages(analysis: Analysis) -> list[Diagnostic]:
     """Messages that would wait in a mailbox for ever."""
-    sent = list(sendings(analysis.typed))
+    sent = list(send_sites(analysis.typed))
     if not sent or analysis.mistakes:
         return []
     known = [box for typed in modules_of(analysis) for box in mailboxes(typed)]
@@ -175,11 +175,11 @@ def lost_messages(analysis: Analysis) -> list[Diagnostic]:
     return found
 
 
-def senders(analysis: Analysis, modules: list[TypedModule]) -> dict[Symbol, list[Sending]]:
+def senders(analysis: Analysis, modules: list[TypedModule]) -> dict[Symbol, list[SendSite]]:
     """The places that send each variant."""
-    found: dict[Symbol, list[Sending]] = {}
+    found: dict[Symbol, list[SendSite]] = {}
     for typed in modules:
-        for sending in sendings(typed):
+        for sending in send_sites(typed):
             symbol = analysis.meanings.of_ref(sending.ref)
             if symbol is not None:
                 found.setdefault(symbol, []).append(sending)

@@ -15,7 +15,7 @@ from meshc.types.terms.term import Scheme, Type
 _DECLARATIONS = (tree.StructDef, tree.SumDef, tree.AliasDef, tree.InterfaceDef, tree.ImplDef)
 
 
-class Face(NamedTuple):
+class ModuleInterface(NamedTuple):
     """`shape` are the interfaces and impls, `types` the types, which all modules meet; `values` the functions,
     actors and services, which those meet that import the module. `lost` are names that syntax errors
     hide: they explain errors of other modules, and mean nothing to those without."""
@@ -26,7 +26,7 @@ class Face(NamedTuple):
     lost: frozenset[str]
 
 
-def face_of(source: Source, module: tree.Module, interface: Interface) -> Face:
+def interface_of(source: Source, module: tree.Module, interface: Interface) -> ModuleInterface:
     """The face of a module that has been checked."""
     text = source.text
     types, others = declared_types(
@@ -42,7 +42,7 @@ def face_of(source: Source, module: tree.Module, interface: Interface) -> Face:
     for name, service in interface.services.items():
         clients = [f"{c.ref.name}{_type(c.type)}" for c in service.clients.values()]
         values[name] = f"{name}{clients}"
-    return Face(tuple(shape), types, values, module.lost)
+    return ModuleInterface(tuple(shape), types, values, module.lost)
 
 
 def _functions(functions: Functions) -> str:

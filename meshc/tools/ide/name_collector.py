@@ -13,9 +13,9 @@ from meshc.source import Span
 from meshc.syntax import tree
 from meshc.syntax.walk import children
 from meshc.tools.ide.name_table import DEFINITION, IMPORT, USE, Names, Scope
-from meshc.tools.ide.symbol_resolver import Meanings
+from meshc.tools.ide.symbol_resolver import SymbolResolver
 from meshc.tools.ide.symbols import Occurrence, Symbol
-from meshc.tools.ide.token_index import Words
+from meshc.tools.ide.token_index import TokenIndex
 from meshc.types.declarations.services import client_name
 from meshc.types.environment.refs import LocalRef
 from meshc.types.typed import TypedModule
@@ -24,9 +24,9 @@ from meshc.types.typed import TypedModule
 def names_of(
     module: tree.Module,
     typed: TypedModule,
-    meanings: Meanings,
+    meanings: SymbolResolver,
     paths: dict[str, str],
-    words: Words,
+    words: TokenIndex,
 ) -> Names:
     """Every name of a module, whose tokens are `words`. `paths` are the names of the project's modules by
     the names that imports use."""
@@ -49,7 +49,7 @@ class _Walk:
     rules: dict[type, Any]
 
     def __init__(
-        self, typed: TypedModule, meanings: Meanings, paths: dict[str, str], words: Words
+        self, typed: TypedModule, meanings: SymbolResolver, paths: dict[str, str], words: TokenIndex
     ) -> None:
         self.typed = typed
         self.meanings = meanings

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from meshc.source import Span
 from meshc.syntax import tree
 from meshc.tools.ide.symbols import Occurrence, Symbol
-from meshc.tools.ide.token_index import Words
+from meshc.tools.ide.token_index import TokenIndex
 
 Scope = dict[str, Symbol]
 
@@ -26,7 +26,7 @@ class Names:
 
     occurrences: list[Occurrence]
     scopes: list[tuple[Span, Scope]]
-    words: Words
+    words: TokenIndex
     closures: set[tree.Node]
 
     def at(self, offset: int) -> Occurrence | None:

@@ -20,7 +20,7 @@ def child_summary(child: tree.ChildSpec, text: str) -> str:
     return f"{restart}, {start}"
 
 
-def drawn(workspace: Workspace, symbol: Symbol) -> str:
+def render_tree(workspace: Workspace, symbol: Symbol) -> str:
     """A supervisor with all that it starts, and what those that are supervisors start."""
     modules = {a.scope.name: a.typed for a in workspace.analyses().values()}
     lines = [f"supervisor {symbol.name}"]

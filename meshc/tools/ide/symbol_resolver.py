@@ -35,7 +35,7 @@ from meshc.types.terms.term import Scheme, TCon, Type, prune
 from meshrt.library_types import LIBRARY_TYPES
 
 
-class Meanings:
+class SymbolResolver:
     """What names mean in one module: `scope` tells what its imports bring, `modules` are the
     declarations of all that it may meet, its own included."""
 
@@ -184,8 +184,8 @@ def _implementations(
                 yield (overload.ref.module, overload.ref.name), symbol
 
 
-_SYMBOLS: dict[type, Callable[[Meanings, Any], Symbol]] = {
-    FunctionRef: Meanings._of_function,
+_SYMBOLS: dict[type, Callable[[SymbolResolver, Any], Symbol]] = {
+    FunctionRef: SymbolResolver._of_function,
     LibraryRef: lambda _, ref: Symbol("function", "", ref.function.name.partition("/")[0]),
     VariantRef: lambda _, ref: Symbol("variant", ref.module or "", ref.name, ref.type_name),
     ClientRef: lambda _, ref: Symbol("client", ref.module, ref.name, ref.service),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bisect import bisect_left
 
 from meshc.source import Source, Span
-from meshc.syntax.error_collector import Problems
+from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import Scan, scan
 from meshc.syntax.token_kinds import CODE, KEYWORDS
 
@@ -13,14 +13,14 @@ _DOT, _NL = CODE["."], CODE["NL"]
 _WORDS = frozenset({CODE["ID"], CODE["FROM"], *(CODE[word] for word in KEYWORDS)})
 
 
-class Words:
+class TokenIndex:
     """The tokens of one file, without comments and what stands in strings. They are `scanned`, if that
     has been done."""
 
     def __init__(self, source: Source, scanned: Scan | None = None) -> None:
         self.text = source.text
         if scanned is None:
-            scanned = scan(source.text, Problems(source))
+            scanned = scan(source.text, SyntaxErrors(source))
         self.kinds, self.starts, self.ends = scanned
 
     def index(self, offset: int) -> int:

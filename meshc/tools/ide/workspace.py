@@ -25,20 +25,20 @@ from meshc.modules.project import (
 )
 from meshc.modules.scope import ModuleScope
 from meshc.source import Source
-from meshc.syntax.item_cache import KeptItems
+from meshc.syntax.item_cache import ItemCache
 from meshc.syntax.lexer import Scan
 from meshc.syntax.nesting_limit import TREE_LIMIT, deepest, recursion_limit
 from meshc.syntax.recovery.cascading_errors import without_consequences
 from meshc.syntax.soft_keywords import is_test_file
-from meshc.tools.ide.module_interface import Face, face_of
+from meshc.tools.ide.module_interface import ModuleInterface, interface_of
 from meshc.tools.ide.name_collector import names_of
 from meshc.tools.ide.name_table import Names
-from meshc.tools.ide.symbol_resolver import Meanings
+from meshc.tools.ide.symbol_resolver import SymbolResolver
 from meshc.tools.ide.symbols import Occurrence, Symbol
-from meshc.tools.ide.token_index import Words
+from meshc.tools.ide.token_index import TokenIndex
 from meshc.types import infer
 from meshc.types.environment.declarations import Interface
-from meshc.types.inference_cache import KeptGroups
+from meshc.types.inference_cache import InferenceCache
 from meshc.types.invalidation import Declared, changed_names, type_names, words
 from meshc.types.main_check import missing_main
 from meshc.types.typed import TypedModule
@@ -49,8 +49,8 @@ class _File:
     """A file as it is now: `module` and its syntax errors are None and empty until it is parsed."""
 
     input: InputFile
-    kept: KeptItems = field(default_factory=KeptItems)
-    groups: KeptGroups = field(default_factory=KeptGroups)
+    kept: ItemCache = field(default_factory=ItemCache)
+    groups: InferenceCache = field(default_factory=InferenceCache)
     module: ProjectModule | None = None
     mistakes: list[Diagnostic] = field(default_factory=list)
 
@@ -69,7 +69,7 @@ class Analysis:
     modules: dict[str, TypedModule]
     scanned: Scan | None = None
     _names: Names | None = None
-    _face: Face | None = None
+    _face: ModuleInterface | None = None
 
     @property
     def source(self) -> Source:
@@ -82,23 +82,23 @@ class Analysis:
         self.modules = modules
 
     @property
-    def face(self) -> Face:
+    def face(self) -> ModuleInterface:
         """What other modules can see of it. Made when first asked for."""
         if self._face is None:
-            self._face = face_of(self.source, self.module.tree, self.typed.interface)
+            self._face = interface_of(self.source, self.module.tree, self.typed.interface)
         return self._face
 
     @property
-    def meanings(self) -> Meanings:
+    def meanings(self) -> SymbolResolver:
         interfaces = {name: typed.interface for name, typed in self.modules.items()}
-        return Meanings(self.scope, {**interfaces, self.scope.name: self.typed.interface})
+        return SymbolResolver(self.scope, {**interfaces, self.scope.name: self.typed.interface})
 
     @property
     def names(self) -> Names:
         """All names of the module. Made when first asked for."""
         if self._names is None:
             with recursion_limit(TREE_LIMIT):
-                words = Words(self.source, self.scanned)
+                words = TokenIndex(self.source, self.scanned)
                 self._names = names_of(
                     self.module.tree, self.typed, self.meanings, self.paths, words
                 )
@@ -232,7 +232,7 @@ class Workspace:
         """A workspace in which some files have other texts; this one stays as it is."""
         other = Workspace(Inputs(self.root, self._single, self._manifest, [], self._written_entry))
         other._files = {
-            name: replace(file, kept=KeptItems(), groups=KeptGroups())
+            name: replace(file, kept=ItemCache(), groups=InferenceCache())
             for name, file in self._files.items()
         }
         other._checked, other._open = dict(self._checked), set(self._open)

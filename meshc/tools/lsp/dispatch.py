@@ -25,7 +25,7 @@ from meshc.tools.lsp.features.renaming import prepare_rename, rename
 from meshc.tools.lsp.features.semantic_tokens import semantic_tokens
 from meshc.tools.lsp.features.signature_help import signature_help
 from meshc.tools.lsp.projects import Projects, View
-from meshc.tools.lsp.protocol import INVALID_PARAMS, UNKNOWN_METHOD, Refused
+from meshc.tools.lsp.protocol import INVALID_PARAMS, UNKNOWN_METHOD, ResponseError
 
 
 class Request:
@@ -42,7 +42,7 @@ class Request:
         for name in path:
             found = found.get(name) if isinstance(found, dict) else None
         if not isinstance(found, of):
-            raise Refused(f"`{'.'.join(path)}` is missing", INVALID_PARAMS)
+            raise ResponseError(f"`{'.'.join(path)}` is missing", INVALID_PARAMS)
         return found
 
     @property
@@ -105,5 +105,5 @@ def answer(projects: Projects, method: str, params: Any) -> Any:
     """The result of a request. Raises Refused."""
     found = _ANSWERS.get(method)
     if found is None:
-        raise Refused(f"there is no method {method}", UNKNOWN_METHOD)
+        raise ResponseError(f"there is no method {method}", UNKNOWN_METHOD)
     return found(Request(projects, params))

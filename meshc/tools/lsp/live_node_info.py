@@ -11,7 +11,7 @@ from threading import Condition, Thread
 from time import monotonic
 from typing import Any, Final
 
-from meshrt.node.admin_client import InquiryFailed, ask_about
+from meshrt.node.admin_client import AdminRequestError, ask_about
 from meshrt.node.wire.cookies import NoCookie, cookie_from, read_cookie
 
 _PATIENCE: Final = 0.07  # Seconds that a request may wait.
@@ -20,7 +20,7 @@ _STALE: Final = 5.0  # How old it may be at all.
 _TIMEOUT: Final = 2.0  # Seconds that the node has for its answer.
 
 
-class Life:
+class LiveNodeInfo:
     """What the node `name` says of its processes. `cookie_file` may be empty: then the environment has the cookie."""
 
     def __init__(self, name: str, cookie_file: str) -> None:
@@ -78,5 +78,5 @@ class Life:
             if cookie is None:
                 return None
             return ask_about("processes", "definitions", 1, self.name, cookie, _TIMEOUT)
-        except (InquiryFailed, NoCookie):
+        except (AdminRequestError, NoCookie):
             return None

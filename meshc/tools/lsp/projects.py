@@ -11,10 +11,10 @@ from meshc.discovery import TEST_SUFFIX, InputFile, Inputs, ProjectError, discov
 from meshc.source import Source
 from meshc.tools.ide.workspace import Analysis, Workspace
 from meshc.tools.lsp.positions import UTF_16, Positions
-from meshc.tools.lsp.protocol import INVALID_PARAMS, Refused
+from meshc.tools.lsp.protocol import INVALID_PARAMS, ResponseError
 
 if TYPE_CHECKING:
-    from meshc.tools.lsp.live_node_info import Life
+    from meshc.tools.lsp.live_node_info import LiveNodeInfo
 
 
 def path_of(uri: str) -> str:
@@ -76,7 +76,7 @@ class Projects:
     def __init__(self, encoding: str = UTF_16) -> None:
         self.encoding = encoding
         self.open: dict[str, Document] = {}
-        self.life: Life | None = None
+        self.life: LiveNodeInfo | None = None
         self._projects: dict[str, Project] = {}
         self._changes = 0
         self._positions: dict[str, Positions] = {}
@@ -128,9 +128,9 @@ class Projects:
             self.life.close()
             self.life = None
         if isinstance(node, str) and node:
-            from meshc.tools.lsp.live_node_info import Life
+            from meshc.tools.lsp.live_node_info import LiveNodeInfo
 
-            self.life = Life(node, cookie_file if isinstance(cookie_file, str) else "")
+            self.life = LiveNodeInfo(node, cookie_file if isinstance(cookie_file, str) else "")
 
     # ------------------------------------------------------------ projects
 
@@ -189,7 +189,7 @@ class Projects:
         """A file and what is known of it. Raises Refused if there is none."""
         path = path_of(uri)
         if path not in self.open and not os.path.isfile(path):
-            raise Refused(f"there is no file {path}", INVALID_PARAMS)
+            raise ResponseError(f"there is no file {path}", INVALID_PARAMS)
         project = self.project(path)
         relative = project.relative(path)
         if project.workspace.text(relative) is None:
@@ -197,7 +197,7 @@ class Projects:
                 self._put(path, file.read().decode("utf-8", "replace"))
         analysis = project.workspace.analysis(relative)
         if analysis is None:
-            raise Refused(f"{path} is in no program", INVALID_PARAMS)
+            raise ResponseError(f"{path} is in no program", INVALID_PARAMS)
         return View(self, project, analysis, self.positions(analysis.source))
 
     def positions(self, source: Source) -> Positions:

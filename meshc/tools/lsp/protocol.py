@@ -18,7 +18,7 @@ TOKEN_TYPES = (
 )
 
 
-class Refused(Exception):
+class ResponseError(Exception):
     """A request that gets an error for an answer."""
 
     def __init__(self, message: str, code: int = REFUSED) -> None:

@@ -19,7 +19,7 @@ from meshc.tools.lsp.protocol import (
     INVALID_PARAMS,
     INVALID_REQUEST,
     NOT_INITIALISED,
-    Refused,
+    ResponseError,
     capabilities,
     watching,
 )
@@ -102,11 +102,11 @@ class _Session:
         try:
             if number in self.cancelled:
                 self.cancelled.discard(number)
-                raise Refused("cancelled", CANCELLED)
+                raise ResponseError("cancelled", CANCELLED)
             self.transport.send(
                 {"id": number, "result": self.answer(method, message.get("params"))}
             )
-        except Refused as refused:
+        except ResponseError as refused:
             error = {"code": refused.code, "message": str(refused)}
             self.transport.send({"id": number, "error": error})
         except Exception as failure:
@@ -118,7 +118,7 @@ class _Session:
         """Deal with a notification. Nobody gets an answer, so failures are logged."""
         try:
             self.notice(str(message.get("method")), message.get("params"))
-        except Refused as refused:
+        except ResponseError as refused:
             sys.stderr.write(f"{message.get('method')}: {refused}\n")
         except Exception:
             traceback.print_exc(file=sys.stderr)
@@ -127,9 +127,9 @@ class _Session:
         if method == "initialize":
             return self.initialise(params)
         if not self.is_ready:
-            raise Refused("the server has not been initialised", NOT_INITIALISED)
+            raise ResponseError("the server has not been initialised", NOT_INITIALISED)
         if self.is_shut_down:
-            raise Refused("the server has been shut down", INVALID_REQUEST)
+            raise ResponseError("the server has been shut down", INVALID_REQUEST)
         if method == "shutdown":
             self.is_shut_down = True
             return None
@@ -156,10 +156,10 @@ class _Session:
         if self.known is not None:
             return self.known
         from meshc.modules.exports import library_modules
-        from meshc.tools.lsp import dispatch as requests
+        from meshc.tools.lsp import dispatch
         from meshc.tools.lsp.projects import Projects
 
-        assert requests
+        assert dispatch
         library_modules()
         self.known = Projects(self.encoding)
         gc.collect()
@@ -210,7 +210,7 @@ class _Session:
 
         document = self.projects.open.get(path_of(uri))
         if document is None:
-            raise Refused(f"{uri} is not open", INVALID_PARAMS)
+            raise ResponseError(f"{uri} is not open", INVALID_PARAMS)
         text = document.text
         for change in changes:
             if change.get("range") is None:
@@ -255,7 +255,7 @@ class _Session:
 
         try:
             found = published(self.projects.view(document.uri))
-        except Refused as refused:
+        except ResponseError as refused:
             sys.stderr.write(f"{document.uri}: {refused}\n")
             return
         except Exception:
@@ -283,5 +283,5 @@ def _inside(value: Any, *path: str) -> Any:
 def _part(params: Any, name: str) -> dict[str, Any]:
     found = params.get(name) if isinstance(params, dict) else None
     if not isinstance(found, dict):
-        raise Refused(f"`{name}` is missing", INVALID_PARAMS)
+        raise ResponseError(f"`{name}` is missing", INVALID_PARAMS)
     return found

@@ -6,13 +6,13 @@ import os
 import shutil
 import subprocess
 
-from meshc.manifest.graph import Wish
+from meshc.manifest.graph import Requirement
 from meshc.manifest.installed import checked_out
 
 _PLACES = {"GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"}
 
 
-def check_out(wish: Wish, directory: str, commit: str | None) -> str:
+def check_out(wish: Requirement, directory: str, commit: str | None) -> str:
     """Let `directory` be the repository that a dependency names, at a commit: the given one, or else the newest that
     the dependency allows. Gives the commit. Raises ProjectError if it cannot be had."""
     is_there = commit is not None and checked_out(directory) == commit and _url(wish, directory)
@@ -36,7 +36,7 @@ def has_changed(directory: str) -> bool:
     return bool(_run(directory, "status", "--porcelain").stdout)
 
 
-def _clone(wish: Wish, directory: str) -> None:
+def _clone(wish: Requirement, directory: str) -> None:
     """Clone beside the place first: what is there is whole."""
     part = f"{directory}.part"
     for path in (part, directory):
@@ -50,18 +50,18 @@ def _clone(wish: Wish, directory: str) -> None:
     os.replace(part, directory)
 
 
-def _url(wish: Wish, directory: str) -> bool:
+def _url(wish: Requirement, directory: str) -> bool:
     """Whether the directory is a clone of the repository that is wanted."""
     if checked_out(directory) is None:
         return False
     return _run(directory, "config", "mesh.url").stdout.strip() == wish.dependency.source
 
 
-def _has(wish: Wish, directory: str, commit: str) -> bool:
+def _has(wish: Requirement, directory: str, commit: str) -> bool:
     return _run(directory, "cat-file", "-e", f"{commit}^{{commit}}").returncode == 0
 
 
-def _wanted(wish: Wish, directory: str) -> str:
+def _wanted(wish: Requirement, directory: str) -> str:
     """The commit that the dependency names."""
     kind, name = wish.dependency.revision or ("branch", "HEAD")
     reference = {"rev": name, "tag": f"refs/tags/{name}", "branch": f"refs/remotes/origin/{name}"}
@@ -72,7 +72,7 @@ def _wanted(wish: Wish, directory: str) -> str:
     return found.stdout.strip()
 
 
-def _git(wish: Wish, directory: str, *arguments: str) -> None:
+def _git(wish: Requirement, directory: str, *arguments: str) -> None:
     done = _run(directory, *arguments)
     if done.returncode:
         said = done.stderr.strip().splitlines() or ["git failed"]

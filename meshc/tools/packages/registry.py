@@ -20,7 +20,7 @@ from urllib.request import urlopen
 
 from meshc import ProjectError
 from meshc.discovery import MANIFEST, discover
-from meshc.manifest.graph import Wish, manifest_in
+from meshc.manifest.graph import Requirement, manifest_in
 from meshc.manifest.lock import Locked
 from meshc.manifest.schema import is_name, is_version
 
@@ -79,7 +79,7 @@ def archive(directory: str) -> bytes:
     return packed.getvalue()
 
 
-def fetch(wish: Wish, directory: str, locked: Locked | None, registry: str | None) -> Locked:
+def fetch(wish: Requirement, directory: str, locked: Locked | None, registry: str | None) -> Locked:
     """Install the version that a dependency names in `directory`, from where it was locked or else from a registry: a
     directory or the URL of one. Raises ProjectError if it cannot be had, or is not what was published."""
     name, version = wish.dependency.name, wish.dependency.source
@@ -138,7 +138,7 @@ def _kept(directory: str, locked: Locked) -> bytes | None:
     return data if hashlib.sha256(data).hexdigest() == locked.sha256 else None
 
 
-def _read(wish: Wish, place: str) -> bytes:
+def _read(wish: Requirement, place: str) -> bytes:
     """What is at a URL or path."""
     try:
         if place.startswith(("http://", "https://")):
@@ -156,7 +156,7 @@ def _read(wish: Wish, place: str) -> bytes:
     return data
 
 
-def _unpack(wish: Wish, data: bytes, directory: str) -> None:
+def _unpack(wish: Requirement, data: bytes, directory: str) -> None:
     """Write the files of an archive, and keep it beside them. What is in `directory` is whole."""
     part = f"{directory}.part"
     shutil.rmtree(part, ignore_errors=True)

@@ -32,7 +32,7 @@ class _Declared(NamedTuple):
     question: list[Any]
 
 
-class TookTooLong(Exception):
+class InspectionTimeout(Exception):
     """Nothing can be said, because the packages are not imported in time, or end the process."""
 
     def __init__(self) -> None:
@@ -41,7 +41,7 @@ class TookTooLong(Exception):
 
 def check_signatures(modules: list[TypedModule], root: str) -> list[Diagnostic]:
     """A warning for everything that does not fit, in the order of the program. `root` is the directory of the
-    project. Raises `TookTooLong`."""
+    project. Raises `InspectionTimeout`."""
     declared = list(_declarations(modules))
     questions = [each.question for each in declared]
     if not questions:
@@ -51,7 +51,7 @@ def check_signatures(modules: list[TypedModule], root: str) -> list[Diagnostic]:
     if answers is None:
         answers = ask(root, questions)
         if answers is None:
-            raise TookTooLong
+            raise InspectionTimeout
         _write(path, answers)
     return [
         Diagnostic("W0006", message, each.source, each.code.span, severity="warning")

@@ -16,7 +16,7 @@ from meshc.discovery import ProjectError
 from meshc.source import Source, SourceError, decode_source
 from meshc.tools.repl.documentation import documentation
 from meshc.tools.repl.input_parsing import SHOWN, as_expression
-from meshc.tools.repl.shell import Leave, Shell, seconds_of
+from meshc.tools.repl.shell import Quit, Shell, seconds_of
 from meshrt.system.stdio import write_out
 
 HELP = """\
@@ -45,7 +45,7 @@ Mesh REPL: type an expression to see its value, or a definition to use it later.
 
 
 async def command(shell: Shell, text: str) -> None:
-    """Do what an input says that begins with a colon. Raises `Leave`."""
+    """Do what an input says that begins with a colon. Raises `Quit`."""
     name, _, argument = text[1:].partition(" ")
     action = _COMMANDS.get(name)
     if action is None:
@@ -59,7 +59,7 @@ async def _help(shell: Shell, _argument: str) -> None:
 
 
 async def _quit(shell: Shell, _argument: str) -> None:
-    raise Leave
+    raise Quit
 
 
 async def _clear(shell: Shell, _argument: str) -> None:

@@ -7,7 +7,7 @@ import re
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.source import Source
 from meshc.syntax import parse, tree
-from meshc.syntax.error_collector import Problems
+from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import scan
 from meshc.syntax.newlines import NO_NL_BEFORE
 from meshc.types.declarations.declarations import continues
@@ -45,7 +45,7 @@ def goes_on(text: str, line: str) -> bool:
     before, found = parse(Source(SHOWN, text))
     if found or not before.items:
         return False
-    if scan(line, Problems(Source(SHOWN, line))).kinds[0] in NO_NL_BEFORE:
+    if scan(line, SyntaxErrors(Source(SHOWN, line))).kinds[0] in NO_NL_BEFORE:
         return True
     if text.endswith("\n\n"):
         return False

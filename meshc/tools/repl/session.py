@@ -12,7 +12,7 @@ import re
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 
-from meshc.build.module_cache import Shared
+from meshc.build.module_cache import ModuleCache
 from meshc.build.pipeline import Analysis, CompilationFailed, analyse_program, program_of
 from meshc.build.program import ENTRY_MODULE
 from meshc.diagnostics.diagnostic import Diagnostic
@@ -79,7 +79,7 @@ class Session:
         self._count = first
         self._files: list[InputFile] = []
         self._everywhere: list[str] = []
-        self._shared = Shared()
+        self._shared = ModuleCache()
         self.project(files)
 
     def project(self, files: Sequence[InputFile]) -> tuple[str, ...]:

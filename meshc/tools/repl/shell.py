@@ -27,7 +27,7 @@ _REPLACED = (
 )
 
 
-class Machine(Protocol):
+class Backend(Protocol):
     """Where inputs run: in this program, or on another node."""
 
     async def run(self, job: Job, text: str) -> Outcome:
@@ -43,7 +43,7 @@ class Machine(Protocol):
         """No input will run there any more."""
 
 
-class Leave(Exception):
+class Quit(Exception):
     """The session is to end."""
 
 
@@ -55,13 +55,13 @@ class Shell:
     def __init__(
         self,
         session: Session,
-        machine: Machine,
+        machine: Backend,
         lines: Lines,
         *,
         color: bool,
         files: Callable[[], list[InputFile]],
         documentation: Callable[[str], bool],
-        connected: Callable[[str], Awaitable[Machine]],
+        connected: Callable[[str], Awaitable[Backend]],
         command: Callable[[Shell, str], Awaitable[None]],
     ) -> None:
         self.session = session
@@ -99,7 +99,7 @@ class Shell:
                 else:
                     self.last = text
                     await self.evaluate(text)
-            except Leave:
+            except Quit:
                 break
             except Exception as failure:
                 # What has been entered before is worth more than this input.

@@ -16,11 +16,11 @@ from meshc.types.declarations.interfaces import trait_params
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.scopes import Frame
 from meshc.types.environment.traits import ImplInfo, TraitInfo
-from meshc.types.expressions.functions import Checking, parameter_types
+from meshc.types.expressions.functions import FunctionState, parameter_types
 from meshc.types.terms.term import TFun, TVar, Type, free_variables, substitute
 
 
-class MethodChecking(Checking):
+class MethodChecking(FunctionState):
     """A method: `name` is what calls mention, `settled` whether its type is known before
     its body is looked at; `impl` is None for a default method."""
 

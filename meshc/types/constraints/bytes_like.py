@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 
 from meshc.syntax.tree import Span
-from meshc.types.constraints.solver import Context, Demand, Waiting
+from meshc.types.constraints.solver import Context, Deferred, Obligation
 from meshc.types.terms.term import ANYTHING, STRING, Scheme, TCon, TVar, Type
 from meshrt.library_types import LIBRARY_TYPES
 
 _DATA = {name for name, type_ in LIBRARY_TYPES.items() if "Data" in type_.traits} | ANYTHING
 
 
-class DataBound(Demand):
+class DataBound(Obligation):
     """The type must be String or Bytes."""
 
     __slots__ = ()
@@ -52,6 +52,6 @@ def _prefer_text(cx: Context, type_: Type, span: Span) -> None:
     def default() -> None:
         cx.unify(type_, STRING, span)
 
-    waiting = Waiting(type_, (), lambda known: None, default)
+    waiting = Deferred(type_, (), lambda known: None, default)
     cx.open.append(waiting)
     cx.bound(type_, waiting, span)

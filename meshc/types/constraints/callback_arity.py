@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from meshc.syntax.tree import Span
-from meshc.types.constraints.solver import Context, Demand
+from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ERROR, TCon, TFun, Type
 
 
-class CallbackBound(Demand):
+class CallbackBound(Obligation):
     """The type must be one of these functions, which have different numbers of parameters."""
 
     __slots__ = ("options",)

@@ -2,7 +2,7 @@
 
 In `fn size(x) = x.length()` nothing says whether `x` is a string or a list, or of a type with an
 impl that has a `length`. The function then works for every type with such a method: its parameter
-gets a bound, each call checks it, and the running program goes by the value's class (`OpenRef`).
+gets a bound, each call checks it, and the running program goes by the value's class (`DynamicMethodRef`).
 """
 
 from __future__ import annotations
@@ -13,12 +13,12 @@ from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
 from meshc.types.constraints.fields import field_type, is_field
 from meshc.types.constraints.impl_lookup import impls_for, trait_name
-from meshc.types.constraints.solver import Context, Demand
+from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.constraints.stdlib_signatures import library_function, trait_method
 from meshc.types.constraints.traits import require
 from meshc.types.environment.declarations import LibraryInfo
 from meshc.types.environment.name_priority import comes_last
-from meshc.types.environment.refs import OpenRef, TraitRef
+from meshc.types.environment.refs import DynamicMethodRef, TraitRef
 from meshc.types.environment.traits import TraitInfo
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ANYTHING, ERROR, Scheme, TCon, TFun, TTuple, TVar, Type, prune
@@ -30,7 +30,7 @@ RECEIVERS = tuple(name for name, type_ in LIBRARY_TYPES.items() if type_.is_rece
 
 def open_method(
     cx: Context, name: str, arity: int, traits: Sequence[TraitInfo] = ()
-) -> OpenRef | None:
+) -> DynamicMethodRef | None:
     """What has a method `name` that takes `arity` arguments, the receiver included: functions of
     the library, and `traits`, which are the program's own. None unless there are several."""
     is_own = is_field(cx, name)
@@ -51,10 +51,10 @@ def open_method(
     if len(found) + len(refs) + (otherwise is not None) < 2:
         return None
     function = otherwise.function if otherwise is not None else None
-    return OpenRef(name, arity, tuple(found), tuple(refs), function)
+    return DynamicMethodRef(name, arity, tuple(found), tuple(refs), function)
 
 
-def common_result(cx: Context, ref: OpenRef) -> list[Type]:
+def common_result(cx: Context, ref: DynamicMethodRef) -> list[Type]:
     """The type that all functions of a method give, if they give one and the same. Where traits of the
     program have the method, the library's later functions have no say."""
     functions = [
@@ -104,14 +104,14 @@ def _function(owner: str, name: str, arity: int) -> LibraryInfo | None:
     return info if own else None
 
 
-class MethodBound(Demand):
+class MethodBound(Obligation):
     """The type must have the method `ref`, from `arguments` to `result`."""
 
     __slots__ = ("arguments", "ref", "result")
 
     def __init__(
         self,
-        ref: OpenRef,
+        ref: DynamicMethodRef,
         arguments: tuple[Type, ...],
         result: Type,
         span: Span | None,

@@ -6,9 +6,9 @@ from collections.abc import Callable, Sequence
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.other_language_methods import advice_on_contents, advice_on_member
-from meshc.diagnostics.suggest import meant, suggest
+from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax.tree import Span
-from meshc.types.constraints.solver import Context, Demand
+from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.constraints.stdlib_signatures import library, library_module
 from meshc.types.environment.declarations import StructInfo
 from meshc.types.terms.print import show
@@ -24,7 +24,7 @@ from meshc.types.terms.term import (
 )
 
 
-class FieldBound(Demand):
+class FieldBound(Obligation):
     """The type must be a struct with field `name` of type `type`."""
 
     __slots__ = ("name", "type")
@@ -135,7 +135,7 @@ def report_no_field(
     if not helps and info is not None:
         near = suggest(name, info.fields)
         if near:
-            helps = [meant(near)]
+            helps = [suggestion_for(near)]
         elif info.fields:
             helps = [f"`{info.name}` has the fields {', '.join(info.fields)}"]
     elif not helps:

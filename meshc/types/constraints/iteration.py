@@ -12,7 +12,7 @@ from collections.abc import Callable
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
 from meshc.types.constraints.impl_lookup import associated_type, impl_with, instance
-from meshc.types.constraints.solver import Context, Demand
+from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ANYTHING, ERROR, INT, TCon, TTuple, TVar, Type
 
@@ -42,7 +42,7 @@ def item_type(cx: Context, type_: Type) -> Type | None:
     return cx.fresh() if type_.name == "Ptr" else None
 
 
-class ItemBound(Demand):
+class ItemBound(Obligation):
     """The type must be one whose items have type `item`."""
 
     __slots__ = ("item",)

@@ -17,7 +17,7 @@ from meshc.syntax.tree import Span
 from meshc.syntax.walk import children
 from meshc.types.environment.declarations import Interface
 from meshc.types.environment.functions import Overload
-from meshc.types.environment.global_env import World
+from meshc.types.environment.global_env import GlobalEnv
 from meshc.types.environment.refs import FunctionRef, GlobalRef, LocalRef, Ref
 from meshc.types.terms.print import show
 from meshc.types.terms.term import TCon, TFun, TVar, Type, prune
@@ -35,7 +35,7 @@ class Origins:
         module: tree.Module,
         types: dict[tree.Node, Type],
         refs: dict[tree.Node, Ref],
-        world: World,
+        world: GlobalEnv,
     ) -> None:
         self._module = module
         self._types = types
@@ -194,7 +194,7 @@ class Origins:
         return Label(info.spans[node.name], f"field `{node.name}` is declared here", info.source)
 
 
-def overload_of(world: World, ref: object) -> Overload | None:
+def overload_of(world: GlobalEnv, ref: object) -> Overload | None:
     """The declaration of a project function."""
     if not isinstance(ref, FunctionRef):
         return None

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from meshc.syntax.tree import Span
 from meshc.types.constraints.iteration import ItemBound
-from meshc.types.constraints.solver import Context, Waiting
+from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ANYTHING, STRING, TCon, TVar, Type, list_of, map_of, prune
 
@@ -43,7 +43,7 @@ def _decide(cx: Context, type_: Type, span: Span) -> None:
     """Demand that a type be that of a column, and that all of it be decided."""
     known = prune(type_)
     if isinstance(known, TVar):
-        waiting = Waiting(
+        waiting = Deferred(
             known,
             (),
             lambda found: _decide(cx, found, span),

@@ -24,7 +24,7 @@ from meshc.types.constraints.origins import Origins
 from meshc.types.constraints.to_string_hints import advice_on_text
 from meshc.types.environment.declarations import ActorInfo, GlobalInfo, ServiceInfo, Value
 from meshc.types.environment.functions import Overload
-from meshc.types.environment.global_env import World
+from meshc.types.environment.global_env import GlobalEnv
 from meshc.types.environment.refs import Ref
 from meshc.types.environment.traits import ImplInfo
 from meshc.types.terms import unify as unification
@@ -45,7 +45,7 @@ class Context(Reports):
     one after another in a block, each with its clauses, by the first clause of all;
     `defining` the names that the `let`s around the current place will bind to closures."""
 
-    def __init__(self, scope: ModuleScope, typed: TypedModule, world: World) -> None:
+    def __init__(self, scope: ModuleScope, typed: TypedModule, world: GlobalEnv) -> None:
         super().__init__(scope.source, Origins(scope.tree, typed.types, typed.refs, world))
         self.scope = scope
         self.world = world
@@ -56,7 +56,7 @@ class Context(Reports):
         self.services: dict[str, ServiceInfo] = {}
         self.level = 0
         self.defining: list[str] = []
-        self.open: list[Waiting] = []
+        self.open: list[Deferred] = []
         self.deferred: list[Callable[[], None]] = []
         self.relating: set[tuple[ImplInfo, str]] = set()
         self.owner: Overload | None = None
@@ -110,7 +110,7 @@ class Context(Reports):
         else:
             bound.settle(self, target, span)
 
-    def wait(self, waiting: Waiting, result: TVar, span: Span) -> None:
+    def wait(self, waiting: Deferred, result: TVar, span: Span) -> None:
         """Do the work now if its receiver is known, or else when it becomes known. `result`
         is a type that the work will decide."""
         receiver = prune(waiting.receiver)
@@ -123,7 +123,7 @@ class Context(Reports):
 
     def settle_open(self) -> None:
         """Decide by default what is still waiting: no more will become known."""
-        late: list[Waiting] = []
+        late: list[Deferred] = []
         for waiting in self.open:
             if waiting.late:
                 late.append(waiting)
@@ -144,7 +144,7 @@ class Context(Reports):
     def settle_local(self, level: int) -> None:
         """Decide by default what waits for types that only the local function that has just
         been checked can decide, those deeper than `level`, where that decision is general."""
-        kept: list[Waiting] = []
+        kept: list[Deferred] = []
         waiting_now, self.open = self.open, []
         for waiting in waiting_now:
             receiver = prune(waiting.receiver)
@@ -181,7 +181,7 @@ class Constraint(Bound):
             variable.bounds = [*variable.bounds, self]
 
 
-class Demand(Constraint):
+class Obligation(Constraint):
     """A bound that some place in the program asks for. `span` is that place; None means: report at
     whatever makes the type known (an argument, say), and show `origin`, the place inside the
     function that was called."""
@@ -203,16 +203,16 @@ class Demand(Constraint):
     def labels(self) -> list[Label]:
         return [self.origin] if self.origin is not None else []
 
-    def general(self, source: Source | None) -> Demand:
+    def general(self, source: Source | None) -> Obligation:
         made = self.replaced(lambda type_: type_)
         made.span, made.origin = None, self.shown(source)
         return made
 
-    def replaced(self, change: Callable[[Type], Type]) -> Demand:
+    def replaced(self, change: Callable[[Type], Type]) -> Obligation:
         raise AssertionError(type(self).__name__)
 
 
-class Waiting(Constraint):
+class Deferred(Constraint):
     """Work that needs to know a type: `resume` is called once, with the pruned type.
 
     `default` is called instead when the type stays unknown; it usually decides on a type,
@@ -290,7 +290,7 @@ class Pin(Constraint):
 
     __slots__ = ("_waiting",)
 
-    def __init__(self, waiting: Waiting) -> None:
+    def __init__(self, waiting: Deferred) -> None:
         self._waiting = waiting
 
     @property

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from meshc.types.environment.global_env import World
+from meshc.types.environment.global_env import GlobalEnv
 from meshc.types.environment.traits import head_of
 from meshc.types.terms.term import STRING, TCon, Type, children, prune
 
 _LONGEST = 30
 
 
-def advice_on_text(world: World, expected: Type, found: Type, written: str) -> list[str]:
+def advice_on_text(world: GlobalEnv, expected: Type, found: Type, written: str) -> list[str]:
     """What makes a String of a `found` value that is `written` so, where its types of the program derive
     neither Display nor Debug."""
     if prune(expected) != STRING:
@@ -34,7 +34,7 @@ def _declared(type_: Type) -> list[TCon]:
     return own + [con for part in children(known) for con in _declared(part)]
 
 
-def _has_text(world: World, con: TCon) -> bool:
+def _has_text(world: GlobalEnv, con: TCon) -> bool:
     derives = world.derives(con)
     head = head_of(con)
     assert head is not None

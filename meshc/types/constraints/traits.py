@@ -11,11 +11,11 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from meshc.diagnostics.diagnostic import Label
-from meshc.diagnostics.suggest import meant, suggest
+from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax.tree import Span
 from meshc.types.constraints.impl_lookup import fits, impls_for, relate, trait_name
 from meshc.types.constraints.json import JSON_TRAITS, json_advice, json_parts
-from meshc.types.constraints.solver import Context, Demand
+from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.environment.traits import ImplInfo
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ANYTHING, TCon, TFun, TTuple, TVar, Type, prune
@@ -42,7 +42,7 @@ SUMMED = frozenset({*ZEROS, "Decimal"})
 """The types with a zero. That of Decimal is for sums alone: a missing key never gives it."""
 
 
-class TraitBound(Demand):
+class TraitBound(Obligation):
     """The type must implement `trait`, a key. `args` and `associated` are the types that go by the
     trait's arguments and associated types, as far as anything asks for them."""
 
@@ -289,7 +289,7 @@ def _advice(cx: Context, type_: Type, trait: str) -> list[str]:
             trait, [*(n for n, undeclared in known.items() if not undeclared), *BUILT_IN]
         )
         if near is not None:
-            return [meant(near)]
+            return [suggestion_for(near)]
     name = show(type_)
     if isinstance(type_, TFun):
         return ["functions cannot be compared, ordered or printed"] if trait in _BASIC else []

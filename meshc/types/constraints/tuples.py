@@ -12,7 +12,7 @@ from collections.abc import Callable
 
 from meshc.diagnostics.diagnostic import Label
 from meshc.syntax.tree import Span
-from meshc.types.constraints.solver import Context, Demand
+from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ANYTHING, ERROR, INT, TCon, TFun, TTuple, TVar, Type
 
@@ -21,7 +21,7 @@ _PLACES = {"Tuple.first": 0, "Tuple.second": 1, "Tuple.nth": None}
 TUPLE_FUNCTIONS = frozenset({*_PLACES, "Tuple.size"})
 
 
-class ComponentBound(Demand):
+class ComponentBound(Obligation):
     """The type must be a tuple whose component `at` has the type `component`; where `at` is None,
     all of them; where `component` is None, any tuple."""
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 
 from meshc.diagnostics.other_language_names import advice_on_type
-from meshc.diagnostics.suggest import meant, suggest
+from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax import tree
 from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import find_trait
@@ -108,7 +108,7 @@ def _no_associated(cx: Context, expr: tree.TypeName, params: Mapping[str, Type])
     else:
         label = "no such associated type here"
         near = suggest(name, known)
-        helps = [meant(near) if near else f"add `type {expr.path[-1]} = …`"]
+        helps = [suggestion_for(near) if near else f"add `type {expr.path[-1]} = …`"]
     cx.error("E0042", f"cannot resolve {name}", expr.span, label=label, helps=helps)
     return ERROR
 
@@ -249,7 +249,7 @@ def _report_unknown(
             else "`::` is followed by a type here; a list pattern stands in parentheses: `(x :: xs)`"
         ]
     elif near is not None:
-        helps = [meant(near)]
+        helps = [suggestion_for(near)]
     elif len(name) == 1 and name.isupper():
         helps = [f"declare it as a type parameter: write `<{name}>` after the name defined here"]
     else:

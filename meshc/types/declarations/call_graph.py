@@ -146,7 +146,7 @@ class Definitions:
         return found
 
 
-def groups(graph: Sequence[Sequence[int]]) -> list[list[int]]:
+def strongly_connected_components(graph: Sequence[Sequence[int]]) -> list[list[int]]:
     """The strongly connected components of a graph given by its successor lists: groups of nodes
     that depend on one another, each after those it depends on; members in ascending order."""
     order = [0] * len(graph)

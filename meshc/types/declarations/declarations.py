@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 
 from meshc.diagnostics.diagnostic import Label
-from meshc.diagnostics.suggest import meant, suggest
+from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context
@@ -163,7 +163,7 @@ def _derived(
                 _derived_span(cx, item, trait),
                 label=f"`{trait}` is not a derivable trait",
                 helps=[
-                    *([meant(near)] if near is not None else []),
+                    *([suggestion_for(near)] if near is not None else []),
                     f"derivable traits are {', '.join(DERIVABLE)}",
                 ],
             )

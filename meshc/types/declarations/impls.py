@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 
 from meshc.diagnostics.diagnostic import Label
-from meshc.diagnostics.suggest import meant, suggest
+from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.errors import count
@@ -124,7 +124,7 @@ def _target(cx: Context, item: tree.ImplDef, header: Span, params: dict[str, Typ
             f"undefined type: {'.'.join(item.target)}",
             span,
             label="not a type that can have an impl",
-            helps=[meant(near) if near else f"define or import `{name}` first"],
+            helps=[suggestion_for(near) if near else f"define or import `{name}` first"],
         )
     return None
 
@@ -326,7 +326,13 @@ def _check_associated(cx: Context, impl: ImplInfo) -> None:
                 f"associated type `{name}` is not declared by the trait `{trait.name}`",
                 _associated_span(cx, impl, name),
                 label="the trait has no such type",
-                helps=[meant(near) if near else f"the trait has {known}" if known else "remove it"],
+                helps=[
+                    suggestion_for(near)
+                    if near
+                    else f"the trait has {known}"
+                    if known
+                    else "remove it"
+                ],
             )
 
 

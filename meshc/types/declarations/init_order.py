@@ -20,12 +20,12 @@ from meshc.types.declarations.declarations import pattern_names
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.environment.refs import (
     ClientRef,
+    DynamicMethodRef,
     FunctionRef,
     GlobalRef,
     LibraryRef,
     LocalRef,
     MethodRef,
-    OpenRef,
     Ref,
     TraitRef,
 )
@@ -206,8 +206,8 @@ class _Order:
         if isinstance(ref, _Called):
             if self._is_own(ref):
                 yield ref
-        elif isinstance(ref, TraitRef | OpenRef):
-            for method in ref.traits if isinstance(ref, OpenRef) else (ref,):
+        elif isinstance(ref, TraitRef | DynamicMethodRef):
+            for method in ref.traits if isinstance(ref, DynamicMethodRef) else (ref,):
                 for impl in self._cx.world.traits.impls_of(method.trait):
                     overload = impl.method(method.method, method.arity)
                     if overload is not None and self._is_own(overload.ref):

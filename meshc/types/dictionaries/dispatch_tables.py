@@ -18,8 +18,8 @@ from meshc.types.dictionaries.passing import served
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import (
     Dictionary,
+    DynamicMethodRef,
     MethodRef,
-    OpenRef,
     PartialRef,
     Passed,
     TraitRef,
@@ -82,7 +82,7 @@ def settle_tables(cx: Context) -> None:
     uses: dict[tuple[str, str], Span] = {}
     for node, ref in cx.refs.items():
         meant = ref.target if isinstance(ref, MethodRef) else ref
-        looked_up = meant.traits if isinstance(meant, OpenRef) else (meant,)
+        looked_up = meant.traits if isinstance(meant, DynamicMethodRef) else (meant,)
         for trait in looked_up:
             if isinstance(trait, TraitRef):
                 span = node.name_span if isinstance(node, tree.Field) else node.span

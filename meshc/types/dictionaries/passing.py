@@ -22,19 +22,19 @@ from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.bytes_like import take_text_unless_known
 from meshc.types.constraints.impl_lookup import impl_with, impls_for, trait_name
-from meshc.types.constraints.solver import Context, Waiting
+from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.traits import bound_names, note_zero
 from meshc.types.dictionaries.built_in_defaults import built_in_default
-from meshc.types.dictionaries.type_evidence import told_by_type
+from meshc.types.dictionaries.type_evidence import evidence_parameters
 from meshc.types.environment.declarations import ActorInfo, GlobalInfo, LibraryInfo
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import (
     Dictionary,
     FunctionRef,
     LocalFunction,
-    OfType,
     PartialRef,
     Passed,
+    TypeEvidence,
 )
 from meshc.types.environment.traits import TraitInfo
 from meshc.types.terms.print import show
@@ -80,7 +80,7 @@ def dictionary_parameter(
     return None
 
 
-def when_told(
+def when_type_known(
     cx: Context,
     node: tree.Node,
     type_: Type,
@@ -91,14 +91,14 @@ def when_told(
     """Call `resume` as soon as a type is known that `node` needs to know; `default` if that is left to the
     callers of the function around, which know it by `trait`, or to nobody."""
     owner = cx.owner
-    waiting = Waiting(type_, (), resume, default)
-    waiting.is_general = lambda variable: can_be_told(owner, variable, trait)
+    waiting = Deferred(type_, (), resume, default)
+    waiting.is_general = lambda variable: accepts_dictionaries(owner, variable, trait)
     waiting.late = True
     cx.open.append(waiting)
     cx.bound(type_, waiting, node.span)
 
 
-def can_be_told(owner: Overload | None, variable: TVar, trait: str | None = None) -> bool:
+def accepts_dictionaries(owner: Overload | None, variable: TVar, trait: str | None = None) -> bool:
     """Whether a local function can be told the methods of a type: then it may be general in that
     type, which has to be bound to have `trait`."""
     decider = _decider(owner, variable)
@@ -154,7 +154,7 @@ def _existing(owner: Overload, variable: TVar, trait: str, method: str) -> Dicti
 
 def parameters(type_: Scheme | Type, function: Overload | None = None) -> tuple[Dictionary, ...]:
     """All dictionary parameters of a function of this type, in order."""
-    return (*(function.dictionaries if function is not None else ()), *told_by_type(type_))
+    return (*(function.dictionaries if function is not None else ()), *evidence_parameters(type_))
 
 
 _OWNERS: dict[str, str] = {}
@@ -185,7 +185,9 @@ def needs_more(cx: Context, trait: TraitInfo, name: str) -> bool:
     """Whether a method of a trait may have to know more of a type parameter than the class of a
     value tells: whether strings are to be quoted in JSON, say."""
     overloads = [impl.method(name) for impl in cx.world.traits.impls_of(trait.key)]
-    return any(overload is not None and told_by_type(overload.type) for overload in overloads)
+    return any(
+        overload is not None and evidence_parameters(overload.type) for overload in overloads
+    )
 
 
 # ---------------------------------------------------------------- uses
@@ -212,7 +214,7 @@ def use_local(cx: Context, node: Node, type_: Scheme | Type) -> Type:
 def use_library(cx: Context, node: Node, info: LibraryInfo, span: Span) -> Type:
     """The type of a use of a library function; `span` is its name."""
     type_, mapping = instantiate_mapped(info.type, cx.level)
-    told = told_by_type(info.type)
+    told = evidence_parameters(info.type)
     if told and mapping is not None:
         passed = cx.typed.dictionaries[node] = _of_types(told, mapping)
         _decide_decoded(cx, node, passed)
@@ -224,7 +226,7 @@ def use_library(cx: Context, node: Node, info: LibraryInfo, span: Span) -> Type:
 
 def told_when_serving(overload: Overload, known: Type) -> list[Passed | None]:
     """What a method that has been inferred is told of types when it serves `known`."""
-    return _of_types(told_by_type(overload.type), served(overload, known))
+    return _of_types(evidence_parameters(overload.type), served(overload, known))
 
 
 def _note_use(
@@ -246,19 +248,19 @@ def _note_use(
     # What is called without being named is also called by the library, and has no methods passed.
     if isinstance(subject, Overload) and isinstance(node, Node):
         _pass_all(cx, node, subject, mapping, passed)
-    passed += _of_types(told_by_type(type_), mapping)
+    passed += _of_types(evidence_parameters(type_), mapping)
     if passed:
         cx.typed.dictionaries[node] = passed
         _decide_decoded(cx, node, passed)
 
 
 def _of_types(told: list[Dictionary], mapping: dict[TVar, Type]) -> list[Passed | None]:
-    return [OfType(each.trait, mapping.get(each.variable, each.variable)) for each in told]
+    return [TypeEvidence(each.trait, mapping.get(each.variable, each.variable)) for each in told]
 
 
 def _decide_decoded(cx: Context, node: tree.Node, passed: Iterable[Passed | None]) -> None:
     for each in passed:
-        if isinstance(each, OfType) and each.trait == "FromJson":
+        if isinstance(each, TypeEvidence) and each.trait == "FromJson":
             decide_decoded(cx, node, each.type)
 
 
@@ -283,7 +285,7 @@ def decide_decoded(cx: Context, node: tree.Node, type_: Type) -> None:
             )
             cx.unify(open_, ERROR, node.span)
 
-        when_told(cx, node, variable, "FromJson", resume, default)
+        when_type_known(cx, node, variable, "FromJson", resume, default)
 
 
 def _pass_all(
@@ -320,7 +322,7 @@ def _pass(
             label = f"it needs the `{wanted.method}` of a type that nothing here tells"
             _report(cx, node, label, "annotate the result: `let value :: Int = …`")
 
-    when_told(cx, node, type_, wanted.trait, resume, default)
+    when_type_known(cx, node, type_, wanted.trait, resume, default)
 
 
 def function_for(cx: Context, node: Node, wanted: Dictionary, known: Type) -> Passed | None:
@@ -421,7 +423,7 @@ def settle_types(cx: Context, uses: list[Use]) -> None:
     """What uses inside of a group pass for the parameters of `by_type`, which are known when the
     group has been generalised."""
     for node, subject, _ in uses:
-        told = told_by_type(subject.type)
+        told = evidence_parameters(subject.type)
         if told:
             cx.typed.dictionaries.setdefault(node, []).extend(_of_types(told, {}))
 
@@ -429,7 +431,7 @@ def settle_types(cx: Context, uses: list[Use]) -> None:
 def resolve_types(passed: Iterable[Passed | None]) -> None:
     """Free what is passed of bound variables."""
     for each in passed:
-        if isinstance(each, OfType):
+        if isinstance(each, TypeEvidence):
             each.type = resolve(each.type)
         elif isinstance(each, PartialRef):
             resolve_types(each.passed)

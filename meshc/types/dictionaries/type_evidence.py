@@ -19,7 +19,7 @@ from meshc.types.terms.unify import lower_level
 _TRAITS = ("FromJson", "ToJson", ZERO)
 
 
-def told_by_type(type_: Scheme | Type) -> list[Dictionary]:
+def evidence_parameters(type_: Scheme | Type) -> list[Dictionary]:
     """The dictionary parameters of this kind that a function of this type has."""
     if not isinstance(type_, Scheme) or not type_.bounds:
         return []

@@ -17,7 +17,7 @@ from meshc.types.environment.traits import Traits
 from meshc.types.terms.term import TCon
 
 
-class World:
+class GlobalEnv:
     """All declarations that the module being checked can meet: `modules` are its own and those
     of the `others`, by name."""
 

@@ -134,7 +134,7 @@ class Dictionary:
 
 
 @dataclass(slots=True, eq=False)
-class OfType:
+class TypeEvidence:
     """What is passed for a dictionary parameter without a method: what `trait` asks of `type`."""
 
     trait: str
@@ -151,7 +151,7 @@ class PartialRef:
 
 
 @dataclass(frozen=True, slots=True)
-class OpenRef:
+class DynamicMethodRef:
     """A method that several traits or library modules have, for a value of a type that is a
     parameter, chosen by the value's class when the program runs: those of the program's own
     `traits`; then `functions`, by the name of the type; then that of a trait of the language,
@@ -169,10 +169,10 @@ class MethodRef:
     """`receiver.name(args)` that means `function(receiver, args)`: hangs on the Field
     node that is the callee."""
 
-    target: LibraryRef | FunctionRef | TraitRef | Dictionary | OpenRef
+    target: LibraryRef | FunctionRef | TraitRef | Dictionary | DynamicMethodRef
 
 
-Passed = FunctionRef | LibraryRef | Dictionary | PartialRef | OfType
+Passed = FunctionRef | LibraryRef | Dictionary | PartialRef | TypeEvidence
 """What a call passes for a dictionary parameter."""
 
 Ref = (
@@ -188,6 +188,6 @@ Ref = (
     | StaticRef
     | TraitRef
     | Dictionary
-    | OpenRef
+    | DynamicMethodRef
     | MethodRef
 )

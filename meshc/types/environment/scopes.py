@@ -12,7 +12,7 @@ from meshc.types.environment.declarations import ActorInfo
 from meshc.types.terms.term import Scheme, Type
 
 
-class End(NamedTuple):
+class ExitPoint(NamedTuple):
     """A place where a function ends: the body of a clause or a `return`, the type of its value,
     and the place of that."""
 
@@ -43,7 +43,7 @@ class Frame:
     actor: ActorInfo | None = None
     type_params: dict[str, Type] = field(default_factory=dict)
     early: list[tuple[tree.Try, Type]] = field(default_factory=list)
-    ends: list[End] = field(default_factory=list)
+    ends: list[ExitPoint] = field(default_factory=list)
     level: int = 0
     returned: Span | None = None
     used: bool = True

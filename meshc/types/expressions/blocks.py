@@ -16,7 +16,7 @@ from meshc.types.dictionaries.passing import bind_local, local_function, paramet
 from meshc.types.dictionaries.type_evidence import keep_for_all_uses
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import MethodRef
-from meshc.types.environment.scopes import End, Env, Frame
+from meshc.types.environment.scopes import Env, ExitPoint, Frame
 from meshc.types.expressions.duplicate_bindings import check_bound_once
 from meshc.types.expressions.patterns import pattern_bindings
 from meshc.types.expressions.unused_shadowing import check_read
@@ -187,11 +187,11 @@ def infer_return(cx: Context, env: Env, node: tree.Return) -> Type:
         found = infer(cx, env, node.value, frame.result)
     span = node.value.span if node.value is not None else node.span
     if frame.kind in ("function", "closure", "init", "handler"):
-        expect_result(cx, frame, End(node, found, span))
+        expect_result(cx, frame, ExitPoint(node, found, span))
     return NEVER
 
 
-def expect_result(cx: Context, frame: Frame, end: End) -> None:
+def expect_result(cx: Context, frame: Frame, end: ExitPoint) -> None:
     """A value leaves the function, so it has the function's result type. Where none is declared, what
     a `()` counts as, whether a `for` gives a list, and what a value behind a `?` has to be, is decided at
     the end of the body (`settle_ends`)."""
@@ -202,7 +202,7 @@ def expect_result(cx: Context, frame: Frame, end: End) -> None:
         unify_result(cx, frame, end)
 
 
-def unify_result(cx: Context, frame: Frame, end: End) -> None:
+def unify_result(cx: Context, frame: Frame, end: ExitPoint) -> None:
     """Unify the type of a value that leaves the function with the function's result type. Where that
     is known to be `()!E` or `()?`, a `()` counts as `Ok(())` or `Some(())`, with a `?` in the function or
     without: it could mean nothing else there."""
@@ -228,7 +228,7 @@ def gives_unit(result: Type) -> bool:
     return isinstance(known, TCon) and known.name in SUCCESS and prune(known.args[0]) == UNIT
 
 
-def is_unit(cx: Context, end: End) -> bool:
+def is_unit(cx: Context, end: ExitPoint) -> bool:
     """Whether the value at an end is `()`; that of a `for` is from now on."""
     return prune(end.type) == UNIT or drop_lists(cx, end.node)
 

@@ -11,7 +11,7 @@ from meshc.types.constraints.errors import Origin, labelled
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.declarations import check_catch_all
-from meshc.types.environment.scopes import End, Env, Frame
+from meshc.types.environment.scopes import Env, ExitPoint, Frame
 from meshc.types.expressions.actors import notification_advice, system_message
 from meshc.types.expressions.blocks import (
     expect_result,
@@ -50,7 +50,7 @@ class _Join:
         self._frame = frame
         self._what = what
         self._hint = hint
-        self._branches: list[End] = []
+        self._branches: list[ExitPoint] = []
         self.type: Type | None = None
         self._first: tree.Block | tree.Return | None = None
 
@@ -58,7 +58,7 @@ class _Join:
         """Infer one more branch."""
         type_ = infer_block(self._cx, env, block, self._hint)
         if not is_never(type_):
-            self._branches.append(End(block, type_, tail_span(block)))
+            self._branches.append(ExitPoint(block, type_, tail_span(block)))
 
     def result(self) -> Type:
         """The type of them all."""

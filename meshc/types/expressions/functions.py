@@ -18,7 +18,7 @@ from meshc.types.constraints.tuples import every_tuple
 from meshc.types.declarations.annotations import written_type
 from meshc.types.environment.declarations import ActorInfo
 from meshc.types.environment.functions import Overload
-from meshc.types.environment.scopes import End, Env, Frame
+from meshc.types.environment.scopes import Env, ExitPoint, Frame
 from meshc.types.expressions.blocks import expect_result, infer_block, tail_span
 from meshc.types.expressions.duplicate_bindings import check_bound_once
 from meshc.types.expressions.operators import expect_bool
@@ -78,7 +78,7 @@ def infer_clause(
     if env.frame.declared is None and (hint is None or isinstance(prune(hint), TVar)):
         hint = LEAVING
     body = infer_block(cx, inner, clause.body, hint)
-    expect_result(cx, env.frame, End(clause.body, body, tail_span(clause.body)))
+    expect_result(cx, env.frame, ExitPoint(clause.body, body, tail_span(clause.body)))
 
 
 def _first_parameter(
@@ -162,7 +162,7 @@ def require_bounds(cx: Context, frame: Frame, first: tree.FunctionDef) -> None:
 # ---------------------------------------------------------------- top level
 
 
-class Checking:
+class FunctionState:
     """One function or actor of a group that is being inferred: its frame and its type."""
 
     def __init__(self, cx: Context, subject: Overload | ActorInfo) -> None:

@@ -6,7 +6,7 @@ from meshc.syntax import tree
 from meshc.types.constraints.errors import labelled
 from meshc.types.constraints.preload_columns import column_type
 from meshc.types.constraints.rule_table import infer, rule
-from meshc.types.constraints.solver import Context, Waiting
+from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.traits import ZERO, require
 from meshc.types.environment.scopes import Env
 from meshc.types.resolution.names import value_of_name
@@ -168,7 +168,7 @@ def _index(cx: Context, env: Env, node: tree.Index, hint: Type | None) -> Type:
     object_type = infer(cx, env, node.object)
     index_type = infer(cx, env, node.index)
     result = cx.fresh()
-    waiting = Waiting(
+    waiting = Deferred(
         object_type,
         (index_type, result),
         lambda known: _resume_index(cx, node, known, index_type, result),

@@ -11,7 +11,7 @@ from __future__ import annotations
 from meshc.syntax import tree
 from meshc.types.constraints.rule_table import rule
 from meshc.types.constraints.solver import Context
-from meshc.types.declarations.call_graph import Definitions, groups, mentions
+from meshc.types.declarations.call_graph import Definitions, mentions, strongly_connected_components
 from meshc.types.dictionaries.passing import (
     bind_local,
     local_function,
@@ -41,7 +41,7 @@ def _run(cx: Context, env: Env, node: tree.FunctionDef, hint: Type | None) -> Ty
     if run is None:
         return UNIT
     types: dict[int, Scheme | Type] = {}
-    for group in groups(_dependencies(cx, env, run)):
+    for group in strongly_connected_components(_dependencies(cx, env, run)):
         _infer_together(cx, env, run, group, types)
     for at, clauses in enumerate(run):
         env.define(clauses[0].name, len(clauses[0].clause.params), types[at])

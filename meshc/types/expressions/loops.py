@@ -9,7 +9,7 @@ from meshc.types.constraints.errors import Origin
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.iteration import ItemBound, item_type
 from meshc.types.constraints.rule_table import infer, rule
-from meshc.types.constraints.solver import Context, Waiting
+from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.traits import bound_names
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.blocks import infer_block, is_never
@@ -57,7 +57,7 @@ def _for(cx: Context, env: Env, node: tree.For, hint: Type | None) -> Type:
     elif len(items) == 1 and _is_bound_to_have_items(iterable):
         cx.bound(iterable, ItemBound(items[0], node.iterable.span), node.iterable.span)
     else:
-        waiting = Waiting(
+        waiting = Deferred(
             iterable,
             tuple(items),
             lambda known: _iterate(cx, node, known, items),

@@ -15,7 +15,7 @@ from meshc.types.constraints.solver import Context
 from meshc.types.dictionaries.type_evidence import decides
 from meshc.types.environment.declarations import ActorInfo, Value
 from meshc.types.environment.functions import Functions
-from meshc.types.environment.refs import ActorRef, FunctionRef, OfType
+from meshc.types.environment.refs import ActorRef, FunctionRef, TypeEvidence
 from meshc.types.environment.scopes import Env
 from meshc.types.resolution.arguments import (
     Argument,
@@ -207,7 +207,7 @@ def _check_types(cx: Context, target: tree.Expr) -> None:
     """Report a target that depends on its types in a way that values do not show: encoders,
     decoders and zeros are not sent."""
     for passed in cx.typed.dictionaries.get(target, ()):
-        if isinstance(passed, OfType) and decides(
+        if isinstance(passed, TypeEvidence) and decides(
             passed.type, passed.trait, lambda part: part.level == GENERIC
         ):
             need = {"FromJson": "the decoder", "ToJson": "the encoder"}.get(

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from meshc.diagnostics.diagnostic import Label
-from meshc.diagnostics.suggest import meant, suggest
+from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax import tree
 from meshc.types.constraints.fields import FieldBound, field_type, report_no_field
 from meshc.types.constraints.rule_table import infer, rule
@@ -93,7 +93,7 @@ def _check_field(
 
 def _unknown_field(cx: Context, info: StructInfo, field: tree.FieldInit) -> None:
     near = suggest(field.name, info.fields)
-    helps = [meant(near)] if near else []
+    helps = [suggestion_for(near)] if near else []
     if not near and info.fields:
         helps = [f"`{info.name}` has the fields {', '.join(info.fields)}"]
     cx.error(

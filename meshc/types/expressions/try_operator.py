@@ -16,7 +16,7 @@ from meshc.types.constraints.errors import labelled
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
-from meshc.types.environment.scopes import End, Env, Frame
+from meshc.types.environment.scopes import Env, ExitPoint, Frame
 from meshc.types.expressions.blocks import SUCCESS, is_unit, result_origin, unify_result
 from meshc.types.resolution.conversions import conversion
 from meshc.types.terms.print import show
@@ -213,7 +213,7 @@ def _decided(cx: Context, frame: Frame) -> _Kind:
     return next((kind for type_ in types if (kind := _kind_of(type_)) is not None), "Result")
 
 
-def _ends_as(cx: Context, frame: Frame, end: End, kind: _Kind) -> bool:
+def _ends_as(cx: Context, frame: Frame, end: ExitPoint, kind: _Kind) -> bool:
     """Whether the value at an end is an Option or a Result, or counts as one."""
     found = prune(end.type)
     unused = not frame.used and isinstance(found, TCon | TTuple) and _kind_of(found) is None
@@ -228,7 +228,9 @@ def _ends_as(cx: Context, frame: Frame, end: End, kind: _Kind) -> bool:
     return True
 
 
-def _report_ends(cx: Context, frame: Frame, node: tree.Try, wrong: list[End], kind: _Kind) -> None:
+def _report_ends(
+    cx: Context, frame: Frame, node: tree.Try, wrong: list[ExitPoint], kind: _Kind
+) -> None:
     other = any(_kind_of(end.type) is not None for end in wrong)
     helps = ["handle the value with `case`" if other else _advice(frame, kind)]
     if any(_is_response(end.type) for end in wrong):

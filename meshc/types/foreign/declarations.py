@@ -11,7 +11,7 @@ from meshc.types.constraints.solver import Context
 from meshc.types.environment.declarations import SumInfo
 from meshc.types.environment.scopes import Env
 from meshc.types.foreign.expressions import NotAllowed, first_name, is_called, parsed
-from meshc.types.foreign.marshalling import ERROR_TYPE, Crossing, Refusal, given_variables
+from meshc.types.foreign.marshalling import ERROR_TYPE, Marshalling, Unmarshallable, given_variables
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
     ANYTHING,
@@ -163,12 +163,12 @@ def _check_types(
 ) -> None:
     declared = set(free_variables(env.frame.type_params.values()))
     given = {variable for type_ in params for variable in given_variables(type_)}
-    crossing = Crossing(declared, not {"trio", "asyncio"}.isdisjoint(node.options), given)
+    crossing = Marshalling(declared, not {"trio", "asyncio"}.isdisjoint(node.options), given)
     wanted = prune(result)
     if isinstance(wanted, TCon) and wanted.module is None and wanted.name == "Result":
         wanted, error = wanted.args
         if not _is_caught(cx, error):
-            _report(cx, node, Refusal(error, ERROR_TYPE))
+            _report(cx, node, Unmarshallable(error, ERROR_TYPE))
     names: dict[TVar, Type] = {
         variable: TCon(name)
         for name, type_ in env.frame.type_params.items()
@@ -177,7 +177,7 @@ def _check_types(
     for type_, to_python in (*((param, True) for param in params), (wanted, False)):
         found = crossing.refusal(type_, to_python=to_python)
         if found is not None:
-            _report(cx, node, Refusal(substitute(found.type, names), found.reason))
+            _report(cx, node, Unmarshallable(substitute(found.type, names), found.reason))
 
 
 def _is_caught(cx: Context, error: Type) -> bool:
@@ -191,7 +191,7 @@ def _is_caught(cx: Context, error: Type) -> bool:
     return isinstance(info, SumInfo) and info.python is not None
 
 
-def _report(cx: Context, node: tree.PythonCode, refusal: Refusal) -> None:
+def _report(cx: Context, node: tree.PythonCode, refusal: Unmarshallable) -> None:
     cx.error(
         "E0053",
         f"a value of type {show(refusal.type)} cannot cross between Mesh and Python",

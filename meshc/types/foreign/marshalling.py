@@ -27,7 +27,7 @@ ASYNC_ITERATOR = "collect the items in a Python function"
 
 
 @dataclass(frozen=True, slots=True)
-class Refusal:
+class Unmarshallable:
     """A type whose values cannot cross, and why."""
 
     type: Type
@@ -35,7 +35,7 @@ class Refusal:
 
 
 @dataclass(slots=True)
-class Crossing:
+class Marshalling:
     """What is known where a declaration is checked: the type parameters that it declares, those of them whose
     values Python gets, whether it is for async code, and whether Python may give functions."""
 
@@ -44,20 +44,20 @@ class Crossing:
     given: set[TVar]
     takes_functions: bool = False
 
-    def refusal(self, type_: Type, *, to_python: bool) -> Refusal | None:
+    def refusal(self, type_: Type, *, to_python: bool) -> Unmarshallable | None:
         """What of a type cannot be given to Python, or cannot come from it; None if all can."""
         type_ = prune(type_)
         if isinstance(type_, TCon) and type_.name in ANYTHING:
             return None
         if isinstance(type_, TVar):
             if type_ not in self.declared:
-                return Refusal(type_, NO_TYPE)
-            return None if to_python or type_ in self.given else Refusal(type_, NO_ORIGIN)
+                return Unmarshallable(type_, NO_TYPE)
+            return None if to_python or type_ in self.given else Unmarshallable(type_, NO_ORIGIN)
         if isinstance(type_, TFun):
             if not to_python and not self.takes_functions:
-                return Refusal(type_, FUNCTION_RESULT)
+                return Unmarshallable(type_, FUNCTION_RESULT)
             if to_python and self.is_async:
-                return Refusal(type_, ASYNC_FUNCTION)
+                return Unmarshallable(type_, ASYNC_FUNCTION)
             found = self.first(type_.params, to_python=not to_python)
             return found or self.refusal(type_.result, to_python=to_python)
         if isinstance(type_, TTuple):
@@ -67,14 +67,14 @@ class Crossing:
             return None
         reason = self._of_library(type_, to_python)
         if reason:
-            return Refusal(type_, reason)
+            return Unmarshallable(type_, reason)
         if type_.name == "Pid":
             # Python sends what the process takes; a pid of anything takes it as it is.
             messages = [t for t in type_.args if not isinstance(prune(t), TVar)]
             return self.first(messages, to_python=False) if to_python else None
         return self.first(type_.args, to_python=to_python)
 
-    def first(self, types: Iterable[Type], *, to_python: bool) -> Refusal | None:
+    def first(self, types: Iterable[Type], *, to_python: bool) -> Unmarshallable | None:
         """The first refusal among some types."""
         return next(
             filter(None, (self.refusal(type_, to_python=to_python) for type_ in types)), None

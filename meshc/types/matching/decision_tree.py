@@ -16,7 +16,7 @@ the last variant that is possible, or a list known not to be empty.
 
 Equal subtrees are one object (hash consing), which is how the emitter sees that two
 branches do the same. A tree can be exponentially larger than its rows, though it hardly ever
-is; beyond a limit `decide` raises TooHard. It can remember which rows have been dealt with, so that
+is; beyond a limit `decide` raises TreeTooLarge. It can remember which rows have been dealt with, so that
 paths on which the same is left to be decided cost nothing, but then it keeps the failures of one of
 them only.
 """
@@ -129,7 +129,7 @@ class Fact:
 Facts = dict[Place, Fact]
 
 
-class TooHard(Exception):
+class TreeTooLarge(Exception):
     """The tree would be larger than the limit."""
 
 
@@ -163,7 +163,7 @@ def decide(
     """The decision tree of rows, each with a shape for every column, of which `guarded` says
     whether they have guards. A single column is the value itself, several are items of it.
 
-    Raises TooHard when more than `limit` steps would be needed. If it `remembers` what has been
+    Raises TreeTooLarge when more than `limit` steps would be needed. If it `remembers` what has been
     decided, fewer are, but `failures` are examples only; and where one has been found at the limit,
     that is the result, without a tree."""
     return _Builder(shapes, limit, remembers).decide(rows, guarded)
@@ -190,7 +190,7 @@ class _Builder:
             start.append(row)
         try:
             tree = self._node(start, {}, True)
-        except TooHard:
+        except TreeTooLarge:
             if self._decided is None or not self._failures:
                 raise
             return Decision(self._fail, frozenset(range(len(rows))), self._failures, self._sure)
@@ -279,7 +279,7 @@ class _Builder:
         failures are worth to be kept."""
         self._left -= len(rows) + 1
         if self._left < 0:
-            raise TooHard
+            raise TreeTooLarge
         if self._decided is None:
             return self._made(rows, facts, counts)
         key = _left_to_decide(rows, facts, counts)

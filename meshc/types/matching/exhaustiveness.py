@@ -11,7 +11,7 @@ from meshc.syntax.tree import Span
 from meshc.syntax.walk import children
 from meshc.types.constraints.solver import Context
 from meshc.types.environment.declarations import SumInfo
-from meshc.types.matching.decision_tree import Decision, TooHard, decide
+from meshc.types.matching.decision_tree import Decision, TreeTooLarge, decide
 from meshc.types.matching.missing_patterns import missing_patterns
 from meshc.types.matching.normalized_patterns import Shapes
 from meshc.types.terms.print import show
@@ -99,7 +99,7 @@ def _decide(
     columns = [[shapes.shape(pattern) for pattern in row] for row in rows]
     guarded = [guard is not None for guard in guards]
     for remembers in (False, True):
-        with suppress(TooHard):
+        with suppress(TreeTooLarge):
             return decide(shapes, columns, guarded, _LIMIT, remembers=remembers)
     return None
 

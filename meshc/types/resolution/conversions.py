@@ -11,7 +11,7 @@ from __future__ import annotations
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.impl_lookup import fits, impls_for, instance
-from meshc.types.constraints.solver import Context, Waiting
+from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.stdlib_signatures import library_function
 from meshc.types.dictionaries.passing import use_generic
 from meshc.types.environment.declarations import LibraryInfo
@@ -88,7 +88,7 @@ def call_conversion(cx: Context, callee: tree.Field, receiver: Type) -> Type:
             _report_none(cx, span, receiver, None, trait)
         cx.unify(wanted, ERROR, span)
 
-    cx.wait(Waiting(wanted, (receiver,), resume, default), wanted, span)
+    cx.wait(Deferred(wanted, (receiver,), resume, default), wanted, span)
     return outcome
 
 
@@ -136,7 +136,7 @@ def conversion_function(
     def default() -> None:
         resume(source)
 
-    waiting = Waiting(source, (), resume, default)
+    waiting = Deferred(source, (), resume, default)
     cx.open.append(waiting)
     cx.bound(source, waiting, node.span)
     return TFun((source,), target)

@@ -11,7 +11,7 @@ from meshc.types.constraints.impl_lookup import impl_with
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import require
 from meshc.types.dictionaries.built_in_defaults import built_in_default
-from meshc.types.dictionaries.passing import dictionary_parameter, use_generic, when_told
+from meshc.types.dictionaries.passing import dictionary_parameter, use_generic, when_type_known
 from meshc.types.terms.term import ERROR, TCon, TFun, Type
 
 NAME = "default"
@@ -55,5 +55,5 @@ def use_default(cx: Context, node: tree.Name | tree.Field, arity: int | None) ->
         )
         cx.unify(result, ERROR, node.span)
 
-    when_told(cx, node, result, "Default", resume, default)
+    when_type_known(cx, node, result, "Default", resume, default)
     return TFun((), result)

@@ -9,19 +9,19 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from meshc.diagnostics.suggest import meant, suggest
+from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.dynamic_dispatch import RECEIVERS, MethodBound, common_result
 from meshc.types.constraints.fields import FieldBound, is_field
 from meshc.types.constraints.rule_table import infer
-from meshc.types.constraints.solver import Context, Waiting
+from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.stdlib_signatures import library_function, library_module, trait_method
 from meshc.types.constraints.traits import bound_names, note_zero, require
-from meshc.types.dictionaries.passing import can_be_told, needs_type
+from meshc.types.dictionaries.passing import accepts_dictionaries, needs_type
 from meshc.types.environment.declarations import LibraryInfo
 from meshc.types.environment.name_priority import comes_last
-from meshc.types.environment.refs import MethodRef, OpenRef
+from meshc.types.environment.refs import DynamicMethodRef, MethodRef
 from meshc.types.environment.scopes import Env
 from meshc.types.environment.traits import TraitInfo
 from meshc.types.resolution.arguments import Argument, infer_all
@@ -108,7 +108,7 @@ class _Undecided:
     def wait(self) -> Type:
         """The type of the call, which is decided when that of the receiver is known."""
         parts = (*self.types, self.result)
-        waiting = Waiting(self.receiver, parts, self._of_known, self._of_unknown)
+        waiting = Deferred(self.receiver, parts, self._of_known, self._of_unknown)
         waiting.is_general = self._is_general
         self.cx.wait(waiting, self.result, self.callee.span)
         return self.result
@@ -158,7 +158,7 @@ class _Undecided:
         ]
         return among_bounds(variable, traits) or traits
 
-    def _several(self, variable: TVar, traits: Sequence[TraitInfo]) -> OpenRef | None:
+    def _several(self, variable: TVar, traits: Sequence[TraitInfo]) -> DynamicMethodRef | None:
         """The method as one that the class of the receiver decides on, where several traits or
         types of the library have it."""
         if converts(self.name) or bound_trait(self.cx, variable, self.name) is not None:
@@ -175,7 +175,7 @@ class _Undecided:
             found = call_bounded(cx, env, callee, receiver, trait, self.arguments)
         self._gives(found, callee.span)
 
-    def _call_by_class(self, receiver: TVar, functions: OpenRef) -> None:
+    def _call_by_class(self, receiver: TVar, functions: DynamicMethodRef) -> None:
         """The receiver's type must have such a method; its class tells which."""
         cx, callee = self.cx, self.callee
         cx.refs[callee] = MethodRef(functions)
@@ -217,7 +217,7 @@ class _Undecided:
             label += ", and no type of the library has this method"
             methods = (known for owner in LIBRARY_TYPES for known in library_module(owner))
             near = suggest(name, methods)
-            helps = [meant(near)] if near else []
+            helps = [suggestion_for(near)] if near else []
         self.cx.error(
             "E0030",
             f"no method `{name}` on a value of unknown type",
@@ -242,7 +242,7 @@ class _Undecided:
             and not traits[0].params
             and trait_method(name) is None
             and not converts(name)
-            and (not needs_type(cx, traits[0], name) or can_be_told(self.owner, variable))
+            and (not needs_type(cx, traits[0], name) or accepts_dictionaries(self.owner, variable))
             and not any(
                 _has_method(owner, name, len(self.arguments) + 1)
                 and not comes_last(f"{owner}.{name}")

@@ -12,17 +12,17 @@ from meshc.syntax import tree
 from meshc.types.constraints.dynamic_dispatch import MethodBound, common_result
 from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import fits
-from meshc.types.constraints.solver import Context, Pin, Waiting
+from meshc.types.constraints.solver import Context, Deferred, Pin
 from meshc.types.constraints.stdlib_signatures import trait_method
 from meshc.types.constraints.traits import TraitBound, part_without
 from meshc.types.dictionaries.passing import (
-    can_be_told,
+    accepts_dictionaries,
     dictionary_parameter,
     needs_type,
     use_generic,
     use_library,
 )
-from meshc.types.environment.refs import LibraryRef, OpenRef
+from meshc.types.environment.refs import DynamicMethodRef, LibraryRef
 from meshc.types.environment.traits import TraitInfo, head_of
 from meshc.types.resolution.trait_methods import (
     among_bounds,
@@ -140,7 +140,7 @@ class _Use:
         """Decide when the subject is known; meanwhile nothing of the type is generalised."""
         cx, type_ = self.cx, self.type
         parts = (*type_.params, type_.result)
-        waiting = Waiting(self.subject, parts, self._of_known, self._of_unknown)
+        waiting = Deferred(self.subject, parts, self._of_known, self._of_unknown)
         waiting.late = self.static
         waiting.is_general = self._is_general
         cx.open.append(waiting)
@@ -200,7 +200,7 @@ class _Use:
             if self.library is not None and all(t.key != self.library[0] for t in bound):
                 self.library = None
 
-    def _several(self) -> OpenRef | None:
+    def _several(self) -> DynamicMethodRef | None:
         """The method as one that the class of the first argument decides on, where several traits
         have it."""
         variable = prune(self.subject)
@@ -208,7 +208,7 @@ class _Use:
             return None
         return method_by_class(self.cx, self.node.name, len(self.type.params), self.traits)
 
-    def _of_class(self, functions: OpenRef) -> None:
+    def _of_class(self, functions: DynamicMethodRef) -> None:
         """The first argument's type must have such a method; its class tells which."""
         cx, use = self.cx, self.type
         cx.refs[self.node] = functions
@@ -247,9 +247,9 @@ class _Use:
         if len(self.traits) > 1 or self.library is not None:
             return False
         if self.static:
-            return can_be_told(self.owner, variable, trait.key)
+            return accepts_dictionaries(self.owner, variable, trait.key)
         by_class = not needs_type(self.cx, trait, self.node.name) and not trait.params
-        return by_class or can_be_told(self.owner, variable)
+        return by_class or accepts_dictionaries(self.owner, variable)
 
     def _fit(self, found: Type) -> None:
         """The method has the type `found`; arguments that were checked before it was known may

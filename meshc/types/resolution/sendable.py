@@ -19,7 +19,7 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.call_graph import mentions
 from meshc.types.environment.declarations import AliasInfo, StructInfo, SumInfo, TypeInfo
-from meshc.types.environment.global_env import World
+from meshc.types.environment.global_env import GlobalEnv
 from meshc.types.environment.scopes import Env
 from meshc.types.terms.print import show
 from meshc.types.terms.term import GENERIC, TCon, TFun, TVar, Type, children, prune, substitute
@@ -84,7 +84,7 @@ def note_captured(cx: Context, env: Env, expression: tree.Expr | None) -> None:
     cx.deferred.append(check)
 
 
-def _holds_iterator(world: World, type_: Type) -> tuple[bool, bool]:
+def _holds_iterator(world: GlobalEnv, type_: Type) -> tuple[bool, bool]:
     """Whether values of a type hold an iterator, and whether they may for all that is known: a
     variant that has one need not be the one that is sent. What a function does with iterators
     is no matter."""
@@ -116,7 +116,7 @@ def _holds_iterator(world: World, type_: Type) -> tuple[bool, bool]:
     return False, is_open
 
 
-def _python_objects(world: World, type_: Type) -> Iterator[tuple[TCon, tree.PythonCode | None]]:
+def _python_objects(world: GlobalEnv, type_: Type) -> Iterator[tuple[TCon, tree.PythonCode | None]]:
     """The types of objects of Python's that values of `type_` may hold, with what declares them. What a function
     does with such objects is no matter, nor what a process takes."""
     entered: set[tuple[str | None, str]] = set()
@@ -139,7 +139,7 @@ def _is_shared(code: tree.PythonCode | None) -> bool:
     return code is not None and "shared" in code.options
 
 
-def holds_python_objects(world: World, type_: Type) -> bool:
+def holds_python_objects(world: GlobalEnv, type_: Type) -> bool:
     """Whether values of `type_` may hold objects of Python's that belong to one process."""
     return any(not _is_shared(code) for _, code in _python_objects(world, type_))
 
@@ -159,7 +159,7 @@ def _types_inside(info: TypeInfo | None, con: TCon) -> Iterable[Type]:
 # ---------------------------------------------------------------- to another node
 
 
-def what_cannot_be_sent(world: World, type_: Type) -> str | None:
+def what_cannot_be_sent(world: GlobalEnv, type_: Type) -> str | None:
     """What the values of a type have inside that cannot be sent; None if nothing is known. The
     messages that a `Pid` takes are no part of it, and a sum type of the program may have other
     variants."""

@@ -13,7 +13,7 @@ from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.dynamic_dispatch import open_method
 from meshc.types.constraints.impl_lookup import fits, trait_name
-from meshc.types.constraints.solver import Context, Waiting
+from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.stdlib_signatures import trait_method
 from meshc.types.constraints.traits import (
     TraitBound,
@@ -29,7 +29,7 @@ from meshc.types.dictionaries.passing import (
 )
 from meshc.types.environment.declarations import LibraryInfo
 from meshc.types.environment.functions import Overload
-from meshc.types.environment.refs import Dictionary, MethodRef, OpenRef, TraitRef
+from meshc.types.environment.refs import Dictionary, DynamicMethodRef, MethodRef, TraitRef
 from meshc.types.environment.traits import ImplInfo, TraitInfo, TraitMethod, head_of
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
@@ -131,7 +131,7 @@ def among_bounds(variable: TVar, traits: Sequence[TraitInfo]) -> list[TraitInfo]
 
 def method_by_class(
     cx: Context, name: str, arity: int, traits: Sequence[TraitInfo]
-) -> OpenRef | None:
+) -> DynamicMethodRef | None:
     """A method that `traits` and types of the library have, as one that a value's class decides
     on; None where only one has it, or where its class does not tell."""
     own = [trait for trait in traits if trait.module is not None]
@@ -202,7 +202,7 @@ def choose(
     which one is meant."""
     span = name_span(node)
     parts = (*type_.params, type_.result)
-    waitings: list[Waiting] = []
+    waitings: list[Deferred] = []
     decided = False
 
     def attempt(*, last: bool = False) -> None:
@@ -232,7 +232,7 @@ def choose(
         return
     for part in parts:
         if prune(part).__class__ is TVar:
-            waiting = Waiting(part, parts, lambda _: attempt(), lambda: attempt(last=True))
+            waiting = Deferred(part, parts, lambda _: attempt(), lambda: attempt(last=True))
             waitings.append(waiting)
             cx.open.append(waiting)
             cx.bound(part, waiting, span)

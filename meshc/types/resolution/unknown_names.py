@@ -6,7 +6,7 @@ import re
 
 from meshc.diagnostics.other_language_methods import advice_on_member, advice_on_module, listing
 from meshc.diagnostics.other_language_names import advice_on_name, keyword_for, misspelt_keyword
-from meshc.diagnostics.suggest import change, did_you_mean, meant, suggest
+from meshc.diagnostics.suggest import change, did_you_mean, suggest, suggestion_for
 from meshc.syntax import tree
 from meshc.syntax.token_kinds import KEYWORDS
 from meshc.types.constraints.impl_lookup import find_trait
@@ -202,7 +202,7 @@ def report_undefined_type(cx: Context, node: tree.Expr) -> None:
     if may_be_unresolved(cx, name):
         return
     near = suggest(name, structs)
-    helps = [meant(near)] if near else [f"define or import a struct `{name}`"]
+    helps = [suggestion_for(near)] if near else [f"define or import a struct `{name}`"]
     helps = exported_elsewhere(cx, name) or helps
     if declared_sum(cx, name) is not None:
         helps = [f"`{name}` is a sum type: use one of its variants"]

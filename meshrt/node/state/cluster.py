@@ -14,7 +14,7 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from meshrt.node.state.calls import CallRequests
-from meshrt.node.state.duplicate_nodes import Namesakes
+from meshrt.node.state.duplicate_nodes import DuplicateNodes
 from meshrt.node.state.effects import (
     NOCONNECTION,
     NOPROC,
@@ -89,7 +89,7 @@ class Cluster:
         self.sessions = Sessions(emit, self, settings.connect_time)
         self._membership = Membership(emit, self.sessions, settings)
         self._heartbeat = Heartbeat(settings.ticktime)
-        self._namesakes = Namesakes(emit, settings.ticktime)
+        self._namesakes = DuplicateNodes(emit, settings.ticktime)
         self._names = GlobalNames(emit, self.sessions, alive, epoch, settings.register_time)
         self._names.rename(NO_NODE, 0, 0.0)
         self.links = Links(emit, self)

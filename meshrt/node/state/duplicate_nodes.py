@@ -22,7 +22,7 @@ PATIENCE = 5.0
 MOST_CLAIMS = 64
 
 
-class Namesakes:
+class DuplicateNodes:
     """Decides between a connected peer and newcomers. `ticktime` in seconds."""
 
     def __init__(self, emit: Emit, ticktime: float) -> None:

@@ -7,7 +7,7 @@ from meshrt.node.state.session import Session
 from meshrt.node.state.timeouts import Timeouts
 
 
-class HomeRequests:
+class ForwardedRequests:
     """The requests under way. `patience`: seconds from one answer of a home to the next."""
 
     def __init__(self, emit: Emit, patience: float) -> None:

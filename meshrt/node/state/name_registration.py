@@ -31,11 +31,11 @@ from itertools import count
 
 from meshrt.node.state.effects import Emit, Notify, Report, Resolve, Transmit
 from meshrt.node.state.name_ballots import Answer, Ballot, Ballots, Phase
-from meshrt.node.state.name_forwarding import HomeRequests
+from meshrt.node.state.name_forwarding import ForwardedRequests
 from meshrt.node.state.name_locks import NameLocks
-from meshrt.node.state.name_table import NameTable, is_global_name, seniority
+from meshrt.node.state.name_table import NameTable, conflict_order, is_global_name
 from meshrt.node.state.session import Session, Sessions
-from meshrt.node.state.suspected_peers import INTERVAL, Silence
+from meshrt.node.state.suspected_peers import INTERVAL, SuspectedPeers
 from meshrt.node.wire.messages import (
     Entry,
     HomeReply,
@@ -88,8 +88,8 @@ class GlobalNames:
         self._beginning = False
         self._decided_at = 0.0
         # A home bounds its own work; the rest of the time lets its answer arrive.
-        self._homes = HomeRequests(emit, 2 * patience)
-        self._silence = Silence(emit, sessions)
+        self._homes = ForwardedRequests(emit, 2 * patience)
+        self._silence = SuspectedPeers(emit, sessions)
         self._look_at = 0.0
         self._numbers = count(1)
 
@@ -226,7 +226,7 @@ class GlobalNames:
             return
         self.table.add(entry)
         own = self.table.own(entry.name)
-        if own is not None and seniority(entry) < seniority(own):
+        if own is not None and conflict_order(entry) < conflict_order(own):
             self._withdraw(own)
             self._emit(Report(f"global name {own.name} goes to {entry.home}: it was there first"))
             self._emit(Notify(own.pid.number, "global_conflict", own.name))

@@ -32,7 +32,7 @@ def is_global_name(name: str) -> bool:
         return False
 
 
-def seniority(entry: Entry) -> tuple[int, str, int]:
+def conflict_order(entry: Entry) -> tuple[int, str, int]:
     """The order of entries that clash: the least one stands."""
     return (entry.time, entry.home, entry.registration)
 
@@ -53,7 +53,7 @@ class NameTable:
             return None
         if len(entries) == 1:
             return next(iter(entries.values()))
-        return min(entries.values(), key=seniority)
+        return min(entries.values(), key=conflict_order)
 
     def __len__(self) -> int:
         return len(self._by_name)

@@ -17,7 +17,7 @@ INTERVAL = 1.0
 """Seconds between two looks: a peer counts as silent after two of them."""
 
 
-class Silence:
+class SuspectedPeers:
     """The silent peers."""
 
     def __init__(self, emit: Emit, sessions: Sessions) -> None:

@@ -1,7 +1,7 @@
 """How connections come about: dialling, listening, and the handshake over TLS.
 
 Connect, TLS and cookie together have one deadline, at both ends. A listener shakes hands with all
-comers at the same time, but with no more than `MAX_STRANGERS`: then the one that has been at it
+comers at the same time, but with no more than `MAX_PENDING_HANDSHAKES`: then the one that has been at it
 longest is dropped, so that silent clients cannot keep members out.
 """
 
@@ -28,10 +28,10 @@ from meshrt.node.wire.handshake import (
     Identity,
     Initiator,
     Inspect,
-    OwnName,
     Refusal,
     Refused,
-    Unwelcome,
+    SelfConnection,
+    UnwantedPeer,
 )
 from meshrt.node.wire.names import NodeName
 from meshrt.node.wire.peer_log import Reporter
@@ -40,7 +40,7 @@ from meshrt.node.wire.tls import StreamBroken, TlsStream
 from meshrt.node.wire.transport import TlsConnection
 
 HANDSHAKE_DEADLINE: Final = 10.0
-MAX_STRANGERS: Final = 64
+MAX_PENDING_HANDSHAKES: Final = 64
 
 _BACKLOG: Final = 128
 _PORT_ATTEMPTS: Final = 20
@@ -77,7 +77,7 @@ class DialFailed(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Wire:
+class TransportConfig:
     """What every connection of a node needs. Whoever only dials has no `credentials`.
 
     `report_stranger` is for lines that strangers can cause: with a limit of its own, they do not
@@ -95,7 +95,7 @@ class Wire:
 
 
 async def dial(
-    wire: Wire,
+    wire: TransportConfig,
     name: NodeName,
     *,
     check_name: bool = True,
@@ -126,7 +126,7 @@ async def dial(
 
 
 async def _initiate(
-    wire: Wire,
+    wire: TransportConfig,
     sock: socket.socket,
     name: NodeName,
     expected: str | None,
@@ -154,15 +154,15 @@ async def _initiate(
         except (StreamBroken, HandshakeFailed) as failure:
             raise DialFailed(
                 f"handshake with {name} failed: {failure}",
-                own_name=isinstance(failure, OwnName),
-                unwelcome=isinstance(failure, Unwelcome),
+                own_name=isinstance(failure, SelfConnection),
+                unwelcome=isinstance(failure, UnwantedPeer),
                 cut_off=agreed and isinstance(failure, StreamBroken),
             ) from None
         except OSError as error:
             raise DialFailed(f"handshake with {name} failed: {_os_text(error)}") from None
 
 
-class _Keeper:
+class _SocketOwner:
     """Owns a socket, then the TLS stream made of it, until somebody else does."""
 
     def __init__(self, sock: socket.socket) -> None:
@@ -183,15 +183,15 @@ class _Keeper:
 
 
 @contextmanager
-def _closing_unless_kept(sock: socket.socket) -> Iterator[_Keeper]:
-    keeper = _Keeper(sock)
+def _closing_unless_kept(sock: socket.socket) -> Iterator[_SocketOwner]:
+    keeper = _SocketOwner(sock)
     try:
         yield keeper
     finally:
         keeper.close()
 
 
-def _connection(wire: Wire, stream: TlsStream, event: Established) -> TlsConnection:
+def _connection(wire: TransportConfig, stream: TlsStream, event: Established) -> TlsConnection:
     return TlsConnection(
         stream,
         event.peer,
@@ -211,10 +211,10 @@ Welcome = Callable[[TlsConnection], Awaitable[None]]
 
 
 @dataclass(frozen=True, slots=True)
-class _Door:
+class _ListenConfig:
     """What `Listener.serve` was given."""
 
-    wire: Wire
+    wire: TransportConfig
     decide: Decide
     welcome: Welcome
     confirm: Decide | None
@@ -234,7 +234,7 @@ class Listener:
         return len(self._strangers)
 
     async def serve(
-        self, wire: Wire, decide: Decide, welcome: Welcome, confirm: Decide | None = None
+        self, wire: TransportConfig, decide: Decide, welcome: Welcome, confirm: Decide | None = None
     ) -> None:
         """Accept until cancelled or closed, and then wait for the `welcome`s to return.
 
@@ -246,7 +246,7 @@ class Listener:
         try:
             async with trio.open_nursery() as nursery:
                 for sock in self._sockets:
-                    door = _Door(wire, decide, welcome, confirm)
+                    door = _ListenConfig(wire, decide, welcome, confirm)
                     nursery.start_soon(self._accept_all, nursery, sock, door)
         finally:
             self.close()
@@ -262,7 +262,7 @@ class Listener:
         self,
         nursery: trio.Nursery,
         listening: socket.socket,
-        door: _Door,
+        door: _ListenConfig,
     ) -> None:
         while True:
             await trio.lowlevel.checkpoint()
@@ -280,7 +280,7 @@ class Listener:
                 if error.errno in (errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM):
                     await trio.sleep(_PAUSE_WITHOUT_DESCRIPTORS)
                 continue
-            if len(self._strangers) >= MAX_STRANGERS:
+            if len(self._strangers) >= MAX_PENDING_HANDSHAKES:
                 longest = next(iter(self._strangers))
                 del self._strangers[longest]
                 longest.cancel()
@@ -289,7 +289,7 @@ class Listener:
             nursery.start_soon(self._receive_stranger, scope, sock, door)
 
     async def _receive_stranger(
-        self, scope: trio.CancelScope, sock: socket.socket, door: _Door
+        self, scope: trio.CancelScope, sock: socket.socket, door: _ListenConfig
     ) -> None:
         connection = None
         try:
@@ -301,7 +301,7 @@ class Listener:
             await door.welcome(connection)
 
 
-async def _shake_hands(sock: socket.socket, door: _Door) -> TlsConnection | None:
+async def _shake_hands(sock: socket.socket, door: _ListenConfig) -> TlsConnection | None:
     wire = door.wire
     credentials = wire.credentials
     assert credentials is not None
@@ -325,7 +325,9 @@ async def _shake_hands(sock: socket.socket, door: _Door) -> TlsConnection | None
         return _connection(wire, stream, event)
 
 
-async def _accept(stream: TlsStream, door: _Door, certificate_hash: bytes) -> Established | None:
+async def _accept(
+    stream: TlsStream, door: _ListenConfig, certificate_hash: bytes
+) -> Established | None:
     machine = Acceptor(door.wire.identity, certificate_hash, confirm=door.confirm)
     while True:
         for event in machine.receive(await stream.receive()):

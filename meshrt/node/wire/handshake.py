@@ -155,11 +155,11 @@ class Established:
 Event = Hello | Refused | Established
 
 
-class OwnName(HandshakeFailed):
+class SelfConnection(HandshakeFailed):
     """The peer has the name of this node: most likely it is this node."""
 
 
-class Unwelcome(HandshakeFailed):
+class UnwantedPeer(HandshakeFailed):
     """I, who dialled an address, does not want the node that listens there."""
 
 
@@ -315,12 +315,12 @@ class Initiator(_Machine):
             raise HandshakeFailed(f"protocol version {peer.version} is not {PROTOCOL_VERSION}")
         _check_peer_name(peer)
         if peer.name == self._identity.name:
-            raise OwnName("the peer has this node's own name", peer.name)
+            raise SelfConnection("the peer has this node's own name", peer.name)
         self._check_name(peer.name)
         self._peer = peer
         unwelcome = self._inspect(peer) if self._inspect is not None else None
         if unwelcome is not None:
-            raise Unwelcome(unwelcome, peer.name)
+            raise UnwantedPeer(unwelcome, peer.name)
         self._note(payload)
         self._send(bytes([_PROOF]) + self._proof(_INITIATOR_LABEL))
         self.state = State.PROOF_SENT

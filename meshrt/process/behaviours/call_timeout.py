@@ -29,12 +29,12 @@ _LOOKS: Final = 1 + int(LIMIT / 1000 / _PAUSE)
 def watch(server: Server) -> None:
     """Look at the calls of a service from now on."""
     server.is_unwatched = False
-    if not scheduler.called:
+    if not scheduler.watched_services:
         _look_later()
-    scheduler.called.append(server)
+    scheduler.watched_services.append(server)
 
 
-class _Met(tuple[Any, ...]):
+class _Aged(tuple[Any, ...]):
     """The arguments of a call that has been met, and how often. A process uses its request again
     for the next call, but each call has arguments of its own."""
 
@@ -46,33 +46,33 @@ def _look_later() -> None:
 
 
 def _look(_timer: Timer) -> None:
-    if scheduler.standing:
+    if scheduler.at_breakpoint:
         _look_later()
         return
-    called, scheduler.called = scheduler.called, []
+    called, scheduler.watched_services = scheduler.watched_services, []
     for server in called:
         for request in [one for one in server.unanswered if one.limited and _is_late(one)]:
             server.forget(request)
-            request.fail(late(request.handler.full_name, LIMIT))
+            request.fail(timeout_message(request.handler.full_name, LIMIT))
         if server.unanswered:
-            scheduler.called.append(server)
+            scheduler.watched_services.append(server)
         else:
             server.is_unwatched = True
-    if scheduler.called:
+    if scheduler.watched_services:
         _look_later()
 
 
 def _is_late(request: Request) -> bool:
     arguments = request.arguments
-    if arguments.__class__ is not _Met:
-        request.arguments = _Met(arguments)
+    if arguments.__class__ is not _Aged:
+        request.arguments = _Aged(arguments)
         return False
-    assert isinstance(arguments, _Met)
+    assert isinstance(arguments, _Aged)
     arguments.times += 1
     return arguments.times >= _LOOKS
 
 
-def late(handler: tuple[str, str, str], ms: int) -> str:
+def timeout_message(handler: tuple[str, str, str], ms: int) -> str:
     """Why a call has failed that waited for `ms` milliseconds. `handler`: as other nodes know it."""
     service, name, _ = handler
     return f"{shown(service)}.{name} has not answered in {ms} ms"

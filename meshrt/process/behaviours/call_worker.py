@@ -7,7 +7,7 @@ from meshrt.process.core.pid import Pid
 from meshrt.process.core.reason import Reason
 
 
-class Errand:
+class CallWorker:
     """The role of such a process. `caller` is the other one, of this or another node."""
 
     __slots__ = ("caller",)

@@ -22,7 +22,7 @@ from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending
 from meshrt.values import Err, Ok
 from meshrt.values.collections.list import List
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 # How many jobs of one `Job.map` run at the same time.
 MOST_AT_ONCE: Final = 1000
@@ -77,7 +77,7 @@ def start(owner: Process, function: Callable[..., Any], *arguments: Any) -> Proc
     return process
 
 
-@transparent
+@preemptible_in_callback
 def _run(
     me: Process, job: Job, function: Callable[..., Any], arguments: tuple[Any, ...]
 ) -> Generator[Any, Any, None]:

@@ -49,7 +49,7 @@ class Child:
         return self.restart == "permanent"
 
 
-class Limit:
+class RestartIntensity:
     """At most `most` restarts in `seconds`."""
 
     __slots__ = ("_times", "most", "seconds")
@@ -99,7 +99,7 @@ class Supervision:
 
     template: Child | None
 
-    def __init__(self, strategy: str, limit: Limit, children: Iterable[Child]) -> None:
+    def __init__(self, strategy: str, limit: RestartIntensity, children: Iterable[Child]) -> None:
         self.strategy = strategy
         self.limit = limit
         # Any of them may go at any time, and the first is asked for: a dict would walk over those

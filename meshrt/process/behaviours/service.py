@@ -31,16 +31,16 @@ from collections.abc import Callable, Generator
 from time import monotonic
 from typing import Any, ClassVar, Protocol
 
-from meshrt.process.behaviours.call_timeout import LIMIT, late, shown, watch
+from meshrt.process.behaviours.call_timeout import LIMIT, shown, timeout_message, watch
 from meshrt.process.core.pid import Pid
-from meshrt.process.core.process import DIRECT, Process
+from meshrt.process.core.process import FAST_SEND, Process
 from meshrt.process.core.reason import NOPROC, Reason
 from meshrt.process.core.scheduler import ready, scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.timers import Timer
 from meshrt.values import display
 from meshrt.values.panic import Panic
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 
 class Request:
@@ -76,7 +76,7 @@ class Request:
         self.answer(None)
 
 
-class LimitedRequest(Request):
+class TimedRequest(Request):
     """A call with a time limit of its own, or none."""
 
     __slots__ = ()
@@ -212,7 +212,7 @@ def requester(handler: Handler, brief: bool) -> Callable[..., Generator[Any, Any
         if server.__class__ is not Server or server.service is not service:
             raise _failed(_not_served(pid, service.name))
         failure = None
-        if pid.waiting and DIRECT:
+        if pid.waiting and FAST_SEND:
             try:
                 server.state, reply = function(pid, server.state, *arguments)
             except RecursionError:
@@ -224,7 +224,7 @@ def requester(handler: Handler, brief: bool) -> Callable[..., Generator[Any, Any
                 if me.budget:
                     me.budget -= 1
                 else:
-                    yield me.breathe()
+                    yield me.yield_turn()
                 return reply
         elif pid is me:
             raise _failed("calling itself")
@@ -253,7 +253,7 @@ def requester(handler: Handler, brief: bool) -> Callable[..., Generator[Any, Any
             me.request = None
             request.handler = handler
             request.arguments = arguments
-        if pid.waiting and DIRECT and server.handed is None and not server.is_unwatched:
+        if pid.waiting and FAST_SEND and server.handed is None and not server.is_unwatched:
             pid.waiting = False
             pid.out = server.handed = request
             ready(pid)
@@ -298,15 +298,15 @@ def call_within(
         raise _failed(_not_served(pid, handler.service.name))
     if pid is me:
         raise _failed("calling itself")
-    request = LimitedRequest(handler, arguments, me)
+    request = TimedRequest(handler, arguments, me)
 
     def give_up(_timer: Timer) -> None:
-        if scheduler.standing:
+        if scheduler.at_breakpoint:
             # Somebody looks at a breakpoint: it has its time once more.
             scheduler.timers.start(monotonic() + max(ms or 0, 100) / 1000, give_up, awaited=True)
             return
         server.forget(request)
-        request.fail(late(handler.full_name, ms or 0))
+        request.fail(timeout_message(handler.full_name, ms or 0))
 
     timer = None
     if ms is not None:
@@ -400,7 +400,7 @@ class Service:
         return None
 
 
-@transparent
+@preemptible_in_callback
 def serve(me: Process, server: Server) -> Generator[Any, Any, None]:
     """The life of a service process: one message after the other, for ever."""
     service = server.service
@@ -410,7 +410,7 @@ def serve(me: Process, server: Server) -> Generator[Any, Any, None]:
             if me.budget:
                 me.budget -= 1
             else:
-                yield me.breathe()
+                yield me.yield_turn()
             message = me.mailbox.popleft()
         else:
             me.waiting = True

@@ -15,7 +15,7 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.reason import SHUTDOWN, ExitSignal, error
 from meshrt.process.core.spawning import spawn
 from meshrt.values.panic import Panic
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 
 class _Start:
@@ -64,7 +64,7 @@ def begin(
     return process
 
 
-@transparent
+@preemptible_in_callback
 def _begin(
     me: Process,
     server: Server,

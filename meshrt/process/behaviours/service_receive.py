@@ -8,7 +8,7 @@ from meshrt.process.core.pid import Pid
 from meshrt.process.core.reason import Reason
 
 
-class ListeningService(Service):
+class ReceivingService(Service):
     """A service that takes messages: `other(process, state, message)` is iterated for each that is no
     request, and gives the new state."""
 

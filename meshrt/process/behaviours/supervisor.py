@@ -22,8 +22,8 @@ from time import monotonic
 from typing import Any, Final
 
 from meshrt.crash_report import report
-from meshrt.process.behaviours.call_worker import Errand
-from meshrt.process.behaviours.restart_policy import Child, Limit, Plan, Supervision
+from meshrt.process.behaviours.call_worker import CallWorker
+from meshrt.process.behaviours.restart_policy import Child, Plan, RestartIntensity, Supervision
 from meshrt.process.behaviours.service import Server, Service, serve
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process
@@ -32,9 +32,9 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import STARTED, spawn
 from meshrt.process.core.suspending import Suspending
 from meshrt.system.stdio import write_error
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
-__all__ = ["Child", "overseer_of", "start_supervisor", "supervise"]
+__all__ = ["Child", "start_supervisor", "supervise", "supervisor_state"]
 
 
 class _Exit:
@@ -64,7 +64,7 @@ class _NotStarted(Reason):
     __slots__ = ()
 
 
-class Overseer:
+class SupervisorState:
     """The state of a supervisor's process. `owner` is the process with which it ends, if they are
     linked. `starter` waits until all children have been started; it is None then."""
 
@@ -77,7 +77,7 @@ class Overseer:
         self.name = ""
         self.owner = owner
         self.starter = starter
-        self.supervision = Supervision("one_for_one", Limit(0, 0), ())
+        self.supervision = Supervision("one_for_one", RestartIntensity(0, 0), ())
 
     def ready(self, _process: Process | None = None) -> None:
         """All children run, or there will be none: the starter can go on."""
@@ -86,11 +86,11 @@ class Overseer:
             starter.answer(self, None)
 
 
-def overseer_of(pid: Pid | None) -> Overseer | None:
+def supervisor_state(pid: Pid | None) -> SupervisorState | None:
     """What makes a process of this node a supervisor; None if it is none."""
     role = pid.role if pid.__class__ is Process else None
-    if role.__class__ is Server and role.state.__class__ is Overseer:
-        overseer: Overseer = role.state
+    if role.__class__ is Server and role.state.__class__ is SupervisorState:
+        overseer: SupervisorState = role.state
         return overseer
     return None
 
@@ -100,13 +100,13 @@ def start_supervisor(
 ) -> Generator[Any, Any, Process]:
     """Start the supervisor `entry`, linked to its owner if wanted, and wait until it has started
     its children: its pid, of a dead process if it could not."""
-    owner = me.role.caller if me.role.__class__ is Errand else me
-    overseer = Overseer(owner, me)
+    owner = me.role.caller if me.role.__class__ is CallWorker else me
+    overseer = SupervisorState(owner, me)
     process = spawn(entry)
     process.role = server = Server(_SERVICE, overseer)
     process.at_exit(server.ended)
     process.at_exit(overseer.ready)
-    if link or overseer_of(me) is not None:
+    if link or supervisor_state(me) is not None:
         process.link(owner)
     me.awaiting = overseer
     yield
@@ -127,11 +127,11 @@ def supervise(
     if not isinstance(server, Server):
         # It has been spawned as a function value: nobody waits for it, and only `spawn_link` can
         # have linked it so early.
-        me.role = server = Server(_SERVICE, Overseer(next(iter(me.links), None), None))
+        me.role = server = Server(_SERVICE, SupervisorState(next(iter(me.links), None), None))
         me.at_exit(server.ended)
-    overseer: Overseer = server.state
+    overseer: SupervisorState = server.state
     overseer.name = name
-    supervision = Supervision(strategy, Limit(max_restarts, max_seconds), children)
+    supervision = Supervision(strategy, RestartIntensity(max_restarts, max_seconds), children)
     overseer.supervision = supervision
     yield from _start_all(me, overseer, list(supervision.children))
     overseer.ready()
@@ -141,7 +141,9 @@ def supervise(
 # ---------------------------------------------------------------- what reaches it
 
 
-def _other(me: Process, overseer: Overseer, message: object) -> Generator[Any, Any, Overseer]:
+def _other(
+    me: Process, overseer: SupervisorState, message: object
+) -> Generator[Any, Any, SupervisorState]:
     if message.__class__ is not _Exit:
         return overseer
     assert isinstance(message, _Exit)
@@ -152,7 +154,7 @@ def _other(me: Process, overseer: Overseer, message: object) -> Generator[Any, A
     return overseer
 
 
-def _ends_with(overseer: Overseer, message: _Exit) -> bool:
+def _ends_with(overseer: SupervisorState, message: _Exit) -> bool:
     """Whether that was the supervisor's owner, and it has not just left the rest to others."""
     sender = message.sender
     if sender != overseer.owner:
@@ -160,16 +162,18 @@ def _ends_with(overseer: Overseer, message: _Exit) -> bool:
     return sender is not scheduler.main or message.reason.kind != "normal"
 
 
-def _count(me: Process, overseer: Overseer) -> tuple[Overseer, int]:
+def _count(me: Process, overseer: SupervisorState) -> tuple[SupervisorState, int]:
     return overseer, overseer.supervision.count
 
 
-def _child(me: Process, overseer: Overseer, name: str) -> tuple[Overseer, Pid]:
+def _child(me: Process, overseer: SupervisorState, name: str) -> tuple[SupervisorState, Pid]:
     child = overseer.supervision.named(name)
     return overseer, NULL_PID if child is None or child.pid is None else child.pid
 
 
-def _start_child(me: Process, overseer: Overseer) -> Generator[Any, Any, tuple[Overseer, Pid]]:
+def _start_child(
+    me: Process, overseer: SupervisorState
+) -> Generator[Any, Any, tuple[SupervisorState, Pid]]:
     child = overseer.supervision.add()
     if child is None:
         return overseer, NULL_PID
@@ -182,8 +186,8 @@ def _start_child(me: Process, overseer: Overseer) -> Generator[Any, Any, tuple[O
 
 
 def _stop_child(
-    me: Process, overseer: Overseer, pid: Pid
-) -> Generator[Any, Any, tuple[Overseer, int]]:
+    me: Process, overseer: SupervisorState, pid: Pid
+) -> Generator[Any, Any, tuple[SupervisorState, int]]:
     child = overseer.supervision.child_of(pid)
     if child is None:
         return overseer, 1
@@ -204,19 +208,23 @@ stop_child: Final = _SERVICE.call("stop_child", _stop_child, suspends=True)
 # ---------------------------------------------------------------- what it does
 
 
-def _exited(me: Process, overseer: Overseer, pid: Pid, reason: Reason) -> Generator[Any, Any, None]:
+def _exited(
+    me: Process, overseer: SupervisorState, pid: Pid, reason: Reason
+) -> Generator[Any, Any, None]:
     plan = overseer.supervision.exited(pid, reason, monotonic())
     yield from _carry_out(me, overseer, plan)
 
 
-def _carry_out(me: Process, overseer: Overseer, plan: Plan) -> Generator[Any, Any, None]:
+def _carry_out(me: Process, overseer: SupervisorState, plan: Plan) -> Generator[Any, Any, None]:
     yield from _stop(me, overseer, plan.stop)
     if plan.failure is not None:
         _give_up(overseer, error(plan.failure))
     yield from _start_all(me, overseer, plan.start)
 
 
-def _start_all(me: Process, overseer: Overseer, children: list[Child]) -> Generator[Any, Any, None]:
+def _start_all(
+    me: Process, overseer: SupervisorState, children: list[Child]
+) -> Generator[Any, Any, None]:
     for child in children:
         failure = yield from _start(me, overseer, child)
         if failure is not None:
@@ -225,7 +233,7 @@ def _start_all(me: Process, overseer: Overseer, children: list[Child]) -> Genera
             _give_up(overseer, _NotStarted("error", failure))
 
 
-def _start(me: Process, overseer: Overseer, child: Child) -> Generator[Any, Any, str | None]:
+def _start(me: Process, overseer: SupervisorState, child: Child) -> Generator[Any, Any, str | None]:
     """Start a child: why it did not.
 
     What has been started when that comes to nothing does not stay behind without a supervisor."""
@@ -256,7 +264,7 @@ def _start(me: Process, overseer: Overseer, child: Child) -> Generator[Any, Any,
     overseer.supervision.started(child, pid)
     if pid.__class__ is not Process or pid.alive:
         me.link(pid)
-        below = overseer_of(pid)
+        below = supervisor_state(pid)
         if below is not None:
             below.owner = me
         return None
@@ -274,7 +282,7 @@ def _discard(processes: list[Process]) -> None:
         process.interrupt(KILLED)
 
 
-def _taken(me: Process, overseer: Overseer, pid: Pid) -> str | None:
+def _taken(me: Process, overseer: SupervisorState, pid: Pid) -> str | None:
     """Why the process that a start function gave cannot be a child."""
     if pid is me:
         return "its process is the supervisor itself"
@@ -282,7 +290,9 @@ def _taken(me: Process, overseer: Overseer, pid: Pid) -> str | None:
     return None if other is None else f"its process is that of child {other.name}"
 
 
-def _stop(me: Process, overseer: Overseer, children: Iterable[Child]) -> Generator[Any, Any, None]:
+def _stop(
+    me: Process, overseer: SupervisorState, children: Iterable[Child]
+) -> Generator[Any, Any, None]:
     for child in children:
         pid = child.pid
         overseer.supervision.stopped(child)
@@ -317,14 +327,14 @@ def _ends(me: Process, pid: Process, reason: Reason, ms: int | None) -> Generato
     return ended
 
 
-def _give_up(overseer: Overseer, reason: Reason) -> None:
+def _give_up(overseer: SupervisorState, reason: Reason) -> None:
     """End the supervisor, which has stopped its children. Its own supervisor hears of it; if
     there is none, standard error does."""
-    if overseer_of(overseer.owner) is None:
+    if supervisor_state(overseer.owner) is None:
         write_error(f"Mesh supervisor {overseer.name}: {reason.text}\n", report=True)
     raise ExitSignal(reason)
 
 
 # A start function may take long, as when it runs the `init` of a service.
 for _function in (supervise, _other, _exited, _carry_out, _start_all, _start, _start_child):
-    transparent(_function)
+    preemptible_in_callback(_function)

@@ -35,7 +35,7 @@ from meshrt.crash_report import check_end, report
 from meshrt.process.core.reason import KILLED, NORMAL, PROGRAM_END, ExitSignal, error
 from meshrt.process.core.scheduler import ready, scheduler
 from meshrt.process.core.spawning import code_of
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
     from meshrt.process.core.process import Process
@@ -49,7 +49,7 @@ _POOL: Final = 1000
 TERMINATE_SECONDS: Final = 5.0
 
 
-class Seat:
+class Carrier:
     """A Trio task for processes. `step` resumes what is to be resumed, `throw` raises an exception
     there, and `done` resumes the task's coroutine when what `step` resumed has ended, with
     `result`."""
@@ -78,7 +78,7 @@ class Seat:
         return Abort.FAILED
 
     @types.coroutine
-    def live(self) -> Generator[Any, Any, None]:
+    def run_processes(self) -> Generator[Any, Any, None]:
         """The life of the task: one process after the other."""
         self.task = task = current_task()
         self.step = self.done = task.coro.send
@@ -157,10 +157,10 @@ class Seat:
 
     async def main(self) -> None:
         """What Trio runs."""
-        await self.live()
+        await self.run_processes()
 
 
-@transparent
+@preemptible_in_callback
 def _reported(failure: Exception, process: Process) -> str:
     """Report the failure of a process: its message."""
     try:
@@ -191,13 +191,13 @@ def terminate(process: Process) -> Generator[Any, Any, None]:
         scheduler.timers.cancel(limit)
 
 
-def park(seat: Seat) -> Any:
+def park(seat: Carrier) -> Any:
     """The trap that parks the seat's task; to be yielded to Trio."""
     return wait_task_rescheduled(seat.abort).send(None)
 
 
-@transparent
-def admit(process: Process) -> Any:
+@preemptible_in_callback
+def assign_carrier(process: Process) -> Any:
     """The first step of a process: it gets a task. Not before, or a burst of short processes would need
     one each, where one does for all of them."""
     if scheduler.pool:
@@ -207,5 +207,5 @@ def admit(process: Process) -> Any:
         process.step = step
         return step(None)
     scheduler.starting += 1
-    scheduler.nursery.start_soon(Seat(process).main, name="process")
+    scheduler.nursery.start_soon(Carrier(process).main, name="process")
     return None

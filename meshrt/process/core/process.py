@@ -43,11 +43,11 @@ if TYPE_CHECKING:
     import trio
     from greenlet import greenlet
 
-    from meshrt.process.core.carrier import Seat
+    from meshrt.process.core.carrier import Carrier
 
 PROCESSES: Final[dict[int, Process]] = {}
 
-DIRECT: Final[list[None]] = [None]
+FAST_SEND: Final[list[None]] = [None]
 """Has an item as long as a process may be given a message without `send`."""
 
 # How many greenlets are kept for the next process that is pre-empted or blocks.
@@ -92,7 +92,7 @@ class Process(Receiver):
         "trap_exit",
     )
 
-    seat: Seat
+    seat: Carrier
     step: Callable[[Any], Any]
     start: tuple[Callable[..., Any], tuple[Any, ...]] | None
     operation: trio.CancelScope | None
@@ -180,9 +180,9 @@ class Process(Receiver):
         """The result of `await function(*arguments)`, done in the process's own Trio task.
 
         An exit signal cancels it. It keeps the program alive while it lasts."""
-        from meshrt.process.core.trio_call import operate
+        from meshrt.process.core.trio_call import await_trio
 
-        return operate(self, function, arguments)
+        return await_trio(self, function, arguments)
 
     def block(self, yielded: object = None) -> Any:
         """Wait from plain code: park the greenlet with the whole Python stack in it. What
@@ -196,18 +196,18 @@ class Process(Receiver):
             raise Panic(_CALLED_IN_PLACE if CALLS_IN_PLACE else "stack overflow")
         if yielded is not None:
             ready(self)
-        out = self.leave(BLOCKED)
+        out = self.switch_out(BLOCKED)
         if self.pending is not None:
             raise ExitSignal(self.pending)
         return out
 
-    def leave(self, why: object) -> Any:
+    def switch_out(self, why: object) -> Any:
         """Park this greenlet and tell the dispatcher why; another takes over. Returns what it is
         resumed with."""
         self._greenlet = getcurrent()
         self.step = self._resume
         scheduler.running = None
-        return scheduler.hub.switch(why)
+        return scheduler.main_greenlet.switch(why)
 
     def _resume(self, out: object) -> None:
         # Called by a greenlet that steps processes. It is left here, inside of that step,

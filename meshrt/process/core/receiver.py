@@ -67,18 +67,18 @@ class Receiver(Pid):
             if messages:
                 self.mailbox = deque(messages)
 
-    def breathe(self) -> bool:
+    def yield_turn(self) -> bool:
         """`yield` the result to let all others go on first: the budget is used up."""
         self.budget = BUDGET
         return True
 
-    def pass_over(self, message: object) -> list[object]:
+    def skip(self, message: object) -> list[object]:
         """The first message that a selective `receive` does not want: the list for those that
         follow."""
         self.passed = passed = [message]
         return passed
 
-    def put_back(self, passed: list[object]) -> None:
+    def restore_skipped(self, passed: list[object]) -> None:
         """That `receive` is over: the messages wait again, before those that came since."""
         self.passed = ()
         if self.mailbox is EMPTY:
@@ -129,5 +129,5 @@ class Receiver(Pid):
         if self.budget:
             self.budget -= 1
         else:
-            yield self.breathe()
+            yield self.yield_turn()
         return self.mailbox.popleft()

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from greenlet import greenlet
 
     from meshrt.process.behaviours.service import Server
-    from meshrt.process.core.carrier import Seat
+    from meshrt.process.core.carrier import Carrier
     from meshrt.process.core.process import Process
 
 QUEUE: Final[deque[Any]] = deque()
@@ -72,12 +72,12 @@ class Scheduler:
 
     `running` is the process that is being stepped, `resumed` the last that went on after it had been
     pre-empted. `parked` is the dispatcher's Trio task
-    while it sleeps, `alarm` until when at most (monotonic; None: for ever). `turn` counts its
+    while it sleeps, `wake_deadline` until when at most (monotonic; None: for ever). `turn` counts its
     turns, also those that other Trio tasks take for it by `in_turn(action, …)`. `worker` is the
-    greenlet that steps processes, `idle` are greenlets that can take over, `hub` is the greenlet
+    greenlet that steps processes, `idle` are greenlets that can take over, `main_greenlet` is the greenlet
     of Trio's loop. `starting` counts processes whose Trio task has yet to begin, `operations` the
-    Trio operations of processes. `called` are the services whose calls are looked at from time to
-    time (see `patience`), and `standing` how many processes stand at a breakpoint. `stop` ends the program, for a `SystemExit` that reached the end
+    Trio operations of processes. `watched_services` are the services whose calls are looked at from time to
+    time (see `patience`), and `at_breakpoint` how many processes stand at a breakpoint. `stop` ends the program, for a `SystemExit` that reached the end
     of a process; `end(status)` does it in order, as after `main`. `thread` is the one in which all of
     that happens, and `token` stands for Trio's loop there, while it runs.
     """
@@ -87,47 +87,47 @@ class Scheduler:
         "_last_hooks",
         "_shutdown_hooks",
         "admit",
-        "alarm",
+        "at_breakpoint",
         "background",
-        "called",
         "check_lifetime",
         "end",
         "ending",
-        "hub",
         "idle",
         "in_turn",
         "main",
+        "main_greenlet",
         "nursery",
         "operations",
         "parked",
         "pool",
         "resumed",
-        "rouse",
         "running",
         "sockets",
-        "standing",
         "starting",
         "stop",
         "thread",
         "timers",
         "token",
         "turn",
+        "wake_deadline",
+        "wake_task",
+        "watched_services",
         "worker",
     )
 
     nursery: trio.Nursery
-    hub: greenlet
+    main_greenlet: greenlet
     worker: greenlet
     main: Process | None
 
     def __init__(self) -> None:
         self.timers = Timers()
         self.background: OrderedDict[Process | Posted, None] = OrderedDict()
-        self.pool: list[Seat] = []
+        self.pool: list[Carrier] = []
         self.idle: list[greenlet] = []
         # The parts that use Trio put themselves here when a program starts.
         self.admit: Callable[[Process], Any] = _no_program
-        self.rouse: Callable[[Any], None] = _no_program
+        self.wake_task: Callable[[Any], None] = _no_program
         self.in_turn: Callable[..., None] = _no_program
         self.stop: Callable[[BaseException], None] = _no_program
         self.end: Callable[[int], None] = _no_program
@@ -144,16 +144,16 @@ class Scheduler:
         self.running: Any = None
         self.resumed: Any = None
         self.parked: Any = None
-        self.alarm: float | None = None
+        self.wake_deadline: float | None = None
         self.sockets: Sockets | None = None
         self.turn = 0
         self.main = None
         self.thread = threading.get_ident()
         self.token: trio.lowlevel.TrioToken | None = None
         self.starting = 0
-        self.standing = 0
+        self.at_breakpoint = 0
         self.operations = 0
-        self.called: list[Server] = []
+        self.watched_services: list[Server] = []
         self.ending = False
         self._holds: dict[str, int] = {}
         self._last_hooks: list[Callable[[], Awaitable[object]]] = []
@@ -164,7 +164,7 @@ class Scheduler:
         task = self.parked
         if task is not None:
             self.parked = None
-            self.rouse(task)
+            self.wake_task(task)
 
     def post(self, callback: Callable[[], object]) -> None:
         """Call `callback()` in the dispatcher's turn, after everything that is runnable now."""
@@ -211,7 +211,7 @@ class Scheduler:
         """Whether a process may be waiting for something that a turn of Trio's loop brings."""
         return bool(self.starting or self.operations or self._holds or self.sockets or self.ending)
 
-    def quiet(self) -> bool:
+    def is_quiescent(self) -> bool:
         """Whether all processes are in a `receive` that only a message from another process
         could end: nothing is runnable, sleeping, in a timed wait, or in a Trio operation. The call
         of a service is a timed wait."""
@@ -221,7 +221,7 @@ class Scheduler:
             or self.starting
             or self.operations
             or self.timers.keep_alive()
-            or any(server.is_awaited for server in self.called)
+            or any(server.is_awaited for server in self.watched_services)
         )
 
 

@@ -9,7 +9,7 @@ from typing import Any, Final
 from meshrt.process.core.process import Process, current
 from meshrt.process.core.reason import ExitSignal
 from meshrt.values.panic import Panic
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 _GENERATOR: Final = types.GeneratorType
 
@@ -48,7 +48,7 @@ class Suspending:
             process.nested -= 1
 
 
-@transparent
+@preemptible_in_callback
 def call(me: Process, function: Callable[..., Any], *arguments: Any) -> Generator[Any, Any, Any]:
     """What a function value gives, which may wait. To be iterated by the process `me`."""
     if function.__class__ is not Suspending:

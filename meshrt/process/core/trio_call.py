@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from meshrt.process.core.process import Process
 
 
-def operate(
+def await_trio(
     process: Process, function: Callable[..., Any], arguments: tuple[Any, ...]
 ) -> Generator[Any, Any, Any]:
     """The result of `await function(*arguments)`. To be iterated by `process`."""

@@ -15,7 +15,7 @@ from collections import deque
 from typing import Any, Final
 
 from meshrt.process.core.mailbox import CLOSED, EMPTY
-from meshrt.process.core.process import DIRECT, Process
+from meshrt.process.core.process import FAST_SEND, Process
 from meshrt.process.core.scheduler import ready
 from meshrt.process.observe.process_info import position
 from meshrt.system.stdio import write_error
@@ -71,10 +71,10 @@ def install() -> None:
     _most = int(limit) if limit.isdecimal() and int(limit) > 0 else None
     if _most is not None or os.environ.get("MESH_CRASH") == "full":
         Process.send = _send  # type: ignore[assignment, method-assign]
-        DIRECT.clear()
+        FAST_SEND.clear()
 
 
 def remove() -> None:
     """As if `install` had not been called."""
     Process.send = _plain_send  # type: ignore[method-assign]
-    DIRECT[:] = [None]
+    FAST_SEND[:] = [None]

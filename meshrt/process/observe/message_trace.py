@@ -12,7 +12,7 @@ from typing import Any, Final
 
 from meshrt.process.behaviours.service import Request
 from meshrt.process.core.mailbox import CLOSED
-from meshrt.process.core.process import DIRECT, Process
+from meshrt.process.core.process import FAST_SEND, Process
 
 MOST: Final = 20
 """How many messages are kept of a process."""
@@ -29,10 +29,10 @@ _plain: Final[dict[str, Any]] = {}
 def listen(process: Process, hear: Callable[[object], object]) -> None:
     """From now on, call `hear` with each message that `process` is sent, before it gets it."""
     if not _listeners:
-        _plain.update(send=Process.send, send_all=Process.send_all, direct=list(DIRECT))
+        _plain.update(send=Process.send, send_all=Process.send_all, direct=list(FAST_SEND))
         Process.send = _send  # type: ignore[assignment, method-assign]
         Process.send_all = _send_all  # type: ignore[assignment, method-assign]
-        DIRECT.clear()
+        FAST_SEND.clear()
     _listeners.setdefault(process, []).append(hear)
 
 
@@ -45,7 +45,7 @@ def leave(process: Process, hear: Callable[[object], object]) -> None:
     if not _listeners:
         Process.send = _plain["send"]  # type: ignore[method-assign]
         Process.send_all = _plain["send_all"]  # type: ignore[method-assign]
-        DIRECT[:] = _plain["direct"]
+        FAST_SEND[:] = _plain["direct"]
 
 
 def _send(self: Process, message: object) -> None:

@@ -14,7 +14,7 @@ from typing import Any, Final
 from trio.lowlevel import checkpoint
 
 from meshrt.process.behaviours.restart_policy import Child
-from meshrt.process.behaviours.supervisor import Overseer, overseer_of
+from meshrt.process.behaviours.supervisor import SupervisorState, supervisor_state
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import PROCESSES, Process
 from meshrt.process.core.registry import NAMES
@@ -111,12 +111,12 @@ def _qualified(process: Process) -> str:
 # ---------------------------------------------------------------- supervisors
 
 
-def _overseers() -> dict[Process, Overseer]:
-    found = ((process, overseer_of(process)) for process in list(PROCESSES.values()))
+def _overseers() -> dict[Process, SupervisorState]:
+    found = ((process, supervisor_state(process)) for process in list(PROCESSES.values()))
     return {process: overseer for process, overseer in found if overseer is not None}
 
 
-def _restarts(overseers: dict[Process, Overseer]) -> Iterator[tuple[Pid, int]]:
+def _restarts(overseers: dict[Process, SupervisorState]) -> Iterator[tuple[Pid, int]]:
     """The children that have been started more than once."""
     for overseer in overseers.values():
         for child in overseer.supervision.children:
@@ -124,7 +124,7 @@ def _restarts(overseers: dict[Process, Overseer]) -> Iterator[tuple[Pid, int]]:
                 yield child.pid, child.starts - 1
 
 
-def _trees(overseers: dict[Process, Overseer], limit: int) -> list[dict[str, Any]]:
+def _trees(overseers: dict[Process, SupervisorState], limit: int) -> list[dict[str, Any]]:
     """The supervisors that no other one has started, with all that they have."""
     below = {
         child.pid
@@ -140,7 +140,7 @@ def _trees(overseers: dict[Process, Overseer], limit: int) -> list[dict[str, Any
     ]
 
 
-def _below(pid: Pid | None, left: dict[Process, Overseer], limit: int) -> dict[str, Any]:
+def _below(pid: Pid | None, left: dict[Process, SupervisorState], limit: int) -> dict[str, Any]:
     """What a process has as a supervisor; nothing if it is none. Each is shown once, from `left`."""
     overseer = left.pop(pid, None) if isinstance(pid, Process) else None
     if overseer is None:
@@ -155,7 +155,7 @@ def _below(pid: Pid | None, left: dict[Process, Overseer], limit: int) -> dict[s
     }
 
 
-def _child(child: Child, left: dict[Process, Overseer], limit: int) -> dict[str, Any]:
+def _child(child: Child, left: dict[Process, SupervisorState], limit: int) -> dict[str, Any]:
     return {
         "name": child.name,
         "pid": None if child.pid is None else str(child.pid),

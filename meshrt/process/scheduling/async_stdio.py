@@ -34,10 +34,10 @@ from meshrt.process.core.reason import ExitSignal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.scheduling.nonblocking_write import Sink
 from meshrt.process.scheduling.parking import parkable
-from meshrt.system.stdio import ERROR, OUTPUT, give_up, write_now
+from meshrt.system.stdio import ERROR, OUTPUT, exit_on_write_error, write_now
 
 if TYPE_CHECKING:
-    from meshrt.system.stdio import Standard
+    from meshrt.system.stdio import StdStream
 
 # How many bytes may be queued for which no process waits.
 MOST: Final = 1 << 20
@@ -46,7 +46,7 @@ MOST: Final = 1 << 20
 _TURN: Final = 16
 
 
-class Text:
+class PendingWrite:
     """A text that waits to be written from `at` on; `process` waits for that, if there is one."""
 
     __slots__ = ("at", "data", "process")
@@ -57,12 +57,12 @@ class Text:
         self.process = process
 
 
-class Line:
+class WriteQueue:
     """The texts that wait for one descriptor. `fail` is called when they cannot be written."""
 
     def __init__(self, descriptor: int, fail: Callable[[OSError], object]) -> None:
         self.sink = Sink(descriptor)
-        self.texts: deque[Text] = deque()
+        self.texts: deque[PendingWrite] = deque()
         self._fail = fail
         # The bytes of texts for which no process waits, and reports that found no room.
         self._unattended = 0
@@ -73,7 +73,7 @@ class Line:
     def join(self, data: bytes, sent: int, report: bool) -> None:
         """Queue up what follows the first `sent` bytes. The running process waits until it has
         been written; with `report` it does not."""
-        text = Text(data, sent, None)
+        text = PendingWrite(data, sent, None)
         if threading.get_ident() != scheduler.thread:
             # Python code of the program's, in a thread of its own, which may as well wait.
             self._write_waiting(text)
@@ -100,7 +100,7 @@ class Line:
         """Wait until nothing is queued."""
         await self._drained.wait()
 
-    def _wait(self, process: Process, text: Text) -> None:
+    def _wait(self, process: Process, text: PendingWrite) -> None:
         process.awaiting = text
         scheduler.operations += 1
         try:
@@ -137,12 +137,12 @@ class Line:
                 return
             self._take()
 
-    def _write_waiting(self, text: Text) -> None:
+    def _write_waiting(self, text: PendingWrite) -> None:
         while text.at < len(text.data):
             select.select([], [self.sink.descriptor], [])
             self._send(text)
 
-    def _send(self, text: Text) -> None:
+    def _send(self, text: PendingWrite) -> None:
         text.at += self.sink.send(memoryview(text.data)[text.at :])
 
     def _take(self) -> None:
@@ -155,21 +155,21 @@ class Line:
         if self._left_out and self._unattended < MOST // 2:
             note = f"Mesh: {self._left_out} more reports were left out, for nobody read them\n"
             self._left_out = 0
-            self.texts.append(Text(note.encode(), 0, None))
+            self.texts.append(PendingWrite(note.encode(), 0, None))
             self._unattended += len(note)
 
 
-class Outlet:
+class AsyncStream:
     """The way to a standard stream. `fail` is called with an OSError that nobody else sees."""
 
-    def __init__(self, standard: Standard, fail: Callable[[OSError], object]) -> None:
+    def __init__(self, standard: StdStream, fail: Callable[[OSError], object]) -> None:
         self._standard = standard
         self._fail = fail
         # The line is that of the stream, and None for one that is a replacement. There is one
         # for every stream that has been standard output, in case that changes.
         self._stream: Any = self
-        self._line: Line | None = None
-        self._lines: list[Line] = []
+        self._line: WriteQueue | None = None
+        self._lines: list[WriteQueue] = []
         standard.write = self.write
 
     def write(self, stream: Any, text: str, report: bool) -> None:
@@ -203,7 +203,7 @@ class Outlet:
         if descriptor is not None:
             # What Python code has left in the buffer comes first.
             stream.flush()
-            self._line = Line(descriptor, self._fail)
+            self._line = WriteQueue(descriptor, self._fail)
             self._lines.append(self._line)
         self._stream = stream
 
@@ -215,12 +215,15 @@ def _descriptor_of(stream: Any) -> int | None:
     return raw.fileno() if isinstance(raw, io.FileIO) else None
 
 
-_outlets: list[Outlet] = []
+_outlets: list[AsyncStream] = []
 
 
 def install() -> None:
     """Let standard output and standard error hold up those that print, and no others."""
-    _outlets[:] = [Outlet(OUTPUT, give_up), Outlet(ERROR, lambda _failure: None)]
+    _outlets[:] = [
+        AsyncStream(OUTPUT, exit_on_write_error),
+        AsyncStream(ERROR, lambda _failure: None),
+    ]
 
 
 def remove() -> None:

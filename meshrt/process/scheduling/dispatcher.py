@@ -32,8 +32,7 @@ from trio.lowlevel import (
 from meshrt.crash_report import report
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import PREEMPTED, QUEUE, ready, scheduler
-from meshrt.process.scheduling import async_stdio as printing
-from meshrt.process.scheduling import preemption
+from meshrt.process.scheduling import async_stdio, preemption
 
 # The steps between two looks at timers and at Trio's I/O. To count them would make Ints.
 _SLICE: Final = (None,) * 512
@@ -82,7 +81,7 @@ preemption.set_step(work.__code__)
 
 
 def _worker() -> None:
-    hub = scheduler.hub
+    hub = scheduler.main_greenlet
     while True:
         work()
         hub.switch(None)
@@ -97,7 +96,7 @@ def _work_in_greenlets() -> None:
         idle = scheduler.idle
         scheduler.worker = idle.pop() if idle else greenlet(_worker)
         if why is PREEMPTED:
-            preemption.note_left()
+            preemption.record_preemption()
             return
 
 
@@ -112,7 +111,7 @@ async def dispatch() -> None:
 
 def _end_with(defect: Exception) -> NoReturn:
     # Nothing can be queued any more.
-    printing.remove()
+    async_stdio.remove()
     report(defect)
     os._exit(1)
 
@@ -134,13 +133,13 @@ def in_turn(action: Callable[..., object], *arguments: Any) -> None:
         if done:
             scheduler.parked = task
         else:
-            scheduler.rouse(task)
+            scheduler.wake_task(task)
 
 
 def _nothing_left() -> bool:
     """Step processes; whether the dispatcher may sleep on, until the time that it knows of."""
     timers = scheduler.timers
-    alarm = scheduler.alarm
+    alarm = scheduler.wake_deadline
     scheduler.turn += 1
     try:
         if QUEUE:
@@ -159,7 +158,7 @@ async def _dispatch() -> None:
     task = current_task()
     timers = scheduler.timers
     background = scheduler.background
-    scheduler.hub = getcurrent()
+    scheduler.main_greenlet = getcurrent()
     scheduler.worker = greenlet(_worker)
     scheduler.in_turn = in_turn
     computed = looked = monotonic()
@@ -193,7 +192,7 @@ async def _dispatch() -> None:
             continue
         scheduler.resumed = None
         scheduler.check_lifetime()
-        scheduler.alarm = due
+        scheduler.wake_deadline = due
         scheduler.parked = task
         if due is None:
             await wait_task_rescheduled(_leave)

@@ -18,7 +18,7 @@ from greenlet import getcurrent
 from meshrt.library import PARKS
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
-from meshrt.process.scheduling.preemption import may_leave
+from meshrt.process.scheduling.preemption import is_safepoint
 
 if TYPE_CHECKING:
     from types import FrameType
@@ -39,4 +39,4 @@ def parkable() -> Process | None:
     frame: FrameType | None = sys._getframe(1)
     while frame is not None and frame.f_code not in PARKS:
         frame = frame.f_back
-    return process if frame is not None and may_leave(frame.f_back) else None
+    return process if frame is not None and is_safepoint(frame.f_back) else None

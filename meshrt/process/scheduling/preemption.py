@@ -10,8 +10,8 @@ CPython runs signal handlers between bytecodes of the main thread, at function e
 calls and at loop back edges. That suits emitted code; it does not suit the runtime in the
 middle of a change. Therefore every frame from the signal down to the step has to be emitted
 (its globals have `__mesh__`), or of library code that has said that it may be interrupted
-(`__mesh_preemptible__` in its globals), or of a function that is `interruptible`,
-`transparent` or `passing` (`meshrt.values.preemption_marks`).
+(`__mesh_preemptible__` in its globals), or of a function that is `preemptible`,
+`preemptible_in_callback` or `preemptible_passthrough` (`meshrt.values.preemption_marks`).
 
 Signals reach Python's main thread only, and there is no such timer on Windows. Elsewhere
 everything works except that an actor that computes keeps the processor.
@@ -28,7 +28,7 @@ from types import CodeType, FrameType
 
 from greenlet import getcurrent
 
-from meshrt.process.core.carrier import Seat, terminate
+from meshrt.process.core.carrier import Carrier, terminate
 from meshrt.process.core.greenlet_guard import may_switch
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import ExitSignal
@@ -58,8 +58,8 @@ _DEPTH = 200
 
 TRANSPARENT.update(
     {
-        Seat.live.__code__,
-        Seat.main.__code__,
+        Carrier.run_processes.__code__,
+        Carrier.main.__code__,
         terminate.__code__,
         Suspending.__call__.__code__,
         call_plain.__code__,
@@ -122,7 +122,7 @@ def arm() -> None:
         signal.setitimer(signal.ITIMER_REAL, _interval(), _interval())
 
 
-def look_after(sockets: Sockets | None) -> None:
+def watch_sockets(sockets: Sockets | None) -> None:
     """From now on, see to it that those who wait for sockets are not late."""
     global _armed
     scheduler.sockets = sockets
@@ -134,7 +134,7 @@ def _interval() -> float:
     return TICK if scheduler.sockets is None else min(LOOK, TICK)
 
 
-def note_left() -> None:
+def record_preemption() -> None:
     """A process was pre-empted, and the dispatcher goes on. Leaving a greenlet and coming back
     copies its C stack; where that is deep, ticks become rarer, to leave time to compute."""
     cost = monotonic() - _left_at
@@ -144,7 +144,7 @@ def note_left() -> None:
 
 def _pause() -> None:
     scheduler.running = None
-    scheduler.hub.switch(None)
+    scheduler.main_greenlet.switch(None)
 
 
 _PAUSE = Posted(_pause)
@@ -190,7 +190,7 @@ def _on_tick(_number: int, frame: FrameType | None) -> None:
         _looks += 1
         if _looks * LOOK < TICK and not sockets.pending():
             return
-    leaves = may_leave(frame) and may_switch()
+    leaves = is_safepoint(frame) and may_switch()
     if FOREIGN and note_python_code(None if leaves else frame, _armed_at):
         return
     if not leaves:
@@ -206,12 +206,12 @@ def _on_tick(_number: int, frame: FrameType | None) -> None:
     _looks = 0
     scheduler.background[process] = None
     _left_at = monotonic()
-    process.leave(PREEMPTED)
+    process.switch_out(PREEMPTED)
     if process.pending is not None:
         raise ExitSignal(process.pending)
 
 
-def may_leave(frame: FrameType | None) -> bool:
+def is_safepoint(frame: FrameType | None) -> bool:
     """Whether other processes may run while the running one is at `frame`."""
     if frame is None or not (_emitted(frame) or frame.f_code in INTERRUPTIBLE):
         return False

@@ -15,7 +15,7 @@ from trio.lowlevel import RunVar
 from meshrt.process.core.process import Process
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.scheduling.parking import parkable
-from meshrt.system.offload import ASIDE, make
+from meshrt.system.offload import OFFLOAD, make
 
 # How many calls that compute are under way at once: they take processors, of which the node needs one.
 _MOST: Final = 8
@@ -58,10 +58,10 @@ async def _work(most: int, function: Callable[..., Any], *arguments: Any) -> Any
 
 def install() -> None:
     """Make such calls so that others go on."""
-    ASIDE.call = call
-    ASIDE.wait = wait
+    OFFLOAD.call = call
+    OFFLOAD.wait = wait
 
 
 def remove() -> None:
     """As if `install` had not been called."""
-    ASIDE.call = ASIDE.wait = make
+    OFFLOAD.call = OFFLOAD.wait = make

@@ -22,9 +22,9 @@ from meshrt.process import Process, scheduler
 from meshrt.sockets.reactor import NEVER, READ, WRITE, hub
 from meshrt.sql.postgres.prepared_statements import DOUBTFUL, Plans
 from meshrt.sql.postgres.results import count, rows
-from meshrt.sql.wait_queue import Line
+from meshrt.sql.wait_queue import WaitQueue
 from meshrt.values import Err, Variant
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 # For how many seconds the server may say nothing: in the middle of a statement, and after it was
 # told to stop. How long it may take to tell it.
@@ -77,7 +77,7 @@ class PostgresSession:
         self._connection = connection
         self._number = connection.socket
         self._plans = Plans()
-        self._line: Line[bool] = Line(lambda _turn: self._settle())
+        self._line: WaitQueue[bool] = WaitQueue(lambda _turn: self._settle())
         self._taken = False
         # The server has been asked, and has not answered in full; `_process` waits for `_result`.
         self._asked = False
@@ -96,7 +96,7 @@ class PostgresSession:
 
     # What processes ask for.
 
-    @transparent
+    @preemptible_in_callback
     def query(
         self, me: Process, sql: str, parameters: Sequence[str]
     ) -> Generator[Any, Any, Variant]:

@@ -24,7 +24,7 @@ from meshrt.sql.rows import sqlite_table
 from meshrt.sql.sqlite.database import Database, Table, open_database
 from meshrt.sql.sqlite.statement_scanner import statement
 from meshrt.values import Err, Ok, Variant
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 # For how many seconds a statement may go on when the program ends.
 _GRACE: Final = 2.0
@@ -154,7 +154,7 @@ class SqliteSession:
         self._worker = worker
         self._database = database
 
-    @transparent
+    @preemptible_in_callback
     def query(
         self, me: Process, sql: str, parameters: Sequence[str]
     ) -> Generator[Any, Any, Variant]:
@@ -172,7 +172,7 @@ class SqliteSession:
         elif me.budget:
             me.budget -= 1
         else:
-            yield me.breathe()
+            yield me.yield_turn()
         return Ok(sqlite_table(*found)) if isinstance(found, tuple) else found
 
     def execute(

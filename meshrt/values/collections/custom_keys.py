@@ -15,11 +15,11 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, TypeAlias
 
-    Tokens: TypeAlias = dict[int, list["Token"]]
+    Tokens: TypeAlias = dict[int, list["KeyHandle"]]
     """By the hash of the key, all that have been in a dict since it was made."""
 
 
-class Token:
+class KeyHandle:
     """A computed key that is, or was, in a table."""
 
     __slots__ = ("key",)

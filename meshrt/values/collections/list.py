@@ -9,7 +9,7 @@ changes a slot that some version can see; two kinds of free slots may be filled:
 * before the first item: a slot that holds `GAP` belongs to no version yet, so `x :: xs`
   stores `x` there. Where the buffer begins with the list, it is copied to one with a gap as long
   as the list itself: amortised O(1) again. Where the slot is taken, as in `x :: rest` after
-  `old :: rest`, a short list is copied, and a long one gets a `Front`, which stands for a buffer.
+  `old :: rest`, a short list is copied, and a long one gets a `ListPrefix`, which stands for a buffer.
 
 `tail` and `drop` only move `start`. A view keeps its whole buffer alive: appending to a
 list whose dead prefix is much longer than itself copies it, so that a list used as a queue
@@ -32,11 +32,11 @@ from _operator import eq
 from itertools import chain, islice
 
 from meshrt.values.collections.chunked import joined
-from meshrt.values.collections.list_prefix import GAP, Front
+from meshrt.values.collections.list_prefix import GAP, ListPrefix
 from meshrt.values.collections.uniqueness import OWNED, OWNED_PART, references
 from meshrt.values.native import is_plain
 from meshrt.values.panic import Panic
-from meshrt.values.preemption_marks import interruptible, transparent
+from meshrt.values.preemption_marks import preemptible, preemptible_in_callback
 from meshrt.values.structural import LEAVES, equal, structural_hash
 from meshrt.values.to_string import separated
 
@@ -45,7 +45,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
     from typing import Any, ClassVar, Final
 
-# Up to so many elements a list is copied in the time that a `Front` takes.
+# Up to so many elements a list is copied in the time that a `ListPrefix` takes.
 _SHORT: Final = 128
 FEW: Final = 32
 _ROOM: Final = (GAP,) * (_SHORT + 4)
@@ -148,7 +148,7 @@ class List:
             self._make_room()
             return self.prepend(item)
         else:
-            items = Front(item, start, items)
+            items = ListPrefix(item, start, items)
             start -= 1
         made = List()
         made.items = items
@@ -306,12 +306,12 @@ class List:
 
     def stack(self) -> Any:
         """A Python list whose last item is the first of this one, for a loop that takes items off and puts
-        others there. Where a copy may cost more than the loop it is a `LentStack`."""
+        others there. Where a copy may cost more than the loop it is a `TransientStack`."""
         if self.stop - self.start <= _SHORT:
             return self.whole_stack()
-        from meshrt.values.collections.transient_list import LentStack
+        from meshrt.values.collections.transient_list import TransientStack
 
-        return LentStack(self)
+        return TransientStack(self)
 
     def whole_stack(self) -> list[Any]:
         """A Python list of the items, the first one last, for a loop that goes on until there are none."""
@@ -327,12 +327,12 @@ class List:
 
     def deque(self) -> Any:
         """A `collections.deque` of the items, for a loop that changes both ends. Where a copy may cost more
-        than the loop it is a `LentDeque`."""
+        than the loop it is a `TransientDeque`."""
         if self.stop - self.start <= _SHORT:
             return self.whole_deque()
-        from meshrt.values.collections.transient_list import LentDeque
+        from meshrt.values.collections.transient_list import TransientDeque
 
-        return LentDeque(self)
+        return TransientDeque(self)
 
     def whole_deque(self) -> Any:
         """A `collections.deque` of the items, for a loop that goes on until there are none."""
@@ -356,7 +356,7 @@ class List:
     def __bool__(self) -> bool:
         return self.start != self.stop
 
-    @interruptible  # What lies between start and stop does not change.
+    @preemptible  # What lies between start and stop does not change.
     def __iter__(self) -> Iterator[Any]:
         start, stop = self.start, self.stop
         if stop - start <= _SHORT:
@@ -369,7 +369,7 @@ class List:
             left.__setstate__(start)
         return islice(left, stop - start)
 
-    @transparent
+    @preemptible_in_callback
     def __contains__(self, item: Any) -> bool:
         if item.__class__ in _COMPARED_BY_C:
             return item in self.to_python()
@@ -436,18 +436,18 @@ class List:
 
     # ------------------------------------------------------------------ as a value
 
-    @transparent
+    @preemptible_in_callback
     def __eq__(self, other: object) -> bool:
         if other.__class__ is not List:
             # Python code compares it with its own.
             return other.__class__ is list and self.to_python() == other
         return equal(self, other)
 
-    @transparent
+    @preemptible_in_callback
     def __ne__(self, other: object) -> bool:
         return not self == other
 
-    @transparent
+    @preemptible_in_callback
     def __hash__(self) -> int:
         return structural_hash(self)
 
@@ -473,7 +473,7 @@ class List:
                 return () if all(map(eq, mine, others)) else None
         return zip(mine, others)  # noqa: B905 - of one length
 
-    @transparent
+    @preemptible_in_callback
     def mesh_tokens(self) -> list[Any]:
         parts = self.mesh_parts()
         if parts:

@@ -1,8 +1,8 @@
-"""`Front`: the slots of a list that begins otherwise than the buffer on which it goes on.
+"""`ListPrefix`: the slots of a list that begins otherwise than the buffer on which it goes on.
 
 Where `b :: rest` finds that the slot before `rest` holds what some other version sees, a long list is
-not copied for it. The new list has a `Front` in place of a buffer: some slots of its own, and the
-buffer of `rest` for those that follow, which may be a `Front` too. A slot has the same number in
+not copied for it. The new list has a `ListPrefix` in place of a buffer: some slots of its own, and the
+buffer of `rest` for those that follow, which may be a `ListPrefix` too. A slot has the same number in
 both, so whoever reads `xs.items[xs.start]` need not know. In effect that is a cons cell, with room
 for what is put before it later.
 
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 GAP: Final = type("Gap", (), {"__slots__": ()})()
 
 
-class Front:
+class ListPrefix:
     """`item` in the slot before `start`, then the slots of `rest` from `start` on. It has as much of a
     Python list as `List` needs of its buffer."""
 
@@ -31,7 +31,7 @@ class Front:
     rest: Any
 
     def __init__(self, item: Any, start: int, rest: Any) -> None:
-        while rest.__class__ is Front and start >= rest.join:
+        while rest.__class__ is ListPrefix and start >= rest.join:
             rest = rest.rest
         self.at = start - 4
         # The first one is always free: the slot before any version can be looked at.
@@ -39,7 +39,7 @@ class Front:
         self.join = start
         self.rest = rest
         # The buffer at the end grows there, as it does for lists without a front.
-        self.end: list[Any] = rest.end if rest.__class__ is Front else rest
+        self.end: list[Any] = rest.end if rest.__class__ is ListPrefix else rest
 
     def __getitem__(self, index: Any) -> Any:
         if index.__class__ is slice:
@@ -73,7 +73,7 @@ class Front:
         slots = self.slots
         items = self.rest
         while done < stop:
-            if items.__class__ is not Front:
+            if items.__class__ is not ListPrefix:
                 slots += items[done:stop]
                 return
             slots += items.slots[done - items.at : stop - items.at]
@@ -109,6 +109,6 @@ class Front:
         """Behind the last slot."""
         self.end.append(item)
 
-    def __iadd__(self, items: list[Any]) -> Front:
+    def __iadd__(self, items: list[Any]) -> ListPrefix:
         self.end += items
         return self

@@ -5,12 +5,12 @@ from __future__ import annotations
 from meshrt.values.collections.chunked import PIECE, mapped
 from meshrt.values.collections.iter import CURSORS
 from meshrt.values.collections.list import List
-from meshrt.values.collections.persistent_dict import Table
+from meshrt.values.collections.persistent_dict import PersistentDict
 from meshrt.values.collections.undo_log import ABSENT
 from meshrt.values.collections.uniqueness import OWNED, references
 from meshrt.values.native import are_plain, is_plain
 from meshrt.values.panic import Panic
-from meshrt.values.preemption_marks import interruptible, transparent
+from meshrt.values.preemption_marks import preemptible, preemptible_in_callback
 from meshrt.values.structural import equal
 from meshrt.values.to_string import display
 
@@ -24,12 +24,12 @@ class KeyNotFound(Panic, KeyError):
     """There is nothing under a key."""
 
     @staticmethod
-    @transparent
+    @preemptible_in_callback
     def of(key: object) -> KeyNotFound:
         return KeyNotFound(f"Map.get: key not found: {display(key)}")
 
 
-class Map(Table):
+class Map(PersistentDict):
     """An immutable Mesh map. `Map()` is empty; fill it with `put` or `from_pairs`. `Map(entries)` takes a
     dict over, whose keys are plain and no Floats."""
 
@@ -38,20 +38,20 @@ class Map(Table):
     mesh_hash: ClassVar[None] = None
 
     @staticmethod
-    @interruptible  # Nobody else has the maps before they are complete.
+    @preemptible  # Nobody else has the maps before they are complete.
     def alike(keys: Sequence[str], rows: Iterable[Iterable[Any]]) -> list[Map]:
         """A map for each list of values, all under the same Strings, which differ."""
         return [Map(dict(zip(keys, values, strict=True))) for values in rows]
 
     @staticmethod
-    @interruptible  # As above.
+    @preemptible  # As above.
     def of_list(pairs: list[tuple[Any, Any]]) -> Map:
         """As `from_pairs`, of pairs that are of one static type."""
         if not pairs or pairs[0][0].__class__ is str or is_plain(pairs[0][0]):
             return Map(dict(pairs) if len(pairs) <= PIECE else mapped(pairs, len(pairs)))
         return Map.from_pairs(pairs)
 
-    @transparent
+    @preemptible_in_callback
     def __getitem__(self, key: Any) -> Any:
         """The value under `key`; a panic if there is none, which Python code may take for its KeyError."""
         if key.__class__ is str or key.__class__ is int:
@@ -66,7 +66,7 @@ class Map(Table):
             raise KeyNotFound.of(key)
         return value
 
-    @transparent
+    @preemptible_in_callback
     def update_owned(self, key: Any, initial: Any, function: Callable[[Any], Any]) -> Map:
         """`function` applied to the value under `key`, or `initial` there if there is none, where the
         caller gives this version up."""
@@ -95,18 +95,18 @@ class Map(Table):
 
     # ------------------------------------------------------------------ as a value
 
-    @transparent
+    @preemptible_in_callback
     def __eq__(self, other: object) -> bool:
         if other.__class__ is not Map:
             # Python code compares it with its own.
             return other.__class__ is dict and dict(self.pairs()) == other
         return equal(self, other)
 
-    @transparent
+    @preemptible_in_callback
     def __ne__(self, other: object) -> bool:
         return not self == other
 
-    @transparent
+    @preemptible_in_callback
     def __hash__(self) -> int:
         """Of the keys only, in any order."""
         return hash(frozenset(self.keys()))
@@ -114,7 +114,7 @@ class Map(Table):
     def __repr__(self) -> str:
         return f"Map.from_pairs({self.pairs()!r})"
 
-    @transparent
+    @preemptible_in_callback
     def mesh_pairs(self, other: Map) -> list[tuple[Any, Any]] | None:
         if len(self) != len(other):
             return None

@@ -1,4 +1,4 @@
-"""`Table`: an immutable dict that keeps its order, as a version of a shared mutable one. `Map` and
+"""`PersistentDict`: an immutable dict that keeps its order, as a version of a shared mutable one. `Map` and
 `Set` are tables.
 
 This is Baker's trick ("Shallow binding makes functional arrays fast", 1991) on Python's dict. The
@@ -17,7 +17,7 @@ stays alive holds no more than O(size) changes; a small one with every change, w
 Amortised, every operation on a newest version is O(1).
 
 Undoing a deletion puts the key at the dict's end. Therefore keys are numbered from the first deletion on
-(`History.places`), and who asks for the order has them sorted first.
+(`UndoLog.places`), and who asks for the order has them sorted first.
 
 Nothing here must be interrupted by another actor that shares the dict, so this module does not allow
 pre-emption. But to hash and to compare keys may
@@ -35,11 +35,15 @@ from __future__ import annotations
 from itertools import chain, filterfalse, islice
 
 from meshrt.values.collections.chunked import PIECE, mapped
-from meshrt.values.collections.transient_map import Lent
-from meshrt.values.collections.undo_log import ABSENT, History
+from meshrt.values.collections.transient_map import TransientMap
+from meshrt.values.collections.undo_log import ABSENT, UndoLog
 from meshrt.values.collections.uniqueness import OWNED, references
 from meshrt.values.native import are_plain
-from meshrt.values.preemption_marks import interruptible, passing, transparent
+from meshrt.values.preemption_marks import (
+    preemptible,
+    preemptible_in_callback,
+    preemptible_passthrough,
+)
 from meshrt.values.structural import OWN_EQUALITY, PLAIN, distinct, is_computed
 
 TYPE_CHECKING = False
@@ -47,7 +51,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
     from typing import Any, Self
 
-    from meshrt.values.collections.custom_keys import Token
+    from meshrt.values.collections.custom_keys import KeyHandle
     from meshrt.values.collections.undo_log import Change
 
 # Up to so many entries are copied with every change: as quick as a change that can be undone.
@@ -63,7 +67,7 @@ _LARGE_CHUNK = 1 << 16
 _new = object.__new__
 
 
-class Table:
+class PersistentDict:
     """An immutable table. The constructor takes over a dict whose keys are plain and no NaN."""
 
     __slots__ = ("_change", "_history", "_next", "entries")
@@ -72,7 +76,7 @@ class Table:
     """None in an older version. Emitted code looks plain keys up in it, with no call in between: another
     process might take the dict away meanwhile. It changes it where it is the only owner of a table that never
     had other versions."""
-    _history: History | None
+    _history: UndoLog | None
     _next: Any  # Of the same class.
     _change: Change
 
@@ -81,7 +85,7 @@ class Table:
         self._history = None
 
     @classmethod
-    @interruptible  # Nobody else has the table before it is complete.
+    @preemptible  # Nobody else has the table before it is complete.
     def from_pairs(cls, pairs: Iterable[tuple[Any, Any]]) -> Self:
         """Later duplicates win, in the place of the first."""
         entries: dict[Any, Any] = {}
@@ -91,12 +95,12 @@ class Table:
                 key = distinct(key)
             elif OWN_EQUALITY and key.__class__ not in PLAIN and is_computed(key):
                 made = cls(entries)
-                made._history = History({})
+                made._history = UndoLog({})
                 return made._fill(chain(((key, value),), left))
             entries[key] = value
         return cls(entries)
 
-    @transparent
+    @preemptible_in_callback
     def _fill(self, pairs: Iterable[tuple[Any, Any]]) -> Self:
         """This table, which nobody else has yet, changed to have computed keys too."""
         entries = self.entries or self.own_entries()
@@ -110,8 +114,8 @@ class Table:
 
     # ------------------------------------------------------------------ computed keys
 
-    @transparent
-    def _find(self, key: Any) -> tuple[int, Token | None]:
+    @preemptible_in_callback
+    def _find(self, key: Any) -> tuple[int, KeyHandle | None]:
         """The hash of a computed key, and what stands for it in `entries` if it is there."""
         number = hash(key)
         history = self._history
@@ -130,32 +134,32 @@ class Table:
         # A constant that was made before the module with the first such impl was imported.
         return key if key in self.own_entries() else None
 
-    def _token(self, key: Any, number: int) -> Token:
+    def _token(self, key: Any, number: int) -> KeyHandle:
         """A new token for a computed key."""
         # Not at the top, because most programs have no computed keys.
-        from meshrt.values.collections.custom_keys import Token
+        from meshrt.values.collections.custom_keys import KeyHandle
 
-        token = Token(key)
+        token = KeyHandle(key)
         assert self._history is not None
         assert self._history.tokens is not None
         self._history.tokens.setdefault(number, []).append(token)
         return token
 
-    @transparent
+    @preemptible_in_callback
     def _put_computed(self, key: Any, value: Any) -> Self:
         number, found = self._find(key)
         if found is not None:
             return self._successor(found, value)
         if not len(self):
             first = self.__class__()
-            first._history = History({})
+            first._history = UndoLog({})
             first.own_entries()[first._token(key, number)] = value
             return first
         if self._history is None or self._history.tokens is None:
             return self.from_pairs([*self.pairs(), (key, value)])
         return self._successor(self._token(key, number), value)
 
-    @transparent
+    @preemptible_in_callback
     def _put_owned_computed(self, key: Any, value: Any) -> Self:
         history = self._history
         owners = references(self)
@@ -188,7 +192,7 @@ class Table:
             path.append(version)
             version = version._next
         entries: dict[Any, Any] = version.entries
-        history: History = version._history
+        history: UndoLog = version._history
         history.moves += len(path)
         if history.moves > 32 + len(entries):
             history.moves = 0
@@ -216,7 +220,7 @@ class Table:
         table = self.__class__(entries)
         if history is not None and history.tokens is not None:
             buckets = {n: [t for t in kept if t in entries] for n, kept in history.tokens.items()}
-            table._history = History({number: kept for number, kept in buckets.items() if kept})
+            table._history = UndoLog({number: kept for number, kept in buckets.items() if kept})
         return table
 
     def _successor(self, key: Any, value: Any) -> Self:
@@ -234,14 +238,14 @@ class Table:
                 else:
                     entries[key] = value
                 return newer
-            history = self._history = History()
+            history = self._history = UndoLog()
         if value is ABSENT:
             history.number(entries)
         made = history.changes - history.left + 1
         most = 64 + 2 * len(entries)
         if made > most:
             entries = self.copied()
-            History().apply(entries, (key, value, None))
+            UndoLog().apply(entries, (key, value, None))
             history.changes = history.left = 0
             return self._fresh(entries)
         history.changes = most
@@ -269,16 +273,16 @@ class Table:
 
     # ------------------------------------------------------------------ in a loop
 
-    def open(self) -> dict[Any, Any] | Lent:
+    def open(self) -> dict[Any, Any] | TransientMap:
         """What a loop may change and read as a dict, if the caller gives this version up; its keys are
         plain. `closed` makes a table of it."""
         entries = self.entries or self.own_entries()
         if references(self) == OWNED:
             return self.ordered()
-        return self.copied() if len(entries) <= _SHORT else Lent(self)
+        return self.copied() if len(entries) <= _SHORT else TransientMap(self)
 
     @classmethod
-    def closed(cls, entries: dict[Any, Any] | Lent) -> Self:
+    def closed(cls, entries: dict[Any, Any] | TransientMap) -> Self:
         if isinstance(entries, dict):
             return cls(entries)
         return entries.table if entries.own is None else cls(entries.own)  # type: ignore[return-value]
@@ -289,7 +293,7 @@ class Table:
 
     # ------------------------------------------------------------------ changing
 
-    @passing
+    @preemptible_passthrough
     def put(self, key: Any, value: Any) -> Self:
         """This table with `value` under `key`, which keeps its place if it is there."""
         if key.__class__ is float:
@@ -311,7 +315,7 @@ class Table:
         entries[key] = value
         return newer
 
-    @transparent  # More than `put` of a map: that of a set is interruptible like the program's code.
+    @preemptible_in_callback  # More than `put` of a map: that of a set is interruptible like the program's code.
     def put_owned(self, key: Any, value: Any = None) -> Self:
         """`put`, where the caller gives this version up (`meshrt.values.collections.uniqueness`). An older
         version would refer to this one, so if nothing does, the entries are not shared."""
@@ -328,7 +332,7 @@ class Table:
             self._change_in_place(entries, key, value)
         return self
 
-    @passing
+    @preemptible_passthrough
     def delete(self, key: Any) -> Self:
         """This table without `key`."""
         if OWN_EQUALITY and key.__class__ not in PLAIN and is_computed(key):
@@ -341,7 +345,7 @@ class Table:
 
     remove = delete
 
-    @passing
+    @preemptible_passthrough
     def delete_owned(self, key: Any) -> Self:
         """`delete`, where the caller gives this version up."""
         entries = self.entries or self.own_entries()
@@ -353,7 +357,7 @@ class Table:
             self._change_in_place(entries, key, ABSENT)
         return self
 
-    @transparent
+    @preemptible_in_callback
     def put_in_place(self, key: Any, value: Any = None) -> Self:
         """`put`, by the only owner of a table whose plain keys never had other versions."""
         if OWN_EQUALITY and key.__class__ not in PLAIN and is_computed(key):
@@ -361,7 +365,7 @@ class Table:
         self.entries[distinct(key) if key.__class__ is float else key] = value  # type: ignore[index]
         return self
 
-    @passing
+    @preemptible_passthrough
     def delete_in_place(self, key: Any) -> Self:
         """`delete`, likewise."""
         if OWN_EQUALITY and key.__class__ not in PLAIN and is_computed(key):
@@ -370,7 +374,7 @@ class Table:
             self.entries.pop(key, None)  # type: ignore[union-attr]
         return self
 
-    @interruptible  # What it has read of a table is a copy.
+    @preemptible  # What it has read of a table is a copy.
     def merge(self, other: Self) -> Self:
         """Both; `other` wins, its new keys come behind. O(len(other)), and faster where that is
         most of it."""
@@ -388,7 +392,7 @@ class Table:
             merged = merged.put(key, value)
         return merged
 
-    @interruptible  # As above, and nobody else has this one.
+    @preemptible  # As above, and nobody else has this one.
     def merge_in_place(self, other: Self) -> Self:
         """`merge`, by the only owner of a table whose plain keys never had other versions."""
         if len(other) <= PIECE and self.is_plain() and other.is_plain():
@@ -422,7 +426,7 @@ class Table:
             entries.update(kept)
         return entries
 
-    @passing
+    @preemptible_passthrough
     def get(self, key: Any, default: Any = None) -> Any:
         """The value under `key`, else `default`."""
         if key.__class__ is float:
@@ -434,7 +438,7 @@ class Table:
                 return default
         return (self.entries or self.own_entries()).get(key, default)
 
-    @passing
+    @preemptible_passthrough
     def __contains__(self, key: Any) -> bool:
         if OWN_EQUALITY or key.__class__ is float:
             return self.get(key, ABSENT) is not ABSENT
@@ -452,9 +456,9 @@ class Table:
         """The keys themselves in place of their tokens."""
         if self._history is None or self._history.tokens is None:
             return keys
-        from meshrt.values.collections.custom_keys import Token
+        from meshrt.values.collections.custom_keys import KeyHandle
 
-        return [key.key if key.__class__ is Token else key for key in keys]
+        return [key.key if key.__class__ is KeyHandle else key for key in keys]
 
     def chosen(self, other: Self, *, there: bool) -> list[Any]:
         """The keys that are in the other table, or are not, where both are plain."""

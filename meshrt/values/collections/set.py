@@ -9,7 +9,7 @@ from __future__ import annotations
 from meshrt.values.collections.chunked import PIECE, keyed
 from meshrt.values.collections.iter import CURSORS
 from meshrt.values.collections.list import List
-from meshrt.values.collections.persistent_dict import Table
+from meshrt.values.collections.persistent_dict import PersistentDict
 from meshrt.values.native import are_plain
 from meshrt.values.to_string import separated
 
@@ -20,10 +20,10 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
-_put = Table.put
+_put = PersistentDict.put
 
 
-class Set(Table):
+class Set(PersistentDict):
     """An immutable Mesh set: a table whose values are None. `Set()` is empty; fill it with `add` or
     `from_iterable`. `Set(entries)` takes a dict over, whose keys are plain and no Floats."""
 
@@ -46,7 +46,7 @@ class Set(Table):
 
     add = put
 
-    add_owned = Table.put_owned
+    add_owned = PersistentDict.put_owned
     """`add`, where the caller gives this version up (`meshrt.values.collections.uniqueness`)."""
 
     def union(self, other: Set) -> Set:

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 __mesh_preemptible__ = True
 
 
-class LentStack:
+class TransientStack:
     """Used like a Python list whose last item is the first of the Mesh list, as far as emitted code does
     that."""
 
@@ -56,7 +56,7 @@ class LentStack:
     def extend(self, items: Iterable[Any]) -> None:
         self._top.extend(items)
 
-    def __iadd__(self, items: Sequence[Any]) -> LentStack:
+    def __iadd__(self, items: Sequence[Any]) -> TransientStack:
         self._top += items
         return self
 
@@ -69,7 +69,7 @@ class LentStack:
         return self._below.prepended(self._top)
 
 
-class LentDeque:
+class TransientDeque:
     """Used like a `collections.deque`, as far as emitted code does that. It is a view on the buffer of a list,
     and follows the same rules as that (`meshrt.values.collections.list`)."""
 

@@ -1,4 +1,4 @@
-"""What a loop that changes a table has in its place (`Table.open`): a dict, or this, where others have the
+"""What a loop that changes a table has in its place (`PersistentDict.open`): a dict, or this, where others have the
 table too and a copy may cost more than the loop."""
 
 from __future__ import annotations
@@ -7,18 +7,18 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
 
-    from meshrt.values.collections.persistent_dict import Table
+    from meshrt.values.collections.persistent_dict import PersistentDict
 
 __mesh_preemptible__ = True
 
 
-class Lent:
+class TransientMap:
     """Used like a dict whose keys are plain. The first changes make versions of the table; when there have
     been so many that a copy costs no more than they did, there is one: `own`."""
 
     __slots__ = ("_left", "own", "table")
 
-    def __init__(self, table: Table) -> None:
+    def __init__(self, table: PersistentDict) -> None:
         self.table = table
         self.own: dict[Any, Any] | None = None
         self._left = len(table) >> 4

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 ABSENT: Final = type("Absent", (), {"__slots__": ()})()
 
 
-class History:
+class UndoLog:
     """What the versions that share a dict have in common.
 
     `changes` counts them since the dict was made, with those that are `left` before somebody has to ask whether
@@ -50,9 +50,9 @@ class History:
         entries.update(zip(keys, values, strict=True))
         self.sorted = True
 
-    def copied(self, entries: dict[Any, Any]) -> tuple[dict[Any, Any], History]:
+    def copied(self, entries: dict[Any, Any]) -> tuple[dict[Any, Any], UndoLog]:
         """An equal dict to which the same changes apply, with a history of its own."""
-        own = History()
+        own = UndoLog()
         if self.tokens is not None:
             own.tokens = {number: bucket[:] for number, bucket in self.tokens.items()}
         if self.places is not None:

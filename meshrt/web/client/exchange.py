@@ -13,7 +13,7 @@ import trio
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.collections.map import Map
 from meshrt.values.structs.http_response import HttpResponse
-from meshrt.web.client import errors as failures
+from meshrt.web.client import errors
 from meshrt.web.client.charsets import text_of
 from meshrt.web.client.pool import Pool, Refused
 from meshrt.web.client.requests import Request
@@ -48,13 +48,13 @@ async def attempt(pool: Pool, ms: int, action: Callable[[], Awaitable[Any]]) -> 
     """`Ok(await action())`, or `Err(text)` of what went wrong or took longer than `ms`
     milliseconds; no limit if that is negative."""
     if pool.is_closed:
-        return Err(failures.CLOSED)
+        return Err(errors.CLOSED)
     if ms == 0:
-        return Err(failures.timed_out(ms))
+        return Err(errors.timed_out(ms))
     try:
         with trio.move_on_after(ms / 1000 if ms > 0 else float("inf")):
             return Ok(await action())
-        return Err(failures.timed_out(ms))
+        return Err(errors.timed_out(ms))
     except httpx2.InvalidURL as error:
         return Err(f"invalid URL: {error}")
     except (
@@ -65,7 +65,7 @@ async def attempt(pool: Pool, ms: int, action: Callable[[], Awaitable[Any]]) -> 
         ValueError,
         ImportError,
     ) as error:
-        return Err(failures.CLOSED if pool.is_closed else failures.text_of(error))
+        return Err(errors.CLOSED if pool.is_closed else errors.text_of(error))
 
 
 async def _read(response: httpx2.Response) -> bytes:

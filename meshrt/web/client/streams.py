@@ -19,7 +19,7 @@ from meshrt.process import Process, Suspending, scheduler, spawn
 from meshrt.process.core.reason import KILLED
 from meshrt.system.stdio import write_error
 from meshrt.values import Err, Ok, Variant
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.client.charsets import decoder
 from meshrt.web.client.errors import text_of
 from meshrt.web.client.exchange import attempt, one_shot
@@ -127,7 +127,7 @@ def start(me: Process, request: Request, function: Callable[..., Any]) -> Genera
     return handle
 
 
-@transparent
+@preemptible_in_callback
 def _run(
     me: Process, stream: Stream, request: Request, function: Callable[..., Any]
 ) -> Generator[Any, Any, None]:

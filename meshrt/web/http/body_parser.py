@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from meshrt.web.http.request_parser import BODY, HEAD, Refused
+from meshrt.web.http.request_parser import BODY, HEAD, HttpError
 
 # The longest line that says how long a chunk is.
 _SIZE_LINE: Final = 1024
@@ -18,7 +18,7 @@ _TRAILERS: Final = re.compile(
 _LONE: Final = re.compile(rb"(?<!\r)\n|\r(?=[^\n])")
 
 
-class Counted:
+class FixedLengthBody:
     """A body of `length` bytes. `take(data)` is given what has come, and says how much of that is
     the body's; `whole` says that all of it has come. `drain()` gives what nobody has taken yet."""
 
@@ -44,8 +44,8 @@ class Counted:
 
 
 class Chunked:
-    """A body in chunks, of `most` bytes at most: as `Counted`. Trailers are dropped. Raises
-    `Refused`."""
+    """A body in chunks, of `most` bytes at most: as `FixedLengthBody`. Trailers are dropped. Raises
+    `HttpError`."""
 
     __slots__ = ("_body", "_extensions", "_left", "_most", "whole")
 
@@ -83,23 +83,23 @@ class Chunked:
             self._left = 0
             return at + 2, True
         if end not in (b"", b"\r"):
-            raise Refused(400)
+            raise HttpError(400)
         return at, False
 
     def _size(self, data: bytes, at: int) -> tuple[int, bool]:
         found = _SIZE.match(data, at)
         if found is None:
             if len(data) - at > _SIZE_LINE or _UNFINISHED_SIZE.fullmatch(data, at) is None:
-                raise Refused(400)
+                raise HttpError(400)
             return at, False
         size, extension = found.groups()
         self._extensions += len(extension)
         if self._extensions > HEAD or len(size) > _SIZE_LINE:
-            raise Refused(400)
+            raise HttpError(400)
         length = int(size, 16)
         self._most -= length
         if self._most < 0:
-            raise Refused(413)
+            raise HttpError(413)
         self._left = length + 2 if length else -1
         return found.end(), True
 
@@ -107,12 +107,12 @@ class Chunked:
         found = _TRAILERS.match(data, at)
         if found is None:
             if len(data) - at > HEAD:
-                raise Refused(431)
+                raise HttpError(431)
             if b"\r\n\r\n" in data[at:] or _LONE.search(data, at):
-                raise Refused(400)
+                raise HttpError(400)
             return at
         if found.end() - at > HEAD:
-            raise Refused(431)
+            raise HttpError(431)
         self.whole = True
         return found.end()
 

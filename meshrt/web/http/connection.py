@@ -22,15 +22,15 @@ from meshrt.process.core.suspending import Suspending
 from meshrt.sockets.connection import CHUNK, STALLED, Connection
 from meshrt.sockets.reactor import NEVER, READ
 from meshrt.system.stdio import write_error
-from meshrt.values.preemption_marks import transparent
-from meshrt.web.http.body_parser import Chunked, Counted
-from meshrt.web.http.request_parser import BODY, CHUNKED, Refused, Request
+from meshrt.values.preemption_marks import preemptible_in_callback
+from meshrt.web.http.body_parser import Chunked, FixedLengthBody
+from meshrt.web.http.request_parser import BODY, CHUNKED, HttpError, Request
 from meshrt.web.http.response import Deferred, Response
-from meshrt.web.http.response_writer import WrongResponse, plain, render, unasked
+from meshrt.web.http.response_writer import WrongResponse, plain, protocol_error_response, render
 
 if TYPE_CHECKING:
-    from meshrt.sockets.reactor import Hub
-    from meshrt.web.http.request_parser import Heads
+    from meshrt.sockets.reactor import Reactor
+    from meshrt.web.http.request_parser import RequestParser
 
 IDLE: Final = 30.0
 """Seconds that a client may be silent before its first byte, or between two requests."""
@@ -56,7 +56,7 @@ class Server:
 
     __slots__ = ("connections", "ended", "heads", "hub")
 
-    def __init__(self, hub: Hub, heads: Heads) -> None:
+    def __init__(self, hub: Reactor, heads: RequestParser) -> None:
         self.hub = hub
         self.heads = heads
         self.connections: set[HttpConnection] = set()
@@ -80,7 +80,7 @@ class HttpConnection(Connection):
 
     process: Process | None
     _request: Request | None
-    _body: Counted | Chunked | None
+    _body: FixedLengthBody | Chunked | None
 
     def __init__(self, server: Server, stream: Any) -> None:
         super().__init__(server.hub, stream, IDLE)
@@ -109,7 +109,7 @@ class HttpConnection(Connection):
             return
         try:
             request = self._next()
-        except Refused as refusal:
+        except HttpError as refusal:
             self.refuse(refusal.status)
             return
         if request is None:
@@ -184,7 +184,7 @@ class HttpConnection(Connection):
         """Say why what came is not served, and end the connection, unless that is under way."""
         if self.finishing:
             return
-        self.send(unasked(status))
+        self.send(protocol_error_response(status))
         self._request = None
         self._release()
         self.finish()
@@ -201,7 +201,7 @@ class HttpConnection(Connection):
 
     def _next(self) -> Request | None:
         """The next request, whole unless its handler takes the body piece by piece; None if there is
-        more to come. Raises `Refused`."""
+        more to come. Raises `HttpError`."""
         request = self._request
         if request is None:
             if not self.buffer:
@@ -230,7 +230,7 @@ class HttpConnection(Connection):
             if length == CHUNKED:
                 self._body = Chunked(head.upload or BODY)
             else:
-                self._body = Counted(length)
+                self._body = FixedLengthBody(length)
             if head.upload:
                 return request
             self.due = monotonic() + WHOLE
@@ -251,7 +251,7 @@ class HttpConnection(Connection):
 
     def piece(self, me: Process) -> Generator[Any, Any, bytes]:
         """The next piece of a body that is taken piece by piece; empty when all of it has been. Raises
-        `Refused`, also when the client does not send the rest."""
+        `HttpError`, also when the client does not send the rest."""
         while self._request is not None:
             assert self._body is not None
             self._encourage()
@@ -263,14 +263,14 @@ class HttpConnection(Connection):
                 return data
             if self._request is not None:
                 if self.ended or self.closed:
-                    raise Refused(400)
+                    raise HttpError(400)
                 self.due = monotonic() + WHOLE
                 self.watch(True)
                 me.awaiting = _MORE
                 yield
                 self.due = NEVER
                 if self.finishing:
-                    raise Refused(408)
+                    raise HttpError(408)
         return b""
 
     # The process's side.
@@ -300,7 +300,7 @@ class HttpConnection(Connection):
         if self.buffer or self._request is not None:
             try:
                 request = self._next()
-            except Refused as refusal:
+            except HttpError as refusal:
                 self.refuse(refusal.status)
                 return None
             if request is not None:
@@ -315,7 +315,7 @@ class HttpConnection(Connection):
         return None
 
 
-@transparent
+@preemptible_in_callback
 def answer(me: Process, connection: HttpConnection, request: Request) -> Generator[Any, Any, None]:
     """What a process does that answers a client's requests, of which this is the first."""
     ahead = 0
@@ -330,7 +330,7 @@ def answer(me: Process, connection: HttpConnection, request: Request) -> Generat
                         response = yield from response
                 else:
                     response = handler(request)
-            except Refused as refusal:
+            except HttpError as refusal:
                 request.answered(refusal.status)
                 connection.refuse(refusal.status)
                 return

@@ -12,7 +12,7 @@ from trio import to_thread
 from meshrt import log
 from meshrt.json.encode import json_string
 from meshrt.process.core.suspending import call
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import Response
 from meshrt.web.http.response_writer import JSON, PACKED, SWITCHING
 from meshrt.web.http.static_files import TEXTS, FileResponse
@@ -26,7 +26,7 @@ _SMALLEST: Final = 1000
 _IN_PLACE: Final = 20_000
 
 
-@transparent
+@preemptible_in_callback
 def compress(
     me: Process, request: Request, following: Callable[..., Any]
 ) -> Generator[Any, Any, Response]:
@@ -61,8 +61,8 @@ def _accepts_gzip(request: Request) -> bool:
     return False
 
 
-@transparent
-def note(
+@preemptible_in_callback
+def access_log(
     me: Process, request: Request, following: Callable[..., Any]
 ) -> Generator[Any, Any, Response]:
     """Write a line for each request: what was asked, the status, and how long it took."""

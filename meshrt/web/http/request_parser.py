@@ -47,7 +47,7 @@ _K = TypeVar("_K")
 _T = TypeVar("_T")
 
 
-class Refused(Exception):
+class HttpError(Exception):
     """A request that is not served. `status` is the answer."""
 
     def __init__(self, status: int) -> None:
@@ -173,7 +173,7 @@ class _Fields(NamedTuple):
 _names: dict[str, str] = {}
 
 
-class Heads:
+class RequestParser:
     """Reads heads. `route(method, path)` tells what a path is for."""
 
     def __init__(self, route: Callable[[str, str], Target]) -> None:
@@ -184,7 +184,7 @@ class Heads:
 
     def read(self, data: bytes) -> tuple[Head, int] | None:
         """The head that `data` begins with, and where it ends; None if there is more to come. Raises
-        `Refused`."""
+        `HttpError`."""
         if data.endswith(_END):
             # Most of the time a head is all there is, and was seen before.
             known = self._heads.get(data)
@@ -202,7 +202,7 @@ class Heads:
             if data.startswith(b"\r\n"):
                 # An empty line before a request is allowed, one.
                 if data.startswith(_END):
-                    raise Refused(400)
+                    raise HttpError(400)
                 found = self.read(data[2:])
                 return None if found is None else (found[0], found[1] + 2)
             head = self._read(whole)
@@ -224,14 +224,14 @@ class Heads:
         method, path, query, old, host, target = known
         fields, length, has_host, closing, keeping, expects = meaning
         if length > (target.upload or BODY):
-            raise Refused(413)
+            raise HttpError(413)
         if old:
             if length == CHUNKED:
-                raise Refused(400)
+                raise HttpError(400)
             closing = closing or not keeping
             expects = False
         elif not has_host:
-            raise Refused(400)
+            raise HttpError(400)
         if host:
             fields = {**fields, "host": host}
         return Head(
@@ -247,23 +247,23 @@ class Heads:
         text = line.decode("latin-1")
         found = _LINE.fullmatch(text)
         if found is None:
-            raise Refused(400)
+            raise HttpError(400)
         method, target, major, minor = found.groups()
         if major != "1":
-            raise Refused(505)
+            raise HttpError(505)
         if minor is None:
-            raise Refused(400)
+            raise HttpError(400)
         host = ""
         if not target.startswith("/"):
             absolute = _ABSOLUTE.fullmatch(target)
             if absolute is not None:
                 host, target = absolute.groups()
                 if not host or _HOST.fullmatch(host) is None:
-                    raise Refused(400)
+                    raise HttpError(400)
                 if not target.startswith("/"):
                     target = "/" + target
             elif target != "*" or method != "OPTIONS":
-                raise Refused(400)
+                raise HttpError(400)
         path, _, query = target.partition("?")
         meant = self._route(method, _utf8(path))
         return _Line(method, meant.path or _utf8(path), _utf8(query), minor == "0", host, meant)
@@ -284,33 +284,33 @@ def _utf8(text: str) -> str:
 def _check_beginning(data: bytes) -> None:
     """Refuse a head whose end has not come within the limit if it never can be right."""
     if data.startswith(_END) or _LONE.search(data, 0, HEAD):
-        raise Refused(400)
+        raise HttpError(400)
     if len(data) > HEAD:
-        raise Refused(431 if 0 < data.find(b"\r\n") < HEAD else 414)
+        raise HttpError(431 if 0 < data.find(b"\r\n") < HEAD else 414)
 
 
 def _read_fields(block: bytes) -> _Fields:
     if block.translate(None, _ALLOWED):
-        raise Refused(400)
+        raise HttpError(400)
     text = block.decode("latin-1")
     lines = text.split("\r\n")
     ends = len(lines) - 1
     if text.count("\r") != ends or text.count("\n") != ends:
-        raise Refused(400)
+        raise HttpError(400)
     if ends > FIELDS + 1:
-        raise Refused(431)
+        raise HttpError(431)
     fields: dict[str, str] = {}
     for line in lines[:-2]:
         name, colon, value = line.partition(":")
         lower = _names.get(name)
         if lower is None:
             if TOKEN.fullmatch(name) is None:
-                raise Refused(400)
+                raise HttpError(400)
             lower = name.lower()
             if len(_names) < _REMEMBERED:
                 _names[name] = lower
         if not colon:
-            raise Refused(400)
+            raise HttpError(400)
         value = value.strip(" \t")
         if lower in fields:
             separator = "; " if lower == "cookie" else ", "
@@ -326,17 +326,17 @@ def _meaning(fields: dict[str, str]) -> _Fields:
     if announced is not None:
         # Of several lengths a list was made, which is no number.
         if coding is not None or _DIGITS.fullmatch(announced) is None:
-            raise Refused(400)
+            raise HttpError(400)
         if len(announced) > 18:
-            raise Refused(413)
+            raise HttpError(413)
         length = int(announced)
     if coding is not None:
         if coding.lower() != "chunked":
-            raise Refused(501 if TOKEN.fullmatch(coding) else 400)
+            raise HttpError(501 if TOKEN.fullmatch(coding) else 400)
         length = CHUNKED
     host = fields.get("host")
     if host is not None and _HOST.fullmatch(host) is None:
-        raise Refused(400)
+        raise HttpError(400)
     options = [option.strip(" \t").lower() for option in fields.get("connection", "").split(",")]
     return _Fields(
         {name: _utf8(value) for name, value in fields.items()},

@@ -96,7 +96,7 @@ def _start(status: int, closing: bool, fields: Fields) -> str:
     return start if start.isascii() else start.encode("utf-8", "replace").decode()
 
 
-def unasked(status: int) -> bytes:
+def protocol_error_response(status: int) -> bytes:
     """The answer to what is no request, after which the connection ends."""
     request = Request(Head("GET", "/"), None)
     request.closing = True

@@ -11,7 +11,7 @@ from collections.abc import Callable, Generator, Mapping
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.process.core.suspending import Suspending
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.request_parser import Target
 from meshrt.web.http.response_writer import plain
 
@@ -149,7 +149,7 @@ def _around(middleware: Handler, following: Handler) -> Handler:
 
         return Suspending(wait)
 
-    @transparent
+    @preemptible_in_callback
     def call(request: Request) -> Any:
         return middleware(request, following)
 

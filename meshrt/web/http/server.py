@@ -13,7 +13,7 @@ from meshrt.sockets.listener import announce
 from meshrt.sockets.reactor import hub
 from meshrt.system.stdio import write_error
 from meshrt.web.http.connection import HttpConnection, Server
-from meshrt.web.http.request_parser import Heads
+from meshrt.web.http.request_parser import RequestParser
 from meshrt.web.http.routes import Router, Routes
 
 if TYPE_CHECKING:
@@ -24,7 +24,7 @@ def serve(
     me: Process, router: Router, port: int, tls: ssl.SSLContext | None = None, address: str = ""
 ) -> Generator[Any, Any, None]:
     """Listen on `port`, of one address or of all, and serve for ever. Returns if that cannot be, after a line that says why."""
-    server = Server(hub(), Heads(Routes(router).find))
+    server = Server(hub(), RequestParser(Routes(router).find))
     kind = "HTTP" if tls is None else "HTTPS"
     connected = partial(HttpConnection, server)
     listener = announce(kind, "[::]", server.hub, port, connected, tls, address)

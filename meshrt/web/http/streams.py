@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.crash_report import report
 from meshrt.process.core.suspending import Suspending, call
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import Deferred, Response
 from meshrt.web.http.response_writer import BODILESS, start_of
 
@@ -35,7 +35,7 @@ class Streamed(Deferred):
         super().__init__(status, "", fields)
         self._function = function
 
-    @transparent
+    @preemptible_in_callback
     def follow(
         self, me: Process, connection: HttpConnection, request: Request
     ) -> Generator[Any, Any, object]:

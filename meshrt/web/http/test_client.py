@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING, Any
 
 from meshrt.process.core.suspending import call
 from meshrt.values import Map, Panic
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.values.structs.http_response import HttpResponse
-from meshrt.web.http.request_parser import Heads, Refused, Request
+from meshrt.web.http.request_parser import HttpError, Request, RequestParser
 from meshrt.web.http.response import Deferred, Response
 from meshrt.web.http.response_writer import SWITCHING, WrongResponse, render
 from meshrt.web.http.routes import Router, Routes
@@ -48,7 +48,7 @@ class _Recorder:
         self.closed = True
 
 
-@transparent
+@preemptible_in_callback
 def dispatch(
     me: Process, router: Router, method: str, target: str, body: str, headers: Map | None = None
 ) -> Generator[Any, Any, HttpResponse]:
@@ -57,8 +57,8 @@ def dispatch(
     lines = "".join(f"{name}: {value}\r\n" for name, value in fields.items())
     head = f"{method} {target} HTTP/1.1\r\n{lines}\r\n"
     try:
-        read = Heads(Routes(router).find).read(head.encode("utf-8", "replace"))
-    except Refused:
+        read = RequestParser(Routes(router).find).read(head.encode("utf-8", "replace"))
+    except HttpError:
         read = None
     if read is None:
         raise Panic(f"HTTP.dispatch: {method} {target} is no request")

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from trio import to_thread
 
 from meshrt.process.core.suspending import call
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
     from meshrt.process.core.process import Process
@@ -25,7 +25,7 @@ class Upload:
     def __init__(self, handler: Callable[..., Any]) -> None:
         self._handler = handler
 
-    @transparent
+    @preemptible_in_callback
     def answer(self, me: Process, request: Request) -> Generator[Any, Any, Response]:
         """Receive the body, and call the handler. The file is removed afterwards, unless it has been
         moved."""

@@ -15,7 +15,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.scheduling.parking import parkable
 from meshrt.system.stdio import write_error
-from meshrt.web.websocket.frames import Closing
+from meshrt.web.websocket.frames import CloseFrame
 
 if TYPE_CHECKING:
     from meshrt.process.core.process import Process
@@ -27,7 +27,7 @@ PATIENCE: Final = 10.0
 UNSENT: Final = 16 << 20
 """How many bytes may wait to be read where nobody can wait for that."""
 
-GIVEN_UP: Final = Closing(1008, "does not read", b"")
+GIVEN_UP: Final = CloseFrame(1008, "does not read", b"")
 """How a connection ends whose other side does not keep up."""
 
 

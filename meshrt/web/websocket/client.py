@@ -1,7 +1,7 @@
 """A connection to a WebSocket server, and the process that runs the program's callbacks for it.
 
 `websockets` does the protocol, in a Trio task that reads and one that writes. What comes goes to
-the process as on a server: `converse` there is told of nothing else.
+the process as on a server: `message_loop` there is told of nothing else.
 """
 
 from __future__ import annotations
@@ -21,14 +21,13 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import call
 from meshrt.values import Err, Ok, Variant
-from meshrt.values.preemption_marks import transparent
-from meshrt.web.client import errors as failures
-from meshrt.web.websocket import rooms
-from meshrt.web.websocket import shutdown as departure
+from meshrt.values.preemption_marks import preemptible_in_callback
+from meshrt.web.client import errors
+from meshrt.web.websocket import rooms, shutdown
 from meshrt.web.websocket.backpressure import GIVEN_UP, PATIENCE, Backlog, tell
-from meshrt.web.websocket.connection import QUIET, converse, last_words, parameters
+from meshrt.web.websocket.connection import QUIET, close_reason, message_loop, parameters
 from meshrt.web.websocket.connection_ids import AHEAD, PEERS, enter
-from meshrt.web.websocket.frames import MESSAGE, Closing
+from meshrt.web.websocket.frames import MESSAGE, CloseFrame
 
 HANDSHAKE: Final = 30.0
 """Seconds until a server must have agreed."""
@@ -40,21 +39,21 @@ _silent: Final = logging.Logger("mesh")
 _silent.disabled = True
 
 
-class Link:
+class OutboundConnection:
     """A connection to a server. `starter` waits until it is there. `number` is by which programs know
     it; 0 before the handshake and after the end. `inbox` is what its process has not taken, `unsent` how
     much is to be written; `departing` says that it takes no further message."""
 
     def __init__(self, starter: Process, on_message: Any, on_close: Any) -> None:
         self.number = 0
-        self.inbox: list[str | Closing] = []
+        self.inbox: list[str | CloseFrame] = []
         self._size = 0
         self._taken = trio.Event()
-        self._outbox: list[str | bytes | Closing] = []
+        self._outbox: list[str | bytes | CloseFrame] = []
         self.unsent = 0
         self.backlog = Backlog()
         self.departing = False
-        self._failure = Closing(1006, "", b"")
+        self._failure = CloseFrame(1006, "", b"")
         self._written = trio.Event()
         self._is_leaving = False
         self._starter = starter
@@ -67,7 +66,7 @@ class Link:
     async def run(self, url: str) -> None:
         """The life of the connection."""
         scheduler.hold(_HOLD)
-        ending: Closing | None = None
+        ending: CloseFrame | None = None
         failure = "cancelled"
         try:
             with self.scope:
@@ -77,7 +76,7 @@ class Link:
                     await self._read(socket)
                     # Without a status there was a close frame nevertheless.
                     code = 1000 if socket.close_code == 1005 else socket.close_code or 1006
-                    ending = Closing(code, socket.close_reason or "", b"")
+                    ending = CloseFrame(code, socket.close_reason or "", b"")
                     nursery.cancel_scope.cancel()
         except Exception as error:
             failure = _text_of(error)
@@ -109,7 +108,7 @@ class Link:
         except ConnectionClosed:
             pass
 
-    def _deliver(self, message: str | Closing) -> None:
+    def _deliver(self, message: str | CloseFrame) -> None:
         self.inbox.append(message)
         if self._process is not None:
             self._process.answer(self, None)
@@ -119,7 +118,7 @@ class Link:
             while True:
                 messages, self._outbox = self._outbox, []
                 for message in messages:
-                    if isinstance(message, Closing):
+                    if isinstance(message, CloseFrame):
                         await socket.aclose(message.code, message.reason)
                         return
                     # The library does not notice a server that stops reading meanwhile.
@@ -166,7 +165,7 @@ class Link:
     def depart(self) -> None:
         """The program ends: no further message is taken."""
         self.departing = True
-        self.inbox = departure.last(self.inbox)
+        self.inbox = shutdown.last(self.inbox)
         if self._process is not None:
             self._process.answer(self, None)
 
@@ -174,10 +173,10 @@ class Link:
         """End the connection, when all that was said has been sent."""
         if not self._is_leaving:
             self._is_leaving = True
-            self._outbox.append(Closing(code, reason, b""))
+            self._outbox.append(CloseFrame(code, reason, b""))
             self._written.set()
 
-    def taken(self) -> list[str | Closing]:
+    def taken(self) -> list[str | CloseFrame]:
         """What has come. From now on more may."""
         messages, self.inbox = self.inbox, []
         self._size = 0
@@ -219,14 +218,14 @@ def _text_of(error: Exception) -> str:
         return f"invalid URL: {error.uri}"
     if isinstance(error, InvalidStatus):
         return f"http status: {error.response.status_code}"
-    return failures.text_of(error)
+    return errors.text_of(error)
 
 
 def start(
     me: Process, url: str, on_message: Callable[..., Any], on_close: Callable[..., Any]
 ) -> Generator[Any, Any, Variant]:
     """Connect to a server: `Ok` with the number of the connection, or `Err(text)`."""
-    link = Link(me, on_message, on_close)
+    link = OutboundConnection(me, on_message, on_close)
     scheduler.nursery.start_soon(link.run, url)
     me.awaiting = link
     try:
@@ -237,14 +236,17 @@ def start(
     return outcome
 
 
-@transparent
+@preemptible_in_callback
 def _talk(
-    me: Process, link: Link, on_message: Callable[..., Any], on_close: Callable[..., Any]
+    me: Process,
+    link: OutboundConnection,
+    on_message: Callable[..., Any],
+    on_close: Callable[..., Any],
 ) -> Generator[Any, Any, None]:
     number = link.number
-    departure.begin(link)
+    shutdown.begin(link)
     try:
-        ending = yield from converse(me, link, number, on_message)
+        ending = yield from message_loop(me, link, number, on_message)
         link.end(ending.code, ending.reason)
         if parameters(on_close) == 1:
             yield from call(me, on_close, number)
@@ -254,7 +256,7 @@ def _talk(
             # The program would end without it.
             yield from link.backlog.wait(me)
     except BaseException as end:
-        link.end(*last_words(end))
+        link.end(*close_reason(end))
         raise
     finally:
-        departure.over(link)
+        shutdown.over(link)

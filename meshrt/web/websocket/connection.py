@@ -21,11 +21,10 @@ from meshrt.sockets.connection import CHUNK, Connection
 from meshrt.sockets.reactor import READ
 from meshrt.system.stdio import write_error
 from meshrt.values import Map
-from meshrt.values.preemption_marks import transparent
-from meshrt.web.http.request_parser import NOWHERE, Head, Heads, Refused
-from meshrt.web.http.response_writer import unasked
-from meshrt.web.websocket import rooms
-from meshrt.web.websocket import shutdown as departure
+from meshrt.values.preemption_marks import preemptible_in_callback
+from meshrt.web.http.request_parser import NOWHERE, Head, HttpError, RequestParser
+from meshrt.web.http.response_writer import protocol_error_response
+from meshrt.web.websocket import rooms, shutdown
 from meshrt.web.websocket.backpressure import GIVEN_UP, PATIENCE, Backlog, tell
 from meshrt.web.websocket.connection_ids import PEERS, enter
 from meshrt.web.websocket.frames import (
@@ -34,17 +33,17 @@ from meshrt.web.websocket.frames import (
     PING,
     SHORT_TEXT,
     TEXT,
-    Broken,
-    Closing,
+    CloseFrame,
     Decoder,
+    ProtocolError,
     close_frame,
     frame,
     short_text,
 )
-from meshrt.web.websocket.handshake import acceptance, mistake, refusal
+from meshrt.web.websocket.handshake import accept_response, refusal, validation_error
 
 if TYPE_CHECKING:
-    from meshrt.sockets.reactor import Hub
+    from meshrt.sockets.reactor import Reactor
 
 HANDSHAKE: Final = 5.0
 """Seconds that a handshake may take."""
@@ -87,10 +86,10 @@ class Server:
 
     __slots__ = ("callbacks", "heads", "hub")
 
-    def __init__(self, hub: Hub, callbacks: Callbacks) -> None:
+    def __init__(self, hub: Reactor, callbacks: Callbacks) -> None:
         self.hub = hub
         self.callbacks = callbacks
-        self.heads = Heads(lambda _method, _path: NOWHERE)
+        self.heads = RequestParser(lambda _method, _path: NOWHERE)
 
 
 class WebSocketConnection(Connection):
@@ -121,7 +120,7 @@ class WebSocketConnection(Connection):
         self.server = server
         self.process = None
         self.number = 0
-        self.inbox: list[str | Closing] = []
+        self.inbox: list[str | CloseFrame] = []
         self.size = 0
         self.backlog = Backlog()
         self.departing = False
@@ -186,9 +185,9 @@ class WebSocketConnection(Connection):
         try:
             decoder.read(data, inbox)
             self._inside = decoder.inside
-        except Broken as broken:
+        except ProtocolError as broken:
             answer = broken.code.to_bytes(2, "big") + broken.reason.encode()
-            inbox.append(Closing(1000, "", answer))
+            inbox.append(CloseFrame(1000, "", answer))
         if decoder.pongs:
             self.send(decoder.pongs)
             decoder.pongs = b""
@@ -200,30 +199,30 @@ class WebSocketConnection(Connection):
             self.due = monotonic() + QUIET
         if len(inbox) > before:
             self.size += len(data)
-            if self.size > MESSAGE or inbox[-1].__class__ is Closing:
+            if self.size > MESSAGE or inbox[-1].__class__ is CloseFrame:
                 self.watch(False)
             process.answer(self, None)
 
     def _shake_hands(self) -> None:
         try:
             found = self.server.heads.read(self.buffer)
-        except Refused as refused:
-            self._refuse("malformed request", unasked(refused.status))
+        except HttpError as refused:
+            self._refuse("malformed request", protocol_error_response(refused.status))
             return
         if found is None:
             return
         head, end = found
-        reason = mistake(head)
+        reason = validation_error(head)
         if reason:
             self._refuse(reason, refusal(reason))
             return
         self.buffer = self.buffer[end:]
         self.begin(head)
-        self.process = spawn(talk, self, head)
+        self.process = spawn(run_connection, self, head)
 
     def begin(self, head: Head) -> None:
         """The request was a handshake: from now on there are frames."""
-        self.send(acceptance(head))
+        self.send(accept_response(head))
         self.due = monotonic() + QUIET
         self.number = enter(self)
 
@@ -249,12 +248,12 @@ class WebSocketConnection(Connection):
         if self.process is None:
             self.close()
         else:
-            self.inbox.append(Closing(1000, "", b""))
+            self.inbox.append(CloseFrame(1000, "", b""))
             self._wake()
 
     def lost(self) -> None:
         """The socket is closed."""
-        self.inbox.append(Closing(1000, "", b""))
+        self.inbox.append(CloseFrame(1000, "", b""))
         self._wake()
         self.backlog.clear()
 
@@ -273,7 +272,7 @@ class WebSocketConnection(Connection):
             else:
                 self._fall_behind()
         elif self._ping and self.reading:
-            self.inbox.append(Closing(1000, "", b"\x03\xe9pong timeout"))
+            self.inbox.append(CloseFrame(1000, "", b"\x03\xe9pong timeout"))
             self.due = now + PATIENCE
             self._wake()
         elif self.reading:
@@ -339,7 +338,7 @@ class WebSocketConnection(Connection):
     def depart(self) -> None:
         """The program ends: no further message is taken."""
         self.departing = True
-        self.inbox = departure.last(self.inbox)
+        self.inbox = shutdown.last(self.inbox)
         self._wake()
 
     def leave(self, code: int, reason: str) -> None:
@@ -349,7 +348,7 @@ class WebSocketConnection(Connection):
             self._leaving = True
             self.due = monotonic() + PATIENCE
 
-    def taken(self) -> list[str | Closing]:
+    def taken(self) -> list[str | CloseFrame]:
         """What has come. From now on more may."""
         messages, self.inbox = self.inbox, []
         self.size = 0
@@ -372,12 +371,14 @@ class WebSocketConnection(Connection):
         self.finish()
 
 
-@transparent
-def talk(me: Process, connection: WebSocketConnection, head: Head) -> Generator[Any, Any, None]:
+@preemptible_in_callback
+def run_connection(
+    me: Process, connection: WebSocketConnection, head: Head
+) -> Generator[Any, Any, None]:
     """What the process of a connection does."""
     callbacks = connection.server.callbacks
     number = connection.number
-    departure.begin(connection)
+    shutdown.begin(connection)
     try:
         try:
             if callbacks.short_connect:
@@ -394,7 +395,7 @@ def talk(me: Process, connection: WebSocketConnection, head: Head) -> Generator[
         if accepted.__class__ is int and accepted == 0:
             connection.end(b"\x03\xf0rejected")
             return
-        ending = yield from converse(me, connection, number, callbacks.message)
+        ending = yield from message_loop(me, connection, number, callbacks.message)
         connection.end(ending.answer)
         if callbacks.short_close:
             yield from call(me, callbacks.close, number)
@@ -404,14 +405,14 @@ def talk(me: Process, connection: WebSocketConnection, head: Head) -> Generator[
             # The program would end without it.
             yield from connection.backlog.wait(me)
     except BaseException as end:
-        code, reason = last_words(end)
+        code, reason = close_reason(end)
         connection.end(code.to_bytes(2, "big") + reason.encode())
         raise
     finally:
-        departure.over(connection)
+        shutdown.over(connection)
 
 
-def last_words(end: BaseException) -> tuple[int, str]:
+def close_reason(end: BaseException) -> tuple[int, str]:
     """Code and reason for the other side of a connection whose process ends by an exception: the program
     ends, or somebody has ended the process, or `on_close` has failed."""
     leaving = scheduler.ending or isinstance(end, SystemExit)
@@ -422,17 +423,17 @@ class Messages(Protocol):
     """What a connection has for its process. One that waits is answered with a message, or with None
     when there is something in `inbox`. `departing`: no further message is to be taken."""
 
-    inbox: list[str | Closing]
+    inbox: list[str | CloseFrame]
     departing: bool
 
-    def taken(self) -> list[str | Closing]:
+    def taken(self) -> list[str | CloseFrame]:
         """What has come."""
 
 
-@transparent
-def converse(
+@preemptible_in_callback
+def message_loop(
     me: Process, connection: Messages, number: int, on_message: Callable[..., Any]
-) -> Generator[Any, Any, Closing]:
+) -> Generator[Any, Any, CloseFrame]:
     """Give the program one message after the other: how the connection ends."""
     waits = on_message.__class__ is Suspending
     try:
@@ -447,7 +448,7 @@ def converse(
                         on_message(number, message)
                     continue
             for message in connection.taken():
-                if message.__class__ is Closing:
+                if message.__class__ is CloseFrame:
                     return message
                 if waits:
                     yield from call(me, on_message, number, message)
@@ -457,4 +458,4 @@ def converse(
                     break
     except Exception as failure:
         report(failure, title="[mesh-rt] WS on_message panicked")
-        return Closing(1011, "internal error", b"\x03\xf3internal error")
+        return CloseFrame(1011, "internal error", b"\x03\xf3internal error")

@@ -25,7 +25,7 @@ _FRAGMENTS: Final = 1024
 _UTF8: Final = getincrementaldecoder("utf-8")
 
 
-class Broken(Exception):
+class ProtocolError(Exception):
     """The peer broke the protocol: the connection ends with this code and reason."""
 
     def __init__(self, code: int, reason: str) -> None:
@@ -33,7 +33,7 @@ class Broken(Exception):
         self.reason = reason
 
 
-class Closing:
+class CloseFrame:
     """The peer ends the connection. `answer`: what its close frame is answered with."""
 
     __slots__ = ("answer", "code", "reason")
@@ -78,8 +78,8 @@ class Decoder:
         """Whether a frame, or a message of several, has begun and not ended."""
         return bool(self._held or self._kind)
 
-    def read(self, data: bytes, messages: list[str | Closing]) -> None:
-        """Put what the frames in `data` say into `messages`. Raises `Broken`; what came before that
+    def read(self, data: bytes, messages: list[str | CloseFrame]) -> None:
+        """Put what the frames in `data` say into `messages`. Raises `ProtocolError`; what came before that
         is in `messages`."""
         if self._held:
             self._held.append(data)
@@ -96,9 +96,9 @@ class Decoder:
             kind = first & 15
             size = second & 127
             if first & 0x70 or kind not in _KINDS or second < 128:
-                raise Broken(1002, "protocol error")
+                raise ProtocolError(1002, "protocol error")
             if kind >= CLOSE and (size > 125 or first < 128):
-                raise Broken(1002, "protocol error")
+                raise ProtocolError(1002, "protocol error")
             begin = at + 2
             if size > 125:
                 begin += 2 if size == 126 else 8
@@ -107,9 +107,9 @@ class Decoder:
                 shortest = 126 if size == 126 else 65536
                 size = int.from_bytes(data[at + 2 : begin], "big")
                 if size < shortest or size >> 63:
-                    raise Broken(1002, "protocol error")
+                    raise ProtocolError(1002, "protocol error")
             if size + self._size > MESSAGE:
-                raise Broken(1009, "message too big")
+                raise ProtocolError(1009, "message too big")
             end = begin + 4 + size
             if have < end:
                 self._missing = end - have
@@ -133,7 +133,7 @@ class Decoder:
     def _message(self, kind: int, last: bool, payload: bytes) -> str | None:
         """The message that is whole with this frame, if it is."""
         if (kind == CONTINUATION) != bool(self._kind):
-            raise Broken(1002, "protocol error")
+            raise ProtocolError(1002, "protocol error")
         kind = kind or self._kind
         if last and self._text is None:
             return _text(payload) if kind == TEXT else payload.decode("utf-8", "replace")
@@ -143,7 +143,7 @@ class Decoder:
         try:
             self._parts.append(self._text.decode(payload, last))
         except UnicodeDecodeError:
-            raise Broken(1007, "invalid UTF-8") from None
+            raise ProtocolError(1007, "invalid UTF-8") from None
         if last:
             text = "".join(self._parts)
             self._parts, self._text = [], None
@@ -160,21 +160,21 @@ def _text(payload: bytes) -> str:
     try:
         return payload.decode()
     except UnicodeDecodeError:
-        raise Broken(1007, "invalid UTF-8") from None
+        raise ProtocolError(1007, "invalid UTF-8") from None
 
 
-def _closing(payload: bytes) -> Closing:
+def _closing(payload: bytes) -> CloseFrame:
     if not payload:
-        return Closing(1000, "", b"")
+        return CloseFrame(1000, "", b"")
     code = int.from_bytes(payload[:2], "big")
     # Others are no codes, or only tell why there was no close frame.
     valid = 1000 <= code <= 1003 or 1007 <= code <= 1014 or 3000 <= code <= 4999
     if len(payload) == 1 or not valid:
-        raise Broken(1002, "protocol error")
+        raise ProtocolError(1002, "protocol error")
     try:
-        return Closing(code, payload[2:].decode(), payload[:2])
+        return CloseFrame(code, payload[2:].decode(), payload[:2])
     except UnicodeDecodeError:
-        raise Broken(1007, "invalid UTF-8") from None
+        raise ProtocolError(1007, "invalid UTF-8") from None
 
 
 # The beginnings of short frames with text.

@@ -16,7 +16,7 @@ _GUID: Final = b"258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
 _KEY: Final = re.compile(r"[A-Za-z0-9+/]{22}==")
 
 
-def mistake(head: Head) -> str:
+def validation_error(head: Head) -> str:
     """Why the request is no handshake; empty if it is one."""
     fields = head.fields
     if head.method != "GET" or head.length:
@@ -36,7 +36,7 @@ def _options(value: str) -> list[str]:
     return [option.strip(" \t").lower() for option in value.split(",")]
 
 
-def acceptance(head: Head) -> bytes:
+def accept_response(head: Head) -> bytes:
     """The answer to a handshake."""
     key = head.fields["sec-websocket-key"].encode()
     return (

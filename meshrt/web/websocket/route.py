@@ -6,10 +6,10 @@ from collections.abc import Callable, Generator
 from typing import TYPE_CHECKING, Any
 
 from meshrt.sockets.reactor import hub
-from meshrt.values.preemption_marks import transparent
+from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import Deferred, Response
-from meshrt.web.websocket.connection import Callbacks, Server, WebSocketConnection, talk
-from meshrt.web.websocket.handshake import mistake
+from meshrt.web.websocket.connection import Callbacks, Server, WebSocketConnection, run_connection
+from meshrt.web.websocket.handshake import validation_error
 
 if TYPE_CHECKING:
     from meshrt.process.core.process import Process
@@ -26,7 +26,7 @@ class Upgrade(Deferred):
         super().__init__(101, "")
         self._callbacks = callbacks
 
-    @transparent
+    @preemptible_in_callback
     def follow(
         self, me: Process, connection: HttpConnection, request: Request
     ) -> Generator[Any, Any, object]:
@@ -39,7 +39,7 @@ class Upgrade(Deferred):
         if buffer:
             upgraded.buffer = buffer
             upgraded.received()
-        yield from talk(me, upgraded, request.head)
+        yield from run_connection(me, upgraded, request.head)
         return True
 
 
@@ -47,7 +47,7 @@ def handler(callbacks: Callbacks) -> Callable[[Request], Response]:
     """What a route does with a request that is to be a handshake."""
 
     def upgrade(request: Request) -> Response:
-        reason = mistake(request.head)
+        reason = validation_error(request.head)
         if reason:
             plain = (("Content-Type", "text/plain"),)
             return Response(400, f"Bad Request: {reason}", plain)

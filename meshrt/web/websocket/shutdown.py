@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 import trio
 
 from meshrt.process.core.scheduler import scheduler
-from meshrt.web.websocket.frames import Closing
+from meshrt.web.websocket.frames import CloseFrame
 
 if TYPE_CHECKING:
     from typing import Protocol
@@ -51,11 +51,11 @@ def over(conversation: Conversation) -> None:
         _ended.set()
 
 
-def last(inbox: list[str | Closing]) -> list[str | Closing]:
+def last(inbox: list[str | CloseFrame]) -> list[str | CloseFrame]:
     """What is left to be taken of an inbox when the program ends: how the connection does."""
-    if inbox and inbox[-1].__class__ is Closing:
+    if inbox and inbox[-1].__class__ is CloseFrame:
         return inbox[-1:]
-    return [Closing(AWAY, "", AWAY.to_bytes(2, "big"))]
+    return [CloseFrame(AWAY, "", AWAY.to_bytes(2, "big"))]
 
 
 async def _finish() -> None:

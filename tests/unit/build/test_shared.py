@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 from types import CodeType
 
-from meshc.build.module_cache import Shared
+from meshc.build.module_cache import ModuleCache
 from meshc.build.pipeline import compile_program
 from meshc.cli.testing.targets import program_of, project_modules
 
@@ -85,7 +85,7 @@ def test_every_file_runs_as_if_it_were_alone(tmp_path: Path) -> None:
 
 def test_a_module_is_compiled_once_where_its_code_is_the_same(tmp_path: Path) -> None:
     closed = SHOP.replace("let seen = %{}\n\npub fn remembered() = seen\n", "")
-    inputs, shared = project_modules(str(project(tmp_path, closed))), Shared()
+    inputs, shared = project_modules(str(project(tmp_path, closed))), ModuleCache()
 
     def shop(name: str) -> CodeType:
         program, _ = compile_program(

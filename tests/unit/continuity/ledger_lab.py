@@ -10,7 +10,7 @@ from typing import Any
 
 from meshrt.continuity.placement import ranked
 from meshrt.continuity.record import Record
-from meshrt.continuity.state_machine import Deliver, Effects, Ledger, Run, Tell
+from meshrt.continuity.state_machine import Deliver, Effects, Run, SendToNode, WorkState
 
 JOINED, LEFT = "joined", "left"
 WORKS = ("work", "answer")
@@ -21,7 +21,7 @@ class Lab:
 
     def __init__(self, names: Iterable[str], *, seed: int = 0) -> None:
         self.random = Random(seed)
-        self.ledgers: dict[str, Ledger] = {}
+        self.ledgers: dict[str, WorkState] = {}
         # What each node has yet to hear of each other one, by sender and receiver.
         self.links: dict[tuple[str, str], deque[Any]] = defaultdict(deque)
         self.connected: set[tuple[str, str]] = set()
@@ -40,7 +40,7 @@ class Lab:
     def start(self, name: str, works: Iterable[str] = WORKS) -> None:
         """A node starts, and is connected with those of its part of the network."""
         self._runs += 1
-        self.ledgers[name] = Ledger(f"{name}#{self._runs}", works)
+        self.ledgers[name] = WorkState(f"{name}#{self._runs}", works)
         for other in list(self.ledgers):
             if other != name and (other in self.cut_off) is (name in self.cut_off):
                 self.connect(name, other)
@@ -130,7 +130,7 @@ class Lab:
         self.random.shuffle(effects)
         for effect in effects:
             match effect:
-                case Tell(node, message):
+                case SendToNode(node, message):
                     if (name, node) in self.connected:
                         self.links[name, node].append(message)
                 case Run(record):

@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from meshrt.continuity.placement import ranked
 from meshrt.continuity.record import COMPLETED, REJECTED, SUBMITTED
-from meshrt.continuity.state_machine import ALWAYS, MOST_REQUESTS, NO_CONNECTION, Ledger, Run
+from meshrt.continuity.state_machine import ALWAYS, MOST_REQUESTS, NO_CONNECTION, Run, WorkState
 from tests.unit.continuity.ledger_lab import Lab
 
 NAMES = ("a", "b", "c")
@@ -116,7 +116,7 @@ def test_a_failure_is_no_loss(lab: Lab) -> None:
 
 
 def test_what_is_remembered() -> None:
-    ledger = Ledger("a#1", ["work"])
+    ledger = WorkState("a#1", ["work"])
 
     def do(effects: list[object]) -> None:
         for effect in effects:
@@ -151,7 +151,7 @@ PLAIN = st.recursive(
     | PLAIN
 )
 def test_nonsense_from_others_does_no_harm(message: object) -> None:
-    ledger = Ledger("a#1", ["work"])
+    ledger = WorkState("a#1", ["work"])
     ledger.received(message)
     ticket, effects = ledger.submit("key", "", "work", "", 1)
     assert ticket and (len(ledger.nodes) > 1 or any(isinstance(e, Run) for e in effects))

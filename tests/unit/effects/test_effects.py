@@ -153,13 +153,13 @@ fn main() do T.start() end
     assert names == ({"Get", "Act"} if brief else {"Get"})
 
 
-def travelling(text: str) -> set[str]:
+def portable(text: str) -> set[str]:
     """The functions of a program with a job that travel; `closure` if one does."""
     found = effects_of(
         f'{text}\nfn main() do\n  println("${{Job.await(Job.async(fn -> 1 end))}}")\nend'
     )
-    assert found.travelling
-    return {u[1] for u in found.travelling if isinstance(u, tuple) and u[1] != "main"}
+    assert found.portable
+    return {u[1] for u in found.portable if isinstance(u, tuple) and u[1] != "main"}
 
 
 @pytest.mark.parametrize(
@@ -191,7 +191,7 @@ def travelling(text: str) -> set[str]:
     ],
 )
 def test_functions_that_travel(text: str, names: set[str]) -> None:
-    assert travelling(text) == names
+    assert portable(text) == names
 
 
 @pytest.mark.parametrize(
@@ -216,7 +216,7 @@ def test_functions_that_need_a_process(text: str, names: set[str]) -> None:
 
 
 def test_without_jobs_nobody_asks() -> None:
-    assert effects_of("fn f(n) = n + 1\nfn main() do f(1) end").travelling == set()
+    assert effects_of("fn f(n) = n + 1\nfn main() do f(1) end").portable == set()
 
 
 def test_every_module_of_the_library_travels_or_stays() -> None:

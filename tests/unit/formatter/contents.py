@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from meshc.source import Source
-from meshc.syntax.error_collector import Problems
+from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import scan
 from meshc.syntax.token_kinds import CODE
 
@@ -18,7 +18,7 @@ def contents(text: str) -> list[str]:
     """The tokens and comments of a text; commas are left out, since lists gain and lose them."""
     found = []
     end = 0
-    for kind, start, stop in zip(*scan(text, Problems(Source("a.mpl", text))), strict=True):
+    for kind, start, stop in zip(*scan(text, SyntaxErrors(Source("a.mpl", text))), strict=True):
         if kind in _SEPARATORS:
             continue
         found += comments(text[end:start])

@@ -12,7 +12,7 @@ import pytest
 
 from meshc.source import Source, SourceError, decode_source
 from meshc.syntax import parse
-from meshc.syntax.error_collector import Problems
+from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import scan
 from meshc.syntax.token_kinds import kind_set
 from meshc.tools.formatter import Style, formatted
@@ -22,7 +22,9 @@ from tests.unit.lower.random_programs import random_program
 from tests.unit.syntax.tree_dump import dumped
 
 ROOT = Path(__file__).parents[3]
-FILES = sorted(path for folder in ("samples", "tests") for path in (ROOT / folder).rglob("*.mpl"))
+FILES = sorted(
+    path for folder in ("samples", "scripts", "tests") for path in (ROOT / folder).rglob("*.mpl")
+)
 STYLES = (Style(), Style(60, 4), Style(30, 3))
 SHARES = 8
 
@@ -108,7 +110,7 @@ def test_comments_before_what_joins_the_line_above(call: str) -> None:
 def with_comments(source: Source, rng: random.Random) -> Source:
     """The text with a few comments between its tokens."""
     text = source.text
-    tokens = zip(*scan(text, Problems(source)), strict=True)
+    tokens = zip(*scan(text, SyntaxErrors(source)), strict=True)
     places = [start for kind, start, _ in tokens if kind not in _INSIDE_STRINGS]
     for place in sorted(rng.sample(places, min(3, len(places))), reverse=True):
         comment = rng.choice(_COMMENTS).replace("{}", f"c{rng.randrange(100)}")

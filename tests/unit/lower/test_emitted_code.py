@@ -18,7 +18,7 @@ import pytest
 from meshc.effects import analyse
 from meshc.lower import lower
 from meshc.modules.scope import ModuleScope
-from meshc.optimize import inline_comprehensions as unfolding
+from meshc.optimize import inline_comprehensions
 from meshc.source import Source
 from meshc.syntax import parse
 from meshc.types import infer
@@ -38,7 +38,7 @@ def emitted_module(text: str) -> ast.Module:
 @pytest.mark.parametrize("program", sorted(EMITTED.glob("*.mpl")), ids=lambda p: p.stem)
 def test_emitted_code(program: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     # One shows what CPython 3.11 gets, the others what later versions do.
-    monkeypatch.setattr(unfolding, "ARE_CALLED", program.stem == "unfolded")
+    monkeypatch.setattr(inline_comprehensions, "ARE_CALLED", program.stem == "unfolded")
     tree = emitted_module(program.read_text())
     compile(tree, str(program), "exec")
     text = ast.unparse(ast.fix_missing_locations(tree)) + "\n"

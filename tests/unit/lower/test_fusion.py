@@ -9,17 +9,17 @@ import ast
 
 import pytest
 
-from meshc.optimize import inline_comprehensions as unfolding
+from meshc.optimize import inline_comprehensions
 from tests.unit.lower.random_steps import random_steps
 from tests.unit.lower.test_emitted_code import emitted_module
 from tests.unit.lower.test_unboxing import SEEDS, outcome
 
-PASSES = ("fuse_loops", "cut_in_passing", "unfold_comprehensions")
+PASSES = ("fuse_loops", "make_splits_lazy", "inline_comprehensions")
 
 
 @pytest.fixture(autouse=True)
 def on_any_version(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(unfolding, "ARE_CALLED", True)
+    monkeypatch.setattr(inline_comprehensions, "ARE_CALLED", True)
 
 
 @pytest.mark.parametrize("seed", SEEDS)
@@ -33,7 +33,7 @@ def test_loops_that_became_one_make_no_difference(
     assert outcome(fused) == outcome(emitted_module(text)), text
 
 
-@pytest.mark.parametrize("name", ["fuse_loops", "unfold_comprehensions"])
+@pytest.mark.parametrize("name", ["fuse_loops", "inline_comprehensions"])
 def test_most_programs_are_changed(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     def texts() -> list[str]:
         return [ast.unparse(emitted_module(random_steps(seed))) for seed in range(12)]

@@ -40,7 +40,7 @@ def outcome(module: ast.Module) -> tuple[str, str, int | None]:
 def test_boxes_make_no_difference(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
     text = random_collections(seed)
     bare = emitted_module(text)
-    for name in ("fuse_loops", "change_in_place", "unbox", "unfold_comprehensions"):
+    for name in ("fuse_loops", "change_in_place", "unbox", "inline_comprehensions"):
         monkeypatch.setattr(f"meshc.lower.module.{name}", lambda *_: None)
     assert outcome(bare) == outcome(emitted_module(text)), text
 

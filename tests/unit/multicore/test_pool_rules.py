@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from typing import Any
 
-from meshrt.multicore.pool import PATIENCE, Piece, Pool
+from meshrt.multicore.pool import PATIENCE, Batch, Pool
 
 
-def piece() -> Piece:
-    return Piece(1, b"", b"", lambda _reply: None)
+def piece() -> Batch:
+    return Batch(1, b"", b"", lambda _reply: None)
 
 
-def submitted(pool: Pool, count: int, now: float = 0.0) -> list[Piece]:
+def submitted(pool: Pool, count: int, now: float = 0.0) -> list[Batch]:
     pieces = [piece() for _ in range(count)]
     for each in pieces:
         pool.submit(each, now)
@@ -107,7 +107,7 @@ def test_what_a_lost_worker_had_not_begun_comes_first() -> None:
     pool.take(0.0)
     pool.take(0.0)
     pool.withdraw(second)
-    pool.put_back([first, second])
+    pool.restore_skipped([first, second])
     assert [pool.take(0.0) for _ in range(3)] == [first, third, None]
 
 

@@ -13,8 +13,8 @@ import pytest
 from meshc.build.pipeline import compile_program
 from meshc.discovery import Inputs, discover
 from meshrt.loader import install
-from meshrt.multicore import serialization as travelling
-from meshrt.multicore.serialization import Stays, decode, encode, travels
+from meshrt.multicore import serialization
+from meshrt.multicore.serialization import NotPortable, decode, encode, is_portable
 from meshrt.process import NULL_PID, Process, Suspending, scheduler
 from meshrt.regex.pattern import Regex
 from meshrt.values import NONE, Atom, Err, Ok, Some
@@ -145,20 +145,20 @@ def test_a_function_that_may_wait_for_all_that_is_known(names: dict[str, Any]) -
 
 def test_functions_that_stay(names: dict[str, Any]) -> None:
     for function in (names["says"], names["printing"](), names["waits"]()):
-        assert not travels(function)
-        with pytest.raises(Stays):
+        assert not is_portable(function)
+        with pytest.raises(NotPortable):
             encode(function)
 
 
 def test_what_a_function_captures_decides_too(names: dict[str, Any]) -> None:
-    assert travels(names["applies"](names["says"]))
-    with pytest.raises(Stays):
+    assert is_portable(names["applies"](names["says"]))
+    with pytest.raises(NotPortable):
         encode(names["applies"](names["says"]))
     from meshrt.std.list import length
     from meshrt.std.prelude import println
 
     assert returned(names["applies"](length))(List.of(1, 2)) == 2
-    with pytest.raises(Stays):
+    with pytest.raises(NotPortable):
         encode(names["applies"](println))
 
 
@@ -166,7 +166,7 @@ def test_what_a_function_captures_decides_too(names: dict[str, Any]) -> None:
     "value", [NULL_PID, Iter(iter([1])), object(), List.of(NULL_PID)], ids=type
 )
 def test_what_belongs_to_a_process_stays(value: Any) -> None:
-    with pytest.raises(Stays):
+    with pytest.raises(NotPortable):
         encode(value)
 
 
@@ -174,7 +174,7 @@ def test_nesting_without_end() -> None:
     deep = None
     for _ in range(100_000):
         deep = (deep,)
-    with pytest.raises(Stays):
+    with pytest.raises(NotPortable):
         encode(deep)
 
 
@@ -182,6 +182,6 @@ def test_what_takes_long_to_write_down_stays(monkeypatch: pytest.MonkeyPatch) ->
     many = List.adopt([str(n) for n in range(50_000)])
     assert decode(encode(many, patience=60)) == many
     clock = itertools.count()
-    monkeypatch.setattr(travelling, "thread_time", lambda: next(clock))
-    with pytest.raises(Stays):
+    monkeypatch.setattr(serialization, "thread_time", lambda: next(clock))
+    with pytest.raises(NotPortable):
         encode(many)

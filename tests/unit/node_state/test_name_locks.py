@@ -6,7 +6,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from meshrt.node.state.name_locks import NameLocks
-from meshrt.node.state.name_table import NameTable, seniority
+from meshrt.node.state.name_table import NameTable, conflict_order
 from meshrt.node.wire.messages import Entry, PidTriple
 from tests.unit.node_state.node_lab import entry
 
@@ -72,7 +72,7 @@ def test_the_table_is_what_the_homes_say(history: list[tuple[str, Entry]]) -> No
     for name in "xy":
         rivals = [e for e in stated.values() if e.name == name]
         if rivals:
-            expected[name] = min(rivals, key=seniority).pid
+            expected[name] = min(rivals, key=conflict_order).pid
     assert len(table) == len(expected)
     assert table.some(2) == sorted(expected.items())
     assert [expected[name] for name, _ in table.some(1)] == [pid for _, pid in table.some(1)]

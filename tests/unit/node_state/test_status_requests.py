@@ -7,7 +7,7 @@ from typing import Any
 
 import trio
 
-from meshrt.node.admin_server import ToolDesk
+from meshrt.node.admin_server import AdminServer
 from meshrt.node.state import effects as do
 from meshrt.node.state.status_requests import PATIENCE
 from meshrt.node.wire.messages import Message, Ping, Pong, StatusRequest
@@ -82,7 +82,7 @@ def test_a_tool_that_asks_again_before_it_is_answered_is_sent_away() -> None:
         lab = Lab()
         lab.peer("silent@h")
         host: Any = SimpleNamespace(cluster=lab.cluster, flush=lambda: None)
-        desk = ToolDesk(host)
+        desk = AdminServer(host)
         first, second = FakeConnection("t@h", 1, lab.now), FakeConnection("u@h", 1, lab.now)
         desk.messages_received(first, [StatusRequest(1)])
         desk.messages_received(second, [StatusRequest(1)])

@@ -11,13 +11,9 @@ import pytest
 import yaml
 
 from meshc.cli.commands.cluster import as_text
-from meshrt.continuity import driver as member
-from meshrt.continuity import state_machine as ledger
-from meshrt.node import bootstrap, discovery
-from meshrt.node import discovery_task as finding
-from meshrt.node import remote_pid as remote
-from meshrt.node.state import calls, membership, name_locks, name_table, settings
-from meshrt.node.state import duplicate_nodes as namesakes
+from meshrt.continuity import driver, state_machine
+from meshrt.node import bootstrap, discovery, discovery_task, remote_pid
+from meshrt.node.state import calls, duplicate_nodes, membership, name_locks, name_table, settings
 from meshrt.node.wire import (
     dialling,
     framing,
@@ -119,13 +115,13 @@ def test_limits() -> None:
     assert transport.HIGH_WATER == 2**20 and "when 1 MiB\nwaits there" in TEXT
     assert handshake.MAX_HANDSHAKE_MESSAGE == 4096 and "messages of 4 KiB at most" in TEXT
     assert dialling.HANDSHAKE_DEADLINE == 10 and "10 seconds for all of\n  it" in TEXT
-    assert dialling.MAX_STRANGERS == 64 and "64 such connections" in TEXT
+    assert dialling.MAX_PENDING_HANDSHAKES == 64 and "64 such connections" in TEXT
     assert settings.Settings().ticktime == 60 and "*tick time*: 60 seconds" in TEXT
-    assert namesakes.PATIENCE == 5 and "has 5\nseconds for it" in TEXT
+    assert duplicate_nodes.PATIENCE == 5 and "has 5\nseconds for it" in TEXT
     assert settings.Settings().call_time == 10 and "10 seconds at most" in TEXT
     assert f'Err("{calls.TIMEOUT}")' in TEXT
-    assert ledger.MOST_WORKS == 10_000 and "the last 10,000 are" in TEXT
-    assert member.LIMIT == 5000 and "route](#clustered-work) may take: 5000" in TEXT
+    assert state_machine.MOST_WORKS == 10_000 and "the last 10,000 are" in TEXT
+    assert driver.LIMIT == 5000 and "route](#clustered-work) may take: 5000" in TEXT
     assert f"`MESH_CLUSTER_PORT` | the port of all members: {bootstrap.DEFAULT_PORT}" in TEXT
 
 
@@ -143,12 +139,12 @@ def test_the_table_of_limits() -> None:
         name_table.LONGEST_NAME,
         name_locks.MOST_LOCKS,
         name_locks.MOST_WAITING,
-        remote.LONGEST_REASON,
+        remote_pid.LONGEST_REASON,
         membership.MAX_PEERS,
         membership.MAX_DIALS,
         discovery.MOST,
-        finding.MAX_DIALS,
-        dialling.MAX_STRANGERS,
+        discovery_task.MAX_DIALS,
+        dialling.MAX_PENDING_HANDSHAKES,
     ]
     assert documented == [f"{values[0]} MiB", *map(str, values[1:])]
 

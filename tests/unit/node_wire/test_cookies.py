@@ -10,7 +10,7 @@ import pytest
 from meshrt.node.bootstrap import plan
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.cookies import NoCookie, cookie_from, read_cookie
-from meshrt.node.wire.dialling import Wire
+from meshrt.node.wire.dialling import TransportConfig
 from meshrt.node.wire.handshake import Acceptor, HandshakeFailed, Identity, Initiator
 from meshrt.node.wire.peer_log import Reporter
 from meshrt.node.wire.terms import TermCodec
@@ -85,7 +85,7 @@ def test_the_cookie_is_in_no_text_form() -> None:
     environment = {"MESH_CLUSTER_COOKIE": cookie, "MESH_DISCOVERY_SEED": "seed"}
     planned = plan(environment, "box")
     codec = MessageCodec(TermCodec(lambda value: None, lambda triple: triple))
-    wire = Wire(identity, None, codec, Reporter(lambda line: None))
+    wire = TransportConfig(identity, None, codec, Reporter(lambda line: None))
     initiator = Initiator(identity, b"", None)
     assert planned.cookie == identity.cookie == cookie
     for thing in (identity, planned, wire, initiator, Acceptor(identity, b"")):

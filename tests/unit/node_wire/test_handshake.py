@@ -18,11 +18,11 @@ from meshrt.node.wire.handshake import (
     Hello,
     Identity,
     Initiator,
-    OwnName,
     Refusal,
     Refused,
+    SelfConnection,
     State,
-    Unwelcome,
+    UnwantedPeer,
 )
 from meshrt.node.wire.messages import PROTOCOL_VERSION as VERSION
 
@@ -454,7 +454,7 @@ def test_whoever_dialled_an_address_decides_before_it_proves_anything() -> None:
             acceptor.receive(initiator.data_to_send())
             assert acceptor.state is State.ESTABLISHED
             continue
-        with pytest.raises(Unwelcome, match="already connected"):
+        with pytest.raises(UnwantedPeer, match="already connected"):
             initiator.receive(challenge)
         assert initiator.data_to_send() == b""
     assert [peer.name for peer in met] == [BOB.name] * 2
@@ -465,5 +465,5 @@ def test_an_address_may_be_the_own_one() -> None:
     acceptor = Acceptor(replace(BOB, name="carol@h:3"), CERTIFICATE)
     initiator.start()
     challenge = say_hello(initiator, acceptor)
-    with pytest.raises(OwnName):
+    with pytest.raises(SelfConnection):
         initiator.receive(challenge.replace(b"carol@h:3", ALICE.name.encode()))

@@ -19,7 +19,7 @@ import trio
 from meshrt.process import *
 from meshrt.process.scheduling import preemption
 from meshrt.process.core.reason import KILLED, NORMAL, SHUTDOWN
-from meshrt.process.core.carrier import Seat
+from meshrt.process.core.carrier import Carrier
 from meshrt.std import process as Process_, timer as Timer_
 from meshrt.values import Atom, Panic
 
@@ -31,7 +31,7 @@ def receive(me):
         if me.budget:
             me.budget -= 1
         else:
-            yield me.breathe()
+            yield me.yield_turn()
         msg = me.mailbox.popleft()
     else:
         me.waiting = True
@@ -54,17 +54,17 @@ def select(me, match, ms=-1):
         if match(msg):
             break
         if passed is None:
-            passed = me.pass_over(msg)
+            passed = me.skip(msg)
         else:
             passed.append(msg)
     me.stop_timer()
     if passed is not None:
-        me.put_back(passed)
+        me.restore_skipped(passed)
     if queued:
         if me.budget:
             me.budget -= 1
         else:
-            yield me.breathe()
+            yield me.yield_turn()
     return msg
 
 def forever(me):

@@ -7,7 +7,7 @@ STATES = {
     "waiting": "yield from receive(me)",
     "waiting selectively": "yield from select(me, lambda m: False, 60_000)",
     "queued with a message": "yield from receive(me); log.append('not reached'); yield",
-    "out of breath": "while True: yield me.breathe()",
+    "out of breath": "while True: yield me.yield_turn()",
     "sleeping": "yield from me.sleep(60_000)",
     "awaiting an answer": "me.awaiting = object(); yield",
     "in Trio": "yield from me.trio(trio.sleep, 60)",

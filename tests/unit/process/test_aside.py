@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from meshrt.regex import pattern
-from meshrt.system.offload import ASIDE, make
+from meshrt.system.offload import OFFLOAD, make
 
 Program = Callable[..., Any]
 
@@ -64,7 +64,7 @@ def test_others_go_on_while_a_large_pattern_is_compiled(
     assert ran.log == ["begun", 0, 1, 2, ran.log[4]]
     assert str(ran.log[4]) == f"Ok(~r/{LARGE}/)"
     assert ran.error == ""
-    assert ASIDE.call is make
+    assert OFFLOAD.call is make
 
 
 def test_who_waits_can_be_killed(
@@ -82,7 +82,7 @@ def main(me):
     child = spawn(compiles)
     me.watch(child)
     while not begun.is_set():
-        yield me.breathe()
+        yield me.yield_turn()
     child.exit(me, KILLED, linked=False)
     log.append((yield from receive(me))[3])
     released.set()

@@ -31,7 +31,7 @@ def work(me, n):
 
 def main(me):
     f = lambda me: work(me, 0)
-    yield me.breathe()
+    yield me.yield_turn()
     yield from select(me, lambda message: True, 0)
     half(1)
     raise_it = lambda: half(0)
@@ -199,7 +199,7 @@ def main(me):
     for n in range(30):
         pid.send(n)
         other.send(n)
-        yield me.breathe()
+        yield me.yield_turn()
     pid.send("after its end")
 """)
     assert ran.error == "Mesh warning: <0.2> in slow at program.mpl:3 has 10 messages waiting\n"

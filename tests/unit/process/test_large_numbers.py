@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from meshrt.process.behaviours.restart_policy import Child, Limit, Supervision
+from meshrt.process.behaviours.restart_policy import Child, RestartIntensity, Supervision
 from meshrt.process.core.process import dead
 from meshrt.process.core.registry import Names
 
@@ -37,7 +37,7 @@ class _Compared(Child):
 def test_a_child_that_goes_is_not_searched(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_Compared, "comparisons", 0)
     template = _Compared("a", lambda: None, "temporary", None)
-    supervision = Supervision("simple_one_for_one", Limit(1, 1), [template])
+    supervision = Supervision("simple_one_for_one", RestartIntensity(1, 1), [template])
     pids = [dead(number) for number in range(1, 501)]
     for pid in pids:
         child = supervision.add()
@@ -145,7 +145,7 @@ def main(me):
     turns = set()
     while len(told) < 300:
         turns.add(len(told))
-        yield me.breathe()
+        yield me.yield_turn()
     log.append(len(turns) > 3)
     log.append(told == ["normal"] * 300)
 """)
@@ -165,6 +165,6 @@ def main(me):
     process = spawn(idle)
     for number in range(300):
         process.monitor(number, Slow())
-    yield me.breathe()
+    yield me.yield_turn()
 """)
     assert ran.log == ["shutdown"] * 300

@@ -32,14 +32,14 @@ def ask(me, server, times):
 def preemptions(monkeypatch: pytest.MonkeyPatch) -> list[Process]:
     """The processes that were pre-empted, one entry each time."""
     seen: list[Process] = []
-    leave = Process.leave
+    leave = Process.switch_out
 
     def counted(self: Process, why: object) -> Any:
         if why is PREEMPTED:
             seen.append(self)
         return leave(self, why)
 
-    monkeypatch.setattr(Process, "leave", counted)
+    monkeypatch.setattr(Process, "switch_out", counted)
     return seen
 
 
@@ -153,12 +153,12 @@ def busy(me):
 def main(me):
     global waiting
     waiting, sockets = me, Sockets()
-    preemption.look_after(sockets)
+    preemption.watch_sockets(sockets)
     pid = spawn(busy)
     for _ in range(5):
         me.awaiting = sockets
         log.append((yield))
-    preemption.look_after(None)
+    preemption.watch_sockets(None)
     pid.interrupt(KILLED)
 """)
     assert ran.log == [1, 2, 3, 4, 5]
@@ -177,18 +177,18 @@ def handler(me):
     global turns
     while turns < 4000:
         before = turns
-        yield me.breathe()
+        yield me.yield_turn()
         burn(15)
         turns += 1
         log.append(turns - before)
 
 def main(me):
-    preemption.look_after(Sockets())
+    preemption.watch_sockets(Sockets())
     for _ in range(40):
         spawn(handler)
     while turns < 4000:
         yield from me.sleep(1)
-    preemption.look_after(None)
+    preemption.watch_sockets(None)
 """)
     # How many turns there were from one of a process to its next.
     waits = sorted(ran.log)
@@ -209,7 +209,7 @@ turns = last = 0
 def handler(me):
     global turns
     while len(log) < 20:
-        yield me.breathe()
+        yield me.yield_turn()
         burn(14)
         turns += 1
 
@@ -221,13 +221,13 @@ def fired(timer):
         scheduler.timers.start(monotonic(), fired)
 
 def main(me):
-    preemption.look_after(Sockets())
+    preemption.watch_sockets(Sockets())
     for _ in range(2000):
         spawn(handler)
     scheduler.timers.start(monotonic(), fired)
     while len(log) < 20:
         yield from me.sleep(1)
-    preemption.look_after(None)
+    preemption.watch_sockets(None)
 """)
     # There are 512 turns between two looks of the dispatcher, if nothing interrupts them.
     assert sorted(ran.log)[len(ran.log) * 3 // 4] < 300
@@ -257,7 +257,7 @@ def busy(me):
         if me.budget:
             me.budget -= 1
         else:
-            yield me.breathe()
+            yield me.yield_turn()
 
 def main(me):
     pid = spawn(busy)
@@ -351,7 +351,7 @@ def sender(me, to, name):
         if number % 7 == 0:
             burn(number % 10)
         if number % 50 == 0:
-            yield me.breathe()
+            yield me.yield_turn()
 
 def wanted(name, number):
     burn(3)
@@ -384,7 +384,7 @@ NOISE, WANTED = 3000, 300
 def sender(me, to, name, count):
     for number in range(count):
         to.send((name, number))
-        yield me.breathe()
+        yield me.yield_turn()
 
 def main(me):
     spawn(sender, me, "noise", NOISE)
@@ -401,11 +401,11 @@ def main(me):
             if message[0] == "wanted":
                 break
             if passed is None:
-                passed = me.pass_over(message)
+                passed = me.skip(message)
             else:
                 passed.append(message)
         if passed is not None:
-            me.put_back(passed)
+            me.restore_skipped(passed)
         got.append(message[1])
     log.append(got == list(range(WANTED)))
     got = []
@@ -517,7 +517,7 @@ def call(function, argument):
 def watcher(me, to):
     for _ in range(200):
         log.append(len(inside))
-        yield me.breathe()
+        yield me.yield_turn()
     to.send("watched")
 
 def busy(me):
@@ -570,7 +570,7 @@ def test_a_signal_is_put_off_while_nobody_computes(
 from meshrt.process.core.scheduler import scheduler
 
 def main(me):
-    preemption.look_after(object())
+    preemption.watch_sockets(object())
     for computes in (None, me):
         # As if most of the time had passed.
         preemption._armed_at -= 90
@@ -579,7 +579,7 @@ def main(me):
         preemption.arm()
         log.append(signal.getitimer(signal.ITIMER_REAL)[0] > 50)
     scheduler.resumed = None
-    preemption.look_after(None)
+    preemption.watch_sockets(None)
 """,
         signal=signal,
     )

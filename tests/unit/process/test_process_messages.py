@@ -47,7 +47,7 @@ def main(me):
     pid.send_all((3,))
     assert (yield from receive(me)) == "ready"
     while not pid.waiting:
-        yield me.breathe()
+        yield me.yield_turn()
     pid.send_all(())
     assert pid.waiting
     pid.send_all((4, 5, 6))
@@ -55,7 +55,7 @@ def main(me):
     pid.send_all(("end",))
     assert (yield from receive(me)) == "done"
     while pid.alive:
-        yield me.breathe()
+        yield me.yield_turn()
     pid.send_all((8, 9))
 """)
     assert (ran.status, ran.log, ran.error) == (0, [1, 2, 3, 4, 5, 6, 7], "")

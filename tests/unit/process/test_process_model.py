@@ -72,7 +72,7 @@ class Drive:
             b = self.random.randrange(len(self.pids))
             self.command(a, b)
             for _ in range(3 * len(self.pids) + 10):
-                yield me.breathe()
+                yield me.yield_turn()
             while any(pid.start is not None for pid in self.pids if pid.alive):
                 yield from me.sleep(1)
             self.compare(names)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from meshrt.process.behaviours.restart_policy import Child, Limit, Plan, Supervision
+from meshrt.process.behaviours.restart_policy import Child, Plan, RestartIntensity, Supervision
 from meshrt.process.core.process import dead
 from meshrt.process.core.reason import KILLED, NORMAL, SHUTDOWN, Reason, error, linked, requested
 
@@ -19,7 +19,7 @@ class Family:
             Child(name, lambda: None, restart, 100)
             for name, restart in zip("abcdef", restarts, strict=False)
         ]
-        self.supervision = Supervision(strategy, Limit(most, seconds), children)
+        self.supervision = Supervision(strategy, RestartIntensity(most, seconds), children)
         self.numbers = 0
         for child in self.supervision.children:
             self.start(child)
@@ -154,12 +154,12 @@ class TestLimit:
         assert family.exit("a").failure is not None
 
     def test_the_window_slides(self) -> None:
-        limit = Limit(2, 10)
+        limit = RestartIntensity(2, 10)
         times = [0.0, 5.0, 10.5, 15.5, 16.0]
         assert [limit.allows(now) for now in times] == [True, True, True, True, False]
 
     def test_what_is_refused_is_not_recorded(self) -> None:
-        limit = Limit(1, 10)
+        limit = RestartIntensity(1, 10)
         assert [limit.allows(now) for now in (0.0, 9.0, 10.5)] == [True, False, True]
 
     def test_one_failure_counts_once(self) -> None:
@@ -206,4 +206,4 @@ class TestTemplate:
         assert Family("one_for_one", "permanent").supervision.add() is None
 
     def test_without_a_child_there_is_none(self) -> None:
-        assert Supervision("simple_one_for_one", Limit(1, 1), []).add() is None
+        assert Supervision("simple_one_for_one", RestartIntensity(1, 1), []).add() is None

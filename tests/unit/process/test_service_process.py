@@ -215,7 +215,7 @@ def test_a_call_given_up_keeps_its_arguments(till: Program) -> None:
     ran = till("""
 def on_note(me, cash, text):
     log.append(text)
-    yield me.breathe()
+    yield me.yield_turn()
     return cash, None
 
 note = Till.call("note", on_note, suspends=True)
@@ -231,7 +231,7 @@ def main(me):
     process = spawn(client, me, pid)
     yield from receive(me)
     spawn(caller, me, slow, pid, 5)
-    yield me.breathe()
+    yield me.yield_turn()
     process.exit(me, SHUTDOWN, linked=False)
     me.watch(process)
     while process.alive:
@@ -426,6 +426,6 @@ def main(me):
     wait = Suspending(slow)
     log.append(sorted([1, 2], key=lambda n: -n * call(pid)))
     log.append([wait(pid, 1) for _ in range(3)])
-    yield me.breathe()
+    yield me.yield_turn()
 """)
     assert ran.log == [[2, 1], [3, 4, 5]]

@@ -143,7 +143,7 @@ def work(me, seed, versions, to):
         except Panic:
             counts["failed"] += 1
         if choose.random() < 0.1:
-            yield me.breathe()
+            yield me.yield_turn()
     to.send("done")
 
 def main(me):
@@ -207,13 +207,13 @@ def test_versions_are_what_they_were(
 ) -> None:
     monkeypatch.setattr(preemption, "TICK", 0.0001 * seed)
     left: list[object] = []
-    leave = Process.leave
+    leave = Process.switch_out
 
     def counted(self: Process, why: object) -> Any:
         left.append(why)
         return leave(self, why)
 
-    monkeypatch.setattr(Process, "leave", counted)
+    monkeypatch.setattr(Process, "switch_out", counted)
     counts = {"failed": 0, "killed": 0}
     ran = program(WORKERS, SEED=seed, ROUNDS=1500, WORKERS=12, counts=counts)
     assert (ran.status, ran.error, ran.log) == (0, "", [True])

@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from meshrt.process.scheduling import nonblocking_write as sink
+from meshrt.process.scheduling import nonblocking_write
 from meshrt.process.scheduling.nonblocking_write import Sink
 
 LOTS = bytes(range(256)) * 8192
@@ -32,11 +32,11 @@ def ends(request: pytest.FixtureRequest, monkeypatch: Any) -> Iterator[tuple[int
     else:
         ours, theirs = os.pipe()
     if request.param == "asked":
-        monkeypatch.setattr(sink, "_NOWAIT", 0)
+        monkeypatch.setattr(nonblocking_write, "_NOWAIT", 0)
     if request.param in ("borrowed terminal", "borrowed pipe", "asked", "shared"):
-        monkeypatch.setattr(sink, "_opened_anew", lambda _descriptor: None)
+        monkeypatch.setattr(nonblocking_write, "_opened_anew", lambda _descriptor: None)
     if request.param == "shared":
-        monkeypatch.setattr(sink, "_NOWAIT", 0)
+        monkeypatch.setattr(nonblocking_write, "_NOWAIT", 0)
         os.set_blocking(theirs, False)
     yield ours, theirs
     os.close(ours)
@@ -91,7 +91,7 @@ def test_a_terminal_that_cannot_be_opened_anew(ends: tuple[int, int]) -> None:
 def test_a_named_pipe(anew: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Linux knows RWF_NOWAIT for pipes, but not for those with names."""
     if not anew:
-        monkeypatch.setattr(sink, "_opened_anew", lambda _descriptor: None)
+        monkeypatch.setattr(nonblocking_write, "_opened_anew", lambda _descriptor: None)
     path = tmp_path / "fifo"
     os.mkfifo(path)
     reading = os.open(path, os.O_RDONLY | os.O_NONBLOCK)

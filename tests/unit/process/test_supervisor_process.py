@@ -291,7 +291,7 @@ def storm(me, pid, kills):
         if chance.random() < 0.3:
             yield from me.sleep(1)
         else:
-            yield me.breathe()
+            yield me.yield_turn()
 
 def main(me):
     pid = yield from start_supervisor(me, top, False)

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from meshrt.process.behaviours import call_timeout as patience
+from meshrt.process.behaviours import call_timeout
 
 Program = Callable[..., Any]
 
@@ -38,9 +38,9 @@ LATE = "service call failed: Store.slow has not answered in 5000 ms"
 
 @pytest.fixture
 def store(program: Program, monkeypatch: pytest.MonkeyPatch) -> Program:
-    monkeypatch.setattr(patience, "_PAUSE", 0.002)
+    monkeypatch.setattr(call_timeout, "_PAUSE", 0.002)
     # Programs of the tests replace it.
-    monkeypatch.setattr(patience, "_look", patience._look)
+    monkeypatch.setattr(call_timeout, "_look", call_timeout._look)
     return lambda source: program(STORE + source)
 
 
@@ -77,8 +77,8 @@ def main(me):
     for _ in range(2):
         for pid in pids:
             yield from slow(me, pid, 0)
-        log.append(len(scheduler.called))
-        while scheduler.called:
+        log.append(len(scheduler.watched_services))
+        while scheduler.watched_services:
             yield from me.sleep(1)
         log.append(len(scheduler.timers))
 """)
@@ -131,12 +131,12 @@ def main(me):
 def test_nobody_is_late_while_a_process_stands_at_a_breakpoint(store: Program) -> None:
     ran = store("""
 def main(me):
-    scheduler.standing = 1
+    scheduler.at_breakpoint = 1
     spawn(attempt, slow, Store.start(0), 50)
     yield from attempt(me, call_within, 5, slow, Store.start(0), 50)
     while len(log) < 2:
         yield from me.sleep(1)
-    scheduler.standing = 0
+    scheduler.at_breakpoint = 0
 """)
     assert (ran.log, ran.error) == ([1, 1], "")
 

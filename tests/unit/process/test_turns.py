@@ -27,11 +27,11 @@ def outside(body):
     scheduler.nursery.start_soon(task)
 
 def count_waking():
-    rouse = scheduler.rouse
+    wake_task = scheduler.wake_task
     def counted(task):
         log.append("woken")
-        rouse(task)
-    scheduler.rouse = counted
+        wake_task(task)
+    scheduler.wake_task = counted
 
 import trio.testing
 
@@ -135,7 +135,7 @@ def main(me):
     def spin(me, left):
         while left:
             left -= 1
-            yield me.breathe()
+            yield me.yield_turn()
         log.append("spun")
     def begin(me):
         spawn(spin, (yield from receive(me)))

@@ -9,7 +9,7 @@ import pytest
 from meshc.build.pipeline import analyse_program
 from meshc.discovery import discover
 from meshc.tools.python_signatures import checking
-from meshc.tools.python_signatures.checking import TookTooLong, check_signatures
+from meshc.tools.python_signatures.checking import InspectionTimeout, check_signatures
 from meshc.tools.python_signatures.generate import Unknown, propose
 
 SHOP = """
@@ -101,7 +101,7 @@ def test_a_package_that_exits(project: Path) -> None:
 
 def test_a_package_that_ends_the_process(project: Path) -> None:
     (project / "shop.py").write_text("import os; os._exit(3)")
-    with pytest.raises(TookTooLong, match="could not be imported within 10 seconds"):
+    with pytest.raises(InspectionTimeout, match="could not be imported within 10 seconds"):
         findings(project, '@python("shop.pay") fn pay()')
 
 

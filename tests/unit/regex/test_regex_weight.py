@@ -7,7 +7,7 @@ import pytest
 from meshrt.regex.emit import emit
 from meshrt.regex.pattern import Regex, RegexTooLarge
 from meshrt.regex.re2_binding import compile_pattern
-from meshrt.regex.size_estimate import weigh
+from meshrt.regex.size_estimate import estimate_size
 from meshrt.regex.syntax import parse
 
 ONE = [
@@ -30,7 +30,7 @@ ONE = [
 @pytest.mark.parametrize("one", ONE)
 def test_no_pattern_weighs_less_than_its_compiled_form(one: str) -> None:
     pattern = parse(f"(?:x{one}){{50}}", "")
-    weight = weigh(pattern)
+    weight = estimate_size(pattern)
     for unicode in (False, True):
         size = compile_pattern(emit(pattern, unicode=unicode)).ProgramSize()
         assert size <= 50 + 1.5 * weight.instructions
@@ -42,7 +42,7 @@ def test_no_pattern_weighs_less_than_its_compiled_form(one: str) -> None:
     [("a", 1), ("abc", 4), ("a{7}", 14), ("(?:a{3}){5}", 35), ("a|b", 3), ("(a)", 2), ("a{2,}", 4)],
 )
 def test_positions(pattern: str, positions: int) -> None:
-    assert weigh(parse(pattern, "")).positions == positions
+    assert estimate_size(parse(pattern, "")).positions == positions
 
 
 def test_hundreds_of_thousands_of_positions_are_too_many() -> None:

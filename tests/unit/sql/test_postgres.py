@@ -14,7 +14,7 @@ import pytest
 
 from meshrt.process import spawn
 from meshrt.process.core.reason import KILLED
-from meshrt.sql import ddl as schema
+from meshrt.sql import ddl
 from meshrt.sql.handle import Handle
 from meshrt.sql.postgres import session as sessions
 from meshrt.sql.postgres.lazy_open import open_session
@@ -178,14 +178,14 @@ def test_indexes_with_long_names_stay_apart(answers: Any) -> None:
     table, first = "organization_membership_invitations", "inviting_organization_ïd"
     found = answers(
         f"!CREATE TABLE {table} ({first} int, a int, b int)",
-        "!" + schema.create_index(table, [first, "a"], ""),
-        "!" + schema.create_index(table, [first, "b"], "unique:true"),
-        "!" + schema.drop_index(table, [first, "a"]),
+        "!" + ddl.create_index(table, [first, "a"], ""),
+        "!" + ddl.create_index(table, [first, "b"], "unique:true"),
+        "!" + ddl.drop_index(table, [first, "a"]),
         ("SELECT indexname AS name FROM pg_indexes WHERE tablename = $1", table),
     )
-    assert found[-1] == f"Ok([%{{name => {schema.index_name(table, [first, 'b'])}}}])"
-    assert schema.index_name("t", ["a" * 57]) == "idx_t_" + "a" * 57
-    assert len(schema.index_name("tt", ["ä" * 40]).encode()) <= 63
+    assert found[-1] == f"Ok([%{{name => {ddl.index_name(table, [first, 'b'])}}}])"
+    assert ddl.index_name("t", ["a" * 57]) == "idx_t_" + "a" * 57
+    assert len(ddl.index_name("tt", ["ä" * 40]).encode()) <= 63
 
 
 # ---------------------------------------------------------------- several processes

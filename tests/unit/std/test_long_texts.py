@@ -8,31 +8,30 @@ from pathlib import Path
 
 import pytest
 
-from meshrt.std import file
-from meshrt.std import string_lazy_split as long_texts
+from meshrt.std import file, string_lazy_split
 from meshrt.std.string import split_at_blanks, split_at_lines
 from meshrt.values import Err, Ok, Panic
 
 
 @pytest.mark.parametrize("part", [1, 2, 3, 7, 20])
 def test_parts_may_end_anywhere(part: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(long_texts, "LONG", part)
-    monkeypatch.setattr(long_texts, "PART", part)
+    monkeypatch.setattr(string_lazy_split, "LONG", part)
+    monkeypatch.setattr(string_lazy_split, "PART", part)
     choose = random.Random(part)
     for _ in range(400):
         letters = choose.choice(["a\n", "ab \n\n\r\t", "aaaaaaaaaaaé\n \x1c"])
         text = "".join(choose.choices(letters, k=choose.randrange(60)))
-        assert list(long_texts.each_line(text)) == split_at_lines(text)
-        assert list(long_texts.each_word(text)) == split_at_blanks(text)
+        assert list(string_lazy_split.each_line(text)) == split_at_lines(text)
+        assert list(string_lazy_split.each_word(text)) == split_at_blanks(text)
         for separator in ("\n", "\n\n", "\r\n", "a\na"):
-            assert list(long_texts.each_piece(text, separator)) == text.split(separator)
+            assert list(string_lazy_split.each_piece(text, separator)) == text.split(separator)
 
 
 def test_pieces_that_are_passed_over() -> None:
-    assert list(long_texts.each_behind(iter("abc"), 2)) == ["c"]
-    assert list(long_texts.each_but_first(["a", "b"])) == ["b"]
+    assert list(string_lazy_split.each_behind(iter("abc"), 2)) == ["c"]
+    assert list(string_lazy_split.each_but_first(["a", "b"])) == ["b"]
     with pytest.raises(Panic, match="empty list"):
-        long_texts.each_but_first([])
+        string_lazy_split.each_but_first([])
 
 
 def test_the_pieces_of_a_long_text_are_never_all_there() -> None:
@@ -41,7 +40,10 @@ def test_the_pieces_of_a_long_text_are_never_all_there() -> None:
     try:
         counts = [
             sum(1 for _ in pieces)
-            for pieces in (long_texts.each_line(text), long_texts.each_piece(text, "\n"))
+            for pieces in (
+                string_lazy_split.each_line(text),
+                string_lazy_split.each_piece(text, "\n"),
+            )
         ]
         most = tracemalloc.get_traced_memory()[1]
     finally:

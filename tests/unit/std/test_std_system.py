@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from meshrt.std import env
-from meshrt.system import stdio as output
+from meshrt.system import stdio
 from meshrt.values import List
 
 
@@ -104,7 +104,7 @@ def test_output_waits_for_a_descriptor_that_does_not_block() -> None:
     with open(writing, "w", encoding="utf-8") as stream:
         text = "0123456789" * 100_000
         reader.start()
-        output.write_now(stream, text)
+        stdio.write_now(stream, text)
     reader.join(60)
     os.close(reading)
     assert bytes(received) == text.encode()

@@ -10,8 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from meshc.syntax import grammar
-from meshc.syntax import peg_engine as engine
+from meshc.syntax import grammar, peg_engine
 from meshc.syntax.token_kinds import CODE
 
 KINDS = "".join(CODE[name] for name in ("let", "ID", "=", "INT", "+", "ID", "EOF"))
@@ -33,9 +32,9 @@ def fresh_start() -> None:
     grammar.detailed_rules.cache_clear()
 
 
-def matches(rules: engine.Rules) -> bool:
+def matches(rules: peg_engine.Rules) -> bool:
     node = rules["chunk"].match_core(
-        KINDS, 0, {id(e): {} for e in engine.expressions_of(rules)}, None
+        KINDS, 0, {id(e): {} for e in peg_engine.expressions_of(rules)}, None
     )
     return node is not None and node.end == len(KINDS) - 1
 

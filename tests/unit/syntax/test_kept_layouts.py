@@ -10,7 +10,7 @@ import pytest
 from meshc.source import Source
 from meshc.syntax import layout as layouts
 from meshc.syntax.delimiter_stack import Recovery, Tokens
-from meshc.syntax.error_collector import Problems
+from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.layout import TooDeep, layout
 from meshc.syntax.layout_cache import KnownLayouts
 from meshc.syntax.lexer import scan
@@ -43,8 +43,8 @@ Layout = tuple[Tokens, Recovery, list[tuple[str, object]]]
 
 def laid_out(text: str, recovery: Recovery | None, known: KnownLayouts | None = None) -> Layout:
     source = Source("a.mpl", text)
-    scanned = scan(text, Problems(source))
-    problems = Problems(source)
+    scanned = scan(text, SyntaxErrors(source))
+    problems = SyntaxErrors(source)
     tokens, found = layout(text, scanned, problems, recovery, known)
     return tokens, found, [(each.message, each.span) for each in problems.found]
 

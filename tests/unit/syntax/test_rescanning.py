@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from meshc.source import Source
-from meshc.syntax import incremental_lexer as rescanning
-from meshc.syntax.error_collector import Problems
+from meshc.syntax import incremental_lexer
+from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import Scan, scan
 
 PROGRAMS = sorted((Path(__file__).parents[2] / "programs").rglob("*.mpl"))
@@ -20,7 +20,7 @@ PIECES = (
 
 
 def tokens(text: str) -> tuple[Scan, list[tuple[str, object]]]:
-    problems = Problems(Source("a.mpl", text))
+    problems = SyntaxErrors(Source("a.mpl", text))
     return scan(text, problems), [(found.message, found.span) for found in problems.found]
 
 
@@ -35,8 +35,8 @@ def test_random_changes(seed: int) -> None:
             end = min(len(text), at + chance.choice([0, 0, 1, 5, 40, 400]))
             added = "".join(chance.choices(PIECES, k=chance.randrange(3)))
             changed = text[:at] + added + text[end:]
-            problems = Problems(Source("a.mpl", changed))
-            found = rescanning.rescan(text, known, changed, problems)
+            problems = SyntaxErrors(Source("a.mpl", changed))
+            found = incremental_lexer.rescan(text, known, changed, problems)
             said = [(each.message, each.span) for each in problems.found]
             assert (found, said) == tokens(changed), (path, text[at:end], added)
             if not said:
@@ -47,13 +47,13 @@ def test_only_items_around_a_change_are_read(monkeypatch: pytest.MonkeyPatch) ->
     text = "".join(f"# {at}\nfn f{at}() do\n  {at}\nend\n\n" for at in range(100))
     read: list[str] = []
 
-    def noted(part: str, problems: Problems) -> Scan:
+    def noted(part: str, problems: SyntaxErrors) -> Scan:
         read.append(part)
         return scan(part, problems)
 
     known, _ = tokens(text)
-    monkeypatch.setattr(rescanning, "scan", noted)
+    monkeypatch.setattr(incremental_lexer, "scan", noted)
     changed = text.replace("  50\n", '  "fifty"\n')
-    found = rescanning.rescan(text, known, changed, Problems(Source("a.mpl", changed)))
+    found = incremental_lexer.rescan(text, known, changed, SyntaxErrors(Source("a.mpl", changed)))
     assert found == tokens(changed)[0]
     assert len(read) == 1 and '  "fifty"\n' in read[0] and len(read[0]) < 100

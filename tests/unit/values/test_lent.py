@@ -6,8 +6,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from meshrt.values import List, Map, Set
-from meshrt.values.collections.transient_list import LentDeque, LentStack
-from meshrt.values.collections.transient_map import Lent
+from meshrt.values.collections.transient_list import TransientDeque, TransientStack
+from meshrt.values.collections.transient_map import TransientMap
 
 
 def test_a_large_map_that_others_have_stays_as_it_is() -> None:
@@ -15,7 +15,7 @@ def test_a_large_map_that_others_have_stays_as_it_is() -> None:
     _others = [shared]
     for changes in (1, 5, 500):
         lent = shared.open()
-        assert lent.__class__ is Lent
+        assert lent.__class__ is TransientMap
         for n in range(changes):
             assert (lent.get(n, 0), n + 1000 in lent) == (n, False)
             lent[n] = -1
@@ -35,7 +35,7 @@ def test_who_changes_much_has_a_dict_in_the_end() -> None:
     shared = Set.of_list(list(range(1000)))
     _others = [shared]
     lent = shared.open()
-    assert isinstance(lent, Lent)
+    assert isinstance(lent, TransientMap)
     lent[1000] = None
     assert lent.own is None
     for n in range(100):
@@ -51,7 +51,7 @@ def test_a_stack_over_a_long_list_changes_as_a_python_list(
 ) -> None:
     shared = List.from_iterable(range(300))
     lent = shared.stack()
-    assert isinstance(lent, LentStack)
+    assert isinstance(lent, TransientStack)
     model = list(range(300))[::-1]
     for gone, items in changes:
         for stack in (lent, model):
@@ -75,7 +75,7 @@ def test_a_deque_over_a_long_list_changes_as_that_of_python(
 ) -> None:
     shared = List.from_iterable(range(300))
     lent = shared.deque()
-    assert isinstance(lent, LentDeque)
+    assert isinstance(lent, TransientDeque)
     model = deque(range(300))
     for gone, put, items in changes:
         for each in (lent, model):

@@ -9,9 +9,9 @@ from typing import Any
 
 import pytest
 
-from meshrt.sockets.reactor import Watched
+from meshrt.sockets.reactor import Handler
 from meshrt.web.http.connection import IDLE, WHOLE, HttpConnection, Server
-from meshrt.web.http.request_parser import Heads
+from meshrt.web.http.request_parser import RequestParser
 from meshrt.web.http.routes import Router, Routes
 from meshrt.web.websocket.backpressure import GIVEN_UP, PATIENCE
 from meshrt.web.websocket.connection import Callbacks, WebSocketConnection
@@ -22,9 +22,9 @@ class QuietHub:
     """A hub that looks when the test says so."""
 
     def __init__(self) -> None:
-        self.watched: dict[int, Watched] = {}
+        self.watched: dict[int, Handler] = {}
 
-    def add(self, descriptor: int, who: Watched, _events: int) -> None:
+    def add(self, descriptor: int, who: Handler, _events: int) -> None:
         self.watched[descriptor] = who
 
     def change(self, descriptor: int, _events: int) -> None:
@@ -41,7 +41,7 @@ def ends() -> Iterator[tuple[Any, socket.socket]]:
     ours.setblocking(False)
     hub: Any = QuietHub()
     with ours, theirs:
-        yield HttpConnection(Server(hub, Heads(Routes(Router()).find)), ours), theirs
+        yield HttpConnection(Server(hub, RequestParser(Routes(Router()).find)), ours), theirs
 
 
 def after(connection: Any) -> float:

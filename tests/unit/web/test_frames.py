@@ -6,13 +6,20 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from meshrt.web.websocket.frames import MESSAGE, Broken, Closing, Decoder, frame, short_text
+from meshrt.web.websocket.frames import (
+    MESSAGE,
+    CloseFrame,
+    Decoder,
+    ProtocolError,
+    frame,
+    short_text,
+)
 from tests.support.websocket_frames import client_frame
 
 
 def read(pieces: list[bytes]) -> tuple[list[object], bytes]:
     decoder = Decoder()
-    found: list[str | Closing] = []
+    found: list[str | CloseFrame] = []
     for piece in pieces:
         short = None if decoder.inside else short_text(piece)
         if short is None:
@@ -51,7 +58,7 @@ def test_where_a_stream_is_cut_makes_no_difference(
 def test_what_is_no_text_is_refused_with_its_fragment() -> None:
     begin = client_frame(1, "grü".encode()[:-1], last=False)
     assert read([begin, client_frame(0, b"\xbcn")]) == (["grün"], b"")
-    with pytest.raises(Broken) as refused:
+    with pytest.raises(ProtocolError) as refused:
         read([begin, client_frame(0, b"n", last=False)])
     assert refused.value.code == 1007
 
@@ -60,7 +67,7 @@ def test_what_is_no_text_is_refused_with_its_fragment() -> None:
 def test_whatever_comes_is_read_or_refused(pieces: list[bytes]) -> None:
     try:
         read(pieces)
-    except Broken as broken:
+    except ProtocolError as broken:
         assert broken.code in (1002, 1007, 1009)
 
 
@@ -90,7 +97,7 @@ def test_whatever_comes_is_read_or_refused(pieces: list[bytes]) -> None:
     ],
 )
 def test_what_is_refused(data: bytes, code: int) -> None:
-    with pytest.raises(Broken) as caught:
+    with pytest.raises(ProtocolError) as caught:
         read([data])
     assert caught.value.code == code
 
@@ -98,7 +105,7 @@ def test_what_is_refused(data: bytes, code: int) -> None:
 def test_a_message_in_fragments_has_the_limit_of_one_frame() -> None:
     decoder = Decoder()
     decoder.read(client_frame(2, b"a" * 100, last=False), [])
-    with pytest.raises(Broken, match="1009"):
+    with pytest.raises(ProtocolError, match="1009"):
         decoder.read(b"\x80\xff" + (MESSAGE - 99).to_bytes(8, "big"), [])
 
 
@@ -123,5 +130,5 @@ def test_empty_fragments_cost_no_memory() -> None:
 def test_a_close_frame() -> None:
     found, _ = read([client_frame(8, b"\x0f\xa0over") + client_frame(1, b"too late")])
     (closing,) = found
-    assert isinstance(closing, Closing)
+    assert isinstance(closing, CloseFrame)
     assert (closing.code, closing.reason, closing.answer) == (4000, "over", b"\x0f\xa0")

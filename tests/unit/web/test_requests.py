@@ -7,12 +7,12 @@ from collections.abc import Iterator
 from hypothesis import given
 from hypothesis import strategies as st
 
-from meshrt.web.http.body_parser import Chunked, Counted
-from meshrt.web.http.request_parser import CHUNKED, Heads, Refused, Request, Target
+from meshrt.web.http.body_parser import Chunked, FixedLengthBody
+from meshrt.web.http.request_parser import CHUNKED, HttpError, Request, RequestParser, Target
 
 
-def heads() -> Heads:
-    return Heads(lambda _method, _path: Target(None, {}))
+def heads() -> RequestParser:
+    return RequestParser(lambda _method, _path: Target(None, {}))
 
 
 def read(pieces: Iterator[bytes]) -> list[tuple[str, str, dict[str, str], bytes]]:
@@ -20,7 +20,7 @@ def read(pieces: Iterator[bytes]) -> list[tuple[str, str, dict[str, str], bytes]
     found: list[tuple[str, str, dict[str, str], bytes]] = []
     reader, buffer = heads(), b""
     request: Request | None = None
-    body: Counted | Chunked | None = None
+    body: FixedLengthBody | Chunked | None = None
     for piece in pieces:
         buffer += piece
         while True:
@@ -30,7 +30,7 @@ def read(pieces: Iterator[bytes]) -> list[tuple[str, str, dict[str, str], bytes]
                     break
                 request, end = got
                 buffer = buffer[end:]
-                body = Chunked() if request.length == CHUNKED else Counted(request.length)
+                body = Chunked() if request.length == CHUNKED else FixedLengthBody(request.length)
             assert body is not None
             buffer = buffer[body.take(buffer) :]
             if not body.whole:
@@ -82,7 +82,7 @@ PARTS = [
 def test_whatever_comes_is_read_or_refused(parts: list[bytes]) -> None:
     try:
         read(iter(parts))
-    except Refused as refusal:
+    except HttpError as refusal:
         assert 400 <= refusal.status < 600
 
 

@@ -15,8 +15,8 @@ from typing import Any
 
 from meshc.source import Span
 from meshc.tools.ide.unused_names import UNUSED
-from meshc.tools.lsp.actions.code_action import ORGANISE, Edit, Offer, compiles
-from meshc.tools.lsp.actions.quick_fixes import import_removals, mending
+from meshc.tools.lsp.actions.code_action import ORGANISE, CodeAction, Edit, compiles
+from meshc.tools.lsp.actions.quick_fixes import import_removals, quick_fixes
 from meshc.tools.lsp.actions.refactorings import rewriting
 from meshc.tools.lsp.features.diagnostics import findings
 from meshc.tools.lsp.projects import View
@@ -40,20 +40,20 @@ def actions(view: View, span: Span, context: dict[str, Any]) -> list[dict[str, A
     return found
 
 
-def _offers(view: View, span: Span, kinds: list[str] | None) -> Iterator[Offer]:
+def _offers(view: View, span: Span, kinds: list[str] | None) -> Iterator[CodeAction]:
     said = findings(view)
     for diagnostic in said:
         if diagnostic.span.start <= span.end and span.start <= diagnostic.span.end:
-            yield from mending(view, diagnostic)
+            yield from quick_fixes(view, diagnostic)
     yield from rewriting(view, span)
     if kinds is not None and any(kind.startswith("source") for kind in kinds):
         unused = [d.span for d in said if d.code == UNUSED and d.message.startswith("import")]
         edits = import_removals(view, unused)
         if edits:
-            yield Offer("Remove unused imports", ORGANISE, edits)
+            yield CodeAction("Remove unused imports", ORGANISE, edits)
 
 
-def _shown(view: View, offer: Offer) -> dict[str, Any]:
+def _shown(view: View, offer: CodeAction) -> dict[str, Any]:
     changes = {}
     if offer.edits:
         changes[view.uri] = _edits(view.positions, offer.edits)

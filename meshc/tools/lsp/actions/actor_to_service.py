@@ -9,21 +9,21 @@ from meshc.source import Source, Span
 from meshc.syntax import tree
 from meshc.tools.formatter import formatted
 from meshc.tools.ide.symbols import Symbol
-from meshc.tools.lsp.actions.code_action import REWRITE, Edit, Offer, edited, indent_at
+from meshc.tools.lsp.actions.code_action import REWRITE, CodeAction, Edit, edited, indent_at
 from meshc.tools.lsp.actions.nodes import below
 from meshc.tools.lsp.actions.quick_fixes import whole_lines, written_type
 from meshc.tools.lsp.projects import View
 from meshc.types.declarations.services import client_name
 
 
-def to_service(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[Offer]:
+def to_service(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAction]:
     """An actor that only takes messages becomes a service, and all that is sent to it a call or cast."""
     actor = next((n for n in nodes if isinstance(n, tree.ActorDef)), None)
     if actor is None or span.start > actor.name_span.end:
         return
     edits = _Conversion(view, actor).edits()
     if edits is not None:
-        yield Offer(f"Make `{actor.name}` a service", REWRITE, edits)
+        yield CodeAction(f"Make `{actor.name}` a service", REWRITE, edits)
 
 
 class _NotPossible(Exception):

@@ -22,7 +22,7 @@ NOT_WRITTEN = 'panic("not written yet")'
 
 
 @dataclass(slots=True)
-class Offer:
+class CodeAction:
     """`edits` are for the file that is looked at, `others` for further files by their paths in the
     project. `mends` is the diagnostic that will be gone."""
 
@@ -40,7 +40,7 @@ def edited(text: str, edits: Sequence[Edit]) -> str:
     return text
 
 
-def compiles(view: View, offer: Offer) -> bool:
+def compiles(view: View, offer: CodeAction) -> bool:
     """Whether the result has no errors that are not there already, and less of them if it is to mend
     one."""
     texts = {view.analysis.module.relative: edited(view.text, offer.edits)}

@@ -6,10 +6,10 @@ import re
 from collections.abc import Callable, Iterator
 
 from meshc.diagnostics.diagnostic import Diagnostic
-from meshc.diagnostics.suggest import Change
+from meshc.diagnostics.suggest import Replacement
 from meshc.source import Span
 from meshc.syntax import tree
-from meshc.tools.lsp.actions.code_action import NOT_WRITTEN, QUICK_FIX, Offer, indent_at
+from meshc.tools.lsp.actions.code_action import NOT_WRITTEN, QUICK_FIX, CodeAction, indent_at
 from meshc.tools.lsp.actions.nodes import below, nodes_at, results
 from meshc.tools.lsp.features.auto_import import import_edit
 from meshc.tools.lsp.projects import View
@@ -19,41 +19,41 @@ from meshc.types.terms.print import show
 from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, prune
 
 
-def mending(view: View, found: Diagnostic) -> Iterator[Offer]:
+def quick_fixes(view: View, found: Diagnostic) -> Iterator[CodeAction]:
     """The changes that may mend a diagnostic, the likeliest first."""
     for fix in found.fixes:
-        yield Offer(fix.title, QUICK_FIX, fix.edits, found)
+        yield CodeAction(fix.title, QUICK_FIX, fix.edits, found)
     yield from _advised(view, found)
     for rule in _RULES.get(found.code, ()):
         yield from rule(view, found)
 
 
-def _advised(view: View, found: Diagnostic) -> Iterator[Offer]:
+def _advised(view: View, found: Diagnostic) -> Iterator[CodeAction]:
     """What the help of a diagnostic says, done."""
     written = view.text[slice(*found.span)]
     for advice in found.helps:
-        if isinstance(advice, Change):
+        if isinstance(advice, Replacement):
             new = advice.template.replace("{}", written)
             if re.fullmatch(r"[\w.\"]+", written):
                 new = new.replace(f"({written}).", f"{written}.")
-            yield Offer(f"Replace with `{new}`", QUICK_FIX, [(found.span, new)], found)
+            yield CodeAction(f"Replace with `{new}`", QUICK_FIX, [(found.span, new)], found)
             if advice is TAKE_OUT:
                 yield from _taken_out(view, found, written)
 
 
-def _taken_out(view: View, found: Diagnostic, written: str) -> Iterator[Offer]:
+def _taken_out(view: View, found: Diagnostic, written: str) -> Iterator[CodeAction]:
     """The value in an Option or a Result, by a `case`; one of them compiles."""
     indent = indent_at(view.text, found.span.start)
     for has, has_none in (("Some(value)", "None"), ("Ok(value)", "Err(_)")):
         arms = f"{indent}  {has} -> value\n{indent}  {has_none} -> {NOT_WRITTEN}\n"
         new = f"case {written} do\n{arms}{indent}end"
-        yield Offer("Take the value out with `case`", QUICK_FIX, [(found.span, new)], found)
+        yield CodeAction("Take the value out with `case`", QUICK_FIX, [(found.span, new)], found)
 
 
 # ---------------------------------------------------------------- names that are not known
 
 
-def _import(view: View, found: Diagnostic) -> Iterator[Offer]:
+def _import(view: View, found: Diagnostic) -> Iterator[CodeAction]:
     """What another module exports under the name."""
     name = view.text[slice(*found.span)]
     analysis = view.analysis
@@ -63,10 +63,10 @@ def _import(view: View, found: Diagnostic) -> Iterator[Offer]:
         symbol = analysis.meanings.imported(module, name)
         if symbol is not None:
             edit = import_edit(analysis, path, name)
-            yield Offer(f"Import `{name}` from `{path}`", QUICK_FIX, [edit], found)
+            yield CodeAction(f"Import `{name}` from `{path}`", QUICK_FIX, [edit], found)
 
 
-def _write_function(view: View, found: Diagnostic) -> Iterator[Offer]:
+def _write_function(view: View, found: Diagnostic) -> Iterator[CodeAction]:
     """The function that a call takes for granted, behind the one that calls it."""
     nodes = nodes_at(view.analysis, found.span)
     call = next(
@@ -85,7 +85,9 @@ def _write_function(view: View, found: Diagnostic) -> Iterator[Offer]:
     arrow = f" -> {wanted}" if wanted else ""
     text = f"\n\nfn {call.callee.name}({params}){arrow} do\n  {NOT_WRITTEN}\nend"
     end = around.span.end
-    yield Offer(f"Write function `{call.callee.name}`", QUICK_FIX, [(Span(end, end), text)], found)
+    yield CodeAction(
+        f"Write function `{call.callee.name}`", QUICK_FIX, [(Span(end, end), text)], found
+    )
 
 
 def _wanted(view: View, nodes: list[tree.Node], call: tree.Call) -> str | None:
@@ -131,7 +133,7 @@ def written_type(type_: Type | None) -> str | None:
     return re.sub(r"\b(?:[A-Z]\w*\.)+(?=[A-Z])", "", show(type_))
 
 
-def _write_handler(view: View, found: Diagnostic) -> Iterator[Offer]:
+def _write_handler(view: View, found: Diagnostic) -> Iterator[CodeAction]:
     """The handler that a call of a service takes for granted."""
     nodes = nodes_at(view.analysis, found.span)
     call = next((n for n in nodes if isinstance(n, tree.Call)), None)
@@ -154,13 +156,13 @@ def _write_handler(view: View, found: Diagnostic) -> Iterator[Offer]:
     result = f" :: {wanted}" if wanted else ""
     text = f"\n  call {name}({params}){result} do |state|\n    (state, {NOT_WRITTEN})\n  end\n"
     end = service.span.end - len("end")
-    yield Offer(f"Write handler `{name}`", QUICK_FIX, [(Span(end, end), text)], found)
+    yield CodeAction(f"Write handler `{name}`", QUICK_FIX, [(Span(end, end), text)], found)
 
 
 # ---------------------------------------------------------------- declarations that lack something
 
 
-def _write_methods(view: View, found: Diagnostic) -> Iterator[Offer]:
+def _write_methods(view: View, found: Diagnostic) -> Iterator[CodeAction]:
     """All methods that an impl lacks, with the types of the interface."""
     analysis = view.analysis
     for impl in analysis.typed.interface.impls:
@@ -181,7 +183,7 @@ def _write_methods(view: View, found: Diagnostic) -> Iterator[Offer]:
         text = "\n".join(methods)
         if view.text[view.text.rfind("\n", 0, end) + 1 : end].strip():
             text = "\n" + text
-        yield Offer("Write the missing methods", QUICK_FIX, [(Span(end, end), text)], found)
+        yield CodeAction("Write the missing methods", QUICK_FIX, [(Span(end, end), text)], found)
 
 
 _ZEROS = {
@@ -195,7 +197,7 @@ _ZEROS = {
 }
 
 
-def _write_fields(view: View, found: Diagnostic) -> Iterator[Offer]:
+def _write_fields(view: View, found: Diagnostic) -> Iterator[CodeAction]:
     """The fields that a struct literal lacks."""
     analysis = view.analysis
     literal = next(
@@ -217,10 +219,10 @@ def _write_fields(view: View, found: Diagnostic) -> Iterator[Offer]:
     before = ", " if literal.fields else " "
     after = "" if literal.fields else " "
     edit = (Span(at, at), before + ", ".join(missing) + after)
-    yield Offer("Add the missing fields", QUICK_FIX, [edit], found)
+    yield CodeAction("Add the missing fields", QUICK_FIX, [edit], found)
 
 
-def _add_pub(view: View, found: Diagnostic) -> Iterator[Offer]:
+def _add_pub(view: View, found: Diagnostic) -> Iterator[CodeAction]:
     """`pub` at the definition that is private, in its own file."""
     name = view.text[slice(*found.span)]
     for relative, analysis in view.project.workspace.analyses().items():
@@ -229,10 +231,10 @@ def _add_pub(view: View, found: Diagnostic) -> Iterator[Offer]:
             if getattr(item, "name", None) == name and is_private and analysis is not view.analysis:
                 edit = (Span(item.span.start, item.span.start), "pub ")
                 title = f"Add `pub` to `{name}` in `{analysis.module.path_name}`"
-                yield Offer(title, QUICK_FIX, [], found, {relative: [edit]})
+                yield CodeAction(title, QUICK_FIX, [], found, {relative: [edit]})
 
 
-def _derive(view: View, found: Diagnostic) -> Iterator[Offer]:
+def _derive(view: View, found: Diagnostic) -> Iterator[CodeAction]:
     """The trait that a type of the file would have if it derived it."""
     said = " ".join([found.message, found.label, *found.helps])
     match = re.search(r"\b(Json|Eq|Ord|Display|Debug|Hash|Row|Schema)\b", said)
@@ -252,15 +254,17 @@ def _derive(view: View, found: Diagnostic) -> Iterator[Offer]:
         edit = (Span(start, item.span.end), clause)
         if item.deriving is None:
             edit = (Span(item.span.end, item.span.end), f" {clause}")
-        yield Offer(f"Derive `{trait}` for `{item.name}`", QUICK_FIX, [edit], found)
+        yield CodeAction(f"Derive `{trait}` for `{item.name}`", QUICK_FIX, [edit], found)
 
 
-def _remove_arm(view: View, found: Diagnostic) -> Iterator[Offer]:
+def _remove_arm(view: View, found: Diagnostic) -> Iterator[CodeAction]:
     """An arm that nothing reaches."""
     nodes = nodes_at(view.analysis, found.span)
     arm = next((n for n in nodes if isinstance(n, tree.Arm)), None)
     if arm is not None:
-        yield Offer("Remove this arm", QUICK_FIX, [(whole_lines(view.text, arm.span), "")], found)
+        yield CodeAction(
+            "Remove this arm", QUICK_FIX, [(whole_lines(view.text, arm.span), "")], found
+        )
 
 
 def whole_lines(text: str, span: Span) -> Span:
@@ -273,7 +277,7 @@ def whole_lines(text: str, span: Span) -> Span:
     return Span(start, min(end + 1, len(text)))
 
 
-def _handle_message(view: View, found: Diagnostic) -> Iterator[Offer]:
+def _handle_message(view: View, found: Diagnostic) -> Iterator[CodeAction]:
     """An arm for a message that nobody takes, which goes on with the actor's own call."""
     name = view.text[slice(*found.span)]
     for item in view.analysis.module.tree.items:
@@ -297,13 +301,13 @@ def _handle_message(view: View, found: Diagnostic) -> Iterator[Offer]:
         indent = indent_at(view.text, receive.arms[0].span.start)
         text = f"\n{indent}{pattern} -> {item.name}({again})"
         edit = (Span(last.span.end, last.span.end), text)
-        yield Offer(f"Handle `{name}` in `{item.name}`", QUICK_FIX, [edit], found)
+        yield CodeAction(f"Handle `{name}` in `{item.name}`", QUICK_FIX, [edit], found)
 
 
-def _remove_import(view: View, found: Diagnostic) -> Iterator[Offer]:
+def _remove_import(view: View, found: Diagnostic) -> Iterator[CodeAction]:
     edits = import_removals(view, [found.span])
     if edits:
-        yield Offer("Remove this import", QUICK_FIX, edits, found)
+        yield CodeAction("Remove this import", QUICK_FIX, edits, found)
 
 
 def import_removals(view: View, unused: list[Span]) -> list[tuple[Span, str]]:
@@ -322,7 +326,7 @@ def import_removals(view: View, unused: list[Span]) -> list[tuple[Span, str]]:
     return edits
 
 
-_Rule = Callable[[View, Diagnostic], Iterator[Offer]]
+_Rule = Callable[[View, Diagnostic], Iterator[CodeAction]]
 _RULES: dict[str, tuple[_Rule, ...]] = {
     "E0004": (_import, _write_function, _write_handler),
     "E0045": (_import,),

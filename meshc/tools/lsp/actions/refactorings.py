@@ -14,8 +14,8 @@ from meshc.tools.lsp.actions.code_action import (
     EXTRACT,
     INLINE,
     REWRITE,
+    CodeAction,
     Edit,
-    Offer,
     indent_at,
 )
 from meshc.tools.lsp.actions.nodes import nodes_at
@@ -27,7 +27,7 @@ from meshc.types.environment.refs import ClientRef
 from meshc.types.terms.term import Scheme, TFun, prune
 
 
-def rewriting(view: View, span: Span) -> Iterator[Offer]:
+def rewriting(view: View, span: Span) -> Iterator[CodeAction]:
     """What can be written in another way at a place, or of what is selected."""
     nodes = nodes_at(view.analysis, span)
     for rule in (
@@ -49,17 +49,17 @@ def rewriting(view: View, span: Span) -> Iterator[Offer]:
 # ---------------------------------------------------------------- types
 
 
-def _write_types(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[Offer]:
+def _write_types(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAction]:
     functions = [i for i in view.analysis.module.tree.items if isinstance(i, tree.FunctionDef)]
     here = next((f for f in functions if f.name_span.start <= span.start <= f.name_span.end), None)
     if here is None:
         return
     edits = _types_of(view, here)
     if edits:
-        yield Offer("Write down the types", REWRITE, edits)
+        yield CodeAction("Write down the types", REWRITE, edits)
     everywhere = [edit for function in functions for edit in _types_of(view, function)]
     if len(everywhere) > len(edits):
-        yield Offer("Write down the types of all functions", REWRITE, everywhere)
+        yield CodeAction("Write down the types of all functions", REWRITE, everywhere)
 
 
 def _types_of(view: View, node: tree.FunctionDef) -> list[Edit]:
@@ -90,7 +90,7 @@ def _types_of(view: View, node: tree.FunctionDef) -> list[Edit]:
 # ---------------------------------------------------------------- pipes and texts
 
 
-def _to_pipe(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[Offer]:
+def _to_pipe(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAction]:
     """`h(g(x), 1)` becomes `g(x) |> h(1)`."""
     call = next((n for n in nodes if isinstance(n, tree.Call)), None)
     if call is None or not call.args or call.trailing or call.keywords:
@@ -108,16 +108,16 @@ def _to_pipe(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[Offer]:
         steps.append(f"{callee}({rest})")
         inner = inner.args[0]
     piped = " |> ".join([text[slice(*inner.span)], *reversed(steps)])
-    yield Offer("Convert to a pipe", REWRITE, [(call.span, piped)])
+    yield CodeAction("Convert to a pipe", REWRITE, [(call.span, piped)])
 
 
-def _from_pipe(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[Offer]:
+def _from_pipe(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAction]:
     """`x |> h(1)` becomes `h(x, 1)`."""
     pipes = [n for n in nodes if isinstance(n, tree.Pipe)]
     if pipes and pipes[-1].slot == 1:
         text = _called(view.text, pipes[-1])
         if text is not None:
-            yield Offer("Convert to calls", REWRITE, [(pipes[-1].span, text)])
+            yield CodeAction("Convert to calls", REWRITE, [(pipes[-1].span, text)])
 
 
 def _called(text: str, node: tree.Expr) -> str | None:
@@ -134,7 +134,7 @@ def _called(text: str, node: tree.Expr) -> str | None:
     return f"{text[slice(*node.right.span)]}({first})"
 
 
-def _to_interpolation(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[Offer]:
+def _to_interpolation(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAction]:
     """`"n = " <> n.to_string()` becomes `"n = ${n}"`."""
     joins = [n for n in nodes if isinstance(n, tree.Binary) and n.op == "<>"]
     if not joins:
@@ -158,7 +158,7 @@ def _to_interpolation(view: View, span: Span, nodes: list[tree.Node]) -> Iterato
         ):
             written = view.text[slice(*part.callee.object.span)]
         texts.append(f"${{{written}}}")
-    yield Offer("Convert to interpolation", REWRITE, [(joins[-1].span, f'"{"".join(texts)}"')])
+    yield CodeAction("Convert to interpolation", REWRITE, [(joins[-1].span, f'"{"".join(texts)}"')])
 
 
 def _joined(node: tree.Expr) -> list[tree.Expr]:
@@ -170,7 +170,7 @@ def _joined(node: tree.Expr) -> list[tree.Expr]:
 # ---------------------------------------------------------------- variables and functions
 
 
-def _inline(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[Offer]:
+def _inline(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAction]:
     """`let a = f()`, used once, by the next statement."""
     name = view.analysis.names.at(span.start)
     if name is None or name.symbol.kind != "variable":
@@ -195,7 +195,7 @@ def _inline(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[Offer]:
             ):
                 value = f"({value})"
             gone = Span(statement.span.start, following.span.start)
-            yield Offer(f"Inline `{name.symbol.name}`", INLINE, [(gone, ""), (use, value)])
+            yield CodeAction(f"Inline `{name.symbol.name}`", INLINE, [(gone, ""), (use, value)])
             return
 
 
@@ -216,7 +216,7 @@ def _runs_before(statement: tree.Statement, use: Span, text: str) -> bool:
     return False
 
 
-def _extract(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[Offer]:
+def _extract(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAction]:
     """A variable, or a function, for the expression that is selected."""
     text = view.text
     start = span.start + len(text[slice(*span)]) - len(text[slice(*span)].lstrip())
@@ -243,7 +243,7 @@ def _extract(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[Offer]:
     if text[text.rfind("\n", 0, statement.span.start) + 1 : statement.span.start].strip() == "":
         before = Span(statement.span.start, statement.span.start)
         edits = [(before, f"let {name} = {written}\n{indent}"), (Span(start, end), name)]
-        yield Offer("Extract variable", EXTRACT, edits)
+        yield CodeAction("Extract variable", EXTRACT, edits)
     item = around[-1]
     needed = _needed(view, Span(start, end))
     typed = view.analysis.typed.types
@@ -258,7 +258,7 @@ def _extract(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[Offer]:
     made = f"\n\nfn {function}({', '.join(params)}){arrow} do\n  {written}\nend"
     call = f"{function}({', '.join(symbol.name for symbol in needed)})"
     edits = [(Span(start, end), call), (Span(item.span.end, item.span.end), made)]
-    yield Offer("Extract function", EXTRACT, edits)
+    yield CodeAction("Extract function", EXTRACT, edits)
 
 
 def _needed(view: View, span: Span) -> dict[Symbol, tree.Node | None]:
@@ -275,7 +275,7 @@ def _needed(view: View, span: Span) -> dict[Symbol, tree.Node | None]:
 # ---------------------------------------------------------------- actors
 
 
-def _time_limit(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[Offer]:
+def _time_limit(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAction]:
     """An `after` for a `receive` that waits for ever."""
     receive = next((n for n in nodes if isinstance(n, tree.Receive)), None)
     if receive is None or receive.timeout is not None or not receive.arms:
@@ -292,10 +292,10 @@ def _time_limit(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[Offe
         names = [p.pattern.name for p in actor.params if isinstance(p.pattern, tree.PName)]
         again = f"{actor.name}({', '.join(names)})"
     edit = (Span(last.span.end, last.span.end), f"\n{indent}after 5000 -> {again}")
-    yield Offer("Add a time limit", REWRITE, [edit])
+    yield CodeAction("Add a time limit", REWRITE, [edit])
 
 
-def _supervise(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[Offer]:
+def _supervise(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAction]:
     """A process that a statement starts becomes a child of a supervisor of the module."""
     starting = next((n for n in nodes if isinstance(n, tree.Spawn | tree.Call)), None)
     supervisors = view.analysis.typed.supervisors
@@ -315,7 +315,7 @@ def _supervise(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[Offer
             "    restart: permanent\n  end\n"
         )
         gone = whole_lines(text, starting.span)
-        yield Offer(
+        yield CodeAction(
             f"Supervise in `{supervisor.name}`", REWRITE, [(gone, ""), (Span(end, end), made)]
         )
 

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from meshc.source import Span
 from meshc.syntax import tree
-from meshc.tools.lsp.actions.code_action import REWRITE, Edit, Offer, indent_at
+from meshc.tools.lsp.actions.code_action import REWRITE, CodeAction, Edit, indent_at
 from meshc.tools.lsp.actions.nodes import below, results
 from meshc.tools.lsp.actions.quick_fixes import written_type
 from meshc.tools.lsp.projects import View
@@ -16,7 +16,7 @@ _NEW = "added"
 _STATE = "state"
 
 
-def add_state_field(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[Offer]:
+def add_state_field(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAction]:
     """`added :: Int`, with 0 at the beginning. A state that is no struct becomes one."""
     service = next((n for n in nodes if isinstance(n, tree.ServiceDef)), None)
     if service is None or not _is_about_state(service, span):
@@ -33,7 +33,7 @@ def add_state_field(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[
     else:
         edits = _as_struct(view, service, values, written_type(type_))
     if edits:
-        yield Offer(f"Add a field to the state of `{service.name}`", REWRITE, sorted(edits))
+        yield CodeAction(f"Add a field to the state of `{service.name}`", REWRITE, sorted(edits))
 
 
 def _is_about_state(service: tree.ServiceDef, span: Span) -> bool:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from meshc.tools.ide.message_flow import mailboxes, receivers, senders, sendings
+from meshc.tools.ide.message_flow import mailboxes, receivers, send_sites, senders
 from meshc.tools.lsp.projects import View
 from meshc.types.environment.refs import VariantRef
 
@@ -29,7 +29,7 @@ def lenses(view: View) -> list[dict[str, Any]]:
             ]
             count = f"{len(places)} sender" + ("" if len(places) == 1 else "s")
             found.append(_lens(view, arm.span, count, places))
-    for sending in sendings(view.analysis.typed):
+    for sending in send_sites(view.analysis.typed):
         boxes = receivers(sending, known)
         if boxes:
             places = [

@@ -18,7 +18,7 @@ from meshc.syntax.walk import children
 from meshc.tools.ide.members import Member, members_of_module, members_of_value
 from meshc.tools.ide.symbol_info import Signature, header_of, library_signature, signatures
 from meshc.tools.ide.symbols import Symbol
-from meshc.tools.ide.token_index import Words
+from meshc.tools.ide.token_index import TokenIndex
 from meshc.tools.lsp.features.auto_import import import_edit
 from meshc.tools.lsp.projects import View
 from meshc.types.environment.declarations import BUILT_IN_SUMS, StructInfo, SumInfo
@@ -61,7 +61,7 @@ def _fits(typed: str, label: str) -> bool:
     return all(letter in letters for letter in typed.lower())
 
 
-def _is_text(words: Words, offset: int) -> bool:
+def _is_text(words: TokenIndex, offset: int) -> bool:
     """Whether an offset is in a string or a comment."""
     at = words.index(offset) - 1
     if at >= 0 and words.kinds[at] in _STRINGS and offset < words.ends[at]:
@@ -71,7 +71,7 @@ def _is_text(words: Words, offset: int) -> bool:
     return "#" in words.text[max(before, last) : offset]
 
 
-def _items(view: View, words: Words, start: int) -> Iterator[dict[str, Any]]:
+def _items(view: View, words: TokenIndex, start: int) -> Iterator[dict[str, Any]]:
     before = words.index(start) - 1
     line = view.text[view.text.rfind("\n", 0, start) + 1 : start]
     if (
@@ -116,7 +116,7 @@ def _member(member: Member) -> dict[str, Any]:
     return _item(member.name, _KINDS.get(member.kind, _FUNCTION), rank, member.header, member.doc)
 
 
-def _members(view: View, words: Words, dot: int) -> Iterable[Member]:
+def _members(view: View, words: TokenIndex, dot: int) -> Iterable[Member]:
     """Those of the value, module, service or type before a dot."""
     analysis = view.analysis
     place = words.starts[dot]
@@ -170,7 +170,7 @@ def _imports(view: View, line: str) -> Iterator[dict[str, Any]]:
 
 
 def _missing_fields(
-    view: View, words: Words, start: int, before: int
+    view: View, words: TokenIndex, start: int, before: int
 ) -> Iterator[dict[str, Any]] | None:
     """The fields that a struct literal still lacks, where the name of one may stand."""
     at = before

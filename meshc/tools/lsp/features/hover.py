@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from meshc.tools.ide.supervision import drawn
+from meshc.tools.ide.supervision import render_tree
 from meshc.tools.ide.symbol_info import describe
 from meshc.tools.lsp.projects import View
 
@@ -19,7 +19,7 @@ def hover(view: View, offset: int) -> dict[str, Any] | None:
         return None
     header = found.header
     if name.symbol.kind == "supervisor":
-        header = drawn(view.project.workspace, name.symbol)
+        header = render_tree(view.project.workspace, name.symbol)
     text = f"```mesh\n{header}\n```"
     if found.doc:
         text += f"\n\n{found.doc}"

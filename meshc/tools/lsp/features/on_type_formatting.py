@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from meshc.source import Source
-from meshc.syntax.error_collector import Problems
+from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import scan
 from meshc.syntax.token_kinds import NAME
 from meshc.tools.lsp.projects import View
@@ -38,7 +38,7 @@ def indented(view: View, offset: int) -> list[dict[str, Any]] | None:
 
 def _open_block(text: str) -> int | None:
     """Where the innermost block begins that has no `end` yet: at its `do`, or the `fn` of a function value."""
-    kinds, starts, _ = scan(text, Problems(Source("", text)))
+    kinds, starts, _ = scan(text, SyntaxErrors(Source("", text)))
     names = [NAME[kind] for kind in kinds]
     blocks: list[int] = []
     values: list[int] = []

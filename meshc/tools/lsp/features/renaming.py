@@ -10,7 +10,7 @@ from meshc.tools.ide.symbols import TYPES, Occurrence, Symbol
 from meshc.tools.ide.workspace import Analysis
 from meshc.tools.lsp.features.navigation import places
 from meshc.tools.lsp.projects import View
-from meshc.tools.lsp.protocol import Refused
+from meshc.tools.lsp.protocol import ResponseError
 from meshc.types.declarations.services import client_name
 
 _UPPER = TYPES | {"variant", "service", "supervisor", "parameter_type"}
@@ -29,13 +29,13 @@ def rename(view: View, offset: int, new: str) -> dict[str, Any]:
     symbol = name.symbol
     old = view.text[slice(*name.span)]
     if not re.fullmatch(r"[A-Za-z_]\w*", new):
-        raise Refused(f"`{new}` is no name")
+        raise ResponseError(f"`{new}` is no name")
     if new in KEYWORDS:
-        raise Refused(f"`{new}` is a reserved word")
+        raise ResponseError(f"`{new}` is a reserved word")
     is_handler = symbol.kind == "client" and old[:1].isupper()
     if (symbol.kind in _UPPER or is_handler) != new[:1].isupper():
         wanted = "an upper-case" if symbol.kind in _UPPER or is_handler else "a lower-case"
-        raise Refused(f"this name begins with {wanted} letter")
+        raise ResponseError(f"this name begins with {wanted} letter")
     view.projects.with_tests(view.project)
     found = list(places(view, symbol))
     _check_free(found, symbol, client_name(new) if is_handler else new)
@@ -57,16 +57,16 @@ def rename(view: View, offset: int, new: str) -> dict[str, Any]:
 def _name(view: View, offset: int) -> Occurrence:
     name = view.analysis.names.at(offset)
     if name is None:
-        raise Refused("there is no name here")
+        raise ResponseError("there is no name here")
     symbol = name.symbol
     if symbol.is_of_library:
-        raise Refused(f"`{symbol.name}` is of the library")
+        raise ResponseError(f"`{symbol.name}` is of the library")
     if symbol.kind in ("keyword", "module", "derived", "unknown"):
-        raise Refused(f"`{symbol.name}` cannot be renamed")
+        raise ResponseError(f"`{symbol.name}` cannot be renamed")
     if symbol.kind == "client" and symbol.name == "start":
-        raise Refused("the function that starts a service is always `start`")
+        raise ResponseError("the function that starts a service is always `start`")
     if symbol.kind == "function" and symbol.name == "main":
-        raise Refused("a program begins in `main`")
+        raise ResponseError("a program begins in `main`")
     return name
 
 
@@ -86,7 +86,7 @@ def _check_free(found: list[tuple[Analysis, Occurrence]], symbol: Symbol, new: s
             if name.symbol.kind == symbol.kind and name.symbol.owner == symbol.owner
         }
         if new in taken:
-            raise Refused(f"`{new}` is taken: `{symbol.owner.rpartition('.')[2]}` has one")
+            raise ResponseError(f"`{new}` is taken: `{symbol.owner.rpartition('.')[2]}` has one")
         return
     for analysis in {id(a): a for a, _ in found}.values():
         interface = analysis.typed.interface
@@ -97,15 +97,15 @@ def _check_free(found: list[tuple[Analysis, Occurrence]], symbol: Symbol, new: s
             for name in analysis.names.occurrences
         )
         if is_taken:
-            raise Refused(f"`{new}` is taken in {analysis.scope.name}")
+            raise ResponseError(f"`{new}` is taken in {analysis.scope.name}")
     for analysis, place in found:
         if new in analysis.names.local(place.span.start):
-            raise Refused(f"`{new}` is taken in that scope")
+            raise ResponseError(f"`{new}` is taken in that scope")
         if symbol.is_local and any(
             name.symbol.name == new and name.symbol.is_local and _reaches(analysis, name, place)
             for name in analysis.names.occurrences
         ):
-            raise Refused(f"`{new}` is taken in that scope")
+            raise ResponseError(f"`{new}` is taken in that scope")
 
 
 def _reaches(analysis: Analysis, other: Occurrence, place: Occurrence) -> bool:

@@ -6,7 +6,7 @@ from typing import Any
 
 from meshc.syntax.token_kinds import CODE, kind_set
 from meshc.tools.ide.symbol_info import signatures
-from meshc.tools.ide.token_index import Words
+from meshc.tools.ide.token_index import TokenIndex
 from meshc.tools.lsp.projects import View
 
 _OPENING = kind_set("( [ { %{ IOPEN")
@@ -45,7 +45,7 @@ def signature_help(view: View, offset: int) -> dict[str, Any] | None:
     }
 
 
-def _call(words: Words, offset: int) -> tuple[int, int] | None:
+def _call(words: TokenIndex, offset: int) -> tuple[int, int] | None:
     """The token of the function that is called at an offset, and the commas before that."""
     depth = commas = 0
     at = words.index(offset) - 1
@@ -68,7 +68,7 @@ def _call(words: Words, offset: int) -> tuple[int, int] | None:
     return None
 
 
-def _is_piped(words: Words, callee: int) -> bool:
+def _is_piped(words: TokenIndex, callee: int) -> bool:
     """Whether a pipe gives the call its first argument."""
     at = callee
     while at > 1 and words.word(at - 1) == ".":

@@ -10,7 +10,7 @@ from meshc.tools.repl.input.history import History
 from meshc.tools.repl.input_parsing import goes_on, is_complete
 
 
-class Typed(ABC):
+class InteractiveInput(ABC):
     """Reads inputs by a way to read lines."""
 
     interactive = True

@@ -17,12 +17,12 @@ from prompt_toolkit.patch_stdout import patch_stdout
 
 from meshc.tools.repl.input import MORE, Complete
 from meshc.tools.repl.input.history import History
-from meshc.tools.repl.input.interactive import Typed
+from meshc.tools.repl.input.interactive import InteractiveInput
 from meshc.tools.repl.input_parsing import is_complete
 from meshrt.system.stdio import write_out
 
 
-class Toolkit(Typed):
+class Toolkit(InteractiveInput):
     """Reads inputs with history and completion."""
 
     def __init__(self, history: History, complete: Complete) -> None:

@@ -13,7 +13,7 @@ from typing import Any, Final
 
 from meshc.tools.repl.input import PROMPT, Complete
 from meshc.tools.repl.input.history import History
-from meshc.tools.repl.input.interactive import Typed
+from meshc.tools.repl.input.interactive import InteractiveInput
 
 _CANCEL: Final = "^C"
 
@@ -23,7 +23,7 @@ _READLINE: Final = ("tab: complete", rf'"\C-c": "\C-e{_CANCEL}\C-m"')
 _EDITLINE: Final = ("bind ^I rl_complete", rf'bind -s ^C "^E\{_CANCEL}^M"')
 
 
-class Readline(Typed):
+class Readline(InteractiveInput):
     """Reads lines with history and completion."""
 
     def __init__(self, history: History, complete: Complete) -> None:
@@ -53,9 +53,9 @@ class Readline(Typed):
         raw[6][termios.VINTR] = b"\0"
         output, errors = sys.stdout, sys.stderr
         termios.tcsetattr(sys.stdin, termios.TCSADRAIN, raw)
-        sys.stdout = Above(output, prompt)
+        sys.stdout = PromptSafeStream(output, prompt)
         if errors.isatty():
-            sys.stderr = Above(errors, prompt)
+            sys.stderr = PromptSafeStream(errors, prompt)
         try:
             line = input(prompt)
         finally:
@@ -79,7 +79,7 @@ class Readline(Typed):
         return self._found[at] if at < len(self._found) else None
 
 
-class Above:
+class PromptSafeStream:
     """A standard stream while a line is typed: what is printed stands above that line."""
 
     def __init__(self, stream: Any, prompt: str) -> None:
