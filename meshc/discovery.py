@@ -3,8 +3,8 @@
 A project is a directory: every `*.mpl` file below it, in the order of the parts of their
 paths, except hidden names, `*.test.mpl` files, `target` directories and nested
 projects (directories with a `mesh.toml` of their own); then those of the packages that the
-manifest names or that are installed below `.mesh/packages`. A single `.mpl` file is a program of its own, with the modules that it
-imports from the project around it.
+manifest names or that are installed below `.mesh/packages`. A single `.mpl` file is a program of
+its own, with the modules that it imports from the project around it.
 
 Everything a compilation depends on is read here, once, so that the code cache can decide
 from the bytes alone. A warm start runs this module, which therefore imports nothing that

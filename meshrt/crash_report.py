@@ -7,8 +7,8 @@ line is the one of the call in the Mesh program.
 With MESH_CRASH=full in the environment the report goes on: every frame of emitted code, the
 innermost first, and the last message that the process received.
 
-A process that ends with `Err(e)` has failed too, for there is nobody else to see it. The line is that
-of the `?`, or else of the function that it ran; of `main` the report is `Error: e`.
+A process that ends with `Err(e)` has failed too, for there is nobody else to see it. The line is
+that of the `?`, or else of the function that it ran; of `main` the report is `Error: e`.
 """
 
 from __future__ import annotations
@@ -38,8 +38,8 @@ _FIRST, _LAST = 20, 5
 
 
 class UnhandledErr(Panic):
-    """The `Err` that a process ended with. `code` is the function of the program that it ran, None if the
-    stack tells the place."""
+    """The `Err` that a process ended with. `code` is the function of the program that it ran, None
+    if the stack tells the place."""
 
     def __init__(self, message: str, code: CodeType | None, of_main: bool) -> None:
         super().__init__(message)
@@ -48,8 +48,8 @@ class UnhandledErr(Panic):
 
 
 class WorkerPanic(Panic):
-    """A failure that happened in another process of the operating system, which has told its position and,
-    if they were asked for, its details."""
+    """A failure that happened in another process of the operating system, which has told its
+    position and, if they were asked for, its details."""
 
     def __init__(self, message: str, position: tuple[str, int], details: str) -> None:
         super().__init__(message)
@@ -141,7 +141,8 @@ def _too_long(failure: BaseException) -> bool:
 
 
 def _is_key_of_map(failure: KeyError) -> bool:
-    """Whether emitted code has looked for it in the dict of a map. In its other dicts it looks for classes."""
+    """Whether emitted code has looked for it in the dict of a map. In its other dicts it looks for
+    classes."""
     frame = _innermost(failure)
     is_emitted = frame is not None and "__mesh__" in frame.f_globals and frame.f_code not in FOREIGN
     return is_emitted and not isinstance(failure.args[0], type)

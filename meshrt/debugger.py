@@ -1,8 +1,8 @@
 """Python's pdb in Mesh programs: it steps through their lines, and over the runtime.
 
-While somebody types, the process that has stopped is parked, and all others go on, provided that it has stopped where
-processes can be parked (`meshrt.process.scheduling.parking`). A process in which a program fails is past that: there everything
-stands still.
+While somebody types, the process that has stopped is parked, and all others go on, provided that it
+has stopped where processes can be parked (`meshrt.process.scheduling.parking`). A process in which
+a program fails is past that: there everything stands still.
 """
 
 from __future__ import annotations
@@ -72,8 +72,8 @@ class Debugger(pdb.Pdb):
     )
 
     def lookupmodule(self, filename: str) -> str | None:
-        """The file that `b main.mpl:10` means, as the program was given it or beside that in which it stands. Python
-        looks for its own files only, from 3.13 on."""
+        """The file that `b main.mpl:10` means, as the program was given it or beside that in which
+        it stands. Python looks for its own files only, from 3.13 on."""
         beside = Path(self.curframe.f_code.co_filename).parent if self.curframe else Path()
         for path in (Path(filename), beside / filename):
             if path.suffix == ".mpl" and path.is_file():
@@ -86,11 +86,13 @@ class Debugger(pdb.Pdb):
 
     @parks
     def trace_dispatch(self, frame: FrameType, event: str, arg: Any) -> Any:
-        """What Python calls at each line: above it is the program, below it nothing but the debugger."""
+        """What Python calls at each line: above it is the program, below it nothing but the
+        debugger."""
         return super().trace_dispatch(frame, event, arg)
 
     def interaction(self, *where: Any) -> None:
-        """Talk to the person at the terminal, unless another process does. Meanwhile no call takes too long."""
+        """Talk to the person at the terminal, unless another process does. Meanwhile no call takes
+        too long."""
         if scheduler.at_breakpoint:
             return
         scheduler.at_breakpoint += 1
@@ -101,8 +103,8 @@ class Debugger(pdb.Pdb):
 
 
 def await_turn() -> None:
-    """Wait until no other process stands at a breakpoint: nobody stops meanwhile. To be called by a function of the
-    library that says `parks=True`."""
+    """Wait until no other process stands at a breakpoint: nobody stops meanwhile. To be called by a
+    function of the library that says `parks=True`."""
     while scheduler.at_breakpoint:
         from meshrt.process.scheduling.parking import parkable
 
@@ -113,8 +115,9 @@ def await_turn() -> None:
 
 
 def go_on_under_debugpy() -> None:
-    """While the debugger of an editor has stopped one process, let the others go on: the loop in which it waits
-    calls a function again and again, which is there for programs with windows. Without a debugger nothing happens."""
+    """While the debugger of an editor has stopped one process, let the others go on: the loop in
+    which it waits calls a function again and again, which is there for programs with windows.
+    Without a debugger nothing happens."""
     import pydevd  # type: ignore[import-not-found]
     from pydev_ipython.inputhook import set_inputhook  # type: ignore[import-not-found]
 
@@ -150,7 +153,8 @@ def _let_others_go_on() -> None:
 
 
 def examine(failure: BaseException) -> None:
-    """Look around where a program has failed: the innermost of its own lines, and those that called it."""
+    """Look around where a program has failed: the innermost of its own lines, and those that called
+    it."""
     trace = _own(failure.__traceback__)
     if trace is not None:
         debugger = Debugger()

@@ -9,30 +9,33 @@ The decorator hands back the function itself, so a call costs nothing extra.
 
 Signatures are Mesh types; single upper-case letters are type variables; `where T: Eq`
 may follow (`Number` stands for Int or Float). A second arity of a name is registered as
-`Module.function/arity`, as in `List.sort/1`. A function that may suspend is a generator function whose first parameter is
-the running process, and says `suspends=True`. One that needs the scheduler (but does not
-suspend) says `process=True`: a program that uses neither runs without Trio.
+`Module.function/arity`, as in `List.sort/1`. A function that may suspend is a generator function
+whose first parameter is the running process, and says `suspends=True`. One that needs the scheduler
+(but does not suspend) says `process=True`: a program that uses neither runs without Trio.
 
 A function that suspends only so that other processes can go on, such as one that asks a
 database, names the plain function that does the same with `alone=`. A program that uses no
 processes otherwise calls that, and needs no Trio for it.
 
 A plain function that may have to wait for the world outside, and parks the running process with
-its whole stack then (`meshrt.process.scheduling.parking`), says `parks=True`. It calls no code of the program.
+its whole stack then (`meshrt.process.scheduling.parking`), says `parks=True`. It calls no code of
+the program.
 
-One of those that only looks at the world outside, or only takes its time, says `reads=True` besides: a
-guard may call it.
+One of those that only looks at the world outside, or only takes its time, says `reads=True`
+besides: a guard may call it.
 
-A function that gives a value for all arguments, and does nothing else, may say `total=True`: loops that call it can
-take turns with others (`meshc.optimize.loop_fusion`). One that is written out in emitted code need not, unless it
-parks: then it is written out only so, and what it calls has to say `parks` itself.
+A function that gives a value for all arguments, and does nothing else, may say `total=True`: loops
+that call it can take turns with others (`meshc.optimize.loop_fusion`). One that is written out in
+emitted code need not, unless it parks: then it is written out only so, and what it calls has to say
+`parks` itself.
 
-Parameters with a default are behind those that programs write. The compiler passes what bounds of the
-types ask for: `encode` for `T: ToJson`, `decode` for `T: FromJson` (docs/architecture.md, "JSON").
+Parameters with a default are behind those that programs write. The compiler passes what bounds of
+the types ask for: `encode` for `T: ToJson`, `decode` for `T: FromJson` (docs/architecture.md,
+"JSON").
 
 `choices` are the names that the last Atom argument may have: the compiler knows them too.
-`literals` are functions for the last arguments, in their order: each is given a text that is written out
-in the program, and says what is wrong with it and what may have been meant, or None.
+`literals` are functions for the last arguments, in their order: each is given a text that is
+written out in the program, and says what is wrong with it and what may have been meant, or None.
 """
 
 from __future__ import annotations

@@ -1,8 +1,9 @@
 """The one place of a type of the library: its name, its Python classes, what it can do.
 
-The checker, the analyses behind it, lowering and `meshc doc` all read `LIBRARY_TYPES`; so a new type is
-an entry here, and its functions in `meshrt.std`. What can be taken apart (structs, sum types) is described
-in `meshc.types.environment.declarations` besides. Running programs do not import this.
+The checker, the analyses behind it, lowering and `meshc doc` all read `LIBRARY_TYPES`; so a new
+type is an entry here, and its functions in `meshrt.std`. What can be taken apart (structs, sum
+types) is described in `meshc.types.environment.declarations` besides. Running programs do not
+import this.
 """
 
 from __future__ import annotations
@@ -15,28 +16,30 @@ _ARITHMETIC = _SUMS | {"Div", "Mod"}
 _CURSOR = frozenset({"Iterable", "Iterator"})
 
 SIGNATURE_TRAITS = frozenset({"Number", "Comparison", "Concat", "Data", "JsonKey"})
-"""What only the library asks for: a comparison function gives a `Comparison`, `<>` joins what has `Concat`,
-functions of bytes take `Data`, and a `JsonKey` can be a name in a JSON object."""
+"""What only the library asks for: a comparison function gives a `Comparison`, `<>` joins what has
+`Concat`, functions of bytes take `Data`, and a `JsonKey` can be a name in a JSON object."""
 
 
 class LibraryType:
     """A type that no program defines.
 
-    `classes` are the full names of the Python classes of its values, none where these can be of any class;
-    with `has_subclasses`, also of classes below them. `parameters` are the names of its type parameters, as
-    an `impl` finds them.
+    `classes` are the full names of the Python classes of its values, none where these can be of any
+    class; with `has_subclasses`, also of classes below them. `parameters` are the names of its type
+    parameters, as an `impl` finds them.
 
-    `traits` are those that it has if its parameters have them, those in `SIGNATURE_TRAITS` included; `fixed`
-    are those of them that the language specification names: no `impl` of a program may replace them.
+    `traits` are those that it has if its parameters have them, those in `SIGNATURE_TRAITS`
+    included; `fixed` are those of them that the language specification names: no `impl` of a
+    program may replace them.
 
-    `is_scalar`: its values have no parts. So Python's operators compare them as Mesh does, and no code of the
-    program has a say in their text or hash.
+    `is_scalar`: its values have no parts. So Python's operators compare them as Mesh does, and no
+    code of the program has a say in their text or hash.
 
-    `is_receiver`: `x.f()` may mean a function of this type where the type of `x` is a parameter; the running
-    program goes by the class. To make a type one changes what `f` means in programs that there are.
+    `is_receiver`: `x.f()` may mean a function of this type where the type of `x` is a parameter;
+    the running program goes by the class. To make a type one changes what `f` means in programs
+    that there are.
 
-    `unsendable` is what a value is, with its article, if it belongs to its program: it cannot go to another
-    node.
+    `unsendable` is what a value is, with its article, if it belongs to its program: it cannot go to
+    another node.
     """
 
     # Written by hand: what dataclasses and typing would make of it takes milliseconds.
@@ -246,7 +249,7 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
 
 
 def traits_of(name: str) -> list[str]:
-    """What a program can ask of values of the type of that name, for readers; nothing if there is none,
-    only a module."""
+    """What a program can ask of values of the type of that name, for readers; nothing if there is
+    none, only a module."""
     type_ = LIBRARY_TYPES.get(name)
     return sorted(type_.traits - SIGNATURE_TRAITS) if type_ is not None else []

@@ -32,8 +32,8 @@ _DEPTH = 1_000_000
 
 
 class ProgramFinder:
-    """Finds the modules of one program, given as code objects: those below `mesh`, and those through which
-    Python code uses them, if there are any.
+    """Finds the modules of one program, given as code objects: those below `mesh`, and those
+    through which Python code uses them, if there are any.
 
     Every module is a package, since `types.mpl` may lie beside `types/user.mpl`; a
     directory without a file of its own is an empty one.

@@ -2,8 +2,8 @@
 
     pub fn total(order :: Order) -> Int         def total(order: Order) -> int
 
-Functions and classes take and give Python's own values, and check what they get: they stand for those of the
-modules that programs consist of, which take what they are given.
+Functions and classes take and give Python's own values, and check what they get: they stand for
+those of the modules that programs consist of, which take what they are given.
 
 names          what things are called in Python
 hints          Mesh types as type hints

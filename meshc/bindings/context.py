@@ -12,8 +12,8 @@ from meshc.modules.naming import python_name
 
 @dataclass
 class BindingContext(ModuleContext):
-    """All definitions are in other modules: those of the program, which take what they are given, and those
-    that stand for them. `paths` are the latter, by the names of the Mesh modules."""
+    """All definitions are in other modules: those of the program, which take what they are given,
+    and those that stand for them. `paths` are the latter, by the names of the Mesh modules."""
 
     paths: dict[str, str] = field(default_factory=dict)
     known: dict[str, dict[Key, str]] = field(default_factory=dict)

@@ -1,5 +1,5 @@
-"""Values that cross between Python code and the functions of a program that it calls: the conversions for
-declarations, the other way round."""
+"""Values that cross between Python code and the functions of a program that it calls: the
+conversions for declarations, the other way round."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ def refusal(type_: Type, *, to_python: bool) -> Unmarshallable | None:
 
 
 class InboundConversions(Conversions):
-    """Conversions for a function of the program that Python code calls. `is_apart`: it runs in a process, and so
-    in another thread than that code."""
+    """Conversions for a function of the program that Python code calls. `is_apart`: it runs in a
+    process, and so in another thread than that code."""
 
     def to_python(self, type_: Type, value: str) -> str:
         """The Python value for a Mesh value, given as a text without effects."""
@@ -69,8 +69,8 @@ class InboundConversions(Conversions):
         return self._apart(type_, self.from_python(type_, value))
 
     def result(self, type_: Type, value: str) -> str:
-        """What Python code gets for the result, which is the value of a variable. Raises `MeshError` for an
-        `Err`."""
+        """What Python code gets for the result, which is the value of a variable. Raises
+        `MeshError` for an `Err`."""
         type_ = prune(type_)
         if not (isinstance(type_, TCon) and type_.module is None and type_.name == "Result"):
             return self._apart(type_, self.to_python(type_, value))

@@ -11,8 +11,8 @@ What can run in a process only gets one for each call, while the calling thread 
     def hire(boss: PidHandle) -> PidHandle:
         return in_process(lambda value: PidHandle(value), mesh_hire, to_pid(boss))
 
-Source is put together as text, in which parameters have names that mean nothing else; when it has been parsed
-they get those of the program.
+Source is put together as text, in which parameters have names that mean nothing else; when it has
+been parsed they get those of the program.
 """
 
 from __future__ import annotations
@@ -37,9 +37,9 @@ from meshc.types.typed import Actor, Function, Service, Struct, Sum
 
 @dataclass
 class Definitions:
-    """Makes those of one module. `bound` are the units that can run in a process only; `awaits`: calls of them
-    are awaited. `hidden` are other names for the built-in ones that the module has taken. `left_out` says what of
-    the module Python code cannot call, and why."""
+    """Makes those of one module. `bound` are the units that can run in a process only; `awaits`:
+    calls of them are awaited. `hidden` are other names for the built-in ones that the module has
+    taken. `left_out` says what of the module Python code cannot call, and why."""
 
     module: BindingContext
     bound: set[Unit]
@@ -179,7 +179,8 @@ class Definitions:
         return self._named_class(public, ["@staticmethod", ast.unparse(made)])
 
     def service(self, service: Service) -> ast.stmt:
-        """A class whose instances are for one service each: with a method for each call and cast."""
+        """A class whose instances are for one service each: with a method for each call and
+        cast."""
         module, name = self.module, service.definition.name
         clients = module.effects.modules[module.typed.name].interface.services[name].clients
         public = module.public(module.typed.name, ("service", name))

@@ -31,8 +31,8 @@ def named(clauses: Sequence[Sequence[tree.Param]], types: Sequence[Type]) -> Par
 
 
 class FunctionBuilder:
-    """`function` is its name in failures, `first` what it has before its parameters. `is_apart`: the function
-    of the program runs in a process. `awaits`: this one is awaited then."""
+    """`function` is its name in failures, `first` what it has before its parameters. `is_apart`:
+    the function of the program runs in a process. `awaits`: this one is awaited then."""
 
     def __init__(
         self,
@@ -87,8 +87,8 @@ class FunctionBuilder:
     def definition(
         self, name: str, result: str, body: str, hidden: Mapping[str, str], doc: str | None = None
     ) -> ast.stmt:
-        """The function, with the parameters of the program. `result` is a hint; `hidden` are other names for
-        built-in ones."""
+        """The function, with the parameters of the program. `result` is a hint; `hidden` are other
+        names for built-in ones."""
         hints = (f"{name}: {hint(self.module, type_, 'given')}" for name, type_ in self.parameters)
         head = f"def {name}({', '.join(filter(None, [self.first, *hints]))}) -> {result}:"
         lines = f"{doc!r}\n{body}" if doc else body

@@ -88,8 +88,8 @@ class _Module:
         )
 
     def source(self, bound: set[Unit], plain: set[str] | None = None) -> ast.Module:
-        """The module. `bound` are the units that need a process. For async code, `plain` are the names of the
-        other module: those whose calls are not awaited are taken from there."""
+        """The module. `bound` are the units that need a process. For async code, `plain` are the
+        names of the other module: those whose calls are not awaited are taken from there."""
         typed, module = self.typed, self.module
         awaits = plain is not None
         make = Definitions(module, bound, awaits, self.hidden)

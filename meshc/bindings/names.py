@@ -1,8 +1,8 @@
 """What the definitions of a Mesh module are called in Python.
 
-Python code sees the names of the program; those that are words of Python have an underscore behind them.
-Where the code below needs a built-in name that the module or a parameter has taken, it knows that by another
-name (`Renaming`).
+Python code sees the names of the program; those that are words of Python have an underscore behind
+them. Where the code below needs a built-in name that the module or a parameter has taken, it knows
+that by another name (`Renaming`).
 """
 
 from __future__ import annotations
@@ -16,7 +16,8 @@ from meshc.lower.pyast.names import Globals, slot_name
 from meshc.types.typed import TypedModule
 
 Key = tuple[str | int, ...]
-"""`("fn", name, arity)`, `("type", name)`, `("variant", type, name)`, `("actor", name)`, `("service", name)`."""
+"""`("fn", name, arity)`, `("type", name)`, `("variant", type, name)`, `("actor", name)`,
+`("service", name)`."""
 
 _BUILTINS = frozenset(dir(builtins))
 
@@ -37,8 +38,8 @@ def _definition_name(name: str) -> str:
 
 
 def public_names(typed: TypedModule) -> dict[Key, str]:
-    """The Python names of a module's definitions. Functions that differ in the number of their parameters
-    have that number behind their names."""
+    """The Python names of a module's definitions. Functions that differ in the number of their
+    parameters have that number behind their names."""
     names = Globals()
     found: dict[Key, str] = {}
     for struct in typed.structs:

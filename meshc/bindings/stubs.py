@@ -1,5 +1,5 @@
-"""Type stubs (`.pyi`) for the modules that Python code imports, made of these modules themselves: signatures
-without what they do."""
+"""Type stubs (`.pyi`) for the modules that Python code imports, made of these modules themselves:
+signatures without what they do."""
 
 from __future__ import annotations
 

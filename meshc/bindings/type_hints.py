@@ -1,5 +1,5 @@
-"""Mesh types as type hints of Python: of what is given, of what comes back, and of what is inside of structs,
-where values are as the program has them."""
+"""Mesh types as type hints of Python: of what is given, of what comes back, and of what is inside
+of structs, where values are as the program has them."""
 
 from __future__ import annotations
 

@@ -3,10 +3,10 @@
 An entry is one file in `$XDG_CACHE_HOME/mesh-py` (or `~/.cache/mesh-py`). Its name is the
 hash of what was compiled: all source files with their paths, the manifest, the path under which
 the project was named (it is in the code objects and the warnings), the place of the compiler, and
-the Python version. In it are the files of the compiler and the runtime that had been loaded then, with
-their sizes and times of modification, and it counts only while these are the same: to look at all of their
-files would be a third of the start. Entries are written to a temporary file that is then renamed,
-which is atomic; the oldest ones are dropped when there are many.
+the Python version. In it are the files of the compiler and the runtime that had been loaded then,
+with their sizes and times of modification, and it counts only while these are the same: to look at
+all of their files would be a third of the start. Entries are written to a temporary file that is
+then renamed, which is atomic; the oldest ones are dropped when there are many.
 
 The content is a digest and marshalled data. The digest guards `marshal` against damaged
 files. A cache that cannot be read or written is as good as none.
@@ -38,7 +38,8 @@ _STARTED = time.time_ns()
 
 
 def key_of(inputs: Inputs, package: str = "") -> str:
-    """The name of the cache entry for a program with these files; `package`: with that Python package for it."""
+    """The name of the cache entry for a program with these files; `package`: with that Python
+    package for it."""
     digest = blake2b(digest_size=DIGEST_BYTES)
 
     def add(data: bytes) -> None:

@@ -1,4 +1,5 @@
-"""What programs have in common that are compiled one after another, as the test files of a project."""
+"""What programs have in common that are compiled one after another, as the test files of a
+project."""
 
 from __future__ import annotations
 

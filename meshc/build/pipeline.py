@@ -2,12 +2,12 @@
 
     text ─parse→ tree ─resolve→ names ─infer→ typed tree ─effects, lower→ Python ast ─→ code
 
-`analyse_program` goes as far as the typed trees, which is all that checking needs; `lower_program` and
-`compile_program` do the rest. A pass reports what it finds and goes on; the pipeline stops
+`analyse_program` goes as far as the typed trees, which is all that checking needs; `lower_program`
+and `compile_program` do the rest. A pass reports what it finds and goes on; the pipeline stops
 before a pass whose input would be broken.
 
-Meanwhile the recursion limit is high (`meshc.syntax.nesting_limit`) and the cyclic garbage collector is
-off: trees and parse nodes would make it walk the same live objects again and again.
+Meanwhile the recursion limit is high (`meshc.syntax.nesting_limit`) and the cyclic garbage
+collector is off: trees and parse nodes would make it walk the same live objects again and again.
 """
 
 from __future__ import annotations
@@ -57,8 +57,8 @@ class Analysis:
 def compile_program(
     inputs: Inputs, optimize: int = 0, shared: ModuleCache | None = None, *, measured: bool = False
 ) -> tuple[Program, list[Diagnostic]]:
-    """Compile a whole program; also gives its warnings. `optimize` is that of `compile()`, `measured` that of
-    `program_of`.
+    """Compile a whole program; also gives its warnings. `optimize` is that of `compile()`,
+    `measured` that of `program_of`.
 
     Raises CompilationFailed, or ProjectError for what has no place in a source file.
     """
@@ -73,8 +73,8 @@ def program_of(
     *,
     measured: bool = False,
 ) -> Program:
-    """The code of an analysed program; with `measured` the line tables of all modules but the entry module tell
-    of each branch. Raises as `compile_program` does."""
+    """The code of an analysed program; with `measured` the line tables of all modules but the entry
+    module tell of each branch. Raises as `compile_program` does."""
     with _compiling():
         codes = _compile_all(analysis, optimize, shared, measured)
     warnings = rendered(analysis.warnings, color=False), rendered(analysis.warnings, color=True)

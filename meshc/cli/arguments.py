@@ -1,5 +1,5 @@
-"""Command lines: the way to each command. What one takes stands in its module of `meshc.cli.options`,
-which is loaded when it is named."""
+"""Command lines: the way to each command. What one takes stands in its module of
+`meshc.cli.options`, which is loaded when it is named."""
 
 from __future__ import annotations
 

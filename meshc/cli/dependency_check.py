@@ -12,8 +12,8 @@ if TYPE_CHECKING:
 
 
 def missing_packages(inputs: Inputs) -> list[Diagnostic]:
-    """A warning for each Python package that the project, or a package that it depends on, requires and this
-    environment lacks. Raises ProjectError for a faulty manifest."""
+    """A warning for each Python package that the project, or a package that it depends on, requires
+    and this environment lacks. Raises ProjectError for a faulty manifest."""
     if inputs.manifest is None:
         return []
     manifests = {os.path.join(inputs.root, MANIFEST): inputs.manifest}
@@ -35,7 +35,8 @@ def missing_packages(inputs: Inputs) -> list[Diagnostic]:
 
 
 def manifest_warnings(inputs: Inputs) -> tuple[Diagnostic, ...]:
-    """A warning for each key of the manifest that means nothing. Raises ProjectError for a faulty manifest."""
+    """A warning for each key of the manifest that means nothing. Raises ProjectError for a faulty
+    manifest."""
     if inputs.manifest is None:
         return ()
     from meshc.manifest.schema import read

@@ -15,7 +15,8 @@ Stamps = dict[str, tuple[int, int]]
 
 
 def changes(root: str, before: Stamps) -> tuple[set[str], Stamps]:
-    """Wait until the files of the project in `root` are not as `before`: their absolute paths, and how all are now."""
+    """Wait until the files of the project in `root` are not as `before`: their absolute paths, and
+    how all are now."""
     while (now := stamps(root)) == before:
         sleep(SECONDS)
     # Editors write a file in steps.
@@ -28,8 +29,8 @@ def changes(root: str, before: Stamps) -> tuple[set[str], Stamps]:
 
 
 def stamps(root: str) -> Stamps:
-    """The time and the size of every file that the project in `root` may depend on, by its absolute path; those of its
-    packages are among them. `root` may also be one file."""
+    """The time and the size of every file that the project in `root` may depend on, by its absolute
+    path; those of its packages are among them. `root` may also be one file."""
     found: Stamps = {}
     if os.path.isfile(root):
         _add(found, os.path.abspath(root))

@@ -21,7 +21,8 @@ def wants_annotations(environment: Mapping[str, str]) -> bool:
 
 
 def annotation(path: str, line: int, message: str, kind: str = "error", **place: int | str) -> str:
-    """The command that shows a message at a line of a file. `place` may say more: `col`, `endLine`, `title`."""
+    """The command that shows a message at a line of a file. `place` may say more: `col`, `endLine`,
+    `title`."""
     place = {"file": _in_repository(path), "line": line, **place}
     properties = ",".join(f"{name}={_property(str(value))}" for name, value in place.items())
     return f"::{kind} {properties}::{_data(message)}\n"

@@ -1,4 +1,5 @@
-"""What commands have in common that ask a running node: the cookie, and answers that are shown anew."""
+"""What commands have in common that ask a running node: the cookie, and answers that are shown
+anew."""
 
 from __future__ import annotations
 
@@ -33,8 +34,9 @@ def show_answers(
     ask: Callable[[str, float], str],
     every: float | None,
 ) -> int:
-    """Print what `ask(cookie, timeout)` gives, once or every so many seconds until Ctrl-C; gives the exit
-    status. `command`: who says what goes wrong. An `AdminRequestError` ends it only at the first time."""
+    """Print what `ask(cookie, timeout)` gives, once or every so many seconds until Ctrl-C; gives
+    the exit status. `command`: who says what goes wrong. An `AdminRequestError` ends it only at the
+    first time."""
     try:
         cookie = cookie_of(options)
     except NoCookie as error:

@@ -29,7 +29,8 @@ def add_diagnostics(parser: Parser) -> None:
 
 
 def add_cookie(parser: Parser) -> None:
-    """The options of a command that asks a running node; `meshc.cli.node_client.cookie_of` reads them."""
+    """The options of a command that asks a running node; `meshc.cli.node_client.cookie_of` reads
+    them."""
     cookie = parser.add_mutually_exclusive_group()
     cookie.add_argument(
         "--cookie", metavar="TEXT", help="the cluster's cookie (default: $MESH_CLUSTER_COOKIE)"
@@ -49,7 +50,8 @@ def add_timeout(parser: Parser) -> None:
 
 
 def whole_number(wanted: str, most: int = 10**9 - 1) -> Callable[[str], int]:
-    """The type of an option that takes a number from 1 to `most`; `wanted` says what it is in errors."""
+    """The type of an option that takes a number from 1 to `most`; `wanted` says what it is in
+    errors."""
 
     def convert(text: str) -> int:
         if not text.isascii() or not text.isdigit() or not 0 < int(text) <= most:

@@ -17,8 +17,8 @@ FAILURE_CODE = "C0001"
 
 class Reporter:
     """Writes in one of two forms: text for people, or one JSON object a line (`json`),
-    where nothing but objects is written. `no_color` switches colours off. What it `annotates` is also shown by GitHub
-    at its line."""
+    where nothing but objects is written. `no_color` switches colours off. What it `annotates` is
+    also shown by GitHub at its line."""
 
     def __init__(
         self, *, json: bool = False, no_color: bool = False, annotates: bool = False
@@ -45,7 +45,8 @@ class Reporter:
                 _write(annotation_of(diagnostic))
 
     def annotate(self, path: str, line: int, message: str) -> None:
-        """Let GitHub show what is wrong at a line, which has been told otherwise; does nothing elsewhere."""
+        """Let GitHub show what is wrong at a line, which has been told otherwise; does nothing
+        elsewhere."""
         if self.annotates:
             from meshc.cli.github_annotations import annotation
 

@@ -19,7 +19,8 @@ class Label:
 
 @dataclass(slots=True)
 class Fix:
-    """A change of the diagnostic's own file that mends what is wrong: each place gets a new text."""
+    """A change of the diagnostic's own file that mends what is wrong: each place gets a new
+    text."""
 
     title: str
     edits: list[tuple[Span, str]]
@@ -32,7 +33,8 @@ class Diagnostic:
     `code` is an entry of the catalogue (`E0001`, `W0001`, `P0001` …), `message` the
     headline without the code, `span` the primary place, `label` the text at it. `labels`
     are further places, `helps` and `notes` whole lines of advice. `fix` is the text of the
-    JSON form's `fix` member if that is not the first of `helps`; `fixes` are those that a tool can make.
+    JSON form's `fix` member if that is not the first of `helps`; `fixes` are those that a tool can
+    make.
     """
 
     code: str

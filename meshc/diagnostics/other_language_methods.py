@@ -196,8 +196,8 @@ def _table(text: str) -> dict[str, list[str]]:
 
 
 def advice_on_module(module: str, member: str, exists: Callable[[str], bool]) -> list[str]:
-    """The line of advice about `module.member` where there is no such module, if others call one so.
-    `exists` tells whether the library has a function."""
+    """The line of advice about `module.member` where there is no such module, if others call one
+    so. `exists` tells whether the library has a function."""
     if normalized(module) in ("genserver", "agent"):
         return ["a process with a state is a `service`"]
     owners = _table(_MODULES).get(normalized(module), [])
@@ -211,8 +211,8 @@ def advice_on_module(module: str, member: str, exists: Callable[[str], bool]) ->
 
 
 def meant_with_count(function: str, arguments: int) -> str | None:
-    """The function of the library that is meant by `function` with so many arguments, if that has not so
-    many and others have it so."""
+    """The function of the library that is meant by `function` with so many arguments, if that has
+    not so many and others have it so."""
     return _WITH_OTHER_COUNT.get((function, arguments))
 
 
@@ -236,7 +236,8 @@ def advice_on_member(
 ) -> list[str]:
     """The line of advice about `name`, which the type or module `owner` does not have, if it is
     what others call something here; `known` are the names that `owner` has, which are shown with
-    the prefix. `exists` tells whether the library has a function: one of another module may be meant."""
+    the prefix. `exists` tells whether the library has a function: one of another module may be
+    meant."""
     elsewhere = _ELSEWHERE.get((owner, name))
     if elsewhere is not None:
         return [elsewhere]

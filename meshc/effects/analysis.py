@@ -12,11 +12,11 @@ greenlet, so a colour is only ever a matter of speed.
 
 A handler of a service is *brief* if it cannot suspend, does not loop, and calls nothing that
 might, nor anything that may park its process, as printing may: then a caller may run it in its
-own turn (`meshrt.process.behaviours.service`). What the library calls counts too: the program's own text
-form, say, of a value whose type is not known.
+own turn (`meshrt.process.behaviours.service`). What the library calls counts too: the program's own
+text form, say, of a value whose type is not known.
 
-A unit *travels* if all that it does is compute, or look at files, the time and chance: `Job` may have it
-done by another process of the operating system (`meshrt.multicore`).
+A unit *travels* if all that it does is compute, or look at files, the time and chance: `Job` may
+have it done by another process of the operating system (`meshrt.multicore`).
 """
 
 from __future__ import annotations
@@ -100,8 +100,8 @@ def analyse(modules: list[TypedModule]) -> Effects:
 
 
 def bound_to_processes(modules: list[TypedModule], effects: Effects) -> set[Unit]:
-    """What can run in a process only: it waits, spawns, sends, or may call what does. All else can be called
-    in any thread."""
+    """What can run in a process only: it waits, spawns, sends, or may call what does. All else can
+    be called in any thread."""
     program = _collect(modules)
     users = _users(program)
     bound: set[Unit] = set()
@@ -169,8 +169,8 @@ def _brief_handlers(
 
 
 def _portable(program: ProgramFacts, modules: list[TypedModule]) -> set[Unit]:
-    """What does nothing that would not be the same in another process of the operating system, nor calls
-    such or has it as a value."""
+    """What does nothing that would not be the same in another process of the operating system, nor
+    calls such or has it as a value."""
     users = _users(program)
     staying: set[Unit] = set()
     _spread([unit for unit, facts in program.facts.items() if facts.stays], users, staying)

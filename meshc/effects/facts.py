@@ -1,5 +1,5 @@
-"""What each body of code does by itself, for `meshc.effects.analysis`: whether it waits, what it calls,
-which functions it has as values."""
+"""What each body of code does by itself, for `meshc.effects.analysis`: whether it waits, what it
+calls, which functions it has as values."""
 
 from __future__ import annotations
 
@@ -41,17 +41,18 @@ Unit = (
 )
 """A body of code: (module, function, arity), (module, actor), a closure, a nested function
 (the first FunctionDef of its clauses), a handler of a service or its `receive`, or ("trait", key,
-method): all functions that a call through a type parameter may reach. These have one colour. Client functions
-of services are functions with a dotted name; `Till.start` includes the initialiser."""
+method): all functions that a call through a type parameter may reach. These have one colour. Client
+functions of services are functions with a dotted name; `Till.start` includes the initialiser."""
 
 
 @dataclass(slots=True)
 class Facts:
     """What one unit does by itself: whether it suspends outright, or does so in a program
-    with processes; the units it calls, those that it has as values, and the numbers of arguments with
-    which it calls function values. `processes`: it has to do with them, so that it must run in one. `stays`: what it does would not be the same in another process of the
-    operating system. `lengthy`: it may take long, or needs to be the running process. `open`: it
-    has text, order or the like made of values whose type may have an impl of the program's own."""
+    with processes; the units it calls, those that it has as values, and the numbers of arguments
+    with which it calls function values. `processes`: it has to do with them, so that it must run in
+    one. `stays`: what it does would not be the same in another process of the operating system.
+    `lengthy`: it may take long, or needs to be the running process. `open`: it has text, order or
+    the like made of values whose type may have an impl of the program's own."""
 
     suspends: bool = False
     suspends_among_others: bool = False
@@ -66,9 +67,9 @@ class Facts:
 
 @dataclass(slots=True)
 class ProgramFacts:
-    """The facts of all units. `values` are those that are used as values, with their numbers of parameters,
-    and `library_values` library functions that may suspend; `dispatched` are methods, by trait and name, that
-    are looked up by class. `shares_work`: it has jobs."""
+    """The facts of all units. `values` are those that are used as values, with their numbers of
+    parameters, and `library_values` library functions that may suspend; `dispatched` are methods,
+    by trait and name, that are looked up by class. `shares_work`: it has jobs."""
 
     facts: dict[Unit, Facts] = field(default_factory=dict)
     values: dict[Unit, int] = field(default_factory=dict)
@@ -227,8 +228,8 @@ class Collector:
             stack.extend(children(at))
 
     def python_code(self, code: tree.PythonCode, facts: Facts) -> None:
-        """A call of Python code: a thread makes it where there are other processes, unless the declaration
-        says where else."""
+        """A call of Python code: a thread makes it where there are other processes, unless the
+        declaration says where else."""
         facts.lengthy = facts.stays = True
         if "trio" in code.options or "asyncio" in code.options:
             facts.suspends = True

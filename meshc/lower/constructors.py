@@ -1,4 +1,5 @@
-"""The classes of structs and variants that a module's code can name, and which of their fields are followed."""
+"""The classes of structs and variants that a module's code can name, and which of their fields are
+followed."""
 
 from __future__ import annotations
 
@@ -17,7 +18,8 @@ from meshrt.library_types import LIBRARY_TYPES
 
 
 class Constructor(NamedTuple):
-    """`labels` has the slots in order, each with what stands for it in a path; None if it is not followed."""
+    """`labels` has the slots in order, each with what stands for it in a path; None if it is not
+    followed."""
 
     owner: Owner
     labels: dict[str, str | None]

@@ -92,8 +92,8 @@ class ModuleContext:
     library_calls: dict[ast.expr, tuple[LibraryFunction, list[ast.expr]]] = field(
         default_factory=dict
     )
-    """What stands for calls of functions that only make a list of something: who goes through it may
-    go through that (`meshc.lower.stdlib_inliner`)."""
+    """What stands for calls of functions that only make a list of something: who goes through it
+    may go through that (`meshc.lower.stdlib_inliner`)."""
     value_types: dict[ast.expr, Type | None] = field(default_factory=dict)
     """The types of expressions that have been lowered."""
     positions: dict[ast.expr, Interval] = field(default_factory=dict)
@@ -183,8 +183,8 @@ class ModuleContext:
 
 
 Ending = tuple[str, str]
-"""The function of the runtime, by its module and name, that ends what is run with what a `?` has found:
-where nobody gets a result, the report has the line of the `?`."""
+"""The function of the runtime, by its module and name, that ends what is run with what a `?` has
+found: where nobody gets a result, the report has the line of the `?`."""
 
 PROCESS_ENDING: Ending = ("meshrt.crash_report", "end_process")
 TEST_ENDING: Ending = ("meshrt.std.test", "end_test")
@@ -193,9 +193,10 @@ TEST_ENDING: Ending = ("meshrt.std.test", "end_test")
 @dataclass(slots=True)
 class Tail:
     """The function whose self tail calls are jumps: who is called, and its parameters.
-    `observed` says that other code reads them at any time (a `terminate` clause). `plain_tables` are the
-    maps and sets among them whose keys are plain, each with the name of its type, and `structs` those that
-    are such. `front` is the variable for what it puts before its own result (`meshc.lower.loops.tail_modulo_cons`)."""
+    `observed` says that other code reads them at any time (a `terminate` clause). `plain_tables`
+    are the maps and sets among them whose keys are plain, each with the name of its type, and
+    `structs` those that are such. `front` is the variable for what it puts before its own result
+    (`meshc.lower.loops.tail_modulo_cons`)."""
 
     ref: FunctionRef | ActorRef | tree.FunctionDef
     params: list[str]
@@ -328,7 +329,8 @@ class Lowerer:
         return local
 
     def named(self, value: ast.expr, hint: str = "value") -> tuple[ast.expr, ast.expr]:
-        """`value`, to be evaluated first, and what stands for it from then on in the same expression."""
+        """`value`, to be evaluated first, and what stands for it from then on in the same
+        expression."""
         if is_stable(value):
             return value, value
         name = self.names.claim(hint)
@@ -386,7 +388,8 @@ class Lowerer:
         return self.module.has_plain_keys(self.type_of(table))
 
     def keyed(self, value: ast.expr) -> ast.expr:
-        """A call of a method, a subscript or an `in`, marked if it is about a table whose keys are plain."""
+        """A call of a method, a subscript or an `in`, marked if it is about a table whose keys are
+        plain."""
         match value:
             case ast.Call(ast.Attribute(table) as method) if self.is_keyed(table):
                 return replace(value, func=KEYED(**vars(method)))

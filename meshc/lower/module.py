@@ -64,8 +64,8 @@ __all__ = ["lower"]
 
 
 def lower(typed: TypedModule, effects: Effects, *, measured: bool = False) -> ast.Module:
-    """Lower a typed module to a Python module, ready for `compile()`. If it is to be `measured`, its line table
-    tells of each branch (`meshc.syntax.coverage_branches`).
+    """Lower a typed module to a Python module, ready for `compile()`. If it is to be `measured`,
+    its line table tells of each branch (`meshc.syntax.coverage_branches`).
 
     Raises RecursionError for code nested beyond the interpreter's limit.
     """
@@ -171,8 +171,8 @@ def _without_unused(module: ModuleContext, body: Statements) -> Statements:
 
 
 def _imports(module: ModuleContext, body: Statements) -> Statements:
-    """The imports of a module, without what `body` has written out in place of calls. All modules of
-    the project stay: they may have impls."""
+    """The imports of a module, without what `body` has written out in place of calls. All modules
+    of the project stay: they may have impls."""
     used = {n.id for statement in body for n in walk(statement) if isinstance(n, ast.Name)}
     return [
         module.python.import_from(source, name, alias)
@@ -220,10 +220,10 @@ def _join(module: ModuleContext, cycle: Cycle, body: Statements) -> None:
 
 
 def _portable(module: ModuleContext, body: Statements) -> tuple[tuple[int | str, ...], ...]:
-    """Where the functions begin that other processes of the operating system may run, for the runtime, which
-    has nothing but their code: the lines of all functions at the top level that do, and the negative ones of
-    functions inside others, with the names of their parameters. Where another function begins that looks the
-    same, neither is among them."""
+    """Where the functions begin that other processes of the operating system may run, for the
+    runtime, which has nothing but their code: the lines of all functions at the top level that do,
+    and the negative ones of functions inside others, with the names of their parameters. Where
+    another function begins that looks the same, neither is among them."""
     known = {id(node) for node in module.portable}
     if not known:
         return ()
@@ -395,7 +395,8 @@ def _start(module: ModuleContext) -> list[ast.stmt]:
     imported_already = {source for source, _ in module.names.imports}
     for other in effects.modules.values():
         if (other.impls or effects.uses_processes) and other.name != typed.name:
-            # Impls hold, and other nodes find functions, whether or not anything names their module.
+            # Impls hold, and other nodes find functions, whether or not anything names their
+            # module.
             name = python_name(other.name)
             if name not in imported_already:
                 body.append(py.import_(name))

@@ -1,9 +1,9 @@
 """Library functions that say what they give in one expression are written out in emitted code, as a
-programmer would write it: `Map.get_or(m, k, 0)` becomes `m.get(k, 0)`, and `String.contains(text, part)`
-`part in text`.
+programmer would write it: `Map.get_or(m, k, 0)` becomes `m.get(k, 0)`, and
+`String.contains(text, part)` `part in text`.
 
-The expression is read from the function itself. Its parameters are replaced by the arguments, which are
-evaluated in their order and once; where that is not to be had, the function is called.
+The expression is read from the function itself. Its parameters are replaced by the arguments, which
+are evaluated in their order and once; where that is not to be had, the function is called.
 """
 
 from __future__ import annotations
@@ -94,8 +94,8 @@ class Variant(NamedTuple):
 
 
 def has_effects(value: ast.expr | None) -> bool:
-    """Whether a payload has to be computed even if nobody asks for it: a function of the program makes
-    it, as in `Option.map`."""
+    """Whether a payload has to be computed even if nobody asks for it: a function of the program
+    makes it, as in `Option.map`."""
     return value is not None and any(
         isinstance(node, ast.Call) and not isinstance(node.func, METHOD) for node in walk(value)
     )
@@ -218,8 +218,8 @@ def _source(body: Body) -> ast.expr | None:
 
 
 def opened(value: ast.expr) -> KnownVariant | None:
-    """What a call of a library function gives, for those who take it apart at once: no value of Option
-    or Result need be made then."""
+    """What a call of a library function gives, for those who take it apart at once: no value of
+    Option or Result need be made then."""
     if not isinstance(value, EITHER):
         return None
     then, orelse = _variant(value.body), _variant(value.orelse)
@@ -250,8 +250,8 @@ def _body_of(function: LibraryFunction, values: Sequence[ast.expr]) -> Body | No
 
 
 def _expression(f: Lowerer, body: Body, values: Sequence[ast.expr]) -> ast.expr | None:
-    """The expression of a function with arguments in the place of its parameters; None where it would
-    not mean the same."""
+    """The expression of a function with arguments in the place of its parameters; None where it
+    would not mean the same."""
     given: Given = dict(zip(body.parameters, values, strict=True))
     expression = rewritten(body.expression, lambda node: _not_negative(f, node, given))
     uses = tuple(_uses(expression, set(body.parameters), True))
@@ -372,8 +372,8 @@ def _placed(f: Lowerer, node: Any, given: Given) -> Any:
 
 
 def _known(test: ast.AST, given: Given) -> bool | None:
-    """What `option.__class__ is Some` gives, where the variant is known, and an argument that is written
-    out as a condition."""
+    """What `option.__class__ is Some` gives, where the variant is known, and an argument that is
+    written out as a condition."""
     if isinstance(test, ast.Name):
         argument = given.get(test.id)
         return bool(argument.value) if isinstance(argument, ast.Constant) else None
@@ -392,7 +392,8 @@ def _known(test: ast.AST, given: Given) -> bool | None:
 
 
 def _number(node: ast.AST, given: Given) -> int | None:
-    """The Int that a part of the function is, if that is written down: a number, or the length of a text."""
+    """The Int that a part of the function is, if that is written down: a number, or the length of a
+    text."""
     if isinstance(node, ast.Call) and is_name(node.func, "len"):
         text = given.get(node.args[0].id) if isinstance(node.args[0], ast.Name) else None
         known = isinstance(text, ast.Constant) and isinstance(text.value, str)
@@ -439,8 +440,8 @@ def _body(function: Any) -> Body | None:
 
 
 def _out_of_reach(node: ast.AST, function: FunctionType, known: frozenset[str]) -> ast.AST | None:
-    """A name for what only the function's own module has, if `node` is that. It may stand in a branch
-    that falls away."""
+    """A name for what only the function's own module has, if `node` is that. It may stand in a
+    branch that falls away."""
     if not isinstance(node, ast.Name) or node.id in known:
         return None
     module = _MODULES.get(node.id)

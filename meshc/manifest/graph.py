@@ -34,8 +34,8 @@ class Requirement(NamedTuple):
 
 
 def resolve(root: str, locate: Callable[[Requirement], str]) -> dict[str, str]:
-    """The directories of all packages that the project in `root` needs, by their names. `locate` gives that of one,
-    and may install it.
+    """The directories of all packages that the project in `root` needs, by their names. `locate`
+    gives that of one, and may install it.
 
     Raises ProjectError for a circle, for two packages of one name, and what `locate` raises."""
     found: dict[str, tuple[Requirement, str]] = {}
@@ -72,7 +72,8 @@ def _visit(
 
 
 def _refuse_namesakes(found: dict[str, tuple[Requirement, str]]) -> None:
-    """Raise ProjectError if two packages call themselves the same, whatever those who use them call them."""
+    """Raise ProjectError if two packages call themselves the same, whatever those who use them call
+    them."""
     known: dict[str, str] = {}
     for name, (wish, directory) in found.items():
         manifest = manifest_in(directory)

@@ -15,7 +15,8 @@ ADVICE = "`meshc deps` fetches what is listed here"
 def package_roots(root: str) -> list[str]:
     """The directories of all packages that the project in `root` depends on, directly or not.
 
-    Raises ProjectError for a faulty manifest, and for a package that is not there, or not as locked."""
+    Raises ProjectError for a faulty manifest, and for a package that is not there, or not as
+    locked."""
     locked = read_lock(root)
 
     def locate(wish: Requirement) -> str:

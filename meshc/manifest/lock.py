@@ -16,8 +16,8 @@ FORMAT = 1
 
 
 class Locked(NamedTuple):
-    """One package. `revision` is a commit, a version, or `local`; `wanted` says how the manifest named the commit;
-    `sha256` is that of a published archive."""
+    """One package. `revision` is a commit, a version, or `local`; `wanted` says how the manifest
+    named the commit; `sha256` is that of a published archive."""
 
     name: str
     version: str
@@ -32,8 +32,8 @@ class Locked(NamedTuple):
 
 
 def read_lock(root: str) -> dict[str, Locked]:
-    """The packages that are locked in a project, by name; none without a lock. Raises ProjectError if
-    it is damaged."""
+    """The packages that are locked in a project, by name; none without a lock. Raises ProjectError
+    if it is damaged."""
     path = os.path.join(root, LOCK)
     try:
         with open(path, "rb") as file:

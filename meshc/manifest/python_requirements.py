@@ -13,8 +13,8 @@ from meshc.source import Source, Span
 
 
 def missing(manifest: bytes, shown: str) -> list[Diagnostic]:
-    """A warning for each package that this environment lacks, or has in another version. `shown` is the path of
-    the manifest."""
+    """A warning for each package that this environment lacks, or has in another version. `shown` is
+    the path of the manifest."""
     text = manifest.decode("utf-8")
     found = []
     for written in read(manifest, shown).requires:

@@ -1,6 +1,7 @@
 """What `mesh.toml` may say, and what is reported of one that says something else.
 
-A project with dependencies reads it at every start, so what only mistakes need is loaded for them."""
+A project with dependencies reads it at every start, so what only mistakes need is loaded for
+them."""
 
 from __future__ import annotations
 
@@ -38,8 +39,8 @@ class ManifestError(ProjectError):
 
 
 class Dependency(NamedTuple):
-    """A package of Mesh that a project uses: `kind` is one of `SOURCES`, `source` what stands behind it. `revision`
-    is the kind and name of a commit: `("tag", "v1")`."""
+    """A package of Mesh that a project uses: `kind` is one of `SOURCES`, `source` what stands
+    behind it. `revision` is the kind and name of a commit: `("tag", "v1")`."""
 
     name: str
     kind: str
@@ -48,8 +49,8 @@ class Dependency(NamedTuple):
 
 
 class Manifest(NamedTuple):
-    """A valid manifest. `entrypoint` is in normal form; `requires` are packages of Python, as pip takes them;
-    `warnings` are about keys that mean nothing."""
+    """A valid manifest. `entrypoint` is in normal form; `requires` are packages of Python, as pip
+    takes them; `warnings` are about keys that mean nothing."""
 
     text: Source
     name: str
@@ -79,8 +80,8 @@ def is_version(text: str) -> bool:
 def read(data: bytes, shown: str) -> Manifest:
     """The manifest with these bytes; `shown` is its path in messages.
 
-    Raises ManifestError for bad TOML, values of a wrong type, a missing name or version, an invalid entrypoint or
-    dependency, and the section `[cluster]`, which declarations have replaced."""
+    Raises ManifestError for bad TOML, values of a wrong type, a missing name or version, an invalid
+    entrypoint or dependency, and the section `[cluster]`, which declarations have replaced."""
     try:
         text = Source(shown, data.decode("utf-8"))
     except UnicodeDecodeError:

@@ -29,8 +29,8 @@ class KeySpan(NamedTuple):
 
 
 def places(text: str) -> dict[Path, KeySpan]:
-    """The places of all keys of a text that `tomllib` accepts, by their paths. The elements of a list
-    have their numbers as keys."""
+    """The places of all keys of a text that `tomllib` accepts, by their paths. The elements of a
+    list have their numbers as keys."""
     scanner = _Scanner(text)
     scanner.document()
     return scanner.found
@@ -62,7 +62,8 @@ class _Scanner:
         self._note(table + key, len(table), span, self._value(table + key))
 
     def _note(self, path: Path, known: int, key: Span, value: Span) -> None:
-        """Keep the places of a path, and of the tables that the dots behind its `known` parts make."""
+        """Keep the places of a path, and of the tables that the dots behind its `known` parts
+        make."""
         for length in range(known + 1, len(path) + 1):
             self.found.setdefault(path[:length], KeySpan(key, value))
 

@@ -101,8 +101,8 @@ def rewrite_tests(source: Source, module: tree.Module) -> tuple[tree.Module, lis
 
 @recursion_limit(TREE_LIMIT)
 def listed_tests(source: Source, module: tree.Module) -> list[tuple[str, int]]:
-    """The names of the tests in a test file, in the order in which they are run, and their lines. Of a name with
-    expressions in it their texts are shown; tests in a `for` are there once."""
+    """The names of the tests in a test file, in the order in which they are run, and their lines.
+    Of a name with expressions in it their texts are shown; tests in a `for` are there once."""
     found = []
     for call in _calls(_tests(module.items, [_Group(None, is_file=True)], [], count())):
         name = call.args[0]
@@ -136,8 +136,9 @@ def _tests(
     rest: list[tree.Statement],
     numbers: Iterator[int],
 ) -> Iterator[tree.Statement]:
-    """The calls that run the tests of the innermost group, and the loops around them. What is no part of them,
-    definitions and at file level everything, goes to `rest`. `numbers` are for the tests."""
+    """The calls that run the tests of the innermost group, and the loops around them. What is no
+    part of them, definitions and at file level everything, goes to `rest`. `numbers` are for the
+    tests."""
     group = groups[-1]
     inside: list[tree.TestBlock | tree.For] = []
     for statement in statements:
@@ -168,7 +169,8 @@ def _tests(
 
 
 def _cases(iterable: tree.Expr, bindings: Sequence[tree.Statement]) -> tree.Expr:
-    """What a loop around tests goes through, together with the bindings of its groups that it needs."""
+    """What a loop around tests goes through, together with the bindings of its groups that it
+    needs."""
     wanted = set(used_by([iterable]))
     needed: list[tree.Statement] = []
     for statement in reversed(bindings):

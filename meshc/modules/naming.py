@@ -5,8 +5,8 @@ from __future__ import annotations
 ENTRY = "Main"
 
 INPUT = "input of repl"
-"""The function that an expression becomes which `meshc repl` runs, in its process. No program can write that
-name."""
+"""The function that an expression becomes which `meshc repl` runs, in its process. No program can
+write that name."""
 
 
 def module_name(relative: str) -> str:

@@ -195,8 +195,8 @@ def dependency_order(
     apart: Collection[str] = frozenset(),
 ) -> list[ProjectModule]:
     """Topological order by repeatedly taking the alphabetically first module whose imports
-    are all taken (A. B. Kahn, Topological Sorting of Large Networks, 1962). Imports of the modules `apart` do not
-    count. Raises ProjectError where there is no such order."""
+    are all taken (A. B. Kahn, Topological Sorting of Large Networks, 1962). Imports of the modules
+    `apart` do not count. Raises ProjectError where there is no such order."""
     from heapq import heapify, heappop, heappush
 
     waiting: dict[str, set[str]] = {}

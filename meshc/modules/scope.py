@@ -29,8 +29,8 @@ class ModuleScope:
     they have been reported once and stand for anything. `incomplete` says that a module
     was not found, so that the names of its types are not known.
 
-    `offers` tells of all names that modules of the project export: the module, and what to import from
-    it, which for a variant is its type.
+    `offers` tells of all names that modules of the project export: the module, and what to import
+    from it, which for a variant is its type.
     """
 
     name: str

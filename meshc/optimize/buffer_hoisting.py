@@ -1,12 +1,13 @@
 """A loop that asks a list for items, which stays the same meanwhile, asks its buffer:
 
-    while True:                                 items, start, size = code.items, code.start, code.stop - code.start
+    while True:                                 items, start, size = code.items, code.start,
+                                                code.stop - code.start
         step = List_get(code, at)               while True:
-        …                                           step = items[start + at] if at >= 0 and at < size else List_get(code, at)
-                                                    …
+        …                                           step = items[start + at] if at >= 0 and at <
+                                                    size else List_get(code, at) …
 
-A call takes as long as the rest of a small step. (Versions of a list share a buffer, in which nobody changes what one
-of them has: `meshrt.values.collections.list`.)
+A call takes as long as the rest of a small step. (Versions of a list share a buffer, in which
+nobody changes what one of them has: `meshrt.values.collections.list`.)
 """
 
 from __future__ import annotations
@@ -28,7 +29,8 @@ def with_buffers(f: Lowerer, params: Collection[str], body: Statements) -> State
     get = f.module.names.imports.get(("meshrt.std.list", "get"))
     if get is None:
         return body
-    # A list that changes elsewhere in the function would be copied for that, if a variable still had its buffer.
+    # A list that changes elsewhere in the function would be copied for that, if a variable still
+    # had its buffer.
     stores = Counter(params)
     for statement in body:
         stores.update(
@@ -41,8 +43,8 @@ def with_buffers(f: Lowerer, params: Collection[str], body: Statements) -> State
 
 
 def _block(f: Lowerer, get: str, fixed: set[str], bound: set[str], body: Statements) -> Statements:
-    """Statements before which those of the variables `fixed`, which never change, that are `bound` have their
-    values."""
+    """Statements before which those of the variables `fixed`, which never change, that are `bound`
+    have their values."""
     bound = set(bound)
     out: Statements = []
     for statement in body:

@@ -11,7 +11,8 @@ from meshc.lower.pyast.walking import parts_of
 
 
 def repeated_functions(body: Statements) -> set[str]:
-    """The functions that a loop or a closure calls, or that call themselves, and all that they call."""
+    """The functions that a loop or a closure calls, or that call themselves, and all that they
+    call."""
     functions = {node.name: node for node in body if isinstance(node, ast.FunctionDef)}
     named = {
         name: loaded_names(function) & functions.keys() for name, function in functions.items()

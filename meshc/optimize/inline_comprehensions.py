@@ -5,9 +5,9 @@
                                                                 if n not in seen:
                                                                     fresh.append(n)
 
-There a comprehension is a function that is made and called, which takes as long as twenty rounds lose by `append`, and
-most lists inside a loop are shorter. Later versions do the same by themselves (PEP 709). What is only counted, summed up
-or added to another list needs no list of its own then.
+There a comprehension is a function that is made and called, which takes as long as twenty rounds
+lose by `append`, and most lists inside a loop are shorter. Later versions do the same by themselves
+(PEP 709). What is only counted, summed up or added to another list needs no list of its own then.
 """
 
 from __future__ import annotations
@@ -47,7 +47,8 @@ _HEADS: dict[type[ast.stmt], str] = {
 
 
 def inline_comprehensions(module: ModuleContext, body: Statements) -> None:
-    """Give the functions among the statements of a module such bodies. It comes late: others look for comprehensions."""
+    """Give the functions among the statements of a module such bodies. It comes late: others look
+    for comprehensions."""
     if not ARE_CALLED or not module.inlining or module.entries:
         return
     functions = {node.name: node for node in body if isinstance(node, ast.FunctionDef)}
@@ -117,8 +118,8 @@ class _Writer:
     def _builder(
         self, made: ast.ListComp | ast.DictComp, whole: ast.expr, statement: ast.stmt | None
     ) -> tuple[str, ast.expr | None, Statements]:
-        """The variable for the value of `whole`, which is that of the `statement`, if there is one; what it begins with,
-        unless it has been there; and what each round does."""
+        """The variable for the value of `whole`, which is that of the `statement`, if there is one;
+        what it begins with, unless it has been there; and what each round does."""
         py = self._py
         pair = None if statement is None else assigned(statement)
 
@@ -153,8 +154,8 @@ class _Writer:
 
 
 def _path_to_first(value: ast.AST, earlier: list[ast.AST]) -> list[ast.expr]:
-    """The expressions down to a comprehension that is sure to be evaluated, and may as well be that before all else.
-    `earlier` is what has been evaluated, and gets more."""
+    """The expressions down to a comprehension that is sure to be evaluated, and may as well be that
+    before all else. `earlier` is what has been evaluated, and gets more."""
     if isinstance(value, _COMPREHENSIONS):
         # To get the items may change in place what has been looked into.
         may_look = not contains([value.generators[0].iter], (ast.Call,))
@@ -182,7 +183,8 @@ def _path_to_first(value: ast.AST, earlier: list[ast.AST]) -> list[ast.expr]:
 
 
 def _taker(path: list[ast.expr]) -> ast.expr | None:
-    """The call at the end of a path that only counts the items of a list, sums them up or puts them elsewhere."""
+    """The call at the end of a path that only counts the items of a list, sums them up or puts them
+    elsewhere."""
     match path:
         case [*_, ast.Call(ast.Name("len"), [_]) as call, ast.ListComp(item)]:
             return call if is_unnoticed(item) else None

@@ -2,7 +2,8 @@
 
     List_head(coins)            coins.items[coins.start] if coins.start != coins.stop else List_head(coins)
 
-`List.get` is written out only in loops and the functions that these call, where it pays to read more.
+`List.get` is written out only in loops and the functions that these call, where it pays to read
+more.
 """
 
 from __future__ import annotations
@@ -20,8 +21,8 @@ from meshc.optimize.hot_code import repeated_functions
 
 
 def inline_indexing(module: ModuleContext, body: Statements) -> None:
-    """Give the functions among the statements of a module such bodies. It comes late, since others look for the
-    calls."""
+    """Give the functions among the statements of a module such bodies. It comes late, since others
+    look for the calls."""
     askers = {module.names.imports.get(("meshrt.std.list", n)) for n in ("head", "last", "get")}
     repeated = repeated_functions(body) if askers != {None} else set()
     for outer in body:
@@ -50,7 +51,8 @@ def _with_direct_items(f: Lowerer, body: Statements, *, is_repeated: bool) -> St
     def unless_missing(
         node: ast.AST, name: str | None, rule: Callable[[ast.AST], ast.AST | None]
     ) -> ast.AST | None:
-        """An item whose place has been checked, with the call that says that there is none as it is."""
+        """An item whose place has been checked, with the call that says that there is none as it
+        is."""
         if not isinstance(node, ast.IfExp) or of_list(node.orelse, name) is None:
             return None
         parts = {part: rewritten(getattr(node, part), rule) for part in ("test", "body")}

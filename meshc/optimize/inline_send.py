@@ -1,12 +1,14 @@
-"""A loop that sends and never waits finds earlier messages in the mailbox of its receiver, and adds to them without a call:
+"""A loop that sends and never waits finds earlier messages in the mailbox of its receiver, and adds
+to them without a call:
 
     target.send(n)              if target.mailbox and FAST_SEND:
                                     target.mailbox.append(n)
                                 else:
                                     target.send(n)
 
-A process that has messages in its mailbox does not wait for one, and no other runs between the test and the `append`.
-The pids of other nodes have an empty one. `FAST_SEND` is empty while somebody wants to hear of each message.
+A process that has messages in its mailbox does not wait for one, and no other runs between the test
+and the `append`. The pids of other nodes have an empty one. `FAST_SEND` is empty while somebody
+wants to hear of each message.
 """
 
 from __future__ import annotations

@@ -1,10 +1,10 @@
-"""A loop that is the only one to go through the lines, words or other pieces of a text gets them bit by bit, so that those of
-a large file are never all there:
+"""A loop that is the only one to go through the lines, words or other pieces of a text gets them
+bit by bit, so that those of a large file are never all there:
 
     for line in text.split('\\n'):               for line in each_piece(text, '\\n'):
 
-The text is cut at once if it is short (`meshrt.std.string_lazy_split`). A separator without a newline is one inside a line, where the
-call would take too long.
+The text is cut at once if it is short (`meshrt.std.string_lazy_split`). A separator without a
+newline is one inside a line, where the call would take too long.
 """
 
 from __future__ import annotations
@@ -21,7 +21,8 @@ _LAZY = {"split_at_blanks": "each_word", "split_at_lines": "each_line"}
 
 
 def make_splits_lazy(module: ModuleContext, body: Statements) -> None:
-    """Change the loops of a module so. This comes late: the other passes know the calls that make lists."""
+    """Change the loops of a module so. This comes late: the other passes know the calls that make
+    lists."""
     for function in body:
         if not isinstance(function, ast.FunctionDef):
             continue
@@ -41,7 +42,8 @@ def make_splits_lazy(module: ModuleContext, body: Statements) -> None:
 
 
 def _in_variables(module: ModuleContext, block: Statements, once: set[str]) -> None:
-    """The same for pieces that have a name, by which only a loop of the same block asks for them."""
+    """The same for pieces that have a name, by which only a loop of the same block asks for
+    them."""
     gone_through = {name for statement in block if (name := _source(statement)) in once}
     for at, statement in enumerate(block):
         pair = assigned(statement)

@@ -5,9 +5,10 @@
     for row in rows:                                        total += price(row)
         total += price(row)
 
-This is loop fusion (Allen and Cocke, 1972), of a *producer* and a *consumer*. They take turns then, so one of the two
-has to be silent (`meshc.optimize.purity`), and neither may change a variable that the other has. It is done before
-anything is changed in place from function to function, so that all changes are to be seen in the loops themselves.
+This is loop fusion (Allen and Cocke, 1972), of a *producer* and a *consumer*. They take turns then,
+so one of the two has to be silent (`meshc.optimize.purity`), and neither may change a variable that
+the other has. It is done before anything is changed in place from function to function, so that all
+changes are to be seen in the loops themselves.
 """
 
 from __future__ import annotations
@@ -37,7 +38,8 @@ from meshc.lower.pyast.walking import walk
 from meshc.optimize.copy_propagation import is_made_up
 from meshc.optimize.purity import PurityAnalysis
 
-# Nodes of a producer: beyond that a loop is no longer easy to read, and a long pipe would take quadratic time.
+# Nodes of a producer: beyond that a loop is no longer easy to read, and a long pipe would take
+# quadratic time.
 _LARGEST = 600
 # A list is looked for among so many statements before its consumer.
 _NEAR = 10
@@ -64,8 +66,9 @@ def outlives_failures(node: ast.AST) -> bool:
 
 
 class _Producer(NamedTuple):
-    """`loop` adds to a list in the statement `site`; `made` is the comprehension that it stands for, if any. Its statements
-    are those of a block from `start` on, but for the `others`, of which `between` are behind it."""
+    """`loop` adds to a list in the statement `site`; `made` is the comprehension that it stands
+    for, if any. Its statements are those of a block from `start` on, but for the `others`, of which
+    `between` are behind it."""
 
     loop: ast.For
     site: ast.Expr
@@ -133,8 +136,9 @@ class _Fusion:
         return consumer
 
     def _merged(self, consumer: ast.ListComp, at: int, items: ast.ListComp) -> ast.ListComp:
-        """A comprehension in which the loops of `items` stand for one of its own. Python's grammar has no walrus where
-        a comprehension takes its items from, so there is none in those of `items`."""
+        """A comprehension in which the loops of `items` stand for one of its own. Python's grammar
+        has no walrus where a comprehension takes its items from, so there is none in those of
+        `items`."""
         loop, *later = consumer.generators[at:]
         *loops, last = items.generators
         if self._named_alike(loop.target, items.elt, items):
@@ -144,7 +148,8 @@ class _Fusion:
         return replace(consumer, generators=[*consumer.generators[:at], *loops, *later])
 
     def _add(self, statement: ast.Assign | ast.Expr | ast.Return, out: Statements) -> None:
-        """Add a statement to a block. It may begin with a comprehension of a list that the block has just made."""
+        """Add a statement to a block. It may begin with a comprehension of a list that the block
+        has just made."""
         py, consumer = self._py, _first_evaluated(statement.value)
         if not (
             isinstance(consumer, ast.ListComp)
@@ -172,7 +177,8 @@ class _Fusion:
     # ------------------------------------------------------------ loops
 
     def _producer(self, consumer: ast.For, out: Statements) -> _Producer | None:
-        """What makes the items of a loop that stands behind some statements, if the two may become one."""
+        """What makes the items of a loop that stands behind some statements, if the two may become
+        one."""
         found = self._maker(_list_of(consumer.iter), out, len(out))
         if found is None or consumer.orelse:
             return None
@@ -231,7 +237,8 @@ class _Fusion:
     # ------------------------------------------------------------ what may be done
 
     def _take_turns(self, source: ast.expr, making: list[ast.AST], using: list[ast.AST]) -> bool:
-        """Whether the round of a producer, which goes through `source`, and that of a consumer may."""
+        """Whether the round of a producer, which goes through `source`, and that of a consumer
+        may."""
         if sum(len(walk(node)) for node in making) > _LARGEST:
             return False
         if _changed(making) & self._locals(using) or _changed(using) & self._locals(
@@ -241,8 +248,9 @@ class _Fusion:
         return self._is_silent(source, making) or self._silence.holds(using)
 
     def _may_disturb(self, changing: Sequence[ast.AST], reading: Sequence[ast.AST]) -> bool:
-        """Whether one round may make new versions of a collection of which the other reads an old one, under whatever
-        name: each would have to undo the changes of the other, or copy what could have been changed in place."""
+        """Whether one round may make new versions of a collection of which the other reads an old
+        one, under whatever name: each would have to undo the changes of the other, or copy what
+        could have been changed in place."""
         own = _changed(reading)
         types = self._f.module.value_types
         nodes = [node for part in reading for node in walk(part) if isinstance(node, ast.Name)]
@@ -264,8 +272,9 @@ class _Fusion:
         return self._stores[name] == 1 and name not in self._f.module.names.used
 
     def _named_alike(self, target: ast.expr, item: ast.expr, producer: ast.AST) -> bool:
-        """Give the variables of a consumer the names that a producer has for the same values, if it has such. Of two
-        names that of the program stays. The nodes stay the same: much is known of them."""
+        """Give the variables of a consumer the names that a producer has for the same values, if it
+        has such. Of two names that of the program stays. The nodes stay the same: much is known of
+        them."""
         pairs = _pairs(target, item)
         if pairs is None:
             return False

@@ -1,6 +1,6 @@
-"""Which emitted code is *silent*: it cannot panic, and does nothing but compute values and change variables of its
-function. Nobody can tell when such code runs. Whatever is not known here is not silent; that memory or the stack may
-run out does not count."""
+"""Which emitted code is *silent*: it cannot panic, and does nothing but compute values and change
+variables of its function. Nobody can tell when such code runs. Whatever is not known here is not
+silent; that memory or the stack may run out does not count."""
 
 from __future__ import annotations
 
@@ -21,7 +21,10 @@ _FUNCTIONS = frozenset(
     | {"float_text", "parsed_float", "parsed_int", "split_at_blanks", "split_at_lines", "truncate", "wrap"}
     | {"math_ceil", "math_cos", "math_floor", "math_log", "math_sin", "no_logarithm", "sqrt"}
 )  # fmt: skip
-_GOING_THROUGH = frozenset({"enumerate", "list", "listed", "max", "min", "reversed", "sorted", "sum", "zip"})  # fmt: skip
+# fmt: skip
+_GOING_THROUGH = frozenset(
+    {"enumerate", "list", "listed", "max", "min", "reversed", "sorted", "sum", "zip"}
+)
 
 _METHODS = frozenset(
     {"adopt", "append", "between", "closed", "concat", "drop", "extend", "keys", "pairs", "prepend", "take"}
@@ -87,7 +90,8 @@ class PurityAnalysis:
         return True
 
     def is_collection(self, items: ast.expr) -> bool:
-        """Whether to go through a value is silent: an `Iter` computes its items, or reads them from a file."""
+        """Whether to go through a value is silent: an `Iter` computes its items, or reads them from
+        a file."""
         match items:
             case ast.List() | ast.ListComp() | ast.Tuple() | ast.Constant():
                 return True

@@ -9,8 +9,8 @@ And a list that has one owner loses the items that a pattern has found without a
 
 The few numbers of a short range are written out: `for side in (0, 1, 2, 3)`.
 
-To begin a loop by a call takes as long as five rounds of a short one. This comes last: the other passes know a
-list by its methods.
+To begin a loop by a call takes as long as five rounds of a short one. This comes last: the other
+passes know a list by its methods.
 """
 
 from __future__ import annotations

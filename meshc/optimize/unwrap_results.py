@@ -7,9 +7,10 @@
             return left                                     return left
         return Ok(-left._0)                             return -left
 
-To make an `Ok` takes as long as three calls. Failures stay what they are, so this is for functions whose payload
-cannot be taken for one. Who wants the value whole makes it, by `as_result` or `as_option`. So it is with
-variables that get nothing but such values, or Options that the library has found.
+To make an `Ok` takes as long as three calls. Failures stay what they are, so this is for functions
+whose payload cannot be taken for one. Who wants the value whole makes it, by `as_result` or
+`as_option`. So it is with variables that get nothing but such values, or Options that the library
+has found.
 """
 
 from __future__ import annotations
@@ -67,7 +68,8 @@ def _candidates(module: ModuleContext) -> dict[str, str]:
 
 
 def _used_otherwise(node: ast.stmt) -> set[str]:
-    """The globals that a statement of the module does more with than to call them, and wait for that."""
+    """The globals that a statement of the module does more with than to call them, and wait for
+    that."""
     if not isinstance(node, ast.FunctionDef):
         return loaded_names(node)
     if node.decorator_list:
@@ -92,8 +94,8 @@ def _called(value: ast.AST | None) -> str:
 
 
 def _holders(function: ast.FunctionDef, bare: Kinds) -> dict[str, set[str]]:
-    """The variables that get nothing but what can be bare, and are asked for their variants; each with
-    the functions that it comes from."""
+    """The variables that get nothing but what can be bare, and are asked for their variants; each
+    with the functions that it comes from."""
     sources: dict[str, set[str]] = {}
     others: Counter[str] = Counter(arg.arg for arg in function.args.args)
     asked: set[str] = set()

@@ -1,4 +1,5 @@
-"""A cluster for a test: nodes in processes of their own, which know a project, and the process of the test."""
+"""A cluster for a test: nodes in processes of their own, which know a project, and the process of
+the test."""
 
 from __future__ import annotations
 
@@ -29,8 +30,9 @@ class Cluster:
         self.name: str = _node(node.self_name)
 
     def start(self, project: str | os.PathLike[str], count: int = 1) -> list[str]:
-        """Start nodes that can do what is in a project, whose `main` they do not run, and connect with them:
-        their names. Raises RuntimeError if one does not come up; it has said why on standard error."""
+        """Start nodes that can do what is in a project, whose `main` they do not run, and connect
+        with them: their names. Raises RuntimeError if one does not come up; it has said why on
+        standard error."""
         command = [sys.executable, "-m", "meshc.pytest_plugin.node_main", os.fspath(project)]
         first = len(self._members) + 1
         started = [

@@ -1,7 +1,8 @@
 """Test files as pytest has them.
 
-A file is run once, when the first of its tests is due: with all that were chosen, as `meshc test` does it. Where
-several processes share the tests (pytest-xdist), one of them runs the file, and the others read what has come of it.
+A file is run once, when the first of its tests is due: with all that were chosen, as `meshc test`
+does it. Where several processes share the tests (pytest-xdist), one of them runs the file, and the
+others read what has come of it.
 """
 
 from __future__ import annotations

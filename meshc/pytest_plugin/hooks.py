@@ -24,7 +24,8 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Col
 
 @pytest.fixture
 def mesh() -> Iterator[Any]:
-    """Mesh processes for one test, and the names of `meshrt.python`: `mesh.Inbox()`, `mesh.send(pid, 1)`."""
+    """Mesh processes for one test, and the names of `meshrt.python`: `mesh.Inbox()`,
+    `mesh.send(pid, 1)`."""
     import meshrt.python
 
     with meshrt.python.running():

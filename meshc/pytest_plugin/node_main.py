@@ -1,4 +1,5 @@
-"""A node of a test: `python -m meshc.pytest_plugin.node_main PROJECT NAME`, with the cookie on standard input.
+"""A node of a test: `python -m meshc.pytest_plugin.node_main PROJECT NAME`, with the cookie on
+standard input.
 
 It does what other nodes ask of the project until standard input ends."""
 

@@ -75,7 +75,8 @@ class Calls(Conditions):
         return self.notes.intervals.get(node, ANYTHING.interval)
 
     def items_of(self, source: tree.Node, value: AbstractValue, most: int) -> AbstractValue:
-        """What a loop goes through that takes `value` item by item; there are at most so many of them."""
+        """What a loop goes through that takes `value` item by item; there are at most so many of
+        them."""
         if isinstance(source, tree.Binary) and source.op == ".." and source not in self.refs:
             low, high = self.interval_of(source.left), self.interval_of(source.right)
             first, last = low[0], min(high[1] - 1, low[1] + most)

@@ -1,5 +1,5 @@
-"""Which loops make a list that has an item for each of their steps: those have no more steps than there is
-memory for."""
+"""Which loops make a list that has an item for each of their steps: those have no more steps than
+there is memory for."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from meshc.types.typed import TypedModule
 
 
 def full_lists(module: TypedModule) -> frozenset[tree.For]:
-    """The `for` expressions of the module's functions whose value is a list with an item for each step, and is
-    used."""
+    """The `for` expressions of the module's functions whose value is a list with an item for each
+    step, and is used."""
     found: set[tree.For] = set()
     stack: list[tuple[tree.Node, bool]] = [
         (definition.clause.body, True)

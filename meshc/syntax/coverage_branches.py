@@ -1,7 +1,9 @@
-"""Where the way of a program parts: the arms of `case`, `receive` and `if`, and the clauses of functions.
+"""Where the way of a program parts: the arms of `case`, `receive` and `if`, and the clauses of
+functions.
 
-Python's line table cannot tell two arms of one line apart, nor a guard or a definition from the body behind it. So code that is
-to be measured has an entry of its own in the table for each arm, with a line number behind the end of the file.
+Python's line table cannot tell two arms of one line apart, nor a guard or a definition from the
+body behind it. So code that is to be measured has an entry of its own in the table for each arm,
+with a line number behind the end of the file.
 """
 
 from __future__ import annotations
@@ -16,10 +18,10 @@ from meshc.syntax.walk import children
 
 @dataclass(frozen=True, slots=True)
 class Branch:
-    """One way to go on from line `head`, beginning on `line`; for the body of a function with one clause there is
-    no head, but 0. `message` is the pattern of an arm of `receive`,
-    with its guard, and `owner` the name of what receives; both are empty for others. `start` is where the block
-    of the arm is in the tree; where an `if` has no `else`, its end."""
+    """One way to go on from line `head`, beginning on `line`; for the body of a function with one
+    clause there is no head, but 0. `message` is the pattern of an arm of `receive`, with its guard,
+    and `owner` the name of what receives; both are empty for others. `start` is where the block of
+    the arm is in the tree; where an `if` has no `else`, its end."""
 
     head: int
     line: int

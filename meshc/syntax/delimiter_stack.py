@@ -65,7 +65,8 @@ class Tokens(NamedTuple):
 
 
 class Place(NamedTuple):
-    """Where an item begins: how many tokens were read, how many written, and how many items were done."""
+    """Where an item begins: how many tokens were read, how many written, and how many items were
+    done."""
 
     read: int
     written: int

@@ -1,8 +1,8 @@
 """The tokens of a text that was changed: only the items around the change are read again.
 
-An item begins with a word of its own in column 1, outside of strings. What precedes such a place tells
-nothing of what follows, and the other way round, as long as all strings and comments between two of them
-are closed; else the whole text is read.
+An item begins with a word of its own in column 1, outside of strings. What precedes such a place
+tells nothing of what follows, and the other way round, as long as all strings and comments between
+two of them are closed; else the whole text is read.
 """
 
 from __future__ import annotations
@@ -21,7 +21,8 @@ _ITEM = kind_set(
 
 
 def rescan(old: str, known: Scan, text: str, problems: SyntaxErrors) -> Scan:
-    """As `scan(text, problems)`, where `known` are the tokens of the text `old`, which had no errors."""
+    """As `scan(text, problems)`, where `known` are the tokens of the text `old`, which had no
+    errors."""
     same = common(old, text)
     limit = min(len(old), len(text)) - same
     same_end = common(old[::-1][:limit], text[::-1][:limit])

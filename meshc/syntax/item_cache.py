@@ -64,9 +64,9 @@ class _Kept:
 
 
 class ItemCache:
-    """The items of one file as it was parsed last, by what they look like; `scanned` are its tokens, `layouts`
-    what was made of them. While it is parsed again items are taken from here and, with the new ones, put into
-    the next generation."""
+    """The items of one file as it was parsed last, by what they look like; `scanned` are its
+    tokens, `layouts` what was made of them. While it is parsed again items are taken from here and,
+    with the new ones, put into the next generation."""
 
     def __init__(self) -> None:
         self.scanned: Scan | None = None
@@ -76,8 +76,8 @@ class ItemCache:
         self._next: dict[Key, list[_Kept]] = {}
 
     def scan(self, source: Source, problems: SyntaxErrors) -> Scan:
-        """All tokens of the file, as `meshc.syntax.lexer.scan` gives them. Nobody may change them but
-        those of test files."""
+        """All tokens of the file, as `meshc.syntax.lexer.scan` gives them. Nobody may change them
+        but those of test files."""
         text = source.text
         if self._text is None or self.scanned is None:
             self.scanned = scan(text, problems)

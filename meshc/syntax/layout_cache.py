@@ -1,8 +1,8 @@
 """What the layout pass made of a file before it changed.
 
-Where an item begins and nothing is open, what follows is read as at the beginning of a file. So a run over a
-changed text begins at the last such place before the change, and ends at the first one behind it from which
-the file is as it was.
+Where an item begins and nothing is open, what follows is read as at the beginning of a file. So a
+run over a changed text begins at the last such place before the change, and ends at the first one
+behind it from which the file is as it was.
 """
 
 from __future__ import annotations
@@ -32,8 +32,8 @@ KnownLayouts = dict[Recovery | None, KnownLayout]
 
 
 class Reuse:
-    """What can be taken from an earlier run for that over another text: all before the item that begins at
-    `begin`, and perhaps a `rest`."""
+    """What can be taken from an earlier run for that over another text: all before the item that
+    begins at `begin`, and perhaps a `rest`."""
 
     def __init__(self, known: KnownLayout, text: str, scan: Scan) -> None:
         self._known = known

@@ -221,7 +221,8 @@ class _Scanner:
         )
 
     def is_field(self, end: int) -> bool:
-        """Whether such a word is the name of a struct's field: `type :: String` on a line of its own."""
+        """Whether such a word is the name of a struct's field: `type :: String` on a line of its
+        own."""
         return self.kinds[-1:] in ([_NL], [_DO]) and _TYPE_FOLLOWS.match(self.text, end) is not None
 
     def word_after_dot(self, kind: str, start: int, end: int) -> str:

@@ -1,4 +1,5 @@
-"""What line ends mean: whether a statement goes on behind one, or the next item of the file begins."""
+"""What line ends mean: whether a statement goes on behind one, or the next item of the file
+begins."""
 
 from __future__ import annotations
 
@@ -56,8 +57,8 @@ class Known(Exception):
 
 
 class LineEnds(DelimiterStack):
-    """The part of the layout pass that decides on line ends. `places` are those where items begin; `reuse` is an
-    earlier run over the file."""
+    """The part of the layout pass that decides on line ends. `places` are those where items begin;
+    `reuse` is an earlier run over the file."""
 
     reuse: Reuse | None = None
 

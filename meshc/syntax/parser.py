@@ -55,7 +55,8 @@ def parse_source(source: Source, kept: ItemCache | None = None) -> tuple[Module,
     """The tree of one file and its syntax errors, sorted by position.
 
     There is always a tree; where an error was found it lacks an item or has an ErrorExpr. With
-    `kept`, which the same file was parsed with before, items that are as they were keep their trees.
+    `kept`, which the same file was parsed with before, items that are as they were keep their
+    trees.
     """
     problems = SyntaxErrors(source)
     try:

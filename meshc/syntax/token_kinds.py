@@ -46,8 +46,8 @@ OPERATORS: Final = (
 
 # FN: the `fn`/`def` of a definition; DO_TC: the `do` of a trailing closure; ELIF: an `else`
 # directly before `if`; ARROW_NL: an arrow at the end of a line; FROM: `from` that starts an
-# import; FOREIGN: the `@` of `@python`; ERROR: stands for source text that was reported and cut out; TEST, SETUP: `test` or
-# `describe`, `setup` or `teardown`, and ASSERT_RECEIVE, in test files.
+# import; FOREIGN: the `@` of `@python`; ERROR: stands for source text that was reported and cut
+# out; TEST, SETUP: `test` or `describe`, `setup` or `teardown`, and ASSERT_RECEIVE, in test files.
 # fmt: off
 CLASSES: Final = (
     "ID", "INT", "FLOAT", "STR", "ATOM", "REGEX", "SSTART", "STEXT", "SEND", "IOPEN", "ICLOSE",

@@ -1,11 +1,11 @@
 """What was inferred of a module before it changed.
 
-A group of declarations that are inferred together (`declarations.call_graph`) is taken over from the last
-time when its trees are the same objects, what it mentions prints the same types, and nothing else that
-it could meet is different: the declared types that it touches, all interfaces and impls, and what imports bring. A group about
-which anything is to be reported is inferred anew, and so is one whose types later uses decide, or that
-has something to ask of its callers. Reports are then the same as of a module that is seen for the
-first time.
+A group of declarations that are inferred together (`declarations.call_graph`) is taken over from
+the last time when its trees are the same objects, what it mentions prints the same types, and
+nothing else that it could meet is different: the declared types that it touches, all interfaces and
+impls, and what imports bring. A group about which anything is to be reported is inferred anew, and
+so is one whose types later uses decide, or that has something to ask of its callers. Reports are
+then the same as of a module that is seen for the first time.
 """
 
 from __future__ import annotations
@@ -51,8 +51,8 @@ _Place = tuple[int, int, int]
 
 @dataclass(slots=True, eq=False)
 class _Known:
-    """The types of one declaration, as they were when its group was done, and the places that decided
-    them."""
+    """The types of one declaration, as they were when its group was done, and the places that
+    decided them."""
 
     types: list[Scheme | Type]
     dictionaries: list[Dictionary]
@@ -71,8 +71,8 @@ class _Group:
     names: set[str] | None = None
 
     def touches(self, changed: set[str], text: str) -> bool:
-        """Whether a group can tell that declarations with these names are not as they were: it writes one of
-        them, or has a value of such a type. `text` is that of the module."""
+        """Whether a group can tell that declarations with these names are not as they were: it
+        writes one of them, or has a value of such a type. `text` is that of the module."""
         if self.names is None:
             self.names = type_names(self.tables["types"].values())
             for root in self.roots:
@@ -81,8 +81,8 @@ class _Group:
 
 
 class InferenceCache:
-    """The groups of one module. `environment` and the `imported` names are all that they could meet of other
-    modules; whoever checks the module says what that is."""
+    """The groups of one module. `environment` and the `imported` names are all that they could meet
+    of other modules; whoever checks the module says what that is."""
 
     def __init__(self) -> None:
         self.environment: object = None
@@ -244,8 +244,8 @@ def _below(roots: Iterable[tree.Node]) -> list[tree.Node]:
 
 
 def _shown(subject: Subject) -> object:
-    """All that the users of a declaration can tell of its type, as text; something that is like nothing
-    else if they may decide the type."""
+    """All that the users of a declaration can tell of its type, as text; something that is like
+    nothing else if they may decide the type."""
     texts = []
     for type_ in _types(subject):
         known = set(type_.variables) if isinstance(type_, Scheme) else set()

@@ -1,7 +1,7 @@
 """Which declarations are others than before, told by their names, and who can tell.
 
-Code meets a declaration in two ways: it writes its name, or that of a field or variant, or it has a value of
-a type. Both are seen without looking at what the code means.
+Code meets a declaration in two ways: it writes its name, or that of a field or variant, or it has a
+value of a type. Both are seen without looking at what the code means.
 """
 
 from __future__ import annotations
@@ -13,8 +13,8 @@ from meshc.syntax import tree
 from meshc.types.terms.term import TCon, Type, children, prune
 
 Declared = Mapping[str, str]
-"""What some names mean, as text: when that is the same, so is all that code can tell of it. Those of fields
-and variants begin with a dot."""
+"""What some names mean, as text: when that is the same, so is all that code can tell of it. Those
+of fields and variants begin with a dot."""
 
 _WORD = re.compile(r"\w+")
 
@@ -22,7 +22,8 @@ _WORD = re.compile(r"\w+")
 def declared_types(
     items: Iterable[tree.Statement], text: str
 ) -> tuple[dict[str, str], list[tree.Statement]]:
-    """What the types among some items bring, and the items that are none, or bring more than names tell."""
+    """What the types among some items bring, and the items that are none, or bring more than names
+    tell."""
     names: dict[str, str] = {}
     others: list[tree.Statement] = []
     for item in items:
@@ -47,8 +48,8 @@ def declared_types(
 
 
 def changed_names(before: Declared, now: Declared) -> set[str]:
-    """The names that mean something else, and those of declarations that mention one of them. Whoever has to do
-    with a field or variant can tell by its type what that mentions."""
+    """The names that mean something else, and those of declarations that mention one of them.
+    Whoever has to do with a field or variant can tell by its type what that mentions."""
     if before == now:
         return set()
     names = {name for name in {**before, **now} if before.get(name) != now.get(name)}

@@ -2,8 +2,8 @@
 
     fn dot(xs, ys) = xs.zip(ys).map(fn ((x, y)) -> x * y end).sum()
 
-could be called with Ints or with Floats. In a module that calls it with Ints alone, `x * y` need not look
-at `x` first.
+could be called with Ints or with Floats. In a module that calls it with Ints alone, `x * y` need
+not look at `x` first.
 """
 
 from __future__ import annotations
@@ -18,8 +18,8 @@ from meshc.types.typed import TypedModule
 
 
 def specialised(typed: TypedModule) -> TypedModule:
-    """The module with the types that its private functions are used at. It is equal in all else, and
-    shares that."""
+    """The module with the types that its private functions are used at. It is equal in all else,
+    and shares that."""
     known = _known(typed, _candidates(typed))
     types = typed.types
     if known:

@@ -85,8 +85,9 @@ class Handler:
 @dataclass(slots=True, eq=False)
 class Service:
     """`init` are the clauses of the initialiser, none if there is none; `start` is the
-    client function that runs it and starts the service. `begins_apart`: `init` runs in the new process,
-    because that takes messages, or because objects of Python's belong to the process that made them."""
+    client function that runs it and starts the service. `begins_apart`: `init` runs in the new
+    process, because that takes messages, or because objects of Python's belong to the process that
+    made them."""
 
     definition: syntax.ServiceDef
     init: tuple[syntax.FunctionDef, ...]
@@ -125,13 +126,13 @@ class TypedModule:
     Node.call_within, what is started; `clustered_routes`: for each call of HTTP.clustered, what it
     wraps; `linked_spawns`: for each call of `spawn_link`, the `spawn`
     that it is but for the link. `open_sends` are those whose message has a type that only the
-    running program knows; `near_sends` those with an object of Python's in the message, each with the name
-    of its class: no other node can get it. `time_limits`: the client functions in calls that have a time limit.
-    `bodies`: expressions that are an HttpResponse and stand for its body. `instances`: what the type
-    variables of a function of the module are in each use of it.
+    running program knows; `near_sends` those with an object of Python's in the message, each with
+    the name of its class: no other node can get it. `time_limits`: the client functions in calls
+    that have a time limit. `bodies`: expressions that are an HttpResponse and stand for its body.
+    `instances`: what the type variables of a function of the module are in each use of it.
     `foreign`: the declared type of each function that is Python code.
-    `globals` are top-level lets in order. `errors` counts what is wrong, also what is not reported because
-    something else explains it. `interface` is what checking the importing modules needs."""
+    `globals` are top-level lets in order. `errors` counts what is wrong, also what is not reported
+    because something else explains it. `interface` is what checking the importing modules needs."""
 
     name: str
     source: Source

@@ -8,8 +8,8 @@ __mesh_preemptible__ = True
 
 
 class Moment:
-    """`offset` are the seconds by which the clocks are ahead of UTC, `zone` is the short name of their
-    time."""
+    """`offset` are the seconds by which the clocks are ahead of UTC, `zone` is the short name of
+    their time."""
 
     __slots__ = (
         *("day", "days", "hour", "millisecond", "minute", "month", "offset", "second", "year"),

@@ -1,7 +1,7 @@
 """Instants from texts, by a pattern.
 
-Numbers may lack their leading zeros; names may be in capitals or not. What the text does not say is that of
-1970-01-01T00:00:00.
+Numbers may lack their leading zeros; names may be in capitals or not. What the text does not say is
+that of 1970-01-01T00:00:00.
 """
 
 from __future__ import annotations
@@ -33,8 +33,8 @@ class ParseError(ValueError):
 
 
 def read(text: str, pattern: str, zone: Zone | None = None) -> int:
-    """The instant that a text tells, by clocks of `zone`, or UTC, unless it gives an offset itself. Raises
-    Unreadable, UnknownCode."""
+    """The instant that a text tells, by clocks of `zone`, or UTC, unless it gives an offset itself.
+    Raises Unreadable, UnknownCode."""
     found: dict[str, Any] = {}
     at = 0
     for piece in pieces(pattern):
@@ -56,7 +56,8 @@ def read(text: str, pattern: str, zone: Zone | None = None) -> int:
 
 
 def _read_code(text: str, at: int, code: str, short: bool, found: dict[str, Any]) -> int:
-    """Enter what a code stands for in the text at an index. Where it ends; -1 if it is not there."""
+    """Enter what a code stands for in the text at an index. Where it ends; -1 if it is not
+    there."""
     if code in NUMBERS:
         return _read_number(text, at, code, short, found)
     if code in _NAMES:

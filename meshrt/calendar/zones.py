@@ -10,8 +10,8 @@ from meshrt.calendar.local_time import Moment
 
 __mesh_preemptible__ = True
 
-# Python's `datetime` knows the years 1 to 9999. Beyond, the years 400 earlier or later are asked, since
-# the calendar is the same in them.
+# Python's `datetime` knows the years 1 to 9999. Beyond, the years 400 earlier or later are asked,
+# since the calendar is the same in them.
 _EARLIEST = days_from_civil(2, 1, 1) * DAY
 _LATEST = days_from_civil(9998, 1, 1) * DAY
 _CYCLE = 146_097 * DAY
@@ -36,9 +36,10 @@ class Zone:
         return Moment(instant, _seconds(there), there.tzname() or "")
 
     def instant(self, local: int, time: str | None = None) -> int | None:
-        """The instant at which calendars and clocks there show so many milliseconds since 1970. Where they
-        do so twice, the first, or the one at which their time has the short name `time`: None if it
-        never has. Where clocks are put forward past it, they are taken to go on as before."""
+        """The instant at which calendars and clocks there show so many milliseconds since 1970.
+        Where they do so twice, the first, or the one at which their time has the short name `time`:
+        None if it never has. Where clocks are put forward past it, they are taken to go on as
+        before."""
         naive = _python(local).replace(tzinfo=self._info)
         for fold in (0, 1):
             there = naive.replace(fold=fold)

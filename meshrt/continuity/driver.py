@@ -1,5 +1,5 @@
-"""This program as one that takes part in clustered work: the ledger, the process by which it talks with
-those of other nodes, and those who wait for an answer.
+"""This program as one that takes part in clustered work: the ledger, the process by which it talks
+with those of other nodes, and those who wait for an answer.
 
 The process has a global name with the node's name in it, by which the others find it.
 """
@@ -177,8 +177,8 @@ _member: ContinuityDriver | None = None
 
 
 def current_member() -> ContinuityDriver | None:
-    """This program's part in clustered work; None if it is no node. It takes part from the first call
-    on."""
+    """This program's part in clustered work; None if it is no node. It takes part from the first
+    call on."""
     global _member
     node = sys.modules.get("meshrt.node.api")
     cluster = None if node is None else node.program_node().cluster

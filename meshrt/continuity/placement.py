@@ -1,7 +1,8 @@
 """Which nodes a key stands for.
 
-Each node has a rank for each key, which depends on nothing else. So when a node is lost, the next takes
-its place and all others keep theirs; and whoever knows more nodes than another never names a lower one.
+Each node has a rank for each key, which depends on nothing else. So when a node is lost, the next
+takes its place and all others keep theirs; and whoever knows more nodes than another never names a
+lower one.
 """
 
 from __future__ import annotations

@@ -1,5 +1,5 @@
-"""What is known of a piece of work. Nodes exchange records; of two about the same work the later one
-holds, on every node alike, in whatever order they come."""
+"""What is known of a piece of work. Nodes exchange records; of two about the same work the later
+one holds, on every node alike, in whatever order they come."""
 
 from __future__ import annotations
 
@@ -13,12 +13,13 @@ SUBMITTED, LOST, REJECTED, COMPLETED = range(4)
 @dataclass(frozen=True, slots=True)
 class Record:
     """`home` is the node that keeps it alone, while somebody waits there for the result; a record
-    without one is kept by `copies` nodes, which its key decides. `digest` stands for what was asked.
+    without one is kept by `copies` nodes, which its key decides. `digest` stands for what was
+    asked.
 
     `work` is the function to be called with `payload`, empty if the program does the work itself.
-    `origin` is the submission, at the node `ingress`. `attempt` counts from 1, `left` are those that may
-    follow. `executor` is the member that does it: a node's name, and a number of that run of its
-    program.
+    `origin` is the submission, at the node `ingress`. `attempt` counts from 1, `left` are those
+    that may follow. `executor` is the member that does it: a node's name, and a number of that run
+    of its program.
     """
 
     home: str

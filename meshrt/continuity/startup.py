@@ -1,8 +1,8 @@
-"""The `@cluster` functions without parameters, which run once in the life of a cluster: when `main` of a
-node that was started from the environment has returned, or its server listens.
+"""The `@cluster` functions without parameters, which run once in the life of a cluster: when `main`
+of a node that was started from the environment has returned, or its server listens.
 
-Nodes that are started together first have to find each other, or each would take the work for its own. So
-it begins one interval of the discovery later.
+Nodes that are started together first have to find each other, or each would take the work for its
+own. So it begins one interval of the discovery later.
 """
 
 from __future__ import annotations

@@ -1,17 +1,17 @@
 """The rules of clustered work: who does it, who knows of it, what happens when nodes are lost.
 
-The first node that a key stands for is the *keeper* of that work: it takes submissions, so a key that
-is submitted twice is done once. It chooses the node that does the work, which is itself if its program
-has the function. The next nodes have copies of the record. When the keeper is lost the next one is it by
-the same rule, and goes on with what the copy says.
+The first node that a key stands for is the *keeper* of that work: it takes submissions, so a key
+that is submitted twice is done once. It chooses the node that does the work, which is itself if its
+program has the function. The next nodes have copies of the record. When the keeper is lost the next
+one is it by the same rule, and goes on with what the copy says.
 
-A request that somebody waits for is kept by the node where it came in, and by no other: if that is lost,
-nobody waits any more.
+A request that somebody waits for is kept by the node where it came in, and by no other: if that is
+lost, nobody waits any more.
 
-An attempt whose node was lost is followed by another one, `copies` in all: work that ends its node does
-not end the whole cluster. What a lost node says later counts for nothing, because its attempt is not the
-latest. Since records have an order and the later one always holds, it does not matter in which order
-nodes hear of them.
+An attempt whose node was lost is followed by another one, `copies` in all: work that ends its node
+does not end the whole cluster. What a lost node says later counts for nothing, because its attempt
+is not the latest. Since records have an order and the later one always holds, it does not matter in
+which order nodes hear of them.
 
 There are no sockets and no clock here. Every event gives the effects that it asks for; these may be
 carried out in any order.
@@ -70,8 +70,8 @@ class Run:
 
 @dataclass(frozen=True, slots=True)
 class Deliver:
-    """The one who waits under `ticket` gets an answer, the only one: an `outcome`, the record if there is
-    one, and of a request its result."""
+    """The one who waits under `ticket` gets an answer, the only one: an `outcome`, the record if
+    there is one, and of a request its result."""
 
     ticket: str
     outcome: str
@@ -84,8 +84,8 @@ Effects = list[Effect]
 
 
 class WorkState:
-    """The records of one node. `member` is its name, a `#` and the number of this run of the program;
-    `works` are the names of what it can do."""
+    """The records of one node. `member` is its name, a `#` and the number of this run of the
+    program; `works` are the names of what it can do."""
 
     def __init__(self, member: str, works: Iterable[str]) -> None:
         self.member = member
@@ -94,15 +94,16 @@ class WorkState:
         self.journal = Journal()
         self.records: dict[tuple[str, str], Record] = {}
         self.takeovers = 0
-        # All nodes that take part, this one among them: their members and what they can do, once they
-        # have said it.
+        # All nodes that take part, this one among them: their members and what they can do, once
+        # they have said it.
         self.nodes: dict[str, tuple[str, frozenset[str]]] = {self.node: (member, self.works)}
         # Those of them that have said which records there are.
         self.told = {self.node}
         self._gone: dict[str, None] = {}
         # The questions of those who wait here, by their tickets; a request has none.
         self._waiting: dict[str, tuple[Any, ...]] = {}
-        # How often those were asked anew because a node was lost. What was answered before does not count.
+        # How often those were asked anew because a node was lost. What was answered before does not
+        # count.
         self._anew: dict[str, int] = {}
         self._submissions = 0
         # Attempts made here, with what came of them.
@@ -114,11 +115,11 @@ class WorkState:
     def submit(
         self, key: str, digest: str, work: str, payload: str, copies: int
     ) -> tuple[str, Effects]:
-        """Let the cluster do `work` once for `key`: the ticket for the answer. Without `work` the program
-        does it itself, if the outcome is `accepted`, and says so by `complete`.
+        """Let the cluster do `work` once for `key`: the ticket for the answer. Without `work` the
+        program does it itself, if the outcome is `accepted`, and says so by `complete`.
 
-        Outcomes: `accepted`; `duplicate`, if the key is known; `conflict`, if it is known with another
-        digest; `rejected`, if nobody can do it."""
+        Outcomes: `accepted`; `duplicate`, if the key is known; `conflict`, if it is known with
+        another digest; `rejected`, if nobody can do it."""
         ticket = self._ticket()
         asked = Record(
             *("", key, digest, work, payload, copies, ticket, self.node, 1, copies - 1),
@@ -132,8 +133,8 @@ class WorkState:
         return ticket, self._ask(ticket, ("status", key))
 
     def complete(self, key: str, attempt: str) -> tuple[str, Effects]:
-        """Say that the program has done its work: `completed`; `missing`; or `stale`, if that attempt is not
-        the latest, or not the program's own."""
+        """Say that the program has done its work: `completed`; `missing`; or `stale`, if that
+        attempt is not the latest, or not the program's own."""
         ticket = self._ticket()
         return ticket, self._ask(ticket, ("complete", key, attempt))
 
@@ -148,8 +149,8 @@ class WorkState:
         return ticket, self._assign(record)
 
     def again(self, ticket: str) -> Effects:
-        """Ask the same again, if there is no answer yet: it may have been lost on its way with a node of
-        which this one has never heard. To be called from time to time."""
+        """Ask the same again, if there is no answer yet: it may have been lost on its way with a
+        node of which this one has never heard. To be called from time to time."""
         question = self._waiting.get(ticket)
         if not question:
             return []
@@ -227,9 +228,10 @@ class WorkState:
     def _ask_another(
         self, ticket: str, question: tuple[Any, ...], lost: str, before: list[str]
     ) -> Effects:
-        """An answer may have been on its way with a lost node. If that was the keeper, it may also have begun
-        the work, which counts as an attempt. Another answer may be on its way from a keeper that has not
-        heard of the loss yet, and will think otherwise by the time it is asked again."""
+        """An answer may have been on its way with a lost node. If that was the keeper, it may also
+        have begun the work, which counts as an attempt. Another answer may be on its way from a
+        keeper that has not heard of the loss yet, and will think otherwise by the time it is asked
+        again."""
         self._anew[ticket] = self._anew.get(ticket, 0) + 1
         if question and question[0] == "submit" and ranked(question[1], before)[0] == lost:
             asked = from_wire(question[2])
@@ -287,8 +289,8 @@ class WorkState:
         return effects
 
     def _regroup(self, before: list[str]) -> Effects:
-        """The nodes have changed: those that stand for a key now get its record, and what a lost one did
-        is done again."""
+        """The nodes have changed: those that stand for a key now get its record, and what a lost
+        one did is done again."""
         effects: Effects = []
         for record in list(self.records.values()):
             if not record.home:
@@ -299,9 +301,9 @@ class WorkState:
         return effects
 
     def review(self) -> Effects:
-        """To be called when the nodes have changed and some time has passed, in which all have heard of
-        it. Until then each acted on what it knew; now they agree about who has which record, and
-        compare them."""
+        """To be called when the nodes have changed and some time has passed, in which all have
+        heard of it. Until then each acted on what it knew; now they agree about who has which
+        record, and compare them."""
         effects: Effects = []
         for record in list(self.records.values()):
             if record.home:
@@ -340,8 +342,9 @@ class WorkState:
     def _send_on(
         self, way: tuple[Any, ...], ticket: str, outcome: str, record: Record | None
     ) -> Effects:
-        """Let an answer go its way, whose last node is that of the one who waits. Those before it have the
-        record then: what somebody has been told is not forgotten with the node that has said it."""
+        """Let an answer go its way, whose last node is that of the one who waits. Those before it
+        have the record then: what somebody has been told is not forgotten with the node that has
+        said it."""
         if way == (self.node,):
             return self._answered(ticket, outcome, record)
         if record is not None and len(way) == 1:
@@ -457,8 +460,9 @@ class WorkState:
         return effects + self._tend(record)
 
     def _order(self, record: Record) -> Effects:
-        """Let the node begin that does the work, which may have done so already. The order takes its way over
-        those that keep the record: an attempt of which nobody knows would not count."""
+        """Let the node begin that does the work, which may have done so already. The order takes
+        its way over those that keep the record: an attempt of which nobody knows would not
+        count."""
         others = [node for node in self._holders(record) if node != self.node]
         return self._pass_order((*others, node_of(record.executor)), record)
 

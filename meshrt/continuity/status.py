@@ -1,4 +1,5 @@
-"""What is told of clustered work: to the program by `Continuity`, to operators by `meshc cluster`."""
+"""What is told of clustered work: to the program by `Continuity`, to operators by
+`meshc cluster`."""
 
 from __future__ import annotations
 

@@ -87,8 +87,8 @@ class _Task:
         self._over = True
 
     def ended(self, process: Process) -> None:
-        """The process has ended, by itself or not. What ends with the program has not failed: the others
-        will miss this node, and go on with it."""
+        """The process has ended, by itself or not. What ends with the program has not failed: the
+        others will miss this node, and go on with it."""
         reason = process.exit_reason
         if not self._over and reason is not None and not scheduler.ending:
             error = f"{'panic' if reason.kind == 'error' else 'exit'}: {reason.text}"

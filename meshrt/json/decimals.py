@@ -1,5 +1,5 @@
-"""Decimals out of JSON documents. A program that reads any imports this, and from then on its documents
-keep the digits of their numbers."""
+"""Decimals out of JSON documents. A program that reads any imports this, and from then on its
+documents keep the digits of their numbers."""
 
 from __future__ import annotations
 

@@ -45,8 +45,8 @@ def _all_digits(digits: str) -> int | float:
 
 
 def numeral(digits: str) -> int | float | Numeral:
-    """A number without exponent as it is written, unless it is an Int; one with an exponent is a Float, as
-    it could have any number of digits."""
+    """A number without exponent as it is written, unless it is an Int; one with an exponent is a
+    Float, as it could have any number of digits."""
     if "e" in digits or "E" in digits:
         return _finite(digits)
     if len(digits) < 19 and "." not in digits:
@@ -61,8 +61,8 @@ _SHAPES = bytes.maketrans(b"123456789E]} \t\n\r", b"000000000e,,,,,,")
 
 
 def _has_ordinary_numbers(text: str) -> bool:
-    """Whether C code is sure to read the numbers as `number_of` and `_finite` do, which saves a call for each:
-    none is long, has an exponent, or may be -0."""
+    """Whether C code is sure to read the numbers as `number_of` and `_finite` do, which saves a
+    call for each: none is long, has an exponent, or may be -0."""
     shape = text.encode("utf-8", "surrogatepass").translate(_SHAPES) + b","
     return b"0000000000000000000" not in shape and b"0e" not in shape and b"-0," not in shape
 

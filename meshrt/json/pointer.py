@@ -14,13 +14,14 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
-# The document that was looked into last, and what it is made of: mostly the next look is into the same.
+# The document that was looked into last, and what it is made of: mostly the next look is into the
+# same.
 _last: tuple[str, Any] = ("null", None)
 
 
 def find_part(document: str, path: str, decode: Decoder) -> Variant:
-    """`Some` of what `decode` makes of the part that `path` leads to; `None` if there is none, or it is
-    null, or not what is wanted."""
+    """`Some` of what `decode` makes of the part that `path` leads to; `None` if there is none, or
+    it is null, or not what is wanted."""
     if path and not path.startswith("/"):
         raise Panic(f"Json.find: a path begins with `/`, unlike {path}")
     tree = _tree_of(document)

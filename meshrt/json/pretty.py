@@ -10,7 +10,8 @@ _TOKENS = re.compile(r'"[^"\\]*(?:\\.[^"\\]*)*"|\{\}|\[\]|[][{},:]|[^][{},:"]+')
 
 
 def laid_out(text: str) -> str:
-    """A canonical text with a line for each element and member, two blanks further in than what it is in."""
+    """A canonical text with a line for each element and member, two blanks further in than what it
+    is in."""
     pieces: list[str] = []
     line = "\n"
     for token in _TOKENS.findall(text):

@@ -54,7 +54,8 @@ class Numeral:
         self.text = text
 
     def plain(self) -> int | float:
-        """What the number is where they do not matter. Raises OverflowError beyond the range of Floats."""
+        """What the number is where they do not matter. Raises OverflowError beyond the range of
+        Floats."""
         if "." not in self.text:
             return number_of(self.text)
         number = float(self.text)

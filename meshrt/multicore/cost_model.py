@@ -1,7 +1,7 @@
 """What is known of the functions that jobs call: whether to have them done elsewhere is worth it.
 
-That shows only when they run. So the first ones run here, as jobs always do, and what they take is kept with
-their code.
+That shows only when they run. So the first ones run here, as jobs always do, and what they take is
+kept with their code.
 """
 
 from __future__ import annotations
@@ -20,8 +20,8 @@ LEAST: Final = 0.001
 BRIEF: Final = 0.05
 """Seconds that a piece of work may take for another one to wait behind it."""
 
-# Seconds that jobs take together, those before and those to come, until there are workers: to start them takes
-# half of that.
+# Seconds that jobs take together, those before and those to come, until there are workers: to start
+# them takes half of that.
 _WORTH: Final = 0.25
 
 # One of so many short jobs is measured.
@@ -33,9 +33,9 @@ _JOB: Final = 0.00001
 
 
 class CostEstimate:
-    """What is known of the functions with one `code`: `here` is how long a job with it takes in this
-    process, `sending` what this process has to do to have it done by a worker, in seconds. `began` is when a
-    call began that still runs here. `stays`: it cannot travel after all."""
+    """What is known of the functions with one `code`: `here` is how long a job with it takes in
+    this process, `sending` what this process has to do to have it done by a worker, in seconds.
+    `began` is when a call began that still runs here. `stays`: it cannot travel after all."""
 
     __slots__ = ("began", "calls", "code", "here", "sending", "stays")
 
@@ -48,8 +48,8 @@ class CostEstimate:
         self.calls = 0
 
     def is_brief(self) -> bool:
-        """Whether a job is so short that nothing need be known of it but now and then. So many that none
-        has run yet are taken to be short, too."""
+        """Whether a job is so short that nothing need be known of it but now and then. So many that
+        none has run yet are taken to be short, too."""
         if self.seconds >= LEAST / 10:
             return False
         self.calls += 1
@@ -57,15 +57,15 @@ class CostEstimate:
 
     @property
     def seconds(self) -> float:
-        """How long a job takes; the one that runs has taken so long at least, unless others were short: then
-        it has been interrupted."""
+        """How long a job takes; the one that runs has taken so long at least, unless others were
+        short: then it has been interrupted."""
         if self.began is None or 0 < self.here < LEAST / 10:
             return self.here
         return max(self.here, thread_time() - self.began)
 
     def note(self, seconds: float) -> None:
-        """A job took so long here. A single long one among short ones says little: others may have run in its
-        time, or the memory been tidied up."""
+        """A job took so long here. A single long one among short ones says little: others may have
+        run in its time, or the memory been tidied up."""
         self.here = min(seconds, 4 * self.here + LEAST / 10) if self.here else seconds
 
     def learn(self, there: float, sending: float) -> None:

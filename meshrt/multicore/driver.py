@@ -1,7 +1,8 @@
 """The workers of a program: started when there is work for them, and asked by a Trio task each.
 
-A worker that ends, because it was killed or the memory did not suffice, takes nothing with it: its piece is
-done here. One that computes what nobody wants any more is killed, and another one takes its place.
+A worker that ends, because it was killed or the memory did not suffice, takes nothing with it: its
+piece is done here. One that computes what nobody wants any more is killed, and another one takes
+its place.
 """
 
 from __future__ import annotations
@@ -27,7 +28,8 @@ _GRACE: Final = 0.02
 # Seconds without work after which a worker ends.
 _IDLE: Final = 60.0
 
-# After so many workers in a row that ended by themselves, before they had done anything, there are no more.
+# After so many workers in a row that ended by themselves, before they had done anything, there are
+# no more.
 _MOST_FAILURES: Final = 3
 
 # Jobs at a time.
@@ -35,9 +37,9 @@ _MANY: Final = 300
 
 
 class Cores:
-    """The workers of one run of a program, `count` at most. `jobs` counts those of the program that travel
-    and have not ended; `missed` are the seconds for which this process has computed what workers could
-    have."""
+    """The workers of one run of a program, `count` at most. `jobs` counts those of the program that
+    travel and have not ended; `missed` are the seconds for which this process has computed what
+    workers could have."""
 
     def __init__(self, count: int) -> None:
         self.count = count
@@ -59,8 +61,9 @@ class Cores:
             self._is_probed = False
 
     def wants_probe(self) -> bool:
-        """Whether a job is the first of very many, and should run here to show how long they take this time. Until a worker
-        could tell, each of them would have been sent, or have got a task to wait in."""
+        """Whether a job is the first of very many, and should run here to show how long they take
+        this time. Until a worker could tell, each of them would have been sent, or have got a task
+        to wait in."""
         if self._is_probed or self.jobs < _MANY:
             return False
         self._is_probed = True
@@ -136,8 +139,8 @@ class Cores:
             self.count = 0
 
     async def _employ(self, origin: ForkServer, nursery: trio.Nursery) -> None:
-        """The task of one worker, which comes into being when there is a piece for it, and of those that
-        take its place."""
+        """The task of one worker, which comes into being when there is a piece for it, and of those
+        that take its place."""
         self.pool.workers += 1
         try:
             while self.count and (piece := await self._next()) is not None:
@@ -159,7 +162,8 @@ class Cores:
         nursery.cancel_scope.cancel()
 
     async def _supply(self, worker: Worker, first: Batch) -> None:
-        """Give it one piece after the other, until there has been none for long. Raises `WorkerExited`.
+        """Give it one piece after the other, until there has been none for long. Raises
+        `WorkerExited`.
 
         `asked` are those that it has, one or two: it does the first."""
         asked = deque([first])
@@ -191,8 +195,9 @@ class Cores:
                     self._do_here(piece)
 
     async def _ask_ahead(self, worker: Worker, asked: deque[Batch]) -> None:
-        """Send the next piece, if there is one for this worker. It gets a second one when the first is soon
-        done and there are enough for all: it need not wait then when this process is busy."""
+        """Send the next piece, if there is one for this worker. It gets a second one when the first
+        is soon done and there are enough for all: it need not wait then when this process is
+        busy."""
         if not asked or (len(asked) == 1 and asked[0].brief and self.pool.has_plenty):
             piece = self.pool.take(monotonic())
             if piece is not None:
@@ -209,7 +214,8 @@ class Cores:
         return piece
 
     async def _reply(self, worker: Worker, piece: Batch) -> Any:
-        """What a worker replies to a piece. Raises `WorkerExited`, also when nobody wants the piece any more."""
+        """What a worker replies to a piece. Raises `WorkerExited`, also when nobody wants the piece
+        any more."""
         with trio.CancelScope() as scope:
             self._asked[piece] = scope
             if piece.abandoned:

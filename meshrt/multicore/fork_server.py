@@ -1,10 +1,11 @@
 """The processes of the operating system that compute for this one.
 
-The first has the program's modules and does nothing else than to divide itself, which takes milliseconds where
-a new interpreter takes a tenth of a second. What it divides into are the workers.
+The first has the program's modules and does nothing else than to divide itself, which takes
+milliseconds where a new interpreter takes a tenth of a second. What it divides into are the
+workers.
 
-Each has a socket for requests and one by which it lives: when this process closes that, or ends, whatever the
-reason, the kernel ends the other one.
+Each has a socket for requests and one by which it lives: when this process closes that, or ends,
+whatever the reason, the kernel ends the other one.
 """
 
 from __future__ import annotations
@@ -36,7 +37,8 @@ main({descriptor}, {depth})
 
 
 class Connection:
-    """The sockets of another process; `far` and `life` are its ends, to be closed here when it has them."""
+    """The sockets of another process; `far` and `life` are its ends, to be closed here when it has
+    them."""
 
     def __init__(self) -> None:
         self.socket, self.far = socket.socketpair()

@@ -1,7 +1,7 @@
 """`Job.async` of functions that travel: by a worker when that is worth it.
 
-For the program nothing differs: a job is a process of its own, here, which waits for its worker. When it
-is killed the worker stops; when it fails, its report is written here.
+For the program nothing differs: a job is a process of its own, here, which waits for its worker.
+When it is killed the worker stops; when it fails, its report is written here.
 """
 
 from __future__ import annotations
@@ -95,8 +95,8 @@ class _Reply:
 def _ask(
     me: Process, cores: Cores, known: CostEstimate, function: Callable[..., Any]
 ) -> Generator[Any, Any, tuple[Any, ...] | None]:
-    """The outcome of a call that a worker makes; None if it has to be made here, and `done_here` called
-    then."""
+    """The outcome of a call that a worker makes; None if it has to be made here, and `done_here`
+    called then."""
     from meshrt.multicore.serialization import NotPortable, decode, encode
 
     began = thread_time()

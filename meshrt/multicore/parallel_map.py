@@ -1,7 +1,7 @@
 """`Job.map` and `Job.map_chunks`: on all cores when that is worth it.
 
-The first items are done here, by a job each. Is there much left, then workers get the rest: long calls one by
-one, short ones many at a time.
+The first items are done here, by a job each. Is there much left, then workers get the rest: long
+calls one by one, short ones many at a time.
 """
 
 from __future__ import annotations
@@ -32,7 +32,8 @@ _SENDING: Final = 0.005
 # How many calls a piece has at most, as long as it is not known what sending them takes.
 _FIRST_CALLS: Final = 500
 
-# How many chunks `Job.map_chunks` makes, whatever the number of cores: nothing depends on the machine.
+# How many chunks `Job.map_chunks` makes, whatever the number of cores: nothing depends on the
+# machine.
 _CHUNKS: Final = 64
 
 
@@ -46,7 +47,8 @@ def map_jobs(
 
 
 def map_chunks(me: Process, items: List, function: Callable[..., Any]) -> Generator[Any, Any, Any]:
-    """`Ok` of the lists that the function gives for the chunks of `items`, joined; or the first `Err`."""
+    """`Ok` of the lists that the function gives for the chunks of `items`, joined; or the first
+    `Err`."""
     size = -(-len(items) // _CHUNKS) or 1
     chunks = [items.drop(at).take(size) for at in range(0, len(items), size)]
     joined: list[Any] = []
@@ -58,8 +60,8 @@ def map_chunks(me: Process, items: List, function: Callable[..., Any]) -> Genera
 
 
 class _Mapping:
-    """One `Job.map`. The items before `next` are done or under way: `pieces` of them are done by workers, or
-    by jobs here in their place; `late` are jobs that take long, with their places."""
+    """One `Job.map`. The items before `next` are done or under way: `pieces` of them are done by
+    workers, or by jobs here in their place; `late` are jobs that take long, with their places."""
 
     def __init__(self, me: Process, items: list[Any], function: Callable[..., Any]) -> None:
         self.me = me

@@ -1,10 +1,10 @@
 """Which piece of work is done by which process: rules without clock, sockets and processes.
 
-Pieces are done in the order in which they come, by workers as they become free. This process only watches
-over them, so that its actors keep their turns; but there must always be some progress. So a piece is done
-here, beside the actors, as long as workers are missing; and when for `PATIENCE` seconds no worker has taken
-a piece or finished one, because the jobs of others take very long. Each time that this has lasted twice as
-long there may be one more.
+Pieces are done in the order in which they come, by workers as they become free. This process only
+watches over them, so that its actors keep their turns; but there must always be some progress. So a
+piece is done here, beside the actors, as long as workers are missing; and when for `PATIENCE`
+seconds no worker has taken a piece or finished one, because the jobs of others take very long. Each
+time that this has lasted twice as long there may be one more.
 """
 
 from __future__ import annotations
@@ -28,9 +28,9 @@ def new_key() -> int:
 
 
 class Batch:
-    """Calls of one function. `function` is written down, as `key`; `calls` are the arguments of each.
-    `deliver(reply)` gets `(seconds, outcomes)`, or None: whoever asked has to do it here, and to call
-    `Pool.done_here` in the end. `brief`: it should not take long."""
+    """Calls of one function. `function` is written down, as `key`; `calls` are the arguments of
+    each. `deliver(reply)` gets `(seconds, outcomes)`, or None: whoever asked has to do it here, and
+    to call `Pool.done_here` in the end. `brief`: it should not take long."""
 
     __slots__ = ("abandoned", "brief", "calls", "deliver", "function", "key")
 
@@ -52,8 +52,8 @@ class Batch:
 
 
 class Pool:
-    """`workers` are ready, and one more is `starting`; `here` pieces are done by this process; `waiting` has
-    those that nobody has begun."""
+    """`workers` are ready, and one more is `starting`; `here` pieces are done by this process;
+    `waiting` has those that nobody has begun."""
 
     def __init__(self) -> None:
         self.waiting: deque[Batch] = deque()

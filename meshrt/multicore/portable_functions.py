@@ -11,7 +11,8 @@ from meshrt.process.core.suspending import Suspending
 # The flag of the code of a function inside another one.
 _NESTED: Final = 0x10
 
-# By the identity of the code, which is kept: equal code of two modules may call different functions.
+# By the identity of the code, which is kept: equal code of two modules may call different
+# functions.
 _known: dict[int, tuple[CodeType, bool]] = {}
 
 

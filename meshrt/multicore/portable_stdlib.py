@@ -6,8 +6,8 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from meshrt.library import LibraryFunction
 
-# The Mesh modules that compute, or look at files, the environment, the time and chance. `Random.seed` is
-# among them because it holds for the calling Mesh process only.
+# The Mesh modules that compute, or look at files, the environment, the time and chance.
+# `Random.seed` is among them because it holds for the calling Mesh process only.
 TRAVELLING = frozenset(
     {
         *("Add", "Base64", "Bytes", "Changeset", "Crypto", "Csv", "DateTime", "Debug", "Decimal"),
@@ -54,7 +54,8 @@ _PRELUDE = frozenset({"panic", "compare", "map", "filter", "reduce", "head", "ta
 
 
 def can_travel(function: LibraryFunction) -> bool:
-    """Whether a call gives and does the same in another process, and no harm if it is made twice."""
+    """Whether a call gives and does the same in another process, and no harm if it is made
+    twice."""
     if function.suspends or function.process or (function.parks and not function.reads):
         return False
     module, _, name = function.name.rpartition(".")

@@ -1,12 +1,13 @@
 """What a program and its workers say to each other, in frames of a length and marshalled data.
 
-    first     (arguments of the program, code by module, top-level `let`s); True when the worker is ready
-    request   (key, function or None, calls): the function is sent the first time; `calls` are the arguments
-              of each call
+    first     (arguments of the program, code by module, top-level `let`s); True when the worker is
+              ready
+    request   (key, function or None, calls): the function is sent the first time; `calls` are the
+              arguments of each call
     reply     (seconds, outcomes): None for outcomes if the function cannot be run there
 
-`function`, `calls` and `outcomes` are bytes that `travelling` writes. An outcome is `(value,)`, or of a call
-that failed what `meshrt.crash_report.WorkerPanic` takes.
+`function`, `calls` and `outcomes` are bytes that `travelling` writes. An outcome is `(value,)`, or
+of a call that failed what `meshrt.crash_report.WorkerPanic` takes.
 """
 
 from __future__ import annotations

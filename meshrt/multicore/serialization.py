@@ -1,9 +1,10 @@
 """What can go to another process of the same program: values, and functions that the compiler has
 marked as travelling.
 
-Python's pickle does it, in C, since both ends are the same program and trust each other. Functions go as
-their code with what they capture. What belongs to a process (a pid, a connection, an iterator) does not
-travel; nor does what takes too long to write down, for nothing else happens here meanwhile.
+Python's pickle does it, in C, since both ends are the same program and trust each other. Functions
+go as their code with what they capture. What belongs to a process (a pid, a connection, an
+iterator) does not travel; nor does what takes too long to write down, for nothing else happens here
+meanwhile.
 """
 
 from __future__ import annotations
@@ -60,7 +61,8 @@ class _Pickler(pickle.Pickler):
 
 
 def encode(value: object, patience: float = _PATIENCE) -> bytes:
-    """The bytes of a value. Raises `NotPortable`, also when that takes longer than `patience`, in seconds."""
+    """The bytes of a value. Raises `NotPortable`, also when that takes longer than `patience`, in
+    seconds."""
     sheet = _DeadlineBuffer(patience)
     try:
         _Pickler(sheet, pickle.HIGHEST_PROTOCOL).dump(value)

@@ -1,9 +1,9 @@
 """What processes of the operating system run that compute for a program (`workers` starts them).
 
-The first loads the program's modules and the values of its top-level `let`s, but no scheduler: functions
-that travel never wait. Each time that it is sent two sockets it divides itself. What comes of that takes
-requests from one of them, one after the other. The other one is what it lives by: the kernel sends SIGIO when
-its far end is closed, whatever the process is doing.
+The first loads the program's modules and the values of its top-level `let`s, but no scheduler:
+functions that travel never wait. Each time that it is sent two sockets it divides itself. What
+comes of that takes requests from one of them, one after the other. The other one is what it lives
+by: the kernel sends SIGIO when its far end is closed, whatever the process is doing.
 """
 
 from __future__ import annotations
@@ -103,7 +103,8 @@ def work(descriptor: int, life: int) -> NoReturn:
 
 def exit_with_parent(life: int) -> None:
     """End at once when the other end of the socket `life` is closed."""
-    # Outside of Linux the kernel ends nobody for it; then Python does, between two steps of its code.
+    # Outside of Linux the kernel ends nobody for it; then Python does, between two steps of its
+    # code.
     ends = sys.platform == "linux"
     signal.signal(signal.SIGIO, signal.SIG_DFL if ends else lambda *_: os._exit(0))
     fcntl.fcntl(life, fcntl.F_SETOWN, os.getpid())

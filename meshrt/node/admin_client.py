@@ -61,8 +61,8 @@ def ask_about(
 async def request(
     subject: str, arguments: tuple[Any, ...], target: str, cookie: str, timeout: float
 ) -> tuple[Any, ...]:
-    """The answer of the node `target` to a question of `operators.CONVERSATIONS`, from a program that runs
-    under Trio. Raises `AdminRequestError`."""
+    """The answer of the node `target` to a question of `operators.CONVERSATIONS`, from a program
+    that runs under Trio. Raises `AdminRequestError`."""
     call = Call(1, 0, subject, len(arguments), "", "", arguments)
     reply = await _ask(*_introduced(target, cookie), timeout, call)
     assert isinstance(reply, CallReply)

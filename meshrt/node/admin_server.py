@@ -37,8 +37,8 @@ _MOST_SESSIONS: Final = 1024
 
 
 INQUIRIES: Final[dict[str, Callable[[str, int], str]]] = {}
-"""What other parts of the runtime tell of themselves, as JSON: asked by one of the names in `SUBJECTS`, for
-a key (empty: for all) and a number of entries."""
+"""What other parts of the runtime tell of themselves, as JSON: asked by one of the names in
+`SUBJECTS`, for a key (empty: for all) and a number of entries."""
 
 
 async def _overview(_tool: str, arguments: tuple[Any, ...]) -> str:
@@ -50,8 +50,8 @@ async def _overview(_tool: str, arguments: tuple[Any, ...]) -> str:
 CONVERSATIONS: Final[dict[str, Callable[[str, tuple[Any, ...]], Awaitable[Any]]]] = {
     "processes": _overview
 }
-"""What may take its time, or answers with more than a text: called with the name of the tool, and what it
-has sent. A ValueError is an answer, too."""
+"""What may take its time, or answers with more than a text: called with the name of the tool, and
+what it has sent. A ValueError is an answer, too."""
 
 _NOT_ALLOWED = "this node does not allow that: it has to be started with MESH_REPL=allow"
 

@@ -1,4 +1,5 @@
-"""Who is not let in, and why: decisions of the state half in the words of the handshake, and back."""
+"""Who is not let in, and why: decisions of the state half in the words of the handshake, and
+back."""
 
 from __future__ import annotations
 

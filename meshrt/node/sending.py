@@ -3,9 +3,9 @@
 Back-pressure: a process that sends to a node whose connection is full (`HIGH_WATER` bytes wait
 there) is parked, with its stack, until the connection has drained or is lost; so is one that starts
 a process there, calls a function or a service, or answers a call. Others go on, and so does the
-node: what it says on its own account, such as the end of a process or names, waits in the connection,
-however much it is. The reader of a connection never waits for room in any. So two nodes whose
-processes all wait to send to each other go on reading, which makes room.
+node: what it says on its own account, such as the end of a process or names, waits in the
+connection, however much it is. The reader of a connection never waits for room in any. So two nodes
+whose processes all wait to send to each other go on reading, which makes room.
 """
 
 from __future__ import annotations

@@ -10,7 +10,8 @@ package does not import Trio; running a program does.
     scheduler, dispatcher       whose turn it is, and how long it lasts
     seat, operation             Trio tasks, in which actors run and wait for the world outside
     preemption, parking         actors that compute without end; plain code that has to wait
-    held_up, switching          Python code that nobody can leave; a stack that is too full to be left
+    held_up, switching          Python code that nobody can leave; a stack that is too full to be
+                                left
     printing, sink, aside       output and long calls that hold up nobody
     spawning, names, timers     what starts, what it is called, what comes later
     declared_work               what a program can do for the whole cluster
@@ -21,7 +22,8 @@ package does not import Trio; running a program does.
     supervisor, restart_rules   starts children; decides which are started again
     program                     the life of a program, up to its exit status
     inspection, instruments     what operators see
-    overview, shares, records   what they see while they look: all processes, their time, their messages
+    overview, shares, records   what they see while they look: all processes, their time, their
+                                messages
     sendable, suspending        messages and function values that need a second look
 """
 

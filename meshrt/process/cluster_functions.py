@@ -8,10 +8,10 @@ from typing import Final
 
 
 class DeclaredWork:
-    """`works` are the `@cluster` functions by name: the number of parameters, and of nodes that know
-    of the work. `routes` are names of handlers. `wanted` says that the program takes part in
-    clustered work at all, if it is a node. `begin` is called when a server listens, whose `main` will not
-    return."""
+    """`works` are the `@cluster` functions by name: the number of parameters, and of nodes that
+    know of the work. `routes` are names of handlers. `wanted` says that the program takes part in
+    clustered work at all, if it is a node. `begin` is called when a server listens, whose `main`
+    will not return."""
 
     __slots__ = ("begin", "routes", "wanted", "works")
 

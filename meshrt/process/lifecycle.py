@@ -103,7 +103,8 @@ class _Program:
     def stop(self, status: int) -> None:
         """End the program with that status, unless it is ending."""
         if not self.ended.is_set():
-            # After a signal it is that which ends the program, whatever comes to an end by itself meanwhile.
+            # After a signal it is that which ends the program, whatever comes to an end by itself
+            # meanwhile.
             self.status = self.signalled or status
             self.ended.set()
 

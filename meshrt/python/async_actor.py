@@ -41,8 +41,8 @@ class _Inbox(deque[Any]):
 
 
 async def receive() -> Any:
-    """The next message for the process whose code this is, as Python has such values. Processes in it are
-    objects to `send` to."""
+    """The next message for the process whose code this is, as Python has such values. Processes in
+    it are objects to `send` to."""
     process = PROCESS.get()
     inbox = process.mailbox
     if inbox.__class__ is not _Inbox:
@@ -62,6 +62,6 @@ async def receive() -> Any:
 
 
 def send(pid: PidHandle | Pid, message: Any) -> None:
-    """Put a message into the mailbox of a process, from any thread that runs the program's processes or has
-    been given the process by them."""
+    """Put a message into the mailbox of a process, from any thread that runs the program's
+    processes or has been given the process by them."""
     (pid if isinstance(pid, PidHandle) else PidHandle(to_pid(pid))).send(message)

@@ -1,5 +1,5 @@
-"""Async functions of libraries for asyncio. There is one loop for the whole program, in a thread of its own,
-so that what a library keeps between calls, such as connections, stays usable."""
+"""Async functions of libraries for asyncio. There is one loop for the whole program, in a thread of
+its own, so that what a library keeps between calls, such as connections, stays usable."""
 
 from __future__ import annotations
 
@@ -16,7 +16,8 @@ from trio.lowlevel import Abort, current_task, current_trio_token, reschedule, w
 from meshrt.process.core.process import Process
 from meshrt.python.errors import carried
 
-# Seconds that a task has to clean up after its process was told to end; then nobody waits for it any more.
+# Seconds that a task has to clean up after its process was told to end; then nobody waits for it
+# any more.
 _GRACE: Final = 0.25
 
 _loop: asyncio.AbstractEventLoop | None = None

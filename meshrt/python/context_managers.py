@@ -2,7 +2,8 @@
 
     @python("open(path)", :with) fn reading<T>(path :: String, body :: Fun(File) -> T) -> T
 
-A manager may suppress an exception; a panic goes on all the same, for there is no value to go on with.
+A manager may suppress an exception; a panic goes on all the same, for there is no value to go on
+with.
 """
 
 from __future__ import annotations

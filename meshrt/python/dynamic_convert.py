@@ -13,8 +13,8 @@ if TYPE_CHECKING:
 
 
 def plain(value: Any, address: Callable[[Pid], Any] | None = None) -> Any:
-    """A value with lists, dicts, sets and None in place of Mesh's own, at any depth outside of structs.
-    `address` makes of processes what Python code gets."""
+    """A value with lists, dicts, sets and None in place of Mesh's own, at any depth outside of
+    structs. `address` makes of processes what Python code gets."""
     cls = value.__class__
     if cls is List:
         return [plain(item, address) for item in value]
@@ -34,8 +34,8 @@ def plain(value: Any, address: Callable[[Pid], Any] | None = None) -> Any:
 
 
 def owned(value: Any) -> Any:
-    """What a process gets for a value of Python's: lists, maps and sets of the program in place of Python's.
-    None is `()`."""
+    """What a process gets for a value of Python's: lists, maps and sets of the program in place of
+    Python's. None is `()`."""
     cls = value.__class__
     if hasattr(cls, "mesh_address"):
         return value.pid

@@ -1,7 +1,7 @@
 """Mesh processes inside of a Python program.
 
-They run in the main thread, as `run(function)` has it, or in a thread of their own. Only in the main thread
-are processes that compute interrupted, because signals come there.
+They run in the main thread, as `run(function)` has it, or in a thread of their own. Only in the
+main thread are processes that compute interrupted, because signals come there.
 """
 
 from __future__ import annotations
@@ -79,8 +79,8 @@ def _run(started: Future[TrioToken]) -> None:
 
 
 def stop() -> None:
-    """End the processes that run in a thread of their own, in order, and wait for that. Their `terminate`
-    clauses run. Nothing happens if there are none."""
+    """End the processes that run in a thread of their own, in order, and wait for that. Their
+    `terminate` clauses run. Nothing happens if there are none."""
     global _thread
     thread = _thread
     if thread is None:
@@ -92,7 +92,8 @@ def stop() -> None:
 
 
 def _end() -> None:
-    """Let the program of the processes end as after `main`. What they have been sent comes first."""
+    """Let the program of the processes end as after `main`. What they have been sent comes
+    first."""
     if scheduler.token is not None:
         with suppress(trio.RunFinishedError):
             scheduler.token.run_sync_soon(scheduler.post, lambda: scheduler.end(0))
@@ -115,11 +116,12 @@ def not_in_their_thread() -> None:
 
 
 def run(function: Callable[..., R], *arguments: Any, stop: Callable[[], object] | None = None) -> R:
-    """Run processes in this thread, which is to be the main one, and `function(*arguments)` in another. When
-    that has returned the processes end, and then `run` gives its result, or raises what it has raised.
+    """Run processes in this thread, which is to be the main one, and `function(*arguments)` in
+    another. When that has returned the processes end, and then `run` gives its result, or raises
+    what it has raised.
 
-    Ctrl-C and SIGTERM end the processes and then the program, with status 130 or 143. With `stop` they call
-    that first, in a thread of its own, and `function` has 10 seconds to return.
+    Ctrl-C and SIGTERM end the processes and then the program, with status 130 or 143. With `stop`
+    they call that first, in a thread of its own, and `function` has 10 seconds to return.
     """
     _refuse_in_fork()
     if scheduler.token is not None:

@@ -47,8 +47,8 @@ def panic_of(failure: BaseException, function: str) -> Panic:
 
 
 def error_of(failure: BaseException, function: str, caught: type | None = None) -> Err:
-    """The `Err` with the text of an exception, or with itself if it is one of `caught`. Raises the panic
-    of the call for any other, and for one of the program's own."""
+    """The `Err` with the text of an exception, or with itself if it is one of `caught`. Raises the
+    panic of the call for any other, and for one of the program's own."""
     _let_through(failure)
     if isinstance(failure, WrappedException):
         failure = failure.args[0]
@@ -74,8 +74,8 @@ def rejected(error: object) -> NoReturn:
 
 
 def called(convert: Callable[[Any], Any], function: Callable[..., Any], *arguments: Any) -> Any:
-    """What `convert(function(*arguments))` gives, where Python code has given the function to one of the program.
-    An exception is a panic there."""
+    """What `convert(function(*arguments))` gives, where Python code has given the function to one
+    of the program. An exception is a panic there."""
     try:
         return convert(function(*arguments))
     except Exception as failure:
@@ -88,7 +88,8 @@ def name_of(function: Callable[..., Any]) -> str:
 
 
 def in_place(convert: Callable[[Any], Any], function: Callable[..., Any], *arguments: Any) -> Any:
-    """What `convert(function(*arguments))` gives, where the program has given the function to Python code."""
+    """What `convert(function(*arguments))` gives, where the program has given the function to
+    Python code."""
     try:
         return convert(function(*arguments))
     except Exception as failure:
@@ -96,16 +97,16 @@ def in_place(convert: Callable[[Any], Any], function: Callable[..., Any], *argum
 
 
 def own_panic(failure: Exception) -> Exception:
-    """The panic that a failure of the program's own code is, whatever Python code it goes through. What a
-    conversion has refused stays what it is: a mistake of that Python code."""
+    """The panic that a failure of the program's own code is, whatever Python code it goes through.
+    What a conversion has refused stays what it is: a mistake of that Python code."""
     if isinstance(failure, Panic | Mismatch):
         return failure
     return Panic(message_of(failure)).with_traceback(failure.__traceback__)
 
 
 def callback(function: Callable[..., Any]) -> Callable[..., Any]:
-    """A function of the program for Python code that is called in place. It cannot wait: then Python code
-    would be left in the middle."""
+    """A function of the program for Python code that is called in place. It cannot wait: then
+    Python code would be left in the middle."""
 
     def call(*arguments: Any) -> Any:
         CALLS_IN_PLACE.append(None)

@@ -1,7 +1,7 @@
 """Calls of Mesh functions that need a process, from Python code in other threads.
 
-Each call has a process of its own, which runs the function and converts what comes of it: only the thread
-of the processes may read what they share.
+Each call has a process of its own, which runs the function and converts what comes of it: only the
+thread of the processes may read what they share.
 """
 
 from __future__ import annotations
@@ -32,7 +32,8 @@ _ENDED: Final = "the Mesh processes have ended"
 
 
 def submit(convert: Callable[[Any], R], function: Callable[..., Any], *arguments: Any) -> Future[R]:
-    """What `convert(function(*arguments))` gives in a process of its own. To cancel it ends the process."""
+    """What `convert(function(*arguments))` gives in a process of its own. To cancel it ends the
+    process."""
     future: Future[R] = Future()
     token = ensure()
     with suppress(trio.RunFinishedError):
@@ -106,8 +107,8 @@ async def in_process_async(
 
 
 async def awaited(future: Future[R]) -> R:
-    """The result of a future that another thread will set, for code that runs on asyncio or on Trio. Who stops
-    waiting cancels it."""
+    """The result of a future that another thread will set, for code that runs on asyncio or on
+    Trio. Who stops waiting cancels it."""
     if current_async_library() == "asyncio":
         import asyncio
 

@@ -27,8 +27,8 @@ from meshrt.python.trio import by_trio
 
 
 class Inbox:
-    """A process whose messages Python code takes, in any thread. It ends with this object. `pid` is for
-    those who are to send to it."""
+    """A process whose messages Python code takes, in any thread. It ends with this object. `pid` is
+    for those who are to send to it."""
 
     def __init__(self) -> None:
         self._post = _Post()
@@ -36,8 +36,8 @@ class Inbox:
         weakref.finalize(self, _end, self.pid.pid).atexit = False
 
     def get(self, timeout: float | None = None) -> Any:
-        """The next message, as Python has such values. Raises `queue.Empty` if there is none for `timeout`
-        seconds."""
+        """The next message, as Python has such values. Raises `queue.Empty` if there is none for
+        `timeout` seconds."""
         not_in_their_thread()
         message = self._post.take()
         try:
@@ -98,8 +98,8 @@ def _end(process: Pid) -> None:
 
 
 def start(function: Callable[..., Awaitable[Any]], *arguments: Any) -> PidHandle:
-    """Start a process that runs an async function of Python, on Trio. There `receive()` gives it its messages.
-    An exception is its exit reason."""
+    """Start a process that runs an async function of Python, on Trio. There `receive()` gives it
+    its messages. An exception is its exit reason."""
 
     def entry(me: Process) -> Generator[Any, Any, Any]:
         try:

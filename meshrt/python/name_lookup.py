@@ -1,7 +1,7 @@
 """What dotted names of Python mean.
 
-Modules of the project are found, too: its directory is on the module path, behind the standard library and
-before installed packages. So a file called `random.py` replaces nothing.
+Modules of the project are found, too: its directory is on the module path, behind the standard
+library and before installed packages. So a file called `random.py` replaces nothing.
 """
 
 from __future__ import annotations
@@ -20,8 +20,8 @@ if TYPE_CHECKING:
 
 
 def package(dotted: str) -> Any:
-    """The module, class or other object of that name: its first part is a module, and each further one an
-    attribute or, failing that, a submodule. For emitted modules.
+    """The module, class or other object of that name: its first part is a module, and each further
+    one an attribute or, failing that, a submodule. For emitted modules.
 
     Raises Panic if there is none.
     """
@@ -43,8 +43,8 @@ def package(dotted: str) -> Any:
 
 
 def load_program(modules: Sequence[str]) -> None:
-    """Import the modules of a program that Python code uses, and give their top-level `let`s their values. The
-    others follow those that they import."""
+    """Import the modules of a program that Python code uses, and give their top-level `let`s their
+    values. The others follow those that they import."""
     for name in modules:
         __import__(name)
     for name in modules:
@@ -63,8 +63,8 @@ def _module(name: str) -> Any:
 
 
 def _find_project(module: dict[str, Any]) -> None:
-    """Put the directory of the project that an emitted module belongs to on the module path. A built program
-    has it where its runnable file lies."""
+    """Put the directory of the project that an emitted module belongs to on the module path. A
+    built program has it where its runnable file lies."""
     file: str = module.get("__file__") or ""
     if file.endswith(".mpl"):
         root = os.path.dirname(os.path.abspath(file))

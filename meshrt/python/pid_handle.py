@@ -16,8 +16,8 @@ from meshrt.python.dynamic_convert import owned
 
 
 class PidHandle:
-    """A process, for Python code that has something to tell it. `convert` makes a message of what it is given,
-    and raises `Mismatch` if the process does not take that."""
+    """A process, for Python code that has something to tell it. `convert` makes a message of what
+    it is given, and raises `Mismatch` if the process does not take that."""
 
     __slots__ = ("_convert", "_token", "pid")
 
@@ -29,8 +29,8 @@ class PidHandle:
         self._token = scheduler.token
 
     def send(self, message: Any) -> None:
-        """Put a message into the mailbox. From any thread, at any time; nothing happens if the process has
-        ended."""
+        """Put a message into the mailbox. From any thread, at any time; nothing happens if the
+        process has ended."""
         own = self._convert(message)
         if threading.get_ident() == scheduler.thread:
             scheduler.in_turn(self.pid.send, own)

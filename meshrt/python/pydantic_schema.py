@@ -1,5 +1,5 @@
-"""Structs and variants in pydantic, and so in web frameworks that use it. They are written as Mesh writes them as
-JSON: a struct as an object, a variant as `{"fields": […], "tag": "Several"}`."""
+"""Structs and variants in pydantic, and so in web frameworks that use it. They are written as Mesh
+writes them as JSON: a struct as an object, a variant as `{"fields": […], "tag": "Several"}`."""
 
 from __future__ import annotations
 
@@ -24,8 +24,8 @@ def _concrete(hint: Any) -> Any:
 
 
 def schema_of(cls: Any, handler: Callable[[Any], Any]) -> Any:
-    """The schema of a class that stands for one of the program. It takes an instance, or what one is written as;
-    `handler` gives the schema for a type hint."""
+    """The schema of a class that stands for one of the program. It takes an instance, or what one
+    is written as; `handler` gives the schema for a type hint."""
     if cls.mesh_parts is None:
         return core_schema.is_instance_schema(cls)
     ref = f"{cls.__module__}.{cls.__qualname__}"

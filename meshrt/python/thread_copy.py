@@ -1,7 +1,7 @@
 """Values that go from one thread to another.
 
-Versions of a collection share parts that change, and nothing guards these against other threads. So a struct with
-a collection in it is copied where it crosses; all else is as it was.
+Versions of a collection share parts that change, and nothing guards these against other threads. So
+a struct with a collection in it is copied where it crosses; all else is as it was.
 """
 
 from __future__ import annotations

@@ -1,5 +1,5 @@
-"""Context managers while other processes go on: they are entered and left by the process's thread, and the
-program's function runs in the process between the two."""
+"""Context managers while other processes go on: they are entered and left by the process's thread,
+and the program's function runs in the process between the two."""
 
 from __future__ import annotations
 
@@ -26,7 +26,8 @@ def managed(
     convert: Callable[[Any], Any],
     body: Callable[[Any], Any],
 ) -> Generator[Any, Any, Any]:
-    """What `body` gives for what the manager that `make` gives is entered with, converted for it."""
+    """What `body` gives for what the manager that `make` gives is entered with, converted for
+    it."""
 
     entered: list[AbstractContextManager[Any]] = []
 

@@ -36,8 +36,8 @@ _QUICKLY_COMPILED = 10_000
 # Searches that may look at more positions, at 25 ns each, are made aside.
 _QUICKLY_SEARCHED = 4_000_000
 
-# After so many searches it pays to load `re`, for a pattern of at most so many characters. A long text counts once
-# more for each line that it might have.
+# After so many searches it pays to load `re`, for a pattern of at most so many characters. A long
+# text counts once more for each line that it might have.
 _OFTEN = 500
 _SHORT = 200
 _LINE = 64
@@ -100,8 +100,8 @@ class Regex:
 
     @parks
     def _count(self, text: str, *, for_all: bool = False) -> bool:
-        """Note a search that `re` was not ready for: whether it is now, for this text. One `for_all` matches saves
-        a call of RE2 for each, and so is worth a look at the text."""
+        """Note a search that `re` was not ready for: whether it is now, for this text. One
+        `for_all` matches saves a call of RE2 for each, and so is worth a look at the text."""
         before = self._uses
         self._uses += 1 + len(text) // _LINE
         if before < _OFTEN <= self._uses and len(self.source) <= _SHORT:

@@ -1,8 +1,8 @@
 """Simple patterns on short lines of ASCII, searched by Python's `re`.
 
-To call RE2 takes 2 µs for each match, which is ten times what `re` needs for a word. But `re` backtracks. So it gets
-only patterns that repeat nothing but single characters (any part may be optional), for which the most steps can be counted, and only texts
-for which these are few.
+To call RE2 takes 2 µs for each match, which is ten times what `re` needs for a word. But `re`
+backtracks. So it gets only patterns that repeat nothing but single characters (any part may be
+optional), for which the most steps can be counted, and only texts for which these are few.
 """
 
 from __future__ import annotations
@@ -25,7 +25,8 @@ _LENGTHS: Final = (1 << 18, 1 << 16, 1 << 14, 1 << 12, 1024, 512, 256, 192, 128,
 # Steps for the worst text there is: a few milliseconds.
 _MOST_STEPS: Final = 1_000_000
 
-# Those that an ordinary text may well take: for a pattern that is tried at the start only, and for brackets that stay open.
+# Those that an ordinary text may well take: for a pattern that is tried at the start only, and for
+# brackets that stay open.
 _MOST_IN_VAIN: Final = 50_000
 
 _ASSERTIONS: Final = {"start": r"\A", "end": r"\Z", "word": r"\b", "ascii word": r"\b"}
@@ -38,8 +39,8 @@ class _NotSimple(Exception):
 
 
 class _Rest:
-    """What remains to be matched: the most `steps` that it takes, and the characters at which it does not fail
-    at once."""
+    """What remains to be matched: the most `steps` that it takes, and the characters at which it
+    does not fail at once."""
 
     def __init__(self, steps: int, first: frozenset[int] = _ANY) -> None:
         self.steps = steps
@@ -47,9 +48,9 @@ class _Rest:
 
 
 class Simple:
-    """`compiled` finds the same as a pattern in texts of ASCII, and is quick for all that are not longer than `longest`.
-    With `brackets`, the opening and closing characters of its choices like `<[^>]*>`, it is for those up to
-    `longest_closed` in which few of these stay open."""
+    """`compiled` finds the same as a pattern in texts of ASCII, and is quick for all that are not
+    longer than `longest`. With `brackets`, the opening and closing characters of its choices like
+    `<[^>]*>`, it is for those up to `longest_closed` in which few of these stay open."""
 
     def __init__(
         self,
@@ -64,8 +65,8 @@ class Simple:
         self.brackets = brackets
 
     def is_quick_for(self, text: str) -> bool:
-        """Whether that is so for a text that is longer than `longest`. A bracket that is closed is matched, and not looked
-        at again; for each of the others the rest of the text is."""
+        """Whether that is so for a text that is longer than `longest`. A bracket that is closed is
+        matched, and not looked at again; for each of the others the rest of the text is."""
         if len(text) > self.longest_closed:
             return False
         steps = 0
@@ -113,7 +114,8 @@ def _begins_optional(node: Node) -> bool:
 
 
 def _brackets(node: Node) -> tuple[str, str] | None:
-    """The characters that a node begins and ends with, if between them may be anything but the last."""
+    """The characters that a node begins and ends with, if between them may be anything but the
+    last."""
     match _without_groups(node):
         case [
             Chars() as first,

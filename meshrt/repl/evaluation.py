@@ -1,8 +1,8 @@
 """The process in which inputs run, one after the other.
 
-It is `self()` in each of them and lives as long as the session, with its mailbox, its links and what it
-has started. An exit signal ends the input that runs, and not the process; between two inputs, it is
-only told.
+It is `self()` in each of them and lives as long as the session, with its mailbox, its links and
+what it has started. An exit signal ends the input that runs, and not the process; between two
+inputs, it is only told.
 """
 
 from __future__ import annotations
@@ -33,9 +33,10 @@ MOST_TEXT: Final = 20_000
 
 @dataclass(slots=True)
 class Job:
-    """An input to be run: all modules of the program, dependencies first, and module and name of the
-    function that it has become; both are empty if it only defines. `lets` are values of earlier inputs that modules use: the
-    module, its name for the value, the input, and which of its values it is, -1 for the only one."""
+    """An input to be run: all modules of the program, dependencies first, and module and name of
+    the function that it has become; both are empty if it only defines. `lets` are values of earlier
+    inputs that modules use: the module, its name for the value, the input, and which of its values
+    it is, -1 for the only one."""
 
     codes: Mapping[str, CodeType]
     module: str = ""

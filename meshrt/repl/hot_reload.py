@@ -1,9 +1,9 @@
 """Modules that are added to a running program, or replaced in it.
 
-A module that comes again with other code, since something new that calls it has to wait, say, is run
-again, but keeps its types and the values of its `let`s: values that exist stay what they are. Actors go
-on with the code that they were started with. A module whose text has changed is `renewed`: it
-keeps nothing.
+A module that comes again with other code, since something new that calls it has to wait, say, is
+run again, but keeps its types and the values of its `let`s: values that exist stay what they are.
+Actors go on with the code that they were started with. A module whose text has changed is
+`renewed`: it keeps nothing.
 """
 
 from __future__ import annotations
@@ -34,7 +34,8 @@ class Modules:
 
     def load(self, codes: Mapping[str, CodeType], renewed: Collection[str] = ()) -> list[str]:
         """Run the modules that are new or have changed, and those that import them. `codes` has all
-        of the program, dependencies first. Gives the names of those that were run and keep nothing."""
+        of the program, dependencies first. Gives the names of those that were run and keep
+        nothing."""
         changed: set[str] = set()
         fresh: list[str] = []
         self._finder.add(codes)

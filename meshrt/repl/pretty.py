@@ -1,7 +1,7 @@
 """The text form of a value at the prompt: as a program would write it, where it can be written.
 
-It differs from the Debug text of a value inside others: texts are in quotes there, too, a Float has a
-point, and an atom its colon.
+It differs from the Debug text of a value inside others: texts are in quotes there, too, a Float has
+a point, and an atom its colon.
 """
 
 from __future__ import annotations

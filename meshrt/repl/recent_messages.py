@@ -1,7 +1,7 @@
 """The last messages of one process, for `meshc observe`.
 
-They may hold what is no operator's business, so a node shows them only where it allows sessions, and says so on
-its standard error.
+They may hold what is no operator's business, so a node shows them only where it allows sessions,
+and says so on its standard error.
 """
 
 from __future__ import annotations

@@ -1,8 +1,9 @@
 """Sessions of other computers on this node: `meshc repl --node`.
 
-Only a node that was started with `MESH_REPL=allow` has them. Who asks has proved the cookie, like every tool
-(`meshrt.node.admin_server`); each question comes on a connection of its own. What the session's process
-prints goes back with the answer, and every input is a line on this node's standard error.
+Only a node that was started with `MESH_REPL=allow` has them. Who asks has proved the cookie, like
+every tool (`meshrt.node.admin_server`); each question comes on a connection of its own. What the
+session's process prints goes back with the answer, and every input is a line on this node's
+standard error.
 """
 
 from __future__ import annotations
@@ -113,8 +114,8 @@ def _returning(write: Writer) -> Writer:
 
 
 async def _converse(peer: str, arguments: tuple[Any, ...]) -> tuple[Any, ...]:
-    """The answer to a question: `(session, action, text, data)`. Raises ValueError for what cannot be
-    answered."""
+    """The answer to a question: `(session, action, text, data)`. Raises ValueError for what cannot
+    be answered."""
     match arguments:
         case (str(name), str(action), str(text), bytes(data)):
             pass

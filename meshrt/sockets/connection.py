@@ -35,7 +35,8 @@ class Connection:
     client sends no more.
 
     `receive` and `transmit` are those of the socket: they raise BlockingIOError, or another OSError
-    when the connection is lost. They are called often, so read first, which makes the call faster."""
+    when the connection is lost. They are called often, so read first, which makes the call
+    faster."""
 
     __slots__ = (
         "_discard",

@@ -26,8 +26,8 @@ _EXHAUSTED: Final = {errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM}
 
 
 def listen(port: int, address: str = "") -> socket.socket:
-    """A socket that listens on `port` of an address, or of all, IPv6 and IPv4; 0 is a free one. Raises
-    OSError, and OverflowError if it is no port."""
+    """A socket that listens on `port` of an address, or of all, IPv6 and IPv4; 0 is a free one.
+    Raises OSError, and OverflowError if it is no port."""
     if address:
         family = socket.AF_INET6 if ":" in address else socket.AF_INET
         return socket.create_server((address, port), family=family, backlog=_BACKLOG)

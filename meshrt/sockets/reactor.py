@@ -1,9 +1,9 @@
 """One object that waits for all sockets of servers and databases.
 
 A Trio task for each connection would pay Trio for every request: to wait, to be woken and to
-switch take 40 µs and more. So there is one task for all, which learns from `epoll` which sockets are
-ready, lets each of them read, and steps the processes that this makes runnable in the same turn of
-Trio's loop. Sockets are registered once, level-triggered.
+switch take 40 µs and more. So there is one task for all, which learns from `epoll` which sockets
+are ready, lets each of them read, and steps the processes that this makes runnable in the same turn
+of Trio's loop. Sockets are registered once, level-triggered.
 
 Where there is no `epoll`, each socket has a Trio task that waits for it: slower, and otherwise the
 same.

@@ -79,7 +79,8 @@ class EncryptedSocket:
 
 
 class Handshake:
-    """A client that has connected, until both sides have agreed: then `agreed(socket)` is called."""
+    """A client that has connected, until both sides have agreed: then `agreed(socket)` is
+    called."""
 
     __slots__ = ("_agreed", "_hub", "_stream", "due")
 

@@ -84,8 +84,8 @@ class Changeset:
         return parameter(value)
 
     def refused(self, error: str, table: str) -> Changeset:
-        """The changeset with what the database says against it. What is no fault of the input becomes
-        "database error" there; a line on standard error tells the operator more."""
+        """The changeset with what the database says against it. What is no fault of the input
+        becomes "database error" there; a line on standard error tells the operator more."""
         field, text = refusal(error, table)
         if text == OTHER:
             for name, value in self.changes.pairs():
@@ -98,7 +98,8 @@ class Changeset:
 
 def cast(data: Map, params: Map, allowed: Iterable[str], types: Iterable[str]) -> Changeset:
     """Take the allowed fields out of `params`. Those that `types` names, as `field:SQLTYPE`, are
-    read as such a value and written as the database does it. An empty text is no value for `SQLTYPE NULL`."""
+    read as such a value and written as the database does it. An empty text is no value for
+    `SQLTYPE NULL`."""
     changes, errors = Map(), Map()
     emptied: set[str] = set()
     booleans: set[str] = set()

@@ -106,8 +106,9 @@ def defer_close(
     ready: Callable[[Posted], None] = ready,
     posted: type[Posted] = Posted,
 ) -> None:
-    """Close in the dispatcher's turn what Python has collected: that may be in another thread, and in
-    the middle of anything. When the interpreter ends, a module has no other names than arguments."""
+    """Close in the dispatcher's turn what Python has collected: that may be in another thread, and
+    in the middle of anything. When the interpreter ends, a module has no other names than
+    arguments."""
     ready(posted(close))
 
 
@@ -152,8 +153,8 @@ class Handle:
 
     @preemptible_in_callback
     def transact(self, me: Process, function: Callable[..., Any]) -> Generator[Any, Any, Variant]:
-        """What `function(self)` gives, within a transaction: `Ok` commits it, `Err` and a panic roll
-        it back, as does the end of the process."""
+        """What `function(self)` gives, within a transaction: `Ok` commits it, `Err` and a panic
+        roll it back, as does the end of the process."""
         if me in self._transacting:
             # PostgreSQL would only warn, and commit the outer one with the inner.
             return Err("BEGIN: cannot start a transaction within a transaction")
@@ -179,7 +180,8 @@ class Handle:
                 session.reset()
 
     def checkout(self, _me: Process) -> Generator[Any, Any, Variant]:
-        """As `Pool.checkout`: this connection, on which transactions are parts of the one that is open."""
+        """As `Pool.checkout`: this connection, on which transactions are parts of the one that is
+        open."""
         from meshrt.sql.savepoints import Nested
 
         session = Nested(self.session) if self.session.in_transaction else self.session

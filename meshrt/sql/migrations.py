@@ -1,8 +1,8 @@
 """The migrations that a database has seen: what `meshc migrate` does there.
 
 A migration and the row that records it are one transaction. In it each statement still fails for
-itself alone, and transactions that the migration makes are parts of it, as savepoints. What cannot be
-done in a transaction, such as `CREATE INDEX CONCURRENTLY`, is done without one.
+itself alone, and transactions that the migration makes are parts of it, as savepoints. What cannot
+be done in a transaction, such as `CREATE INDEX CONCURRENTLY`, is done without one.
 """
 
 from __future__ import annotations
@@ -66,14 +66,16 @@ def applied(url: str) -> list[Migration]:
 
 
 def apply(url: str, migration: Migration, up: Callable[..., Any]) -> bool:
-    """Call `up` and record the migration; False if another program has done so. Raises MigrationFailed."""
+    """Call `up` and record the migration; False if another program has done so. Raises
+    MigrationFailed."""
     values = (*parameter(str(migration.version)), ", ", *parameter(migration.name))
     record = ("INSERT INTO _mesh_migrations (version, name) VALUES (", *values, ")")
     return _run(url, _step(up, record, migration, applied=False)) is not None
 
 
 def undo(url: str, migration: Migration, down: Callable[..., Any]) -> bool:
-    """Call `down` and forget the migration; False if another program has done so. Raises MigrationFailed."""
+    """Call `down` and forget the migration; False if another program has done so. Raises
+    MigrationFailed."""
     record = ("DELETE FROM _mesh_migrations WHERE version = ", *parameter(str(migration.version)))
     return _run(url, _step(down, record, migration, applied=True)) is not None
 
@@ -108,8 +110,9 @@ def _run(url: str, work: Work) -> Any:
 def _step(
     function: Callable[..., Any], record: Any, migration: Migration, *, applied: bool
 ) -> Work:
-    """Call a function of a migration, then run the statement that records it. `applied`: whether it was
-    applied before. Another program that does the same is waited for, and then there is nothing to do."""
+    """Call a function of a migration, then run the statement that records it. `applied`: whether it
+    was applied before. Another program that does the same is waited for, and then there is nothing
+    to do."""
 
     def alone(me: Process, session: Session) -> Running:
         if session.dialect == "postgresql":
@@ -129,7 +132,8 @@ def _step(
             return lent
         session = lent._0.session
         if session.dialect == "sqlite":
-            # To make a table anew is to drop the old one, which would take with it what refers to its rows.
+            # To make a table anew is to drop the old one, which would take with it what refers to
+            # its rows.
             yield from session.execute(me, "PRAGMA foreign_keys = OFF", ())
         inside = Suspending(lambda me, _: alone(me, session))
         result = yield from lent._0.transact(me, inside)

@@ -3,8 +3,8 @@
 There are at most `most` connections. Who finds none waits in line, and gets the next that is given
 back, or the right to open one in the place of one that was lost. So nobody overtakes.
 
-A loan ends when it is given back, when its process ends, or when nobody has the handle any more. Then
-what was left open on the connection is rolled back.
+A loan ends when it is given back, when its process ends, or when nobody has the handle any more.
+Then what was left open on the connection is rolled back.
 """
 
 from __future__ import annotations

@@ -18,8 +18,8 @@ __mesh_preemptible__ = True
 
 
 class Columns:
-    """The columns of a result, from which rows are made. Of columns with equal names the last counts,
-    in the place of the first."""
+    """The columns of a result, from which rows are made. Of columns with equal names the last
+    counts, in the place of the first."""
 
     __slots__ = ("_differ", "_names")
 

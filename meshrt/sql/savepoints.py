@@ -45,7 +45,8 @@ class Nested:
             self.in_transaction = sql == "BEGIN"
         result = yield from self._session.execute(me, self._STATEMENTS.get(sql, sql), parameters)
         if sql == "ROLLBACK":
-            # The savepoint is still there, and would be taken for that of the transaction around it.
+            # The savepoint is still there, and would be taken for that of the transaction around
+            # it.
             yield from self._session.execute(me, self._STATEMENTS["COMMIT"], ())
         return result
 

@@ -16,7 +16,8 @@ T = TypeVar("T")
 
 
 class _Waiter(Generic[T]):
-    """A place in the line until `due` (seconds, monotonic). `value` is what its process was given."""
+    """A place in the line until `due` (seconds, monotonic). `value` is what its process was
+    given."""
 
     __slots__ = ("due", "process", "value")
 

@@ -1,5 +1,5 @@
-"""`Base64`: RFC 4648, two alphabets. Texts stand for their UTF-8 bytes, so bytes that are not UTF-8 cannot
-be decoded here: `Bytes.from_base64` gives them."""
+"""`Base64`: RFC 4648, two alphabets. Texts stand for their UTF-8 bytes, so bytes that are not UTF-8
+cannot be decoded here: `Bytes.from_base64` gives them."""
 
 from __future__ import annotations
 

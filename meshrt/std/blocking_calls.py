@@ -15,8 +15,8 @@ __mesh_preemptible__ = True
 
 
 def attempt(action: Callable[..., Any], *arguments: Any) -> Variant:
-    """`Ok` of what `action(*arguments)` gives, or `Err` with the words of the system. To be called by
-    functions of the library that say `parks=True`."""
+    """`Ok` of what `action(*arguments)` gives, or `Err` with the words of the system. To be called
+    by functions of the library that say `parks=True`."""
     try:
         return Ok(OFFLOAD.wait(action, *arguments))
     except (OSError, ValueError) as error:

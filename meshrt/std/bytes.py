@@ -14,8 +14,8 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
-# What takes longer than a moment is done aside: zlib writes about 20 MB a second, and reads at most a
-# thousand times as much as it is given.
+# What takes longer than a moment is done aside: zlib writes about 20 MB a second, and reads at most
+# a thousand times as much as it is given.
 _QUICKLY_PACKED = 50_000
 _QUICKLY_UNPACKED = 1000
 
@@ -107,8 +107,8 @@ def from_list(numbers: List) -> bytes:
 
 @mesh("Bytes.from_base64", "(String) -> Result<Bytes, String>")
 def from_base64(text: str) -> Variant:
-    """What is encoded in the standard alphabet or in that for URLs, padded or not. Python's decoder skips
-    what it does not know; here the text has to be exactly what an encoder writes.
+    """What is encoded in the standard alphabet or in that for URLs, padded or not. Python's decoder
+    skips what it does not know; here the text has to be exactly what an encoder writes.
 
     Example: Bytes.from_base64("/wA=") == Ok(Bytes.from_list([255, 0]))
     """

@@ -1,5 +1,5 @@
-"""`Changeset`: input that is checked before it goes into a table. Each check gives the changeset with
-the errors that it found; the first error of a field stays."""
+"""`Changeset`: input that is checked before it goes into a table. Each check gives the changeset
+with the errors that it found; the first error of a field stays."""
 
 from __future__ import annotations
 
@@ -31,9 +31,10 @@ def cast(data: Map, params: Map, allowed: List) -> Changeset:
     "(Map<String, String>, Map<String, String>, List<Atom>, List<String>) -> Changeset",
 )
 def cast_with_types(data: Map, params: Map, allowed: List, types: List) -> Changeset:
-    """`Changeset.cast` for columns of types, each `field:SQLTYPE`, as `__column_types__()` of a struct
-    gives them. What is no such value gets the error `is invalid`. An empty text for an optional field is no
-    value: NULL. `__field_types__()` calls all but Int, Float and Bool TEXT, which is not checked.
+    """`Changeset.cast` for columns of types, each `field:SQLTYPE`, as `__column_types__()` of a
+    struct gives them. What is no such value gets the error `is invalid`. An empty text for an
+    optional field is no value: NULL. `__field_types__()` calls all but Int, Float and Bool TEXT,
+    which is not checked.
 
     Example: Changeset.get_change( \
         Changeset.cast_with_types(%{}, %{"n" => " 07 "}, [:n], ["n:BIGINT"]), :n) == "7"
@@ -108,8 +109,8 @@ def validate_inclusion(changes: Changeset, field: Atom, values: List) -> Changes
 def validate_number(
     changes: Changeset, field: Atom, gt: int, lt: int, gte: int, lte: int
 ) -> Changeset:
-    """The new value must be an integer greater than `gt`, less than `lt`, at least `gte` and at most
-    `lte`; -1 is no bound.
+    """The new value must be an integer greater than `gt`, less than `lt`, at least `gte` and at
+    most `lte`; -1 is no bound.
 
     Example: Changeset.errors(Changeset.cast(%{}, %{"a" => "3"}, [:a]) \
         |> Changeset.validate_number(:a, 3, -1, -1, -1)) \

@@ -32,9 +32,10 @@ def run_now(program: str, arguments: List) -> Variant:
     alone=run_now,
 )
 def run(me: Any, program: str, arguments: List) -> Generator[Any, Any, Variant]:
-    """Runs another program and waits for its end: `Ok((status, output, errors))`. No shell reads the
-    arguments, so there is nothing to quote. `Err` if it could not be started. The status of one that
-    was ended by a signal is 128 and the signal's number. If the calling process ends, so does the program.
+    """Runs another program and waits for its end: `Ok((status, output, errors))`. No shell reads
+    the arguments, so there is nothing to quote. `Err` if it could not be started. The status of one
+    that was ended by a signal is 128 and the signal's number. If the calling process ends, so does
+    the program.
 
     Example: Command.run("echo", ["a  b"]) == Ok((0, "a  b\\n", ""))
     """

@@ -18,10 +18,10 @@ if TYPE_CHECKING:
     suspends=True,
 )
 def submit(me: Process, request_key: str, payload_hash: str) -> Generator[Any, Any, Any]:
-    """Asks whether this program shall do the work of that key. The `outcome` is `accepted` for the first
-    one in the cluster, which then does it and calls `Continuity.mark_completed`; `duplicate` if somebody
-    has it, or had; `conflict` if it was submitted with another hash. When the node is lost before it has
-    finished, the key can be submitted again.
+    """Asks whether this program shall do the work of that key. The `outcome` is `accepted` for the
+    first one in the cluster, which then does it and calls `Continuity.mark_completed`; `duplicate`
+    if somebody has it, or had; `conflict` if it was submitted with another hash. When the node is
+    lost before it has finished, the key can be submitted again.
 
     Example: Continuity.submit("order 7", "") == Err("this program is no node")
     """
@@ -38,9 +38,9 @@ def submit(me: Process, request_key: str, payload_hash: str) -> Generator[Any, A
 def submit_declared_work(
     me: Process, name: str, request_key: str, payload: str
 ) -> Generator[Any, Any, Any]:
-    """Lets the cluster do work once for a key: `name` is that of an `@cluster` function with a parameter
-    for the payload, or none (`Jobs.resize`; a function of the entry module by its bare name). It does
-    not wait for the end. Outcomes are those of `Continuity.submit`.
+    """Lets the cluster do work once for a key: `name` is that of an `@cluster` function with a
+    parameter for the payload, or none (`Jobs.resize`; a function of the entry module by its bare
+    name). It does not wait for the end. Outcomes are those of `Continuity.submit`.
 
     Example: Continuity.submit_declared_work("resize", "photo 7", "{}") == Err("this program is no node")
     """
@@ -51,7 +51,8 @@ def submit_declared_work(
 
 @mesh("Continuity.status", "(String) -> Result<ContinuityRecord, String>", suspends=True)
 def status(me: Process, request_key: str) -> Generator[Any, Any, Any]:
-    """What the cluster knows of the work of a key. Its `phase` is `submitted`, `completed` or `rejected`.
+    """What the cluster knows of the work of a key. Its `phase` is `submitted`, `completed` or
+    `rejected`.
 
     Example: Continuity.status("order 7") == Err("this program is no node")
     """
@@ -66,8 +67,8 @@ def status(me: Process, request_key: str) -> Generator[Any, Any, Any]:
     process=True,
 )
 def authority_status() -> Any:
-    """How this node takes part: `promotion_epoch` counts the works that it has taken over from lost nodes,
-    and `replication_health` is `local_only` while it is alone.
+    """How this node takes part: `promotion_epoch` counts the works that it has taken over from lost
+    nodes, and `replication_health` is `local_only` while it is alone.
 
     Example: Continuity.authority_status() == Err("this program is no node")
     """
@@ -82,8 +83,8 @@ def authority_status() -> Any:
     suspends=True,
 )
 def mark_completed(me: Process, request_key: str, attempt_id: str) -> Generator[Any, Any, Any]:
-    """Says that the work of `Continuity.submit` is done. `Err("stale attempt")` if that was not the latest
-    attempt: somebody else has the work by now.
+    """Says that the work of `Continuity.submit` is done. `Err("stale attempt")` if that was not the
+    latest attempt: somebody else has the work by now.
 
     Example: Continuity.mark_completed("order 7", "") == Err("this program is no node")
     """
@@ -98,8 +99,8 @@ def mark_completed(me: Process, request_key: str, attempt_id: str) -> Generator[
     suspends=True,
 )
 def acknowledge_replica(me: Process, request_key: str, attempt_id: str) -> Generator[Any, Any, Any]:
-    """The record, if that attempt is the latest and another node has a copy, so that the work outlives
-    the loss of a node. Copies are made without being asked for.
+    """The record, if that attempt is the latest and another node has a copy, so that the work
+    outlives the loss of a node. Copies are made without being asked for.
 
     Example: Continuity.acknowledge_replica("order 7", "") == Err("this program is no node")
     """

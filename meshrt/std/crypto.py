@@ -59,7 +59,8 @@ def hmac_sha512(key: Data, message: Data) -> str:
 
 @mesh("Crypto.secure_compare", "(A, B) -> Bool where A: Data, B: Data")
 def secure_compare(a: Data, b: Data) -> bool:
-    """Whether the bytes of two texts or Bytes are equal, in a time that does not depend on where they differ.
+    """Whether the bytes of two texts or Bytes are equal, in a time that does not depend on where
+    they differ.
 
     Example: Crypto.secure_compare("secret", "secret") == true
     """

@@ -84,8 +84,8 @@ def _reader(text: str, separator: str, function: str) -> Reader:
 
 
 def _what_is_wrong(error: Error, text: str, separator: str) -> str:
-    """The message for a text that raises an error, with the line. A quote that is not closed takes all
-    lines to the end: the first one of the row is told."""
+    """The message for a text that raises an error, with the line. A quote that is not closed takes
+    all lines to the end: the first one of the row is told."""
     lines = _reader(text, separator, "")
     begin = 1
     try:

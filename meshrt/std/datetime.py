@@ -1,8 +1,8 @@
 """`DateTime`: an instant, in milliseconds since 1970-01-01T00:00:00Z, without leap seconds. That
 number is its representation, so order and equality are those of Ints.
 
-It has no zone: where texts are made or read, a zone can be named. What calendars are and how patterns are
-written and read is in `meshrt.calendar`.
+It has no zone: where texts are made or read, a zone can be named. What calendars are and how
+patterns are written and read is in `meshrt.calendar`.
 """
 
 from __future__ import annotations
@@ -166,8 +166,8 @@ def new(year: int, month: int, day: int) -> Variant:
 
 @mesh("DateTime.add_months", "(DateTime, Int) -> DateTime")
 def add_months(instant: int, count: int) -> int:
-    """The same day and time so many months later, or earlier if negative: the last day of the month where
-    that has no such day. Panics beyond the years.
+    """The same day and time so many months later, or earlier if negative: the last day of the month
+    where that has no such day. Panics beyond the years.
 
     Example: DateTime.new(2024, 1, 31)?.add_months(1) == DateTime.new(2024, 2, 29)?
     """
@@ -181,8 +181,8 @@ def add_months(instant: int, count: int) -> int:
 
 @mesh("DateTime.truncate", "(DateTime, Atom) -> DateTime", choices=tuple(UNITS))
 def truncate(instant: int, unit: Atom) -> int:
-    """The begin of the second, minute, hour, day or week that the instant lies in, in UTC; weeks begin on
-    Mondays. Units are those of `DateTime.add`.
+    """The begin of the second, minute, hour, day or week that the instant lies in, in UTC; weeks
+    begin on Mondays. Units are those of `DateTime.add`.
 
     Example: DateTime.new(2024, 3, 10)?.truncate(:week) == DateTime.new(2024, 3, 4)?
     """
@@ -285,9 +285,10 @@ def zone_mistake(name: str) -> tuple[str, Sequence[str]] | None:
 
 @mesh("DateTime.format", "(DateTime, String) -> String", literals=(pattern_mistake,))
 def format_utc(instant: int, pattern: str) -> str:
-    """The text of a pattern, in UTC and English: `%Y %m %d %H %M %S`, `%L` milliseconds, `%f` microseconds,
-    `%y` the year in two digits, `%j` the day of the year, `%I %p` the 12-hour clock, `%a %A` the weekday,
-    `%b %B` the month, `%z %Z` the zone, `%%`. `%-d` leaves the leading zeros out.
+    """The text of a pattern, in UTC and English: `%Y %m %d %H %M %S`, `%L` milliseconds, `%f`
+    microseconds, `%y` the year in two digits, `%j` the day of the year, `%I %p` the 12-hour clock,
+    `%a %A` the weekday, `%b %B` the month, `%z %Z` the zone, `%%`. `%-d` leaves the leading zeros
+    out.
 
     Example: DateTime.new(2024, 2, 9)?.format("%A, %-d %B %Y") == "Friday, 9 February 2024"
     """
@@ -318,8 +319,8 @@ def _write(instant: int, pattern: str, zone: Zone | None) -> str:
 
 @mesh("DateTime.parse", "(String, String) -> Result<DateTime, String>", literals=(pattern_mistake,))
 def parse(text: str, pattern: str) -> Variant:
-    """The instant that a text tells by a pattern of `DateTime.format`, in UTC unless it gives an offset.
-    Leading zeros may be missing. What it does not say is that of the begin of 1970.
+    """The instant that a text tells by a pattern of `DateTime.format`, in UTC unless it gives an
+    offset. Leading zeros may be missing. What it does not say is that of the begin of 1970.
 
     Example: DateTime.parse("9.2.2024", "%d.%m.%Y") == DateTime.new(2024, 2, 9)
     """
@@ -332,8 +333,8 @@ def parse(text: str, pattern: str) -> Variant:
     literals=(pattern_mistake, zone_mistake),
 )
 def parse_there(text: str, pattern: str, zone: str) -> Variant:
-    """The instant that a text tells by the clocks of a time zone: the first, if they show that twice. Panics
-    if there is no such zone.
+    """The instant that a text tells by the clocks of a time zone: the first, if they show that
+    twice. Panics if there is no such zone.
 
     Example: DateTime.parse("02:00", "%H:%M", "Europe/Berlin")?.hour() == 1
     """
@@ -353,8 +354,8 @@ def _read(text: str, pattern: str, zone: Zone | None) -> Variant:
 
 @mesh("DateTime.offset", "(DateTime, String) -> Option<Int>")
 def offset(instant: int, zone: str) -> Variant:
-    """The minutes by which the clocks of a time zone are ahead of UTC at an instant; None if there is no such
-    zone.
+    """The minutes by which the clocks of a time zone are ahead of UTC at an instant; None if there
+    is no such zone.
 
     Example: DateTime.new(2024, 7, 1)?.offset("Europe/Berlin") == Some(120)
     """

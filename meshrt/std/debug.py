@@ -10,8 +10,9 @@ from meshrt.library import mesh
 
 @mesh("Debug.break", "() -> ()", parks=True)
 def break_() -> None:
-    """Stops here, in the debugger that is connected, or else in Python's pdb on the terminal. The other actors go on
-    meanwhile, and no call takes too long. With `PYTHONBREAKPOINT=0` in the environment nothing happens.
+    """Stops here, in the debugger that is connected, or else in Python's pdb on the terminal. The
+    other actors go on meanwhile, and no call takes too long. With `PYTHONBREAKPOINT=0` in the
+    environment nothing happens.
 
     Example: (if 1 > 2 do Debug.break() else () end) == ()
     """

@@ -1,5 +1,5 @@
-"""`Decimal`: exact numbers for money, and whole numbers of any size. `+`, `-`, `*` and comparisons are
-exact; a division says how many decimal places it is to have."""
+"""`Decimal`: exact numbers for money, and whole numbers of any size. `+`, `-`, `*` and comparisons
+are exact; a division says how many decimal places it is to have."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ _INT_DIGITS = 19
 
 @mesh("String.to_decimal", "(String) -> Option<Decimal>")
 def from_text(text: str) -> Variant:
-    """The number written in the text, in digits with a sign and a point, and with white space around it
-    allowed; otherwise None. Exponents are not taken.
+    """The number written in the text, in digits with a sign and a point, and with white space
+    around it allowed; otherwise None. Exponents are not taken.
 
     Example: String.to_decimal("0.10").map(fn d -> "${d}" end) == Some("0.10")
     """
@@ -36,7 +36,8 @@ def from_int(number: int) -> Decimal:
 
 @mesh("Decimal.div", "(Decimal, Decimal, Int) -> Decimal")
 def divide(a: Decimal, b: Decimal, places: int) -> Decimal:
-    """`a` divided by `b`, rounded to so many decimal places, halves away from zero. Panics if `b` is 0.
+    """`a` divided by `b`, rounded to so many decimal places, halves away from zero. Panics if `b`
+    is 0.
 
     Example: Decimal.div(Decimal.from(2), Decimal.from(3), 4) == String.to_decimal("0.6667").unwrap()
     """
@@ -45,8 +46,8 @@ def divide(a: Decimal, b: Decimal, places: int) -> Decimal:
 
 @mesh("Decimal.round", "(Decimal, Int) -> Decimal")
 def round_number(number: Decimal, places: int) -> Decimal:
-    """With so many decimal places, halves rounded away from zero. Negative places are tens, hundreds, and so
-    on.
+    """With so many decimal places, halves rounded away from zero. Negative places are tens,
+    hundreds, and so on.
 
     Example: Decimal.round(Decimal.from(1250), -2) == Decimal.from(1300)
     """
@@ -55,7 +56,8 @@ def round_number(number: Decimal, places: int) -> Decimal:
 
 @mesh("Decimal.format", "(Decimal, Int, String) -> String")
 def format_in_groups(number: Decimal, places: int, separator: str) -> str:
-    """With so many decimal places, halves rounded away from zero, and a separator between thousands.
+    """With so many decimal places, halves rounded away from zero, and a separator between
+    thousands.
 
     Example: Decimal.format(Decimal.from(1234), 2, ",") == "1,234.00"
     """

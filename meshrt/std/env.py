@@ -61,10 +61,10 @@ def args() -> List:
     "(List<String>, List<String>) -> Result<(Map<String, String>, List<String>), String>",
 )
 def options(arguments: List, known: List) -> Variant:
-    """The options among the arguments of a program, and what else there is. `known` are their names, with
-    `=` behind those that have a value: `--port 80`, `--port=80`, and for names of one letter also `-p 80`,
-    `-p80`, and `-vx` for `-v -x`. The value of others is `"true"`, and the last of several counts. What
-    follows `--` is no option.
+    """The options among the arguments of a program, and what else there is. `known` are their
+    names, with `=` behind those that have a value: `--port 80`, `--port=80`, and for names of one
+    letter also `-p 80`, `-p80`, and `-vx` for `-v -x`. The value of others is `"true"`, and the
+    last of several counts. What follows `--` is no option.
 
     Example: Env.options(["--port", "80", "-v", "a"], ["port=", "v"]) == Ok((%{"port" => "80", "v" => "true"}, ["a"]))
     """

@@ -1,5 +1,5 @@
-"""`File`: files, as texts in UTF-8 or as bytes, and the directories they are in. Failures are `Err` with the words of
-the system."""
+"""`File`: files, as texts in UTF-8 or as bytes, and the directories they are in. Failures are `Err`
+with the words of the system."""
 
 from __future__ import annotations
 
@@ -58,8 +58,9 @@ def _read(path: str, encoding: str) -> str:
 
 
 def _read_utf8(path: str) -> str:
-    """The bytes of a large file are never all there beside its text, which CPython extends in place. Where it does not,
-    as under a debugger, the text is copied for each part, and so there are not many."""
+    """The bytes of a large file are never all there beside its text, which CPython extends in
+    place. Where it does not, as under a debugger, the text is copied for each part, and so there
+    are not many."""
     with open(path, "rb") as file:
         size = os.fstat(file.fileno()).st_size
         if size <= _LARGE:
@@ -74,8 +75,8 @@ def _read_utf8(path: str) -> str:
 
 @mesh("File.lines", "(String) -> Result<Iter<String>, String>", parks=True)
 def lines(path: str) -> Variant:
-    """The lines of a file, without their ends, `\\n` or `\\r\\n`. The file is read bit by bit, so it may be
-    larger than memory; what is not UTF-8 becomes U+FFFD.
+    """The lines of a file, without their ends, `\\n` or `\\r\\n`. The file is read bit by bit, so
+    it may be larger than memory; what is not UTF-8 becomes U+FFFD.
 
     Example: File.lines("/dev/null")?.count() == 0
     """
@@ -193,9 +194,9 @@ def _names(path: str) -> List:
 
 @mesh("File.glob", "(String) -> List<String>", parks=True, reads=True)
 def glob(pattern: str) -> List:
-    """The paths that match a pattern, sorted. `*` stands for any text in a name, `?` for a character, `[ab]`
-    for one of these, and `**` for any directories, as in `"src/**/*.mpl"`. A hidden name matches only where
-    the pattern has its dot.
+    """The paths that match a pattern, sorted. `*` stands for any text in a name, `?` for a
+    character, `[ab]` for one of these, and `**` for any directories, as in `"src/**/*.mpl"`. A
+    hidden name matches only where the pattern has its dot.
 
     Example: File.glob("/de[uv]/nul?") == ["/dev/null"]
     """
@@ -302,8 +303,8 @@ def _make_directory(path: str) -> None:
 
 @mesh("File.temp_dir", "() -> Result<String, String>", parks=True)
 def temporary_directory() -> Variant:
-    """Makes a directory of a new name, where the system has files that are soon done with: its path.
-    `File.delete_all` deletes it.
+    """Makes a directory of a new name, where the system has files that are soon done with: its
+    path. `File.delete_all` deletes it.
 
     Example: File.delete_all(File.temp_dir()?) == Ok(())
     """

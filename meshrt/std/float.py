@@ -52,8 +52,8 @@ def format_number(number: float, places: int) -> str:
     Example: Float.format(2.675, 2) == "2.68"
     """
     if 0.0 < number < 1e9 and 0 < places < 5:
-        # Python rounds what the number is in binary. That comes to the same, unless the digits that the
-        # text form shows end with a 5 right behind the last place.
+        # Python rounds what the number is in binary. That comes to the same, unless the digits that
+        # the text form shows end with a 5 right behind the last place.
         text = format(number, _PLACES[places + 1])
         if text[-1] < "5":
             return text[:-1]
@@ -64,7 +64,8 @@ def format_number(number: float, places: int) -> str:
 
 @mesh("Float.format/3", "(Float, Int, String) -> String")
 def format_in_groups(number: float, places: int, separator: str) -> str:
-    """With so many decimal places, halves rounded away from zero, and a separator between thousands.
+    """With so many decimal places, halves rounded away from zero, and a separator between
+    thousands.
 
     Example: Float.format(1234.5, 2, ",") == "1,234.50"
     """
@@ -80,8 +81,8 @@ def format_in_groups(number: float, places: int, separator: str) -> str:
 
 @mesh("Float.round", "(Float, Int) -> Float")
 def round_number(number: float, places: int) -> float:
-    """The nearest number with so many decimal places, halves away from zero. Negative places are tens,
-    hundreds, and so on.
+    """The nearest number with so many decimal places, halves away from zero. Negative places are
+    tens, hundreds, and so on.
 
     Example: Float.round(1234.5678, -2) == 1200.0
     """
@@ -93,8 +94,8 @@ def round_number(number: float, places: int) -> float:
 
 
 def _rounded(number: float, places: int) -> tuple[str, str]:
-    """The digits before and behind the point, without sign, of a number rounded to `places`, of which
-    the last may be missing where they are 0."""
+    """The digits before and behind the point, without sign, of a number rounded to `places`, of
+    which the last may be missing where they are 0."""
     whole, _, fraction = float_text(abs(number)).partition(".")
     if places >= len(fraction):
         return whole, fraction

@@ -95,8 +95,8 @@ def ws_route(
     on_message: Callable[..., Any],
     on_close: Callable[..., Any],
 ) -> Router:
-    """The router with WebSocket connections for a path: the callbacks are those of `Ws.serve`, and the
-    port is that of the server. Middleware sees the request that they begin with.
+    """The router with WebSocket connections for a path: the callbacks are those of `Ws.serve`, and
+    the port is that of the server. Middleware sees the request that they begin with.
 
     Example: HTTP.dispatch(HTTP.ws_route(HTTP.router(), "/live", fn conn -> 1 end, fn conn, text -> Ws.send(conn, text) end, fn conn -> 1 end), "GET", "/live", "").status == 400
     """
@@ -138,9 +138,9 @@ def file(path: str) -> Response:
     process=True,
 )
 def stream(status: int, headers: Map, function: Callable[..., Any]) -> Response:
-    """An answer that is written piece by piece, such as server-sent events. The function is given one
-    that sends a text, waits if the client is slow, and tells whether it is still there. When the client
-    is gone the process ends, also while it waits for a message.
+    """An answer that is written piece by piece, such as server-sent events. The function is given
+    one that sends a text, waits if the client is slow, and tells whether it is still there. When
+    the client is gone the process ends, also while it waits for a message.
 
     Example: HTTP.dispatch(HTTP.on_get(HTTP.router(), "/a", fn r -> HTTP.stream(200, %{}, fn write do write("a") && write("b") end) end), "GET", "/a", "").body == "ab"
     """
@@ -151,8 +151,9 @@ def stream(status: int, headers: Map, function: Callable[..., Any]) -> Response:
 
 @mesh("HTTP.on_upload", "(Router, String, Int, (Request) -> Response) -> Router", process=True)
 def on_upload(router: Router, pattern: str, most: int, handler: Callable[..., Any]) -> Router:
-    """As `HTTP.route`, for bodies of so many bytes at most, which need no memory: they go into a file,
-    which `Request.file` names. It is removed when the handler has returned, unless it was moved.
+    """As `HTTP.route`, for bodies of so many bytes at most, which need no memory: they go into a
+    file, which `Request.file` names. It is removed when the handler has returned, unless it was
+    moved.
 
     Example: HTTP.dispatch(HTTP.on_upload(HTTP.router(), "/a", 1000, fn r -> HTTP.response(200, "${File.read(Request.file(r))}") end), "PUT", "/a", "abc").body == "Ok(abc)"
     """
@@ -177,8 +178,8 @@ def compress(router: Router) -> Router:
 
 @mesh("HTTP.log", "(Router) -> Router", process=True)
 def log(router: Router) -> Router:
-    """The router with a line on standard error for each request, as `Log.info` writes it: the method,
-    the path, the client's address, the time in milliseconds and the status.
+    """The router with a line on standard error for each request, as `Log.info` writes it: the
+    method, the path, the client's address, the time in milliseconds and the status.
 
     Example: HTTP.dispatch(HTTP.log(HTTP.router()), "GET", "/", "").status == 404
     """
@@ -200,8 +201,8 @@ def with_header(response: Response, name: str, value: str) -> Response:
 @mesh("HTTP.set_cookie", "(Response, String, String, Int) -> Response", process=True)
 def set_cookie(response: Response, name: str, value: str, seconds: int) -> Response:
     """The answer with a cookie for the whole site, which scripts in the page cannot read, and other
-    sites cannot make the client send with a form. The client keeps it for so many seconds: 0 removes it,
-    and a negative number keeps it until the browser is closed.
+    sites cannot make the client send with a form. The client keeps it for so many seconds: 0
+    removes it, and a negative number keeps it until the browser is closed.
 
     Example: Map.get(HTTP.dispatch(HTTP.route(HTTP.router(), "/", fn r -> HTTP.set_cookie(HTTP.response(200, ""), "id", "a b", 60) end), "GET", "/", "").headers, "set-cookie") == "id=a%20b; Path=/; HttpOnly; SameSite=Lax; Max-Age=60"
     """
@@ -284,8 +285,8 @@ def serve(me: Process, router: Router, port: int) -> Generator[Any, Any, None]:
 
 @mesh("HTTP.serve/3", "(Router, Int, String) -> ()", suspends=True)
 def serve_on(me: Process, router: Router, port: int, address: str) -> Generator[Any, Any, None]:
-    """As `HTTP.serve`, on one address of this machine: who comes by another one finds nobody. Programs on
-    this machine reach `127.0.0.1`.
+    """As `HTTP.serve`, on one address of this machine: who comes by another one finds nobody.
+    Programs on this machine reach `127.0.0.1`.
 
     Example: HTTP.serve(HTTP.router(), 65536, "127.0.0.1") == ()
     """
@@ -322,7 +323,8 @@ def response(status: int, body: str) -> Response:
 
 @mesh("HTTP.response_with_headers", "(Int, String, Map<String, String>) -> Response", process=True)
 def response_with_headers(status: int, body: str, headers: Map) -> Response:
-    """An answer with headers of its own; one of the same name replaces what would be sent otherwise.
+    """An answer with headers of its own; one of the same name replaces what would be sent
+    otherwise.
 
     Example: Map.get(HTTP.dispatch(HTTP.route(HTTP.router(), "/", fn r -> HTTP.response_with_headers(200, "", %{"X-Own" => "a"}) end), "GET", "/", "").headers, "x-own") == "a"
     """

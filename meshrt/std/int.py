@@ -34,8 +34,8 @@ def to_float(number: int) -> float:
 
 @mesh("Int.pow", "(Int, Int) -> Int")
 def power(base: int, exponent: int) -> int:
-    """`base` to the power of `exponent`, modulo 2^64 as all arithmetic of Ints. Panics if the exponent is
-    negative.
+    """`base` to the power of `exponent`, modulo 2^64 as all arithmetic of Ints. Panics if the
+    exponent is negative.
 
     Example: Int.pow(2, 10) == 1024
     """
@@ -55,8 +55,8 @@ def format_number(number: int, separator: str) -> str:
 
 @mesh("Int.modulo", "(Int, Int) -> Int")
 def modulo(a: int, b: int) -> int:
-    """The remainder of a division that rounds down: it has the sign of `b`, where `%` has that of `a`.
-    Panics if `b` is 0.
+    """The remainder of a division that rounds down: it has the sign of `b`, where `%` has that of
+    `a`. Panics if `b` is 0.
 
     Example: Int.modulo(-7, 3) == 2
     """
@@ -65,7 +65,8 @@ def modulo(a: int, b: int) -> int:
 
 @mesh("Int.to_base", "(Int, Int) -> String")
 def to_base(number: int, base: int) -> str:
-    """In the digits of a base from 2 to 36, those above 9 as small letters. Panics at any other base.
+    """In the digits of a base from 2 to 36, those above 9 as small letters. Panics at any other
+    base.
 
     Example: Int.to_base(-255, 16) == "-ff"
     """
@@ -93,8 +94,8 @@ def _in_base(number: int, base: int) -> str:
 
 @mesh("Int.from_base", "(String, Int) -> Option<Int>")
 def from_base(text: str, base: int) -> Variant:
-    """The Int written in the digits of a base from 2 to 36, letters of either case, perhaps with a sign, and
-    with white space around it allowed; otherwise None. Panics at any other base.
+    """The Int written in the digits of a base from 2 to 36, letters of either case, perhaps with a
+    sign, and with white space around it allowed; otherwise None. Panics at any other base.
 
     Example: Int.from_base("1011", 2) == Some(11)
     """
@@ -163,8 +164,8 @@ def bit_not(number: int) -> int:
 
 @mesh("Int.shift_left", "(Int, Int) -> Int")
 def shift_left(number: int, count: int) -> int:
-    """The bits moved `count` places to the left; those that leave the 64 are lost. Panics if `count` is
-    negative.
+    """The bits moved `count` places to the left; those that leave the 64 are lost. Panics if
+    `count` is negative.
 
     Example: Int.shift_left(3, 4) == 48
     """

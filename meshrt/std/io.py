@@ -18,8 +18,8 @@ if TYPE_CHECKING:
 
 @mesh("IO.read_line", "() -> Result<String, String>", parks=True)
 def read_line() -> Variant:
-    """The next line of standard input without its end. At the end of input it is `Ok("")`, as for an
-    empty line: `IO.next_line` tells them apart.
+    """The next line of standard input without its end. At the end of input it is `Ok("")`, as for
+    an empty line: `IO.next_line` tells them apart.
 
     Example: IO.read_line() == Ok("")
     """
@@ -34,8 +34,8 @@ def read_line() -> Variant:
 
 @mesh("IO.next_line", "() -> Option<String>", parks=True)
 def next_line() -> Variant:
-    """The next line of standard input without its end; `None` at the end of input. What is not UTF-8
-    becomes U+FFFD.
+    """The next line of standard input without its end; `None` at the end of input. What is not
+    UTF-8 becomes U+FFFD.
 
     Example: IO.next_line() == None
     """
@@ -48,8 +48,8 @@ def next_line() -> Variant:
 
 @mesh("IO.lines", "() -> Iter<String>")
 def lines() -> Iter:
-    """The lines of standard input that are left, without their ends, as they come. What is not UTF-8
-    becomes U+FFFD.
+    """The lines of standard input that are left, without their ends, as they come. What is not
+    UTF-8 becomes U+FFFD.
 
     Example: IO.lines().count() == 0
     """
@@ -68,8 +68,8 @@ def read_all() -> Variant:
 @mesh("IO.inspect", "(T) -> T where T: Debug", parks=True)
 @preemptible_in_callback
 def inspect_value(value: Any) -> Any:
-    """Writes the text of a value for programmers to standard error and gives the value back: for the
-    middle of a pipe.
+    """Writes the text of a value for programmers to standard error and gives the value back: for
+    the middle of a pipe.
 
     Example: IO.inspect(["a"]).length() == 1
     """

@@ -258,7 +258,8 @@ def _flattened(cursor: Iterator[Any], function: Callable[[Any], Any]) -> Iterato
 
 @mesh("Iter.take_while", "(C, (T) -> Bool) -> Iter<T> where C: Iterable<T>")
 def take_while(source: Any, predicate: Callable[[Any], bool]) -> Iter:
-    """The elements before the first for which the predicate does not hold. That one has been pulled.
+    """The elements before the first for which the predicate does not hold. That one has been
+    pulled.
 
     Example: Iter.sum(Iter.take_while([1, 2, 9, 1], fn n -> n < 5 end)) == 3
     """

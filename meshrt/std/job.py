@@ -54,8 +54,8 @@ def await_timeout(me: Process, job: Pid, ms: int) -> Generator[Any, Any, Any]:
 
 @mesh("Job.map", "(List<A>, (A) -> B) -> List<Result<B, String>>", suspends=True)
 def map_(me: Process, items: List, function: Callable[..., Any]) -> Generator[Any, Any, List]:
-    """One job for each item, a thousand at a time: their results, in order of the list. Functions that
-    only compute are called on all cores when that is faster.
+    """One job for each item, a thousand at a time: their results, in order of the list. Functions
+    that only compute are called on all cores when that is faster.
 
     Example: Job.map([1, 2], fn n -> n * n end) == [Ok(1), Ok(4)]
     """
@@ -68,9 +68,9 @@ def map_(me: Process, items: List, function: Callable[..., Any]) -> Generator[An
 def map_chunks(
     me: Process, items: List, function: Callable[..., Any]
 ) -> Generator[Any, Any, Variant]:
-    """Cuts a list into 64 chunks of the same length, fewer if it is short, and has one job for each: what
-    the function gives for them, as one list, in order; or the first `Err`. For what is too little work to
-    have a job for each item, or needs a preparation.
+    """Cuts a list into 64 chunks of the same length, fewer if it is short, and has one job for
+    each: what the function gives for them, as one list, in order; or the first `Err`. For what is
+    too little work to have a job for each item, or needs a preparation.
 
     Example: Job.map_chunks([3, 4], fn part -> List.map(part, fn n -> n * n end) end) == Ok([9, 16])
     """

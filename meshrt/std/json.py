@@ -60,8 +60,8 @@ def encode(value: Any) -> str:
 @mesh("JSON.pretty", "(T) -> String where T: ToJson")
 @mesh("Json.pretty", "(T) -> String where T: ToJson")
 def pretty(value: Any, encode: Callable[[Any], str] = json_value) -> str:
-    """As `Json.encode`, for people: a line for each element and member, two blanks further in than what
-    it is in.
+    """As `Json.encode`, for people: a line for each element and member, two blanks further in than
+    what it is in.
 
     Example: Json.pretty([1, 2]).split("\\n").length() == 4
     """
@@ -73,9 +73,9 @@ def pretty(value: Any, encode: Callable[[Any], str] = json_value) -> str:
 @mesh("JSON.decode", "(String) -> Result<T, String> where T: FromJson")
 @mesh("Json.decode", "(String) -> Result<T, String> where T: FromJson")
 def decode(text: str, decode: Decoder = json_to_unknown) -> Variant:
-    """The value that a JSON text describes, of the type that is wanted there: Int, Float, Bool, String, Json,
-    a type that derives Json, or List, Option and Map from String of these. `Err` tells what is wrong,
-    and where.
+    """The value that a JSON text describes, of the type that is wanted there: Int, Float, Bool,
+    String, Json, a type that derives Json, or List, Option and Map from String of these. `Err`
+    tells what is wrong, and where.
 
     Example: Json.decode("[1, 2]") == Ok([1, 2])
     """
@@ -85,9 +85,9 @@ def decode(text: str, decode: Decoder = json_to_unknown) -> Variant:
 @mesh("JSON.find", "(Json, String) -> Option<T> where T: FromJson")
 @mesh("Json.find", "(Json, String) -> Option<T> where T: FromJson")
 def find(document: str, path: str, decode: Decoder = json_to_unknown) -> Variant:
-    """What a path (RFC 6901) leads to in a document, of the type that is wanted there. `None` if there is
-    nothing, or null, or something of another type. The path is made of names and indexes, each behind a
-    `/`; in a name `~1` stands for `/` and `~0` for `~`.
+    """What a path (RFC 6901) leads to in a document, of the type that is wanted there. `None` if
+    there is nothing, or null, or something of another type. The path is made of names and indexes,
+    each behind a `/`; in a name `~1` stands for `/` and `~0` for `~`.
 
     Example: Json.find(json { users: [json { age: 7 }] }, "/users/0/age") == Some(7)
     """

@@ -1,8 +1,9 @@
 """Lines of standard input and of files, read bit by bit.
 
-What reads is a thread while processes run. It puts what it has read into a buffer, so nothing is lost
-when the process that waits for it is killed. (Python's own buffered reader will not do: at the end of
-the program a thread that still waits in it holds its lock, which the interpreter takes for fatal.)
+What reads is a thread while processes run. It puts what it has read into a buffer, so nothing is
+lost when the process that waits for it is killed. (Python's own buffered reader will not do: at the
+end of the program a thread that still waits in it holds its lock, which the interpreter takes for
+fatal.)
 """
 
 from __future__ import annotations
@@ -39,9 +40,9 @@ def _nothing() -> None:
 
 
 class LineReader:
-    """The lines of what `read(size)` gives bit by bit, until that is b""; then `close` is called. Several
-    processes may read: each gets other lines. Who waits for one is a function of the library that
-    says `parks=True`."""
+    """The lines of what `read(size)` gives bit by bit, until that is b""; then `close` is called.
+    Several processes may read: each gets other lines. Who waits for one is a function of the
+    library that says `parks=True`."""
 
     __slots__ = ("_close", "_come", "_ended", "_last", "_reading", "_reads", "read")
 
@@ -76,8 +77,8 @@ class LineReader:
         return readable(come[0]) if come else None
 
     def texts_come(self) -> Iterator[str]:
-        """The lines that have come, without waiting for more, with U+FFFD for what is not UTF-8. Raises
-        IndexError behind the last one."""
+        """The lines that have come, without waiting for more, with U+FFFD for what is not UTF-8.
+        Raises IndexError behind the last one."""
         come = self._come[1]
         # C code takes each line when it is asked for.
         lines: Iterator[Any] = iter(come.popleft, None)
@@ -127,8 +128,8 @@ class LineReader:
 
 @parks
 def texts_of(reader: LineReader, name: str) -> Iterator[str]:
-    """The lines that are left, with U+FFFD for what is not UTF-8; a failure is a panic of the function
-    `name`."""
+    """The lines that are left, with U+FFFD for what is not UTF-8; a failure is a panic of the
+    function `name`."""
     try:
         while (line := reader.next()) is not None:
             yield readable(line)

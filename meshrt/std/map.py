@@ -93,8 +93,8 @@ def contains(entries: Map, key: Any) -> bool:
 
 @mesh("Map.update", "(Map<K, V>, K, V, (V) -> V) -> Map<K, V>")
 def update(entries: Map, key: Any, initial: Any, function: Callable[[Any], Any]) -> Map:
-    """The map with what the function makes of the value under the key; `initial` is put there if there is
-    none.
+    """The map with what the function makes of the value under the key; `initial` is put there if
+    there is none.
 
     Example: Map.update(%{"a" => 1}, "a", 5, fn n -> n + 1 end) == %{"a" => 2}
     """

@@ -77,7 +77,8 @@ def maximum(a: N, b: N) -> N:
 
 @mesh("Math.clamp", "(T, T, T) -> T where T: Number")
 def clamp(number: N, low: N, high: N) -> N:
-    """The number, or the one of the two bounds that it lies beyond. Panics if `low` is above `high`.
+    """The number, or the one of the two bounds that it lies beyond. Panics if `low` is above
+    `high`.
 
     Example: Math.clamp(12, 0, 10) == 10
     """

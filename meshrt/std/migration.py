@@ -90,8 +90,8 @@ def rename_column(me: Process, pool: Pool, table: str, old: str, new: str) -> Ru
     suspends=True,
 )
 def create_index(me: Process, pool: Pool, table: str, columns: List, options: str) -> Running:
-    """Makes an index over columns, each `name`, `name:ASC` or `name:DESC`, unless there is one of its
-    name. Options are separated by blanks: `unique:true`, `name:INDEX`, and at the end
+    """Makes an index over columns, each `name`, `name:ASC` or `name:DESC`, unless there is one of
+    its name. Options are separated by blanks: `unique:true`, `name:INDEX`, and at the end
     `where:CONDITION`.
 
     Example: Migration.create_index(garden()?, "beds", ["width:desc"], "where:width > 0") == Ok(0)
@@ -109,8 +109,8 @@ def create_index(me: Process, pool: Pool, table: str, columns: List, options: st
     suspends=True,
 )
 def drop_index(me: Process, pool: Pool, table: str, columns: List) -> Running:
-    """Deletes the index that `Migration.create_index` has made over the columns without a name of its
-    own, if there is one.
+    """Deletes the index that `Migration.create_index` has made over the columns without a name of
+    its own, if there is one.
 
     Example: Migration.drop_index(garden()?, "beds", ["width"]) == Ok(0)
     """

@@ -107,8 +107,9 @@ def stop(me: Process) -> Generator[Any, Any, int]:
 @mesh("Node.connect", "(String) -> Int", suspends=True)
 def connect(me: Process, name: str) -> Generator[Any, Any, int]:
     """Connects to another node; its global names are known when this returns 0. -1 if this program
-    is no node, -2 if nobody answers there, -3 if the name is malformed or that node does not let this
-    one in: the cookies differ, or it is connected to another live node with the name of this one.
+    is no node, -2 if nobody answers there, -3 if the name is malformed or that node does not let
+    this one in: the cookies differ, or it is connected to another live node with the name of this
+    one.
 
     Example: Node.connect("shop@localhost:4370") == -1
     """
@@ -239,11 +240,11 @@ def call(
     result: str,
     args: tuple[Any, ...],
 ) -> Generator[Any, Any, Any]:
-    """Calls a function on another node, which is connected to if need be, `Node.call(node, function, arguments…)`, in a process of
-    its own there: `Ok(result)`. `Err("panic: …")` if it fails, `Err("exit: …")` if its process is
-    ended, `Err("refused: …")` if that node has no such function, `Err("noconnection")` if it
-    cannot be reached or was lost, `Err("timeout")` after 10 seconds. After the last two the function
-    may or may not have run.
+    """Calls a function on another node, which is connected to if need be,
+    `Node.call(node, function, arguments…)`, in a process of its own there: `Ok(result)`.
+    `Err("panic: …")` if it fails, `Err("exit: …")` if its process is ended, `Err("refused: …")` if
+    that node has no such function, `Err("noconnection")` if it cannot be reached or was lost,
+    `Err("timeout")` after 10 seconds. After the last two the function may or may not have run.
 
     Example: Node.call("shop@localhost:4370", half, 4) == Err("noconnection")
     """

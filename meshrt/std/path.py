@@ -34,7 +34,8 @@ def basename(path: str) -> str:
 
 @mesh("Path.dirname", "(String) -> String")
 def dirname(path: str) -> str:
-    """What stands before the last name: `.` if there is nothing, `/` in front of a name that begins with it.
+    """What stands before the last name: `.` if there is nothing, `/` in front of a name that begins
+    with it.
 
     Example: Path.dirname("a/b.gz") == "a" and Path.dirname("a.csv") == "."
     """
@@ -44,8 +45,8 @@ def dirname(path: str) -> str:
 
 @mesh("Path.extension", "(String) -> String")
 def extension(path: str) -> str:
-    """The end of the last name from its last dot on. A dot at its beginning makes it a hidden one, and no
-    extension.
+    """The end of the last name from its last dot on. A dot at its beginning makes it a hidden one,
+    and no extension.
 
     Example: Path.extension("x/a.tar.gz") == ".gz" and Path.extension(".bashrc") == ""
     """

@@ -19,8 +19,8 @@ if TYPE_CHECKING:
 @mesh("Pg.connect", "(String) -> Result<PgConn, String>", suspends=True)
 def connect(me: Process, url: str) -> Generator[Any, Any, Variant]:
     """Connects to a database: `postgres://user:password@host:port/database`, with `?sslmode=` and
-    `disable`, `prefer` or `require` behind it. The connection is closed by `Pg.close`, or when nobody
-    has it any more. Several processes may use it: statements run one after the other.
+    `disable`, `prefer` or `require` behind it. The connection is closed by `Pg.close`, or when
+    nobody has it any more. Several processes may use it: statements run one after the other.
 
     Example: Pg.connect("localhost") == Err("URL must start with postgres:// or postgresql://")
     """
@@ -33,7 +33,8 @@ def connect(me: Process, url: str) -> Generator[Any, Any, Variant]:
 
 @mesh("Pg.close", "(PgConn) -> ()", process=True)
 def close(conn: Handle) -> None:
-    """Closes a connection; a transaction that is open is rolled back. To close it again is harmless.
+    """Closes a connection; a transaction that is open is rolled back. To close it again is
+    harmless.
 
     Example: Pg.close(db()?) == ()
     """
@@ -121,8 +122,9 @@ def rollback(me: Process, conn: Handle) -> Generator[Any, Any, Variant]:
 def transaction(
     me: Process, conn: Handle, body: Callable[..., Any]
 ) -> Generator[Any, Any, Variant]:
-    """Calls a function within a transaction: what it gives. `Ok` keeps what was done, `Err` does not;
-    nor does a panic, after which the result is `Err("transaction aborted: panic in callback")`.
+    """Calls a function within a transaction: what it gives. `Ok` keeps what was done, `Err` does
+    not; nor does a panic, after which the result is
+    `Err("transaction aborted: panic in callback")`.
 
     Example: Pg.transaction(db()?, fn conn -> Pg.execute(conn, "CREATE TABLE tea (id)", []) end) == Ok(0)
     """

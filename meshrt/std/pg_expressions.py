@@ -11,7 +11,8 @@ from meshrt.sql.expression import Expression
 
 @mesh("Pg.cast", "(Expr, String) -> Expr")
 def cast(converted: Expression, type_: str) -> Expression:
-    """A value as another type. The name of the type is written as it is: never take it from outside.
+    """A value as another type. The name of the type is written as it is: never take it from
+    outside.
 
     Example: "${Pg.cast(Expr.column("a"), "date")}" == "\\"a\\"::date"
     """
@@ -68,8 +69,8 @@ def timestamptz(converted: Expression) -> Expression:
 
 @mesh("Pg.gen_salt", "(String, Int) -> Expr")
 def gen_salt(algorithm: str, rounds: int) -> Expression:
-    """A new salt for `Pg.crypt`, by the extension `pgcrypto`. The algorithm `bf` is for passwords; each
-    round more doubles the time that it takes.
+    """A new salt for `Pg.crypt`, by the extension `pgcrypto`. The algorithm `bf` is for passwords;
+    each round more doubles the time that it takes.
 
     Example: "${Pg.gen_salt("bf", 12)}" == "gen_salt($1, $2) -- [\\"bf\\", \\"12\\"]"
     """

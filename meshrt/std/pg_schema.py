@@ -73,8 +73,8 @@ def create_range_partitioned_table(
 def create_gin_index(
     me: Process, pool: Pool, table: str, index: str, column: str, operator_class: str
 ) -> Running:
-    """Makes a GIN index, for searches inside of values, unless there is one of its name. The operator
-    class says for which searches: `jsonb_path_ops`, `gin_trgm_ops`.
+    """Makes a GIN index, for searches inside of values, unless there is one of its name. The
+    operator class says for which searches: `jsonb_path_ops`, `gin_trgm_ops`.
 
     Example: Pg.create_gin_index(garden()?, "t", "i", "c", "") \
         == Err("Pg.create_gin_index: operator class must not be empty")

@@ -21,9 +21,10 @@ if TYPE_CHECKING:
 def open_(
     me: Process, url: str, min: int, max: int, timeout_ms: int
 ) -> Generator[Any, Any, Variant]:
-    """Makes a pool of at least `min` connections, which are opened now, and at most `max`. Who finds
-    none free waits for `timeout_ms` milliseconds at most. The URL is that of a PostgreSQL database, as
-    for `Pg.connect`, or `sqlite:` and the path of a file; `sqlite::memory:` has one connection.
+    """Makes a pool of at least `min` connections, which are opened now, and at most `max`. Who
+    finds none free waits for `timeout_ms` milliseconds at most. The URL is that of a PostgreSQL
+    database, as for `Pg.connect`, or `sqlite:` and the path of a file; `sqlite::memory:` has one
+    connection.
 
     Example: Pool.query(Pool.open("sqlite::memory:", 1, 1, 1000)?, "SELECT 1 AS n", [])? == [%{"n" => "1"}]
     """
@@ -53,7 +54,8 @@ def checkout(me: Process, pool: Pool) -> Generator[Any, Any, Variant]:
 
 @mesh("Pool.checkin", "(PoolHandle, PgConn) -> ()", suspends=True)
 def checkin(me: Process, pool: Pool, conn: Handle) -> Generator[Any, Any, None]:
-    """Gives a connection back; a transaction that is open is rolled back. To do it again is harmless.
+    """Gives a connection back; a transaction that is open is rolled back. To do it again is
+    harmless.
 
     Example: Pool.checkin(pool()?, db()?) == ()
     """

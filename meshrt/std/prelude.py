@@ -45,8 +45,8 @@ def panic(message: str) -> NoReturn:
 
 @mesh("exit", "(Int) -> T")
 def exit_program(status: int) -> NoReturn:
-    """Ends the program, from any process, with that exit status: 1 if it is none of 0 to 255. What has
-    been printed is written, `terminate` clauses run, and a node leaves its cluster; other
+    """Ends the program, from any process, with that exit status: 1 if it is none of 0 to 255. What
+    has been printed is written, `terminate` clauses run, and a node leaves its cluster; other
     processes go no further.
 
     Example: (if 1 > 2 do exit(3) else 4 end) == 4

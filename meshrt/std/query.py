@@ -135,9 +135,9 @@ def where_expr(query: Query, condition: Expression) -> Query:
 
 @mesh("Query.where_raw", "(Query, String, List<String>) -> Query")
 def where_raw(query: Query, sql: str, parameters: List) -> Query:
-    """Only rows for which a condition in SQL holds. In it `?` stands for the next parameter, or `$2`
-    for the second one, and `??` for a question mark. It stands behind `AND` as it is: put one with `OR` in
-    parentheses. A panic if there are more or fewer parameters than it takes.
+    """Only rows for which a condition in SQL holds. In it `?` stands for the next parameter, or
+    `$2` for the second one, and `??` for a question mark. It stands behind `AND` as it is: put one
+    with `OR` in parentheses. A panic if there are more or fewer parameters than it takes.
 
     Example: "${Query.from("t") |> Query.where_raw("lower(a) = ?", ["x"])}" \
         == "SELECT * FROM \\"t\\" WHERE lower(a) = $1 -- [\\"x\\"]"

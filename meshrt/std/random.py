@@ -1,7 +1,7 @@
 """`Random`: numbers by chance (Mersenne Twister). Not for secrets: those are `Crypto`'s.
 
-A process that has called `Random.seed` has a generator of its own, so that others do not change what
-it gets; all others share one.
+A process that has called `Random.seed` has a generator of its own, so that others do not change
+what it gets; all others share one.
 """
 
 from __future__ import annotations
@@ -48,8 +48,8 @@ def _below(generator: Random, limit: int) -> int:
 
 @mesh("Random.int", "(Range) -> Int")
 def integer(numbers: Range) -> int:
-    """One of the numbers of a range, which does not include its end: a die is `Random.int(1..7)`. Panics
-    if the range is empty.
+    """One of the numbers of a range, which does not include its end: a die is `Random.int(1..7)`.
+    Panics if the range is empty.
 
     Example: Random.int(3..4) == 3
     """

@@ -103,8 +103,9 @@ def exists(me: Process, pool: Pool, query: Query) -> Running:
 def preload(me: Process, pool: Pool, rows: List, associations: List, metadata: List) -> Running:
     """Rows with the rows that belong to them, each association in a column with its name: a list of
     rows for `has_many`, otherwise a row, which is empty if there is none. The metadata comes from
-    `__relationship_meta__()`; for `posts.comments` that of both structs is needed, and `posts` among
-    the associations. There is one statement for each association, however many rows there are.
+    `__relationship_meta__()`; for `posts.comments` that of both structs is needed, and `posts`
+    among the associations. There is one statement for each association, however many rows there
+    are.
 
     Example: Map.get(List.head(Repo.preload(garden()?, [%{"id" => "7", "bed_id" => "1"}], ["bed"], \
         ["belongs_to:bed:Bed:bed_id:beds"])?), "bed") \

@@ -32,8 +32,9 @@ def open_now(path: str) -> Variant:
 def open_(me: Process, path: str) -> Generator[Any, Any, Variant]:
     """Opens the database in a file, which is made if there is none. `":memory:"` is a new one that
     only this connection has. It is closed by `Sqlite.close`, or when nobody has the connection any
-    more. Several processes may use one connection: statements run one after the other, and a transaction
-    is everybody's, which is why servers use a `Pool`. Foreign keys are off, as SQLite has them.
+    more. Several processes may use one connection: statements run one after the other, and a
+    transaction is everybody's, which is why servers use a `Pool`. Foreign keys are off, as SQLite
+    has them.
 
     Example: Sqlite.query(Sqlite.open(":memory:")?, "SELECT 1 + 1 AS n", [])? == [%{"n" => "2"}]
     """
@@ -51,7 +52,8 @@ def close_now(db: Database) -> None:
 
 @mesh("Sqlite.close", "(SqliteConn) -> ()", suspends=True, alone=close_now)
 def close(me: Process, db: Handle) -> Generator[Any, Any, None]:
-    """Closes a connection; a transaction that is open is rolled back. To close it again is harmless.
+    """Closes a connection; a transaction that is open is rolled back. To close it again is
+    harmless.
 
     Example: Sqlite.close(Sqlite.open(":memory:")?) == ()
     """

@@ -20,7 +20,8 @@ __mesh_preemptible__ = True
 _BLANKS = dict.fromkeys(map(ord, WHITE_SPACE), " ")
 # More digits than any Int has, without leading zeros.
 _INT_DIGITS = 19
-# Those of up to four digits that have been read, 11,110 at most: to find one takes half as long as to read it.
+# Those of up to four digits that have been read, 11,110 at most: to find one takes half as long as
+# to read it.
 _SHORT_NUMBERS: dict[str, int] = {}
 
 
@@ -246,8 +247,8 @@ def is_empty(text: str) -> bool:
 
 @mesh("String.lines", "(String) -> List<String>")
 def lines(text: str) -> List:
-    """The lines, without their ends, which are `\\n` or `\\r\\n`. A newline at the end of the text adds
-    no line.
+    """The lines, without their ends, which are `\\n` or `\\r\\n`. A newline at the end of the text
+    adds no line.
 
     Example: String.lines("a\\r\\n\\nb\\n") == ["a", "", "b"]
     """
@@ -290,8 +291,8 @@ def chars(text: str) -> List:
 
 @mesh("String.pad_start", "(String, Int, String) -> String")
 def pad_start(text: str, length: int, fill: str) -> str:
-    """The text with `fill` before it, repeated and cut so that the whole has the length. A text that
-    is as long stays as it is.
+    """The text with `fill` before it, repeated and cut so that the whole has the length. A text
+    that is as long stays as it is.
 
     Example: String.pad_start("7", 3, "0") == "007"
     """
@@ -309,8 +310,8 @@ def indent(text: str, length: int) -> str:
 
 @mesh("String.pad_end", "(String, Int, String) -> String")
 def pad_end(text: str, length: int, fill: str) -> str:
-    """The text with `fill` behind it, repeated and cut so that the whole has the length. A text that
-    is as long stays as it is.
+    """The text with `fill` behind it, repeated and cut so that the whole has the length. A text
+    that is as long stays as it is.
 
     Example: String.pad_end("ab", 7, "xyz") == "abxyzxy"
     """
@@ -375,8 +376,8 @@ def scalar_at(text: str, index: int) -> Variant:
 
 @mesh("String.count", "(String, String) -> Int", total=True)
 def count(text: str, part: str) -> int:
-    """How often `part` occurs, without overlaps. The empty text occurs before every scalar and at the
-    end.
+    """How often `part` occurs, without overlaps. The empty text occurs before every scalar and at
+    the end.
 
     Example: String.count("banana", "an") == 2
     """

@@ -1,7 +1,8 @@
-"""The lines, words and other pieces of a text, for a loop that goes through them once (`meshc.optimize.lazy_split`).
+"""The lines, words and other pieces of a text, for a loop that goes through them once
+(`meshc.optimize.lazy_split`).
 
-Those of a long text are cut off part by part: all at once they take three to ten times its memory, and hold up other
-processes. A short text gives a list.
+Those of a long text are cut off part by part: all at once they take three to ten times its memory,
+and hold up other processes. A short text gives a list.
 """
 
 from __future__ import annotations

@@ -25,18 +25,19 @@ __mesh_preemptible__ = True
 
 
 class Settings:
-    """How the tests of a file are run: only those with `only` in their names, or only listed; only those of
-    the numbers `chosen`, in the order of the file; those with the names `first` before the others, or alone;
-    with `strict`, what a test leaves is a failure; `snapshots` is the path of the file for these, which is written
-    with `update`; none more after a failure (`fail_fast`); each for at most `timeout` milliseconds; in the order of
-    the file, or in one that `seed` decides.
+    """How the tests of a file are run: only those with `only` in their names, or only listed; only
+    those of the numbers `chosen`, in the order of the file; those with the names `first` before the
+    others, or alone; with `strict`, what a test leaves is a failure; `snapshots` is the path of the
+    file for these, which is written with `update`; none more after a failure (`fail_fast`); each
+    for at most `timeout` milliseconds; in the order of the file, or in one that `seed` decides.
 
-    Results are printed unless it is `silent`. `terminal` says whether the line of a running test may be written anew.
-    `started` is the time from which on the file's own is counted. `begun` tells whether there was a test.
+    Results are printed unless it is `silent`. `terminal` says whether the line of a running test
+    may be written anew. `started` is the time from which on the file's own is counted. `begun`
+    tells whether there was a test.
 
-    `begins` gets the name of each test that is run or listed, and its line; `tested` gets afterwards the name, the
-    seconds that it took, the messages of its failures, its number and its line; `ended` gets the numbers of passed
-    tests and of failed ones when all have been run."""
+    `begins` gets the name of each test that is run or listed, and its line; `tested` gets
+    afterwards the name, the seconds that it took, the messages of its failures, its number and its
+    line; `ended` gets the numbers of passed tests and of failed ones when all have been run."""
 
     only = ""
     chosen: frozenset[int] | None = None
@@ -65,9 +66,10 @@ SETTINGS = Settings()
 
 
 class Record:
-    """A test that runs: its name, in one line as `title`, and which of the tests of the file with that title it is,
-    from 1. What has failed in it, and for each `assert_raises` under way what has failed inside of that. `is_cut_short`:
-    it has not come to its end; `has_left`: it has called `exit`. `snapshots` is how many it has asked for."""
+    """A test that runs: its name, in one line as `title`, and which of the tests of the file with
+    that title it is, from 1. What has failed in it, and for each `assert_raises` under way what has
+    failed inside of that. `is_cut_short`: it has not come to its end; `has_left`: it has called
+    `exit`. `snapshots` is how many it has asked for."""
 
     def __init__(self, name: str, title: str = "", occurrence: int = 1) -> None:
         self.name = name
@@ -110,8 +112,8 @@ def check_shown(condition: bool, source: str) -> None:
 
 @mesh("Test.assert_eq", "(T, T) -> () where T: Eq")
 def check_equal(left: Any, right: Any) -> None:
-    """Records a failure if the values are not equal; the test goes on. The failure shows both, and marks what
-    differs in them, down to a field.
+    """Records a failure if the values are not equal; the test goes on. The failure shows both, and
+    marks what differs in them, down to a field.
 
     Example: Test.assert_eq([1, 2], List.concat([1], [2])) == ()
     """
@@ -189,15 +191,16 @@ def _mock(me: Process, function: Callable[[Any], str]) -> Generator[Any, Any, No
 
 
 def end_test(found: Any) -> NoReturn:
-    """End a test, or a part of one, where the program says `?`: with an `Err`, or with a `None`, which may
-    have left out the assertions."""
+    """End a test, or a part of one, where the program says `?`: with an `Err`, or with a `None`,
+    which may have left out the assertions."""
     check_end(found, None, of_main=False)
     raise UnhandledErr("the test ended with `None`: a `?` found nothing", None, of_main=False)
 
 
 @mesh("Test.attempt", "(() -> T) -> ()")
 def attempt(function: Callable[[], Any]) -> None:
-    """Calls the function; a panic in it, or an `Err` that it gives, is recorded, and ends nothing else.
+    """Calls the function; a panic in it, or an `Err` that it gives, is recorded, and ends nothing
+    else.
 
     Example: Test.assert_raises(fn -> Test.attempt(fn -> panic("no tea") end) end) == ()
     """

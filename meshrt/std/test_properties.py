@@ -7,8 +7,9 @@
       end)
     end
 
-A value is made where it is needed, by the functions `any_…`; structs and all others are made of these. When a try
-fails, the simplest values are looked for with which it still does (`meshrt.testing.shrinking`).
+A value is made where it is needed, by the functions `any_…`; structs and all others are made of
+these. When a try fails, the simplest values are looked for with which it still does
+(`meshrt.testing.shrinking`).
 """
 
 from __future__ import annotations
@@ -31,8 +32,8 @@ TRIES = 100
 
 
 class _Try:
-    """One call of a property: what its values are made of, and the texts of these. `depth` counts the values
-    that are being made, of which only the outermost are told."""
+    """One call of a property: what its values are made of, and the texts of these. `depth` counts
+    the values that are being made, of which only the outermost are told."""
 
     def __init__(self, choices: Choices) -> None:
         self.choices = choices
@@ -45,9 +46,10 @@ _current: list[_Try] = []
 
 @mesh("Test.property", "(() -> T) -> ()")
 def holds(function: Callable[[], Any]) -> None:
-    """Calls the function 100 times, each time with other values from `Test.any_int` and the like. When an assertion in
-    it fails, or it panics, the failure is told that comes with the simplest values, and these with it. The values are the same
-    in every run of the test; `meshc test --shuffle SEED` takes others.
+    """Calls the function 100 times, each time with other values from `Test.any_int` and the like.
+    When an assertion in it fails, or it panics, the failure is told that comes with the simplest
+    values, and these with it. The values are the same in every run of the test;
+    `meshc test --shuffle SEED` takes others.
 
     Example: Test.property(fn -> Test.assert(Test.any_int(1..7) < 7) end) == ()
     """
@@ -93,7 +95,8 @@ def _made(make: Callable[[Choices], Any]) -> Any:
 
 @mesh("Test.any_int", "(Range) -> Int")
 def any_int(numbers: Range) -> int:
-    """One of the numbers of the range, for `Test.property`. The nearest to 0 is the simplest. Panics if there is none.
+    """One of the numbers of the range, for `Test.property`. The nearest to 0 is the simplest.
+    Panics if there is none.
 
     Example: Test.property(fn -> Test.assert(Test.any_int(-5..6) < 6) end) == ()
     """
@@ -139,8 +142,8 @@ def any_float() -> float:
 
 @mesh("Test.any_string", "() -> String")
 def any_string() -> str:
-    """A text, for `Test.property`: letters, digits and blanks, but also line ends, quotes, and characters of other
-    writings.
+    """A text, for `Test.property`: letters, digits and blanks, but also line ends, quotes, and
+    characters of other writings.
 
     Example: Test.property(fn -> Test.assert(String.length(Test.any_string()) >= 0) end) == ()
     """

@@ -43,9 +43,9 @@ def tearing(number: int) -> bool:
 def run(
     me: Process, name: str, function: Callable[[], Any], number: int
 ) -> Generator[Any, Any, None]:
-    """Runs a test in a process of its own, as `Test.attempt` does; prints what comes of it, and kills
-    what it leaves. `exit` ends the test only, which has failed then. The number is that of the test in its file:
-    those of a `for` have the same.
+    """Runs a test in a process of its own, as `Test.attempt` does; prints what comes of it, and
+    kills what it leaves. `exit` ends the test only, which has failed then. The number is that of
+    the test in its file: those of a `for` have the same.
 
     Example: Test.run("tea is hot", fn -> Test.assert(70 > 50) end, 0) == ()
     """
@@ -138,8 +138,8 @@ def _attempted(me: Process, record: Record, function: Callable[[], Any]) -> None
 
 
 def _tell_left(me: Process, before: set[Process]) -> Generator[Any, Any, None]:
-    """Record the processes that a test has started and that wait when it has ended, with what they have not
-    taken."""
+    """Record the processes that a test has started and that wait when it has ended, with what they
+    have not taken."""
     from meshrt.process import PROCESSES
     from meshrt.process.observe.process_info import position, status
 

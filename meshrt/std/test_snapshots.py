@@ -19,8 +19,9 @@ _snapshots: Snapshots | None = None
 
 @mesh("Test.assert_snapshot", "(T) -> ()")
 def check_snapshot(value: Any) -> None:
-    """Records a failure if the text of the value is not the one that is kept for this test, in a file beside the
-    test file. `meshc test --update` keeps the present texts. A String is its own text.
+    """Records a failure if the text of the value is not the one that is kept for this test, in a
+    file beside the test file. `meshc test --update` keeps the present texts. A String is its own
+    text.
 
     Example: Test.assert_raises(fn -> Test.assert_snapshot("tea") end) == ()
     """
@@ -47,7 +48,8 @@ def check_snapshot(value: Any) -> None:
 
 
 def keep(*, is_whole: bool) -> None:
-    """Write what has changed. If all tests have been run, and passed, what none has asked for is forgotten."""
+    """Write what has changed. If all tests have been run, and passed, what none has asked for is
+    forgotten."""
     if _snapshots is None and not is_whole:
         return
     try:

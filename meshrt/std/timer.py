@@ -70,9 +70,9 @@ def start(pid: Pid, ms: int, message: object) -> int:
 
 @mesh("Timer.send_every", "(Pid<T>, Int, T) -> Int", process=True)
 def send_every(pid: Pid, ms: int, message: object) -> int:
-    """Sends a message again and again, every so many milliseconds (at least 1), for the first time after
-    that time: a number by which `Timer.cancel` knows the timer. It ends with the receiver, and keeps
-    the program running until then.
+    """Sends a message again and again, every so many milliseconds (at least 1), for the first time
+    after that time: a number by which `Timer.cancel` knows the timer. It ends with the receiver,
+    and keeps the program running until then.
 
     Example: Timer.cancel(Timer.send_every(Process.self(), 1000, "look after the tea"))
     """
@@ -125,8 +125,8 @@ def cancel(number: int) -> bool:
 
 @mesh("Timer.now_ms", "() -> Int")
 def now_ms() -> int:
-    """The milliseconds since the program began: to measure with, since it never goes back. The time of day
-    is `DateTime.utc_now`.
+    """The milliseconds since the program began: to measure with, since it never goes back. The time
+    of day is `DateTime.utc_now`.
 
     Example: Timer.now_ms() <= Timer.now_ms()
     """

@@ -47,8 +47,8 @@ def encode_query(values: Map) -> str:
 
 @mesh("Url.decode_query", "(String) -> Map<String, String>")
 def decode_query(text: str) -> Map:
-    """The names and values in the query of an address, or in the body that a form sends: `+` is a blank,
-    and the last of a name counts.
+    """The names and values in the query of an address, or in the body that a form sends: `+` is a
+    blank, and the last of a name counts.
 
     Example: Url.decode_query("q=a+b%26c&n=1") == %{"q" => "a b&c", "n" => "1"}
     """
@@ -58,8 +58,8 @@ def decode_query(text: str) -> Map:
 
 @mesh("Url.parse", "(String) -> Result<Map<String, String>, String>")
 def parse(text: str) -> Variant:
-    """The parts of an address that are there, as they stand in it: `scheme`, `user`, `password`, `host`,
-    `port`, `path`, `query` and `fragment`.
+    """The parts of an address that are there, as they stand in it: `scheme`, `user`, `password`,
+    `host`, `port`, `path`, `query` and `fragment`.
 
     Example: Url.parse("http://localhost:80/a?b") == Ok(%{"scheme" => "http", "host" => "localhost", "port" => "80", "path" => "/a", "query" => "b"})
     """

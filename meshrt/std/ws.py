@@ -26,10 +26,10 @@ def serve(
     on_close: Callable[..., Any],
     port: int,
 ) -> None:
-    """Listens on a port from now on, and keeps the program alive. For each connection a process calls
-    `on_connect` with its number (and, if the function takes them, the request's target and headers;
-    it refuses the connection by giving 0), `on_message` with the number and each text in order, and
-    `on_close` with the number (and a code and a reason).
+    """Listens on a port from now on, and keeps the program alive. For each connection a process
+    calls `on_connect` with its number (and, if the function takes them, the request's target and
+    headers; it refuses the connection by giving 0), `on_message` with the number and each text in
+    order, and `on_close` with the number (and a code and a reason).
 
     Example: Ws.serve(fn conn -> 1 end, fn conn, text -> Ws.send(conn, text) end, fn conn -> 1 end, 65536) == ()
     """
@@ -68,8 +68,8 @@ def serve_tls(
 
 @mesh("Ws.send", "(Int, String) -> Int", process=True, parks=True)
 def send(conn: int, text: str) -> int:
-    """Sends a message to a connection: 0, or -1 if it has ended. Waits while the other side is behind with
-    reading.
+    """Sends a message to a connection: 0, or -1 if it has ended. Waits while the other side is
+    behind with reading.
 
     Example: Ws.send(0, "anybody there?") == -1
     """
@@ -103,8 +103,8 @@ def close(conn: int) -> int:
 
 @mesh("Ws.join", "(Int, String) -> Int", suspends=True)
 def join(me: Process, conn: int, room: str) -> Generator[Any, Any, int]:
-    """Puts a connection into a room: 0, or -1 if it has ended. It hears what is said there from then on,
-    on all connected nodes.
+    """Puts a connection into a room: 0, or -1 if it has ended. It hears what is said there from
+    then on, on all connected nodes.
 
     Example: Ws.join(0, "kitchen") == -1
     """
@@ -126,9 +126,9 @@ def leave(conn: int, room: str) -> int:
 
 @mesh("Ws.broadcast", "(String, String) -> Int", process=True, parks=True)
 def broadcast(room: str, text: str) -> int:
-    """Sends a message to all connections in a room, on all connected nodes: how many of this node did
-    not get it. Waits while one of them is behind with reading, but for no more than 10 seconds: then that
-    connection ends.
+    """Sends a message to all connections in a room, on all connected nodes: how many of this node
+    did not get it. Waits while one of them is behind with reading, but for no more than 10 seconds:
+    then that connection ends.
 
     Example: Ws.broadcast("an empty room", "anybody there?") == 0
     """

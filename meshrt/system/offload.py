@@ -1,8 +1,9 @@
 """Calls of C code that may take long, or wait for the world outside, and let go of the interpreter
 meanwhile.
 
-A program without processes makes them here and now. While processes run, `meshrt.process.scheduling.thread_offload`
-takes this over: a thread makes the call, and only the calling process waits.
+A program without processes makes them here and now. While processes run,
+`meshrt.process.scheduling.thread_offload` takes this over: a thread makes the call, and only the
+calling process waits.
 """
 
 from __future__ import annotations

@@ -5,8 +5,8 @@ more (a closed pipe, as behind `| head`), the program ends quietly with status 1
 would by SIGPIPE.
 
 A program without processes writes here and now, however long that takes. While processes run,
-`meshrt.process.scheduling.async_stdio` sees to it that only the one that prints waits; it puts itself into
-`OUTPUT` and `ERROR`.
+`meshrt.process.scheduling.async_stdio` sees to it that only the one that prints waits; it puts
+itself into `OUTPUT` and `ERROR`.
 
 A write must not be interrupted by another actor that writes. This module does not allow
 pre-emption.

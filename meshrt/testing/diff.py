@@ -1,4 +1,5 @@
-"""Where two values differ: both in one text, laid out over several lines, the parts that differ marked.
+"""Where two values differ: both in one text, laid out over several lines, the parts that differ
+marked.
 
       Order {
         id: 7
@@ -43,8 +44,8 @@ _BRACKETS: dict[type, tuple[str, str]] = {
 
 
 def difference(left: Any, right: Any) -> list[str]:
-    """The lines that show where two values differ; none where their two texts show it as well: they are
-    short, or have nothing in common."""
+    """The lines that show where two values differ; none where their two texts show it as well: they
+    are short, or have nothing in common."""
     if isinstance(left, str) and isinstance(right, str):
         return _of_texts(left, right)
     if not _comparable(left, right):
@@ -112,7 +113,8 @@ def _compared(label: str, left: Any, right: Any, depth: int) -> Iterator[str]:
 
 
 def brackets(value: Any) -> tuple[str, str] | None:
-    """What stands around the parts of a value in its text; None if it has none that can be told apart."""
+    """What stands around the parts of a value in its text; None if it has none that can be told
+    apart."""
     cls: Any = value.__class__
     if cls in _BRACKETS:
         return _BRACKETS[cls] if value else None
@@ -174,8 +176,8 @@ def _elements(left: list[Any], right: list[Any], depth: int) -> Iterator[str]:
 
 
 def _aligned(left: list[Any], right: list[Any]) -> Iterator[tuple[list[Any], list[Any]]]:
-    """The stretches of two lists that belong together, so that one element more does not make all behind it
-    differ."""
+    """The stretches of two lists that belong together, so that one element more does not make all
+    behind it differ."""
     if len(left) == len(right) or max(len(left), len(right)) > _ALIGNED:
         yield left, right
         return

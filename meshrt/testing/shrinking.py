@@ -1,8 +1,10 @@
-"""Values for properties, made of choices, and the search for the simplest ones with which a property fails.
+"""Values for properties, made of choices, and the search for the simplest ones with which a
+property fails.
 
-All that is random about a value is a sequence of numbers, each below some limit. So there is one way to make any
-value simpler, whatever it is made of: fewer and smaller numbers. A value that the sequence has no numbers for gets
-zeros, which mean the simplest: 0, the empty list, the first of several.
+All that is random about a value is a sequence of numbers, each below some limit. So there is one
+way to make any value simpler, whatever it is made of: fewer and smaller numbers. A value that the
+sequence has no numbers for gets zeros, which mean the simplest: 0, the empty list, the first of
+several.
 """
 
 from __future__ import annotations
@@ -19,7 +21,8 @@ _MOST_TRIES = 2000  # For the search, which has nearly always found the simplest
 
 
 class Choices:
-    """The numbers of one try: first those of `given`, then random ones, or zeros if there is no `random`."""
+    """The numbers of one try: first those of `given`, then random ones, or zeros if there is no
+    `random`."""
 
     def __init__(self, given: Sequence[int] = (), random: Random | None = None) -> None:
         self.given = given
@@ -38,16 +41,16 @@ class Choices:
 
 
 def _random(random: Random, limit: int) -> int:
-    """A number below the limit; of many, half of the time one of any length, since mistakes are often with small
-    ones."""
+    """A number below the limit; of many, half of the time one of any length, since mistakes are
+    often with small ones."""
     if limit > 16 and random.randrange(2):
         limit = min(limit, 2 << random.randrange(limit.bit_length()))
     return random.randrange(limit)
 
 
 def simplest(made: Sequence[int], fails: Callable[[Choices], bool]) -> list[int]:
-    """The simplest numbers found with which a property still fails, from those of a failure. `fails` tries
-    choices."""
+    """The simplest numbers found with which a property still fails, from those of a failure.
+    `fails` tries choices."""
     best = [*made]
     tries = 0
 
@@ -79,8 +82,8 @@ def _size(numbers: Sequence[int]) -> tuple[int, Sequence[int]]:
 
 
 def _without_parts(is_better: Callable[[list[int]], bool], best: Callable[[], list[int]]) -> None:
-    """Leave out as much as possible, first many numbers at a time. What goes before a part that was left out may
-    have said how much follows, so it is tried with one less too."""
+    """Leave out as much as possible, first many numbers at a time. What goes before a part that was
+    left out may have said how much follows, so it is tried with one less too."""
     for length in (8, 4, 3, 2, 1):
         at = len(best()) - length
         while at >= 0:
@@ -111,7 +114,8 @@ def _smaller(
 
 
 def _moved(at: int, is_better: Callable[[list[int]], bool], best: Callable[[], list[int]]) -> None:
-    """Move as much as possible of the number at a place to one of the next, for what fails because of a sum."""
+    """Move as much as possible of the number at a place to one of the next, for what fails because
+    of a sum."""
     for other in range(at + 1, at + 9):
         if other >= len(best()):
             return

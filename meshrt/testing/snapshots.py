@@ -1,4 +1,5 @@
-"""Texts that tests have given before, kept in a file beside the test file, to be read and kept with the program.
+"""Texts that tests have given before, kept in a file beside the test file, to be read and kept with
+the program.
 
     = prices > are shown
     | Tea 4.00
@@ -72,7 +73,8 @@ class Snapshots:
             self.is_changed = True
 
     def write(self) -> None:
-        """Write the file if anything has changed, and remove it if nothing is left. Raises OSError."""
+        """Write the file if anything has changed, and remove it if nothing is left. Raises
+        OSError."""
         if not self.is_changed:
             return
         if not self.texts:
@@ -89,10 +91,11 @@ class Snapshots:
 
 
 def name_of(test: str, occurrence: int, number: int) -> str:
-    """The name of a snapshot: that of its test, with ` (2)` behind it for the second one there, and with ` (2.1)` for the
-    first one in the second test of that name.
+    """The name of a snapshot: that of its test, with ` (2)` behind it for the second one there, and
+    with ` (2.1)` for the first one in the second test of that name.
 
-    No two are called the same: a test whose own name ends like that has something behind it in any case."""
+    No two are called the same: a test whose own name ends like that has something behind it in any
+    case."""
     place = str(number) if occurrence == 1 else f"{occurrence}.{number}"
     return test if place == "1" and not _PLACE.search(test) else f"{test} ({place})"
 

@@ -20,9 +20,10 @@ Emitted code subclasses them:
 
     Eof = EofVariant()
 
-`mesh_shape` is a digest of the types of the parts, if there are any. Making the class prepares its `mesh_parts` (see `meshrt.values.structural`) and enters it in
-`TYPES`. Values are never changed after `__init__`, as far as anybody can tell: emitted code changes those of
-which it is the only owner.
+`mesh_shape` is a digest of the types of the parts, if there are any. Making the class prepares its
+`mesh_parts` (see `meshrt.values.structural`) and enters it in `TYPES`. Values are never changed
+after `__init__`, as far as anybody can tell: emitted code changes those of which it is the only
+owner.
 """
 
 from __future__ import annotations
@@ -91,7 +92,8 @@ def _debug_layout(name: str, fields: tuple[str, ...]) -> Layout:
 class _Composite:
     """What structs and variants share. `mesh_display`, `mesh_inspect`, `mesh_order`,
     `mesh_hash`, `mesh_iter` and `mesh_next` stay None unless a user's `impl` provides them
-    (`implement`). `mesh_plain`: C code hashes and compares all parts as Mesh does, in all values of the type."""
+    (`implement`). `mesh_plain`: C code hashes and compares all parts as Mesh does, in all values of
+    the type."""
 
     __slots__ = ()
 
@@ -252,7 +254,8 @@ def implement(mesh_type: str, trait: str, methods: dict[str, Callable[..., Any]]
             target.mesh_inspect = staticmethod(methods["inspect"])
         elif trait == "Hash":
             target.mesh_hash = staticmethod(methods["hash"])
-            # A plain variant gets an impl only in the REPL, when code and dicts count on the hash that it has.
+            # A plain variant gets an impl only in the REPL, when code and dicts count on the hash
+            # that it has.
             if cls not in PLAIN:
                 target.__hash__ = structural_hash
                 OWN_EQUALITY.add(cls)

@@ -1,7 +1,8 @@
-"""`Decimal`: numbers in decimal digits, as many as there are. Nothing is rounded unless it is asked for.
+"""`Decimal`: numbers in decimal digits, as many as there are. Nothing is rounded unless it is asked
+for.
 
-Python's `decimal` rounds what its operators give to the digits of a context that all code shares, hence a
-class with operators of its own. It takes 10 ms to import: the first number does that.
+Python's `decimal` rounds what its operators give to the digits of a context that all code shares,
+hence a class with operators of its own. It takes 10 ms to import: the first number does that.
 """
 
 from __future__ import annotations
@@ -57,8 +58,8 @@ def is_decimal(text: str) -> bool:
 
 
 def _possible(places: int, magnitude: int) -> int:
-    """`places` as far as `decimal` can count: what is rounded beyond its first digit, which stands for that
-    power of ten, is 0 anyway."""
+    """`places` as far as `decimal` can count: what is rounded beyond its first digit, which stands
+    for that power of ten, is 0 anyway."""
     return min(max(places, min(-magnitude - 2, 0)), _MOST_PLACES)
 
 
@@ -96,7 +97,8 @@ class Decimal:
         return Decimal(self.number.copy_abs())
 
     def divided(self, other: Decimal, places: int) -> Decimal:
-        """The quotient with so many decimal places, halves away from zero. Raises ZeroDivisionError."""
+        """The quotient with so many decimal places, halves away from zero. Raises
+        ZeroDivisionError."""
         if not other.number:
             raise ZeroDivisionError
         context = _loaded().context
@@ -109,8 +111,8 @@ class Decimal:
         return _whole_at_least(context.scaleb(quotient, -places), places)
 
     def rounded(self, places: int) -> Decimal:
-        """With so many decimal places, halves away from zero; negative places are tens, hundreds and so
-        on."""
+        """With so many decimal places, halves away from zero; negative places are tens, hundreds
+        and so on."""
         exact = _loaded()
         places = _possible(places, self.number.adjusted())
         unit = exact.number((0, (1,), -places))

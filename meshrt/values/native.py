@@ -1,5 +1,6 @@
-"""Values that C code hashes, compares and orders as the language does: Ints, Strings, Bools, and tuples
-of such. All others may be NaN somewhere, or have an order or equality of the program's own."""
+"""Values that C code hashes, compares and orders as the language does: Ints, Strings, Bools, and
+tuples of such. All others may be NaN somewhere, or have an order or equality of the program's
+own."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
-"""Structs whose fields C code hashes and compares. They are keys of a table's dict as they are, which is in use while
-this code runs: so this module does not allow pre-emption."""
+"""Structs whose fields C code hashes and compares. They are keys of a table's dict as they are,
+which is in use while this code runs: so this module does not allow pre-emption."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ def compare_plainly(cls: Any, slots: tuple[str, ...]) -> None:
         cls.__eq__ = lambda self, other: other.__class__ is cls and fields(self) == fields(other)
         cls.__hash__ = lambda self: hash(fields(self))
         return
-    # Most such keys are places. To name the slots takes half the time of `attrgetter`; and to rename them in code
-    # that is there, a hundredth of the time of compiling.
+    # Most such keys are places. To name the slots takes half the time of `attrgetter`; and to
+    # rename them in code that is there, a hundredth of the time of compiling.
     names = dict(zip("abc", slots, strict=False))
     cls.__eq__, cls.__hash__ = methods = _of_two(cls) if len(slots) == 2 else _of_three(cls)
     for method in methods:

@@ -51,7 +51,8 @@ def float_divide(a: float, b: float) -> float:
 
 
 class ZeroDivisor:
-    """Stands for a Float that is zero, by which Python does not divide: `a / (b or ZeroDivisor(b))`."""
+    """Stands for a Float that is zero, by which Python does not divide:
+    `a / (b or ZeroDivisor(b))`."""
 
     __slots__ = ("_zero",)
 

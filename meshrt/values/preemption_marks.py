@@ -1,9 +1,9 @@
 """Functions of the library through which a process may be interrupted, though not in them.
 
 A process that computes is pre-empted where the program's own code runs, and the stack below may
-be of emitted code and of the library (`meshrt.process.scheduling.preemption`). The program's `impl Eq`,
-`Hash` and the like, and its callbacks, may run for ever, or wait, so nothing that calls one may
-hold up the other processes. A module none of whose changes another process can see says
+be of emitted code and of the library (`meshrt.process.scheduling.preemption`). The program's
+`impl Eq`, `Hash` and the like, and its callbacks, may run for ever, or wait, so nothing that calls
+one may hold up the other processes. A module none of whose changes another process can see says
 `__mesh_preemptible__ = True`. In the others, a function that calls the program's code is
 `preemptible_in_callback` if
 
@@ -14,8 +14,8 @@ hold up the other processes. A module none of whose changes another process can 
 Where such a function works for long itself, and both holds at every step of it, it is
 `preemptible`.
 
-A function that calls the program's code through a transparent one only is `preemptible_passthrough`: it may be
-interrupted there, but not where it does its own work.
+A function that calls the program's code through a transparent one only is
+`preemptible_passthrough`: it may be interrupted there, but not where it does its own work.
 """
 
 from __future__ import annotations
@@ -46,8 +46,9 @@ def preemptible(function: F) -> F:
 
 
 FOREIGN: Final[set[CodeType]] = set()
-"""The functions that the compiler has made of declarations of Python code. They have no line of their own in
-reports, and are passing: a process is not left in the middle of the Python code that they call."""
+"""The functions that the compiler has made of declarations of Python code. They have no line of
+their own in reports, and are passing: a process is not left in the middle of the Python code that
+they call."""
 
 
 CALLS_IN_PLACE: Final[list[None]] = []

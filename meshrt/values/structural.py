@@ -34,9 +34,9 @@ __mesh_preemptible__ = True
 # compares by structure calls the program's code.
 OWN_EQUALITY: set[type] = set()
 
-# Classes whose values are hashed and compared without code of the program: built-in ones, those of the
-# program that emitted code has for plain keys, and those from elsewhere that `is_computed` has met.
-# Floats are such too, but NaN needs care.
+# Classes whose values are hashed and compared without code of the program: built-in ones, those of
+# the program that emitted code has for plain keys, and those from elsewhere that `is_computed` has
+# met. Floats are such too, but NaN needs care.
 PLAIN: set[type] = {int, str, bool, bytes, NoneType, Atom}
 
 LEAVES = frozenset({int, str, float, bool, bytes, NoneType, Atom})

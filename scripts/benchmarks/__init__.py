@@ -1,1 +1,2 @@
-"""Benchmarks, each a module to run: `python -m scripts.benchmarks.local`, or `./scripts/bench local`."""
+"""Benchmarks, each a module to run: `python -m scripts.benchmarks.local`, or
+`./scripts/bench local`."""

@@ -1,5 +1,5 @@
-"""How long `meshc check` and `meshc fmt` take, in a process of their own, for a new text and for one
-that they know, and whether checking grows with the length.
+"""How long `meshc check` and `meshc fmt` take, in a process of their own, for a new text and for
+one that they know, and whether checking grows with the length.
 
     ./scripts/bench check [--rounds N]
 

@@ -2,12 +2,12 @@
 
     ./scripts/bench collections [--quick] [--rounds N]
 
-What programs do most with collections (`scripts/benchmarks/collections.mpl`, compiled as `meshc run`
-compiles it) beside the Python that one would write for the same. Mesh's collections never
-change for whoever holds one; Python's do. Both sides run in this process, by turns; a ratio is
-taken in each round, and the table shows medians. Times are processor time for one element.
-`growth` is the time of an element among 100,000 against that of one among 10,000, on Mesh's
-side: 1 where the whole is linear.
+What programs do most with collections (`scripts/benchmarks/collections.mpl`, compiled as
+`meshc run` compiles it) beside the Python that one would write for the same. Mesh's collections
+never change for whoever holds one; Python's do. Both sides run in this process, by turns; a ratio
+is taken in each round, and the table shows medians. Times are processor time for one element.
+`growth` is the time of an element among 100,000 against that of one among 10,000, on Mesh's side: 1
+where the whole is linear.
 """
 
 from __future__ import annotations

@@ -2,8 +2,8 @@
 
     python -m scripts.benchmarks.first_call SIZE [mesh] < CODES
 
-What `scripts.benchmarks.code` starts for each first call; CODES are code objects by module name, and `mesh` says that
-they are of a program of Mesh.
+What `scripts.benchmarks.code` starts for each first call; CODES are code objects by module name,
+and `mesh` says that they are of a program of Mesh.
 """
 
 from __future__ import annotations

@@ -3,8 +3,8 @@
     ./scripts/bench local [--quick] [--rounds N] [--only NAME,NAME] [--markdown]
 
 The actors are Mesh programs (`scripts/benchmarks/programs`), compiled as any other; what they are
-compared with is in `scripts/benchmarks/peers`. Each measurement is made in a fresh process. The sides
-take turns within a round, because the speed of a shared machine changes from one minute to
+compared with is in `scripts/benchmarks/peers`. Each measurement is made in a fresh process. The
+sides take turns within a round, because the speed of a shared machine changes from one minute to
 the next; the tables show medians over the rounds. Rates are per second of processor time.
 """
 

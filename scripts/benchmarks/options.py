@@ -8,8 +8,8 @@ from collections.abc import Sequence
 
 
 class Parser(argparse.ArgumentParser):
-    """Knows --quick, --rounds and --markdown. `rounds` and `few` are how many there are otherwise, and with
-    --quick; `quick` says what else that does."""
+    """Knows --quick, --rounds and --markdown. `rounds` and `few` are how many there are otherwise,
+    and with --quick; `quick` says what else that does."""
 
     def __init__(
         self, name: str, description: str, quick: str, rounds: int = 5, few: int = 1

@@ -68,7 +68,8 @@ def first_call(codes: Codes, size: int, *, of_mesh: bool) -> float:
 
 
 def seconds(run: Run, size: int, *, of_mesh: bool) -> float:
-    """The processor time of one call, with the garbage collector set as in programs of Mesh or of Python."""
+    """The processor time of one call, with the garbage collector set as in programs of Mesh or of
+    Python."""
     gc.collect()
     before = set_collector() if of_mesh else gc.get_threshold()
     start = process_time()

@@ -1,4 +1,5 @@
-"""`./scripts/bench everyday`: its programs come to the same on both sides, and it shows their times."""
+"""`./scripts/bench everyday`: its programs come to the same on both sides, and it shows their
+times."""
 
 from __future__ import annotations
 

@@ -29,7 +29,8 @@ def hello() -> bytes:
 
 
 def test_members_get_in_while_strangers_keep_coming() -> None:
-    """They come from another thread, thousands a second, and more than may shake hands at a time."""
+    """They come from another thread, thousands a second, and more than may shake hands at a
+    time."""
     stop = threading.Event()
 
     def flood(port: int) -> None:

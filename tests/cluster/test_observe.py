@@ -1,4 +1,5 @@
-"""`meshc observe`: the processes of a running node, its supervisors, and the messages of one process."""
+"""`meshc observe`: the processes of a running node, its supervisors, and the messages of one
+process."""
 
 from __future__ import annotations
 

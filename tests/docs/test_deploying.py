@@ -1,7 +1,7 @@
 """The recipes of the guide's chapter on deploying are carried out.
 
-Where they say `/opt`, `/srv`, `/usr/src` or `/etc`, a scratch folder has it; two addresses of the loopback
-interface are two machines. The packages that the project needs are those of the tests.
+Where they say `/opt`, `/srv`, `/usr/src` or `/etc`, a scratch folder has it; two addresses of the
+loopback interface are two machines. The packages that the project needs are those of the tests.
 """
 
 from __future__ import annotations
@@ -39,7 +39,8 @@ def blocks(language: str) -> list[str]:
 
 
 class Machine:
-    """A folder with the absolute paths of the recipes, a checkout in `mesh` and the program in `shop`."""
+    """A folder with the absolute paths of the recipes, a checkout in `mesh` and the program in
+    `shop`."""
 
     def __init__(self, root: Path, port: int = 0) -> None:
         self.root = root
@@ -168,8 +169,8 @@ def test_two_machines(tmp_path: Path) -> None:
 
 
 def test_the_image(tmp_path: Path) -> None:
-    """The instructions of the recipe, in an environment of Python in place of the one in the base image.
-    `USER` is left out: others may not be able to read that."""
+    """The instructions of the recipe, in an environment of Python in place of the one in the base
+    image. `USER` is left out: others may not be able to read that."""
     (recipe,) = blocks("dockerfile")
     machine = Machine(tmp_path)
     python = tmp_path / "usr" / "local"

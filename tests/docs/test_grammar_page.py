@@ -1,7 +1,7 @@
 """The grammar for readers, `docs/guide/grammar.md`, is that of the parser.
 
-Its rules are run over the tokens of valid programs: it takes all of them, and needs all of its rules for
-that. What newlines mean, and which `fn` and `do` is which, is told by the layout pass.
+Its rules are run over the tokens of valid programs: it takes all of them, and needs all of its
+rules for that. What newlines mean, and which `fn` and `do` is which, is told by the layout pass.
 """
 
 from __future__ import annotations

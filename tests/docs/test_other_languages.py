@@ -1,7 +1,7 @@
 """What the guide says of other languages is true: their programs print what it shows.
 
-* ```` ```python ````, ```` ```elixir ````, ```` ```go ```` and ```` ```gleam ````, before a program in
-  Mesh, print the same as that.
+* ```` ```python ````, ```` ```elixir ````, ```` ```go ```` and ```` ```gleam ````, before a program
+  in Mesh, print the same as that.
 * In a table whose columns are another language, Mesh and `gives`, both expressions give that.
 """
 

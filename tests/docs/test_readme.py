@@ -3,7 +3,8 @@
 * ```` ```mesh ```` is a complete program; the ```` ```text ```` after it is what it prints.
 * ```` ```mesh wrong ```` is a program with a mistake; the ```` ```text ```` after it is in what
   the compiler and the program say.
-* Blocks in other languages, and tables that compare them, are for `tests/docs/test_other_languages.py`.
+* Blocks in other languages, and tables that compare them, are for
+  `tests/docs/test_other_languages.py`.
 * ```` ```console ```` after a program shows what its server answers to `curl`.
 * ```` ```mesh NAME ```` is a file of a set, ```` ```text NAME ```` what it prints; the files
   of a set run together, the last one named is the one that ends by itself.

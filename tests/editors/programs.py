@@ -25,7 +25,8 @@ def neovim() -> str:
 
 
 def treesitter() -> str:
-    """The command of Tree-sitter, from conda-forge; without it, or a compiler for C, the test is skipped."""
+    """The command of Tree-sitter, from conda-forge; without it, or a compiler for C, the test is
+    skipped."""
     if shutil.which("cc") is None:
         pytest.skip("there is no C compiler, which Tree-sitter needs")
     try:
@@ -35,8 +36,8 @@ def treesitter() -> str:
 
 
 def code_server() -> Path:
-    """The folder of programs with VS Code for browsers, from conda-forge; without it the test is skipped. It takes
-    most of a minute, so it has to be asked for."""
+    """The folder of programs with VS Code for browsers, from conda-forge; without it the test is
+    skipped. It takes most of a minute, so it has to be asked for."""
     if "MESH_CODE_SERVER" not in os.environ:
         pytest.skip("VS Code takes long: MESH_CODE_SERVER=1 runs this")
     try:

@@ -41,7 +41,8 @@ _CLASSES = {
 
 
 class Token(NamedTuple):
-    """A place (from 0 on) with its text, and what stands there: word, string, hole, number, atom, type or name."""
+    """A place (from 0 on) with its text, and what stands there: word, string, hole, number, atom,
+    type or name."""
 
     line: int
     column: int

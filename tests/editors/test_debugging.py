@@ -1,4 +1,5 @@
-"""A breakpoint in a program of Mesh, as VS Code sets it: the extension's configuration, and debugpy."""
+"""A breakpoint in a program of Mesh, as VS Code sets it: the extension's configuration, and
+debugpy."""
 
 from __future__ import annotations
 

@@ -1,4 +1,5 @@
-"""The files for editors are made from the lexer's tables, and colour programs as the lexer reads them.
+"""The files for editors are made from the lexer's tables, and colour programs as the lexer reads
+them.
 
 After a change of the grammars: MESH_UPDATE_REPORTS=1 pytest tests/editors/test_grammars.py
 """

@@ -1,4 +1,5 @@
-"""The Tree-sitter grammar: it reads all programs of the project, and colours them as the compiler's lexer does."""
+"""The Tree-sitter grammar: it reads all programs of the project, and colours them as the compiler's
+lexer does."""
 
 from __future__ import annotations
 

@@ -1,4 +1,5 @@
-"""Bytes for the decoders, led by the code that they reach: `./scripts/fuzz --guided`, with atheris."""
+"""Bytes for the decoders, led by the code that they reach: `./scripts/fuzz --guided`, with
+atheris."""
 
 from __future__ import annotations
 

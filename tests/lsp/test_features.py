@@ -1,4 +1,5 @@
-"""What an editor shows, in sound files and in half-typed ones. `¦` marks the place of a question."""
+"""What an editor shows, in sound files and in half-typed ones. `¦` marks the place of a
+question."""
 
 from __future__ import annotations
 

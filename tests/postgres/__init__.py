@@ -6,6 +6,6 @@
 * `psql`: asks a database beside the program that is tested.
 * `gate`: for tests in which the server goes away.
 
-`MESH_TEST_DATABASE_URL=postgres://…` names a server to be used instead; the user has to be allowed to
-create databases.
+`MESH_TEST_DATABASE_URL=postgres://…` names a server to be used instead; the user has to be allowed
+to create databases.
 """

@@ -1,7 +1,7 @@
 """Runs a PostgreSQL server for as long as a process lives: `python -m tests.postgres.server PID`.
 
-The first line on standard output is the URL of the server, or `missing: ` and the reason why there is
-none. Everything that the server writes lies in a temporary folder, which is removed in the end.
+The first line on standard output is the URL of the server, or `missing: ` and the reason why there
+is none. Everything that the server writes lies in a temporary folder, which is removed in the end.
 """
 
 from __future__ import annotations

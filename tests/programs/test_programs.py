@@ -82,8 +82,8 @@ def _meshc(
 
 
 ALONE = {program.parent: program for program in reversed(_programs(".out"))}.values()
-"""Those that are also run from the cache, as from a shell, by a Python that has loaded nothing: one in each
-directory."""
+"""Those that are also run from the cache, as from a shell, by a Python that has loaded nothing: one
+in each directory."""
 
 TELLS = PROGRAMS / "python/without_processes.mpl"
 """It prints what is loaded."""

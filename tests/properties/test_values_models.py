@@ -28,8 +28,8 @@ at = st.integers(0, 1 << 20)
 
 
 class ListVersions(RuleBasedStateMachine):
-    """All versions ever made, each beside a Python list that is its model. To read one may change how
-    it is kept, so all are read at the end only."""
+    """All versions ever made, each beside a Python list that is its model. To read one may change
+    how it is kept, so all are read at the end only."""
 
     def __init__(self) -> None:
         super().__init__()

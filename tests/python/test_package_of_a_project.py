@@ -1,4 +1,5 @@
-"""A Mesh project as a Python package: its classes and functions, for people, type checkers and frameworks."""
+"""A Mesh project as a Python package: its classes and functions, for people, type checkers and
+frameworks."""
 
 from __future__ import annotations
 

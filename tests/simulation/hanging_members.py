@@ -1,8 +1,8 @@
 """Global names while members of the cluster hang: they are stopped, or the network between them
 is, and they go on before anybody counts as lost.
 
-Two never have the same name, nobody who gets one loses it when the others go on, and a name that nobody
-else wants is registered without waiting for those that hang, as long as most members answer.
+Two never have the same name, nobody who gets one loses it when the others go on, and a name that
+nobody else wants is registered without waiting for those that hang, as long as most members answer.
 """
 
 from __future__ import annotations

@@ -13,8 +13,8 @@ from tests.simulation.random_story import FEWEST, MOST, Story
 from tests.simulation.registration_race import Race
 
 RACE, HANGING, BREAKAGE, KINDS = 0, 3, 5, 10
-"""By the last digit of the seed a run is a race for names in a cluster that is whole, one whose members
-hang, or a cluster whose connections break; the others are random lives."""
+"""By the last digit of the seed a run is a race for names in a cluster that is whole, one whose
+members hang, or a cluster whose connections break; the others are random lives."""
 
 
 @dataclass(frozen=True, slots=True)

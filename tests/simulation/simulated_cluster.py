@@ -49,8 +49,8 @@ class SimulatedCluster:
         return started
 
     def start_twin(self, name: str) -> SimulatedNode:
-        """Start a node that is not in `nodes`: another one may have its name, and is the one that is
-        dialled."""
+        """Start a node that is not in `nodes`: another one may have its name, and is the one that
+        is dialled."""
         self._incarnations += 1
         self.note(f"start {name}#{self._incarnations}")
         return SimulatedNode(

@@ -1,5 +1,5 @@
-"""Services on simulated nodes: every process is one, and tells whoever asks how many messages it has
-got from him. That must be all that he had sent before, of whatever length.
+"""Services on simulated nodes: every process is one, and tells whoever asks how many messages it
+has got from him. That must be all that he had sent before, of whatever length.
 """
 
 from __future__ import annotations

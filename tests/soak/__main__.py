@@ -1,9 +1,10 @@
 """Real nodes under load and faults: ./scripts/soak [--seconds N] [--seed S] [--members N]
 
-Rounds of some seconds: members send numbered messages to each other, ask each other's services after
-long texts, link themselves while the others unlink, and compete for global names, while at random one is killed (SIGKILL) and started again, stopped (SIGSTOP) for shorter or longer
-than the tick time, or one of its connections cut. Then all run, and must agree again about who is
-in, who has which name, and who is linked to whom.
+Rounds of some seconds: members send numbered messages to each other, ask each other's services
+after long texts, link themselves while the others unlink, and compete for global names, while at
+random one is killed (SIGKILL) and started again, stopped (SIGSTOP) for shorter or longer than the
+tick time, or one of its connections cut. Then all run, and must agree again about who is in, who
+has which name, and who is linked to whom.
 """
 
 from __future__ import annotations

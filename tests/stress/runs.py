@@ -102,8 +102,8 @@ def flat(blocks: list[int]) -> None:
 
 
 def web(seconds: float, seed: int, connections: int = 1000) -> tuple[int, int]:
-    """A server whose handlers panic and whose clients vanish: how many requests were answered, and how
-    many clients vanished."""
+    """A server whose handlers panic and whose clients vanish: how many requests were answered, and
+    how many clients vanished."""
     import trio
 
     from tests.stress.vanishing import Clients, Server, Wrong

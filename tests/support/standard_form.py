@@ -1,4 +1,5 @@
-"""The Mesh programs of the project, which are kept in the form of `meshc fmt`: `./scripts/format`."""
+"""The Mesh programs of the project, which are kept in the form of `meshc fmt`:
+`./scripts/format`."""
 
 from __future__ import annotations
 

@@ -18,7 +18,8 @@ _ESCAPES = re.compile(r"\x1b(\[[0-9;?]*[a-zA-Z]|\][^\x07]*\x07|[=>])")
 
 
 class Terminal:
-    """Starts `command`. What it has written so far is `text`, without what only moves the cursor."""
+    """Starts `command`. What it has written so far is `text`, without what only moves the
+    cursor."""
 
     def __init__(self, command: Sequence[str], directory: Path, **environment: str) -> None:
         self._ours, theirs = pty.openpty()
@@ -42,7 +43,8 @@ class Terminal:
         os.write(self._ours, text.encode())
 
     def wait_for(self, text: str, seconds: float = 60) -> str:
-        """Read until `text` has been written behind what was waited for before; gives all since then."""
+        """Read until `text` has been written behind what was waited for before; gives all since
+        then."""
         end = time.monotonic() + seconds
         while (at := self.text.find(text, self._seen)) < 0:
             if not self._read(end - time.monotonic()):

@@ -27,7 +27,8 @@ QUIET = (
     *("--disable-background-networking", "--disable-component-update", "--disable-dev-shm-usage"),
 )
 
-# Resolves when a condition holds; it is looked at whenever something in the page, or its size, has changed.
+# Resolves when a condition holds; it is looked at whenever something in the page, or its size, has
+# changed.
 WAITING = """new Promise(resolve => {
   const look = () => { if (%s) { observer.disconnect(); resolve(true) } }
   const observer = new MutationObserver(look)

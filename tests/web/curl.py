@@ -1,4 +1,5 @@
-"""Requests to a service that speaks JSON, by curl where it is installed, and the routes that it has."""
+"""Requests to a service that speaks JSON, by curl where it is installed, and the routes that it
+has."""
 
 from __future__ import annotations
 
@@ -19,7 +20,8 @@ Said = tuple[int, Any]
 
 
 class Api:
-    """A service on this machine, asked with some header fields. `asked`: methods and paths so far."""
+    """A service on this machine, asked with some header fields. `asked`: methods and paths so
+    far."""
 
     def __init__(self, port: int, fields: dict[str, str] | None = None) -> None:
         self.port = port

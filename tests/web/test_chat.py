@@ -20,8 +20,8 @@ SAMPLE = Path(__file__).parents[2] / "samples" / "chat"
 
 @pytest.fixture
 def nodes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[list[tuple[Program, int]]]:
-    """The first node and one that has joined it, each with the port of its server. The sample is copied, to
-    have ports that are free and a history of its own."""
+    """The first node and one that has joined it, each with the port of its server. The sample is
+    copied, to have ports that are free and a history of its own."""
     copy = Path(shutil.copytree(SAMPLE, tmp_path / "chat"))
     monkeypatch.chdir(tmp_path)
     with reserved_ports(1) as (port,), killing_programs():

@@ -250,7 +250,8 @@ def open_a_project(ada: Api, bob: Api, eve: Api, team: str) -> tuple[str, str]:
 
 
 def talk_and_narrow(lookout: Lookout, bob: Api, project: str, stream: Peer) -> None:
-    """Strangers are turned away. Bob watches too, says something, and then wants fatal errors only."""
+    """Strangers are turned away. Bob watches too, says something, and then wants fatal errors
+    only."""
     with Peer(lookout.streams, f"/stream/{project}?token=1234") as stranger:
         assert stranger.closed() == (1008).to_bytes(2, "big") + b"rejected"
     token = bob.fields["Authorization"].removeprefix("Bearer ")

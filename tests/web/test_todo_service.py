@@ -1,4 +1,5 @@
-"""The todo service of `meshc init --template todo-api`: ten routes on a database, and a limit for those that write."""
+"""The todo service of `meshc init --template todo-api`: ten routes on a database, and a limit for
+those that write."""
 
 from __future__ import annotations
 

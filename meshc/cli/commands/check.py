@@ -1,6 +1,7 @@
 """`meshc check`: a workspace that is asked once.
 
-That a program has nothing wrong is kept as compiled programs are, by the hash of all that it depends on.
+That a program has nothing wrong is kept as compiled programs are, by the hash of all that it
+depends on.
 """
 
 from __future__ import annotations
@@ -21,8 +22,8 @@ def check(
     python: bool = False,
 ) -> int:
     """Report everything that is wrong with a program, or with a module of a project; the exit
-    status. Unless it is said, only a module needs no `main`. With `hints` also what nothing uses; with
-    `python` also what Python says of the declarations of its code."""
+    status. Unless it is said, only a module needs no `main`. With `hints` also what nothing uses;
+    with `python` also what Python says of the declarations of its code."""
     if needs_main is None:
         needs_main = not is_module(inputs.root)
     if _is_library(inputs):
@@ -62,8 +63,8 @@ def _is_library(inputs: Inputs) -> bool:
 
 
 def watch(path: str, *, no_color: bool = False, hints: bool = False, python: bool = False) -> int:
-    """Check the program at `path` now, and after each change of its files, until an interrupt. Gives 1 if there is
-    nothing at the path."""
+    """Check the program at `path` now, and after each change of its files, until an interrupt.
+    Gives 1 if there is nothing at the path."""
     import gc
     import os
 

@@ -12,7 +12,8 @@ LIMIT = 100
 
 
 def ask(subject: str, key: str, limit: int, target: str, cookie: str, timeout: float) -> Any:
-    """The answer to a question about clustered work, as `--json` prints it. Raises `AdminRequestError`."""
+    """The answer to a question about clustered work, as `--json` prints it. Raises
+    `AdminRequestError`."""
     found = ask_about(subject, key, limit, target, cookie, timeout)
     if key and found["record"] is None:
         raise AdminRequestError(f"{target} has no record of {key}")

@@ -20,8 +20,9 @@ from meshc.tools.packages.registry import ARCHIVE, SETTING, fetch, is_installed
 
 
 def install(directory: str, *, update: bool = False, registry: str | None = None) -> int:
-    """Fetch what the project in a directory depends on, as it is locked, or else lock it. `update`: lock the newest
-    commits anew. `registry`: where published packages are. Gives the exit status."""
+    """Fetch what the project in a directory depends on, as it is locked, or else lock it. `update`:
+    lock the newest commits anew. `registry`: where published packages are. Gives the exit
+    status."""
     reporter = Reporter()
     try:
         manifest = manifest_in(directory)
@@ -116,8 +117,8 @@ class _Packages:
         self.changed = True
 
     def remove_others(self, needed: Mapping[str, str]) -> None:
-        """Remove what was fetched before and is none of the directories `needed`, by the names of packages: its modules
-        could still be imported, or would be in the way of others."""
+        """Remove what was fetched before and is none of the directories `needed`, by the names of
+        packages: its modules could still be imported, or would be in the way of others."""
         for name, locked in self.locked.items():
             if locked.revision == "local":
                 continue

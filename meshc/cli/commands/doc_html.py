@@ -13,8 +13,8 @@ from meshc.tools.docsite.generate import write_site
 
 
 def site(directory: str, project: str | None, *, no_color: bool = False) -> int:
-    """Write the site into `directory`: the exit status. `project` is a directory or a file; if it is None
-    the current directory counts where it has a program."""
+    """Write the site into `directory`: the exit status. `project` is a directory or a file; if it
+    is None the current directory counts where it has a program."""
     reporter = Reporter(no_color=no_color)
     if project is None and any(os.path.isfile(name) for name in (*MAIN, MANIFEST)):
         project = "."

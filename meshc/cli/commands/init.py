@@ -18,8 +18,8 @@ NAME = "PROJECT_NAME"
 
 
 def create(name: str, clustered: bool, template: str | None, database: str | None) -> int:
-    """Make the directory `name` with a project in it; gives the exit status. Nothing is written if the
-    directory exists, or if the options do not go together."""
+    """Make the directory `name` with a project in it; gives the exit status. Nothing is written if
+    the directory exists, or if the options do not go together."""
     reporter = Reporter()
     problem = _contradiction(clustered, template, database)
     if problem is None and os.path.lexists(name):
@@ -81,7 +81,8 @@ def _unfit(own: str, folders: list[str]) -> str | None:
 
 
 def _copy(folders: list[str], directory: str) -> None:
-    """Write the files of templates, and a manifest. What a later folder has replaces what an earlier one has."""
+    """Write the files of templates, and a manifest. What a later folder has replaces what an
+    earlier one has."""
     root = Path(directory)
     name = root.resolve().name
     root.mkdir(parents=True)

@@ -24,8 +24,8 @@ FOLDER = "migrations"
 URL = "DATABASE_URL"
 _FILE = re.compile(r"([0-9]+)_(.+)\.mpl")
 
-# What becomes the entry point of a migration: so its functions are checked, each for itself, and can
-# be fetched.
+# What becomes the entry point of a migration: so its functions are checked, each for itself, and
+# can be fetched.
 _ENTRY = b"""
 fn main() do
   let first :: (PoolHandle) -> Int!String = up
@@ -180,7 +180,8 @@ class _Run:
     def step(
         self, act: Callable[[str, Migration, Any], bool], migration: Migration, path: str, at: int
     ) -> bool:
-        """Apply or undo a migration by one of its functions (0 is `up`, 1 is `down`): whether that was left to do."""
+        """Apply or undo a migration by one of its functions (0 is `up`, 1 is `down`): whether that
+        was left to do."""
         from meshrt.sql.migrations import MigrationFailed
 
         function = self.functions(path)[at]

@@ -1,4 +1,5 @@
-"""`meshc observe`: the processes of a running node, its supervisors, and the last messages of a process."""
+"""`meshc observe`: the processes of a running node, its supervisors, and the last messages of a
+process."""
 
 from __future__ import annotations
 

@@ -13,8 +13,8 @@ from meshc.importer import package_name
 
 
 def stubs(path: str, output: str | None, *, no_color: bool = False) -> int:
-    """Write the stubs of the project at `path`: its package below the directory `output`, by default the one
-    that has the project. The exit status."""
+    """Write the stubs of the project at `path`: its package below the directory `output`, by
+    default the one that has the project. The exit status."""
     reporter = Reporter(no_color=no_color)
     try:
         inputs = discover(path)

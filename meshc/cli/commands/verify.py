@@ -14,8 +14,9 @@ from meshc.discovery import ProjectError, discover
 
 
 def verify(path: str, *, jobs: int = 1, no_color: bool = False) -> int:
-    """Check the project in the directory `path`, and whether it has the standard form, and run its tests, unless it has
-    errors: then each of them would tell the same. Gives the exit status, 0 if nothing is wrong."""
+    """Check the project in the directory `path`, and whether it has the standard form, and run its
+    tests, unless it has errors: then each of them would tell the same. Gives the exit status, 0 if
+    nothing is wrong."""
     reporter = Reporter(no_color=no_color, annotates=wants_annotations(os.environ))
     try:
         if not os.path.isdir(path):

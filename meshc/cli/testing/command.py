@@ -43,7 +43,8 @@ def run_tests(path: str | None, options: Options, reporter: Reporter | None = No
 
 
 def _run(path: str | None, options: Options, reporter: Reporter, changed: set[str] | None) -> int:
-    """Run the tests once; after a change of files, those that depend on them, or could not be run before."""
+    """Run the tests once; after a change of files, those that depend on them, or could not be run
+    before."""
     started = monotonic()
     try:
         selection = select(path)

@@ -18,8 +18,8 @@ from meshc.syntax.walk import children
 
 @dataclass(frozen=True, slots=True)
 class CoveredFile:
-    """A module: `lines` can run, `reached` of them have. `ways` are its branches by pairs of lines, with
-    whether they were taken."""
+    """A module: `lines` can run, `reached` of them have. `ways` are its branches by pairs of lines,
+    with whether they were taken."""
 
     text: str
     lines: frozenset[int]
@@ -32,8 +32,8 @@ class CoveredFile:
 def covered_file(
     source: Source, module: tree.Module, code: CodeType, hits: Iterable[int]
 ) -> CoveredFile:
-    """A module with what was reached: `hits` are numbers of its line table, that of code for which `lower` was
-    told that it is measured."""
+    """A module with what was reached: `hits` are numbers of its line table, that of code for which
+    `lower` was told that it is measured."""
     seen = set(hits)
     numbers = entries(source, module)
     ways: dict[TArc, bool] = {}
@@ -128,8 +128,9 @@ class _Reporter(FileReporter):
 class MeshFiles(CoveragePlugin):
     """Tells coverage.py of files, by their absolute paths.
 
-    Its web pages know lines of Python, which go on in two ways at most. With `for_pages` other branches count as
-    usual, but stand behind the end of the file. Nothing is hidden by that: the arms have lines of their own.
+    Its web pages know lines of Python, which go on in two ways at most. With `for_pages` other
+    branches count as usual, but stand behind the end of the file. Nothing is hidden by that: the
+    arms have lines of their own.
     """
 
     def __init__(self, files: dict[str, CoveredFile]) -> None:

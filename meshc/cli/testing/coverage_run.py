@@ -1,7 +1,7 @@
 """`meshc test --coverage`: which lines and branches of a project its tests have reached.
 
-coverage.py notes the lines that run in each child, and writes the reports. A child leaves its notes in a file of
-its own, in a directory that the runner removes.
+coverage.py notes the lines that run in each child, and writes the reports. A child leaves its notes
+in a file of its own, in a directory that the runner removes.
 """
 
 from __future__ import annotations
@@ -50,8 +50,8 @@ def measured(directory: str, project: Inputs) -> Iterator[None]:
 def covered_files(
     directory: str, project: Inputs, tests: Sequence[str], shared: ModuleCache
 ) -> dict[str, CoveredFile]:
-    """The modules of a project by their absolute paths, with what the notes in `directory` say. There are none if
-    no file of `tests` can be compiled."""
+    """The modules of a project by their absolute paths, with what the notes in `directory` say.
+    There are none if no file of `tests` can be compiled."""
     hits: defaultdict[str, set[int]] = defaultdict(set)
     for name in os.listdir(directory):
         data = CoverageData(os.path.join(directory, name))
@@ -74,8 +74,8 @@ def covered_files(
 
 
 def report(files: dict[str, CoveredFile], html: str | None, lcov: str | None) -> str:
-    """The table of files, and the arms of `receive` that no message has reached. Also writes a website to the
-    directory `html` and LCOV's format to the file `lcov`, where these are given.
+    """The table of files, and the arms of `receive` that no message has reached. Also writes a
+    website to the directory `html` and LCOV's format to the file `lcov`, where these are given.
 
     Raises OSError if that cannot be written."""
     if not files:

@@ -1,7 +1,7 @@
 """`meshc test --json`: what happens, one object a line, for editors and scripts.
 
-The form is that of `go test -json`: `action` says what has happened to a `test`, or without one to a `file`. What a
-test has printed is told with its end.
+The form is that of `go test -json`: `action` says what has happened to a `test`, or without one to
+a `file`. What a test has printed is told with its end.
 """
 
 from __future__ import annotations
@@ -16,8 +16,8 @@ from meshc.diagnostics import Diagnostic, render_json
 
 
 class Events:
-    """Those of one file, which begins to run. `output` is the descriptor for all that it prints; `diagnostics` are told at
-    the end."""
+    """Those of one file, which begins to run. `output` is the descriptor for all that it prints;
+    `diagnostics` are told at the end."""
 
     def __init__(self, file: str, *, listing: bool) -> None:
         self._file = file

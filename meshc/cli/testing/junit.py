@@ -1,8 +1,9 @@
 """Reports of test runs in the XML that JUnit's users agree on, for continuous integration.
 
 There is no standard; this is what the usual readers (Jenkins, GitLab, GitHub's actions) take: a
-`testsuite` for each file, a `testcase` for each test, with a `failure` in one that failed. What kept
-a file from being run to its end is an `error` in a case that bears the file's name, with the reports of the compiler.
+`testsuite` for each file, a `testcase` for each test, with a `failure` in one that failed. What
+kept a file from being run to its end is an `error` in a case that bears the file's name, with the
+reports of the compiler.
 """
 
 from __future__ import annotations

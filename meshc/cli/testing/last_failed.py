@@ -11,8 +11,8 @@ from meshc.build.cache import directory
 from meshc.cli.testing.results import FileResult
 
 Failed = dict[str, list[str]]
-"""The names of failed tests by the absolute paths of their files. `WHOLE` stands for a file that has not been run to
-its end."""
+"""The names of failed tests by the absolute paths of their files. `WHOLE` stands for a file that
+has not been run to its end."""
 
 WHOLE = ""
 

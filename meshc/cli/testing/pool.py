@@ -19,8 +19,8 @@ from meshc.cli.testing.results import FileResult
 
 @dataclass(slots=True)
 class _Work:
-    """A file that is being run: what its process prints, and what comes of it. `out` and `err` are one file where
-    standard output and standard error are, so that all stays in its order."""
+    """A file that is being run: what its process prints, and what comes of it. `out` and `err` are
+    one file where standard output and standard error are, so that all stays in its order."""
 
     file: str
     out: IO[bytes]

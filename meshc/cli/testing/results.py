@@ -11,8 +11,8 @@ _PLACE = re.compile(r"([^:\n]+\.mpl):(\d+): ")
 
 @dataclass(slots=True)
 class TestResult:
-    """One test: how long it took, the messages of what failed in it, and its number in the file, which the cases
-    of a `for` share. It begins at `line`."""
+    """One test: how long it took, the messages of what failed in it, and its number in the file,
+    which the cases of a `for` share. It begins at `line`."""
 
     name: str
     seconds: float
@@ -21,8 +21,8 @@ class TestResult:
     line: int = 0
 
     def placed_failures(self, file: str) -> Iterator[tuple[str, int, str]]:
-        """File, line and message of each failure. One that names no place is at the beginning of the test, which is in
-        `file`."""
+        """File, line and message of each failure. One that names no place is at the beginning of
+        the test, which is in `file`."""
         for failure in self.failures:
             place = _PLACE.match(failure)
             if place is None:

@@ -1,8 +1,8 @@
 """Running one test file, in a process of the operating system of its own.
 
 The runner compiles a file and forks; the child runs the program, which prints what comes of each
-test, and sends it through a pipe too, and at the end the numbers of passed and failed tests. A child
-that ends without sending them has failed, whatever its status.
+test, and sends it through a pipe too, and at the end the numbers of passed and failed tests. A
+child that ends without sending them has failed, whatever its status.
 """
 
 from __future__ import annotations
@@ -30,15 +30,18 @@ from meshc.discovery import Inputs, ProjectError
 
 @dataclass(frozen=True, slots=True)
 class Options:
-    """What is run: `only` is a text that a test's name must contain, `chosen` the numbers of the tests that are run, by
-    their order in the file, None for all; with `failed` only those that failed the last time. `seed` decides the order
-    of files and tests, which is that of the names and the files without it. `timeout` is the limit of a test in
-    milliseconds, 0 for none; `jobs` is how many files run at a time; `fail_fast` ends all after a failure. With `strict`
-    tests fail that leave processes or messages; `update` keeps new snapshots. `watch` runs tests again when files change.
+    """What is run: `only` is a text that a test's name must contain, `chosen` the numbers of the
+    tests that are run, by their order in the file, None for all; with `failed` only those that
+    failed the last time. `seed` decides the order of files and tests, which is that of the names
+    and the files without it. `timeout` is the limit of a test in milliseconds, 0 for none; `jobs`
+    is how many files run at a time; `fail_fast` ends all after a failure. With `strict` tests fail
+    that leave processes or messages; `update` keeps new snapshots. `watch` runs tests again when
+    files change.
 
-    What is shown: only names if it is `listing`; one character a file if it is `quiet`; `json` is for programs, not for
-    people; `slowest` shows which took longest. `junit` is the path of a report to be written. `coverage` asks for one of
-    what was reached, `html` and `lcov` also for one in a directory and in a file."""
+    What is shown: only names if it is `listing`; one character a file if it is `quiet`; `json` is
+    for programs, not for people; `slowest` shows which took longest. `junit` is the path of a
+    report to be written. `coverage` asks for one of what was reached, `html` and `lcov` also for
+    one in a directory and in a file."""
 
     only: str = ""
     listing: bool = False

@@ -62,7 +62,8 @@ def snapshots_of(file: str) -> str:
 
 
 def orphaned_snapshots(path: str | None) -> list[str]:
-    """The files with snapshots below a directory, by default the current one, whose test files are gone.
+    """The files with snapshots below a directory, by default the current one, whose test files are
+    gone.
 
     Raises ProjectError for a directory that cannot be read."""
     target = os.path.abspath(path if path is not None else os.curdir)

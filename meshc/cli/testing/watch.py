@@ -12,8 +12,8 @@ from meshc.modules.project import Parsed
 
 
 def depending(project: Inputs, files: Sequence[str], changed: set[str]) -> Callable[[str], bool]:
-    """Whether a test file depends on one of the changed files: is one, or imports one, maybe through others. All
-    do on the manifest."""
+    """Whether a test file depends on one of the changed files: is one, or imports one, maybe
+    through others. All do on the manifest."""
     parsed: Parsed = {}
 
     def depends(file: str) -> bool:

@@ -1,7 +1,7 @@
 """An item of one of Python's lists or tuples by its index, which Mesh checks.
 
-A call takes as long as the rest of a small step, so the index is checked where it is used. What the analysis of
-ranges knows of it saves that, or a part:
+A call takes as long as the rest of a small step, so the index is checked where it is used. What the
+analysis of ranges knows of it saves that, or a part:
 
     letters[n % 6]                                      the list has six items
     row[at] if at < len(row) else List_get(row, at)     it is not negative
@@ -25,8 +25,8 @@ def item_at(
     item: Callable[[ast.expr], ast.expr],
     otherwise: Callable[[ast.expr], ast.expr],
 ) -> ast.expr:
-    """The item at an index: `item` makes it of what stands for an index that is there, `otherwise` says what
-    becomes of another one. Both may be asked for the same index."""
+    """The item at an index: `item` makes it of what stands for an index that is there, `otherwise`
+    says what becomes of another one. Both may be asked for the same index."""
     py = f.py
     low, high = f.module.positions.get(index, FULL)
     if isinstance(index, ast.Constant) and isinstance(index.value, int):

@@ -1,8 +1,8 @@
 """Overflow checks as statements.
 
-`meshc.lower.expressions.arithmetic` checks an Int inside an expression, `wide if (wide := …) <= MAX else
-wrap(wide)`. Where the number is assigned or returned, a statement behind it is cheaper and
-reads better:
+`meshc.lower.expressions.arithmetic` checks an Int inside an expression,
+`wide if (wide := …) <= MAX else wrap(wide)`. Where the number is assigned or returned, a statement
+behind it is cheaper and reads better:
 
     total = total + n
     if total > MAX:
@@ -162,7 +162,8 @@ _MIRRORED = {"<": ">", ">": "<", "<=": ">=", ">=": "<="}
 
 
 def compared(py: AstBuilder, left: ast.expr, op: str, right: ast.expr) -> ast.expr:
-    """Whether two Ints are in an order. Where one may be too large, it is checked only if it is the larger one:
+    """Whether two Ints are in an order. Where one may be too large, it is checked only if it is the
+    larger one:
 
     (wide := i * i) > n and (wide <= MAX or wrap(wide) > n)
     """

@@ -1,4 +1,5 @@
-"""A number that may leave 64 bits, and that a statement needs several times, is computed and checked once:
+"""A number that may leave 64 bits, and that a statement needs several times, is computed and
+checked once:
 
 [(x - 1, y), (x, y), (x - 1, y + 1)]        left = x - 1
                                             if left < MIN:
@@ -21,7 +22,8 @@ _BLOCKS = (ast.If, ast.For, ast.While, ast.Try)
 
 
 def repeated_checks_once(py: AstBuilder, body: Statements) -> Statements:
-    """The statements with such numbers before those that need them. Functions inside are left alone."""
+    """The statements with such numbers before those that need them. Functions inside are left
+    alone."""
     out: Statements = []
     for statement in body:
         if isinstance(statement, _BLOCKS):
@@ -71,8 +73,8 @@ def _once(py: AstBuilder, statement: ast.stmt, value: ast.expr) -> Statements:
 
 
 def _always_evaluated(value: ast.expr) -> Iterator[ast.AST]:
-    """The parts of an expression that are evaluated once whenever it is, but for what is in them if they are
-    such checks."""
+    """The parts of an expression that are evaluated once whenever it is, but for what is in them if
+    they are such checks."""
     stack: list[ast.AST] = [value]
     while stack:
         node = stack.pop()
@@ -90,7 +92,8 @@ def _always_evaluated(value: ast.expr) -> Iterator[ast.AST]:
 
 
 def _key(number: ast.expr) -> object:
-    """What arithmetic on variables and constants that gives the same has in common; None for anything else."""
+    """What arithmetic on variables and constants that gives the same has in common; None for
+    anything else."""
     if isinstance(number, ast.Name):
         return number.id
     if isinstance(number, ast.Constant):

@@ -7,8 +7,8 @@ Till_peek = Till.call("peek", Till_on_peek, "() -> Int", brief=True)
 def Till_start(start):
     return Till.start(Till_init(start))
 
-One with a `receive` has a function for it. That one, and one whose state has objects of Python's, begins in
-its own process:
+One with a `receive` has a function for it. That one, and one whose state has objects of Python's,
+begins in its own process:
 
 def Watch_on_message(me, lost, message): …
 Watch = ReceivingService("Main.Watch", Watch_on_message)

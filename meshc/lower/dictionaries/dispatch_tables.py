@@ -47,8 +47,9 @@ def impls(module: ModuleContext) -> Statements:
 
 
 def _is_ours_to_change(module: ModuleContext, type_: TCon) -> bool:
-    """Whether the library can go by an impl for a type. The classes of its other types serve the runtime
-    too, which would take the program's text or equality for its own; those of Python have theirs."""
+    """Whether the library can go by an impl for a type. The classes of its other types serve the
+    runtime too, which would take the program's text or equality for its own; those of Python have
+    theirs."""
     if type_.module is None:
         return type_.name in BUILT_IN_SUMS
     return class_of(module, type_) is None
@@ -105,7 +106,8 @@ def _tables(f: Lowerer) -> Statements:
 
 
 def _has_impl_with_subclasses(f: Lowerer, trait: str) -> bool:
-    """Whether the program has an impl of a trait for a type whose values may be of classes below its own."""
+    """Whether the program has an impl of a trait for a type whose values may be of classes below
+    its own."""
     return any(_has_impl(f, trait, name) for name in _WITH_SUBCLASSES) or any(
         impl.trait == trait and class_of(f.module, impl.target) is not None
         for typed in f.module.effects.modules.values()

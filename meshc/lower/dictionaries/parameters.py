@@ -1,9 +1,9 @@
 """Dictionary parameters of the functions that are lowered, behind those that the program writes.
 
-What stands for methods comes first (`meshc.types.dictionaries.passing`). Behind it are decoders, then
-encoders and zeros, which have defaults: `json_value`, which goes by the value's class, and None, with
-which `Map.get` of a missing key is a panic. Callers pass what differs from these. Who calls a function
-without knowing types has no decoder: then it is a panic to use it.
+What stands for methods comes first (`meshc.types.dictionaries.passing`). Behind it are decoders,
+then encoders and zeros, which have defaults: `json_value`, which goes by the value's class, and
+None, with which `Map.get` of a missing key is a panic. Callers pass what differs from these. Who
+calls a function without knowing types has no decoder: then it is a panic to use it.
 """
 
 from __future__ import annotations
@@ -72,8 +72,8 @@ def is_default(f: Lowerer, passed: TypeEvidence) -> bool:
 
 
 def zero(f: Lowerer, type_: Type | None) -> ast.expr | None:
-    """The zero of Int, Float, Bool or Decimal, or the parameter for that of a type parameter; None of
-    any other type."""
+    """The zero of Int, Float, Bool or Decimal, or the parameter for that of a type parameter; None
+    of any other type."""
     if isinstance(type_, TVar) and type_ in f.told.zeros:
         return f.py.name(f.told.zeros[type_])
     if not isinstance(type_, TCon) or type_.module is not None:

@@ -244,7 +244,8 @@ def unary(f: Lowerer, node: tree.Unary, out: Statements) -> ast.expr:
 
 
 def of_numbers(f: Lowerer, callee: tree.Expr, name: str, values: list[ast.expr]) -> ast.expr | None:
-    """`Math.min`, `max`, `abs` and `List.sum` of Ints, and `abs` of a Float; None for all other calls."""
+    """`Math.min`, `max`, `abs` and `List.sum` of Ints, and `abs` of a Float; None for all other
+    calls."""
     if name not in _OF_INTS:
         return None
     if name == "Math.abs" and f.type_name(values[0]) == "Float":

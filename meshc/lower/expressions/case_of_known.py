@@ -44,7 +44,8 @@ def opened_case(
 
 
 def _arms(f: Lowerer, node: tree.Case, variant: Variant) -> list[tree.Arm]:
-    """The arms for a variant, of which all but the last have guards; none if they depend on the payload."""
+    """The arms for a variant, of which all but the last have guards; none if they depend on the
+    payload."""
     arms: list[tree.Arm] = []
     for arm in node.arms:
         pattern = arm.pattern

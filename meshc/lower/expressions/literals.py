@@ -66,7 +66,8 @@ def _is_foreign(f: Lowerer, node: tree.Expr) -> bool:
 
 
 def text(f: Lowerer, value: ast.expr, kind: str | None) -> ast.expr:
-    """The text form of a value whose type is called `kind`, for an f-string. `Python`: Python gives it."""
+    """The text form of a value whose type is called `kind`, for an f-string. `Python`: Python gives
+    it."""
     py = f.py
     if kind == "Python":
         return py.call("str", [value])

@@ -106,7 +106,8 @@ def binary_into(f: Lowerer, node: tree.Binary, dest: Destination, out: Statement
 
 
 def _ends_in_jump(f: Lowerer, node: tree.Expr) -> bool:
-    """Whether a function goes on as itself, or another one of its cycle, in tail position of `node`."""
+    """Whether a function goes on as itself, or another one of its cycle, in tail position of
+    `node`."""
     if f.in_python_loop:
         return False
     behind = partial(is_cons_step, f) if f.tail and f.tail.front else None

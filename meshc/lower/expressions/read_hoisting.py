@@ -3,8 +3,9 @@
     stock.put(a, 1).put(b, stock.get(b) - 1)        value = stock.get(b, 0) - 1
                                                     stock.put(a, 1).put(b, value)
 
-Nobody can notice when a plain key is put, or an item whose index has been checked. On the right the old version is not needed any more, so it can be changed
-in place; on the left the two versions would take their dict from one another.
+Nobody can notice when a plain key is put, or an item whose index has been checked. On the right the
+old version is not needed any more, so it can be changed in place; on the left the two versions
+would take their dict from one another.
 """
 
 from __future__ import annotations
@@ -32,7 +33,8 @@ def read_first(f: Lowerer, values: list[ast.expr], out: Statements) -> list[ast.
 
 
 def _change(value: ast.expr) -> ast.Attribute | None:
-    """The method that a value calls, if that changes a table with plain keys, or sets an item of a list."""
+    """The method that a value calls, if that changes a table with plain keys, or sets an item of a
+    list."""
     method = value.func if isinstance(value, ast.Call) else None
     if isinstance(method, METHOD) and method.attr == "replaced":
         return method

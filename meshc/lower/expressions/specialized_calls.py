@@ -1,4 +1,5 @@
-"""Library functions that take all kinds of values, called with those that Python deals with by itself."""
+"""Library functions that take all kinds of values, called with those that Python deals with by
+itself."""
 
 from __future__ import annotations
 
@@ -62,7 +63,8 @@ def _item(f: Lowerer, items: ast.expr) -> Type | None:
 
 
 def _is_split(items: ast.expr) -> bool:
-    """Whether a Python list is that of the pieces of a text between separators, which has one at least."""
+    """Whether a Python list is that of the pieces of a text between separators, which has one at
+    least."""
     match items:
         case ast.Call(ast.Attribute(_, "split") as method, [_]):
             return isinstance(method, METHOD)

@@ -1,4 +1,5 @@
-"""The functions of declarations: arguments converted, Python code called, and what it gives checked.
+"""The functions of declarations: arguments converted, Python code called, and what it gives
+checked.
 
     @python("statistics.fmean", :here) fn mean(values :: List<Float>) -> Float
 
@@ -12,8 +13,8 @@ becomes
         except BaseException as failure:
             raise panic_of(failure, 'mean')
 
-Where others go on meanwhile, the call and the check stand in a function of their own, `call`, which the
-runtime makes elsewhere: `in_thread(me, site, call)`.
+Where others go on meanwhile, the call and the check stand in a function of their own, `call`, which
+the runtime makes elsewhere: `in_thread(me, site, call)`.
 """
 
 from __future__ import annotations
@@ -69,7 +70,8 @@ class _Call:
         else:
             self.checked(expression, attempt)
         failure = self.f.names.claim("failure")
-        # Where the process waits, the runtime tells exceptions of Python code from the end of the process.
+        # Where the process waits, the runtime tells exceptions of Python code from the end of the
+        # process.
         caught = "Exception" if self.is_apart else "BaseException"
         out.append(self.f.py.attempt(attempt, caught, failure, [self.on_failure(failure)]))
 
@@ -80,8 +82,9 @@ class _Call:
     # ------------------------------------------------------------------ what is called
 
     def expression(self, out: Statements) -> ast.expr:
-        """The text with what Python gets in place of parameters, and packages in place of their names.
-        Arguments are converted first where another thread would read what Mesh has, or read it twice."""
+        """The text with what Python gets in place of parameters, and packages in place of their
+        names. Arguments are converted first where another thread would read what Mesh has, or read
+        it twice."""
         expression = expression_of(self.node)
         uses = [part.id for part in walk(expression) if isinstance(part, ast.Name)]
         given: dict[str, str] = {}

@@ -1,7 +1,7 @@
 """How values cross between Mesh and Python, as texts of Python.
 
-The declared types decide it here, so what is emitted is the conversion itself; the running program looks
-at nothing but what Python gives back.
+The declared types decide it here, so what is emitted is the conversion itself; the running program
+looks at nothing but what Python gives back.
 """
 
 from __future__ import annotations
@@ -31,13 +31,14 @@ _CONVERT = "meshrt.python.convert"
 # The class of values that are the same on both sides.
 _CLASSES = {"Int": "int", "Float": "float", "String": "str", "Bool": "bool", "Bytes": "bytes"}
 
-# Types whose values are never compared by code of the program, so that a map's dict holds them as they are.
+# Types whose values are never compared by code of the program, so that a map's dict holds them as
+# they are.
 _PLAIN = frozenset({*_CLASSES, "Atom"})
 
 
 class Conversions:
-    """Conversions for one emitted function. `function` is its name in failures. `is_apart`: the Python code
-    runs in a thread of its own, and so does what iterators give."""
+    """Conversions for one emitted function. `function` is its name in failures. `is_apart`: the
+    Python code runs in a thread of its own, and so does what iterators give."""
 
     def __init__(self, f: Lowerer, function: str, *, is_apart: bool) -> None:
         self.f = f
@@ -262,8 +263,8 @@ class Conversions:
 
 
 def bound(name: str, value: str, function: str) -> str:
-    """A function that knows `value` by a name. The value may be an item of a comprehension, whose own name
-    stands for the last one when the function is called."""
+    """A function that knows `value` by a name. The value may be an item of a comprehension, whose
+    own name stands for the last one when the function is called."""
     return f"(lambda {name}: {function})({value})"
 
 

@@ -41,8 +41,9 @@ def runtime(f: Lowerer, module: str, name: str) -> str:
 
 
 def meaning(f: Lowerer, dotted: str) -> str:
-    """What a dotted name of Python means, as a text: a built-in name, or something of a package, which is
-    imported when the module is loaded. The last part is looked up at each use, as Python does it."""
+    """What a dotted name of Python means, as a text: a built-in name, or something of a package,
+    which is imported when the module is loaded. The last part is looked up at each use, as Python
+    does it."""
     if hasattr(builtins, dotted.partition(".")[0]):
         return dotted
     before, _, last = dotted.rpartition(".")

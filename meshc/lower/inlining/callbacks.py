@@ -1,6 +1,6 @@
-"""Which functions a loop can do with each element without a call of a function value: closures that are
-written out or in a variable, functions of the library of one expression, and the program's own. Short ones of these stand in
-the loop with their bodies."""
+"""Which functions a loop can do with each element without a call of a function value: closures that
+are written out or in a variable, functions of the library of one expression, and the program's own.
+Short ones of these stand in the loop with their bodies."""
 
 from __future__ import annotations
 
@@ -19,7 +19,8 @@ from meshc.syntax import tree
 from meshc.syntax.walk import children, descendants
 from meshc.types.environment.refs import FunctionRef, LibraryRef, LocalRef, TraitRef
 
-# So many closures and loops may be one inside another in what stands in a loop, and so many named functions.
+# So many closures and loops may be one inside another in what stands in a loop, and so many named
+# functions.
 _DEEPEST = 5
 _MOST_NAMED = 2
 
@@ -28,8 +29,8 @@ _SHORT = 80
 
 
 class InlinedCallback(NamedTuple):
-    """What is done with each element: the patterns of the parameters, and the body that they are for, or
-    what makes the value of arguments."""
+    """What is done with each element: the patterns of the parameters, and the body that they are
+    for, or what makes the value of arguments."""
 
     patterns: list[tree.Pattern]
     does: tree.Block | Callable[[list[ast.expr]], ast.expr]
@@ -91,8 +92,8 @@ def _by_class(f: Lowerer, method: TraitRef, values: list[ast.expr]) -> ast.expr:
 
 
 def _short(f: Lowerer, ref: FunctionRef) -> tree.Clause | None:
-    """The clause of a short function of this module, whose body may as well stand in the loop: what it
-    makes of an accumulator has one owner there."""
+    """The clause of a short function of this module, whose body may as well stand in the loop: what
+    it makes of an accumulator has one owner there."""
     typed = f.module.typed
     if ref.module != typed.name or len(f.module.inlining_stack) == _MOST_NAMED:
         return None

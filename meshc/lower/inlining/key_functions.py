@@ -3,8 +3,8 @@
     people.sort_by(fn one -> one.age end)       items = people.to_python()
                                                 List.adopt(by_plain_keys(items, [one.age for one in items]))
 
-That saves a call for each element, and the types tell whether C code can compare the keys, which the library
-would have to find out each time.
+That saves a call for each element, and the types tell whether C code can compare the keys, which
+the library would have to find out each time.
 """
 
 from __future__ import annotations

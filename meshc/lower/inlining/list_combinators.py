@@ -1,6 +1,7 @@
-"""`List.map`, `filter`, `flat_map` and `reduce`, also of a range, of a closure that is written out, as the loops that one
-would write by hand: no call for each element, and an accumulator that nobody else sees, so
-that texts and collections grow in place (`meshc.lower.loops.parallel_assignment`, `own_tables`).
+"""`List.map`, `filter`, `flat_map` and `reduce`, also of a range, of a closure that is written out,
+as the loops that one would write by hand: no call for each element, and an accumulator that nobody
+else sees, so that texts and collections grow in place (`meshc.lower.loops.parallel_assignment`,
+`own_tables`).
 
 The closure's parameters become locals of the enclosing function, and its body the loop's. That
 is possible where the body cannot leave it early and does not wait.
@@ -67,7 +68,8 @@ _PARTS: dict[str, tuple[str, int | None]] = {
 def inline_call(
     f: Lowerer, name: str, args: Sequence[tree.Expr | ast.expr], type_: Type | None, out: Statements
 ) -> ast.expr | None:
-    """The value, of that type, of calling the library function `name`; None where it has to be called."""
+    """The value, of that type, of calling the library function `name`; None where it has to be
+    called."""
     if name in CHAINED and len(args) == 2:
         return chained(f, name, args, type_, out)
     if name in WITH_KEYS and len(args) == 2:
@@ -129,8 +131,8 @@ def _rounds(
     *,
     in_list: bool,
 ) -> tuple[Source, Scope, str, Statements]:
-    """What a loop goes through, the names of an element there, and a variable with the statements that give it the
-    value of the function. `in_list`: see `sources.source`."""
+    """What a loop goes through, the names of an element there, and a variable with the statements
+    that give it the value of the function. `in_list`: see `sources.source`."""
     source = source_of(f, items, function.patterns[-1], out, in_list=in_list)
     scope = Scope(f, function, source)
     name = f.temporary(hint)
@@ -252,7 +254,8 @@ def _filter_entries(
 
 
 def _parts_of_map(f: Lowerer, method: str, part: int | None, table: ast.expr) -> ast.expr:
-    """The keys, values or pairs of a map, which need not be made if it is what `Map.filter` gives."""
+    """The keys, values or pairs of a map, which need not be made if it is what `Map.filter`
+    gives."""
     chosen = table.args[0] if isinstance(table, ast.Call) and _is_method(table, "of_list") else None
     if isinstance(chosen, ast.ListComp) and isinstance(chosen.elt, ast.Tuple):
         entries = chosen.generators[-1]
@@ -296,7 +299,8 @@ def _reduce(
             plain = set(plain_tables(f, apart.types()))
             finished.append(f.py.assign(whole, apart.made()))
     else:
-        # Every part of the tuple is a variable by itself. A part that is a tuple too is taken apart anew.
+        # Every part of the tuple is a variable by itself. A part that is a tuple too is taken apart
+        # anew.
         parts = [name if isinstance(name, str) else f.temporary("part") for name in accumulated]
         inner = [(n, part) for n, part in zip(accumulated, parts, strict=True) if n is not part]
         body = with_same_variables(parts, _in_parts(f, body, whole, parts))
@@ -333,8 +337,8 @@ def _in_fields(
     initial: ast.expr,
     out: Statements,
 ) -> tuple[ScalarizedStruct | None, Statements, dict[str, ast.expr]]:
-    """The body of a loop that makes a struct anew in every round, with variables for the fields, and what
-    those begin with."""
+    """The body of a loop that makes a struct anew in every round, with variables for the fields,
+    and what those begin with."""
     unpacked: Statements = []
     structs = structs_of(f, {whole: f.type_of(pattern)})
     changed, found = with_own_structs(f, structs, without_passing_structs(f, body), unpacked)
@@ -390,8 +394,8 @@ def _collect(
     *,
     flat: bool = False,
 ) -> ast.expr:
-    """The list of `item`, appended after each run of `body`, where the condition holds; `flat` if it
-    is several."""
+    """The list of `item`, appended after each run of `body`, where the condition holds; `flat` if
+    it is several."""
     py = f.py
     items = f.temporary("items")
     last = assigned(body[-1]) if body and condition is None else None

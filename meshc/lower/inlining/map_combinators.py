@@ -64,7 +64,8 @@ def _of_names(f: Lowerer, function: tree.Expr | ast.expr, count: int) -> Inlined
 def _next_value(
     f: Lowerer, scope: Scope, table: ast.expr, key: ast.expr, initial: ast.expr, out: Statements
 ) -> ast.expr:
-    """What the function of a scope, which is left, makes of the value under a key; `initial` if there is none."""
+    """What the function of a scope, which is left, makes of the value under a key; `initial` if
+    there is none."""
     before = scope.names[0]
     assert isinstance(before, str)
     value = f.temporary("value")

@@ -1,5 +1,5 @@
-"""What a loop of the library goes through. Where that is the list which the step of a pipe before it makes, the
-two become one loop:
+"""What a loop of the library goes through. Where that is the list which the step of a pipe before
+it makes, the two become one loop:
 
     purchases.filter(…).map(…).reduce(…)        for purchase in purchases:
                                                     if …:
@@ -24,8 +24,9 @@ from meshc.syntax import tree
 
 
 class Source(NamedTuple):
-    """The `loops` of steps before, with their conditions, and what an element is there: `item` consists of
-    variables that are there already, `made` is computed anew. Without such steps, `iterable` is gone through."""
+    """The `loops` of steps before, with their conditions, and what an element is there: `item`
+    consists of variables that are there already, `made` is computed anew. Without such steps,
+    `iterable` is gone through."""
 
     loops: Sequence[ast.comprehension] = ()
     item: ast.expr | None = None
@@ -40,8 +41,8 @@ class Source(NamedTuple):
         conditions: Sequence[ast.expr] = (),
         inner: Sequence[tuple[Names, ast.expr]] = (),
     ) -> ast.expr:
-        """The list of a value for each element, called `names`, that fulfils the conditions; `inner` are the
-        names and iterables of further loops."""
+        """The list of a value for each element, called `names`, that fulfils the conditions;
+        `inner` are the names and iterables of further loops."""
         loops = list(self.loops)
         if self.item is None:
             one = self.iterable if self.made is None else py.list_([self.made])
@@ -85,8 +86,8 @@ def as_loops(py: AstBuilder, loops: Sequence[ast.comprehension], body: Statement
 
 
 def _merged(py: AstBuilder, value: ast.expr, names: Names, items: ast.expr) -> ast.expr | None:
-    """The list of a value for each of the items that a list has been chosen from, where nobody can notice when the
-    values are made, hence when the items are chosen."""
+    """The list of a value for each of the items that a list has been chosen from, where nobody can
+    notice when the values are made, hence when the items are chosen."""
     if not (isinstance(items, ast.ListComp) and isinstance(items.elt, ast.Name)):
         return None
     if not (isinstance(names, str) and is_unnoticed(value)):
@@ -99,8 +100,8 @@ def _merged(py: AstBuilder, value: ast.expr, names: Names, items: ast.expr) -> a
 def source(
     f: Lowerer, items: ast.expr, pattern: tree.Pattern, out: Statements, *, in_list: bool
 ) -> Source:
-    """What a loop goes through that takes elements of `items` apart by a pattern; `in_list` if it may become a
-    comprehension."""
+    """What a loop goes through that takes elements of `items` apart by a pattern; `in_list` if it
+    may become a comprehension."""
     items = gone_through_whole(f, items)
     if isinstance(items, ast.ListComp) and _is_unnoticed(items.generators):
         last = items.generators[-1]

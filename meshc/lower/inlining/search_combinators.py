@@ -1,4 +1,5 @@
-"""Library functions that look for something, or go on with what was found, without a call of a closure:
+"""Library functions that look for something, or go on with what was found, without a call of a
+closure:
 
 xs.find(fn x -> x > 2 end).map(fn x -> x * 2 end)       found = NONE
                                                         for x in xs:
@@ -31,7 +32,8 @@ _NOTHING = Variant("NONE", None)
 
 
 def distinct_kind(module: ModuleContext, type_: Type | None) -> str | None:
-    """`Option` or `Result`, for such a type whose payload cannot be taken for one of its failures."""
+    """`Option` or `Result`, for such a type whose payload cannot be taken for one of its
+    failures."""
     match None if type_ is None else prune(type_):
         case TCon(name="Option" | "Result" as kind, module=None, args=[first, *_]):
             payload = prune(first)
@@ -62,7 +64,8 @@ def search(
     type_: Type | None,
     out: Statements,
 ) -> ast.expr:
-    """`any`, `all`, `find` or `find_index`: a loop that ends at the first element that decides it."""
+    """`any`, `all`, `find` or `find_index`: a loop that ends at the first element that decides
+    it."""
     py = f.py
     items = as_iterable(f, items)
     scope = Scope(f, function, Source())
@@ -89,7 +92,8 @@ def search(
 def leading(
     f: Lowerer, method: str, items: ast.expr, function: InlinedCallback, out: Statements
 ) -> ast.expr:
-    """`take_while` or `drop_while`: a loop that counts, and the `method` of the list for so many."""
+    """`take_while` or `drop_while`: a loop that counts, and the `method` of the list for so
+    many."""
     py = f.py
     items = f.saved(items, out, "items")
     scope = Scope(f, function, Source())

@@ -1,4 +1,5 @@
-"""In a loop, a function of the module that is hardly longer than a call of it stands there with its body:
+"""In a loop, a function of the module that is hardly longer than a call of it stands there with its
+body:
 
     fn side() = 240                                     for x in xs:
     fn cost(costs, word) = costs.get_or(word, 60)           total += costs.get(x, 60) % 240
@@ -26,8 +27,8 @@ _SIMPLE = (
 
 
 def body_in_place(f: Lowerer, ref: FunctionRef, values: list[ast.expr]) -> ast.expr | None:
-    """The value of a call of a function that neither waits nor has dictionary parameters; None where it has to be
-    called."""
+    """The value of a call of a function that neither waits nor has dictionary parameters; None
+    where it has to be called."""
     module = f.module
     if not (module.inlining and f.rebinds and ref.module == module.typed.name):
         return None

@@ -152,8 +152,8 @@ def json_literal(f: Lowerer, node: tree.Json, out: Statements) -> ast.expr:
 
 
 def _needs_name(type_: Type | None, value: ast.expr) -> bool:
-    """Whether the JSON of a value mentions the value more than once, or not at all, or where Python's grammar has
-    no walrus: in what a comprehension goes through."""
+    """Whether the JSON of a value mentions the value more than once, or not at all, or where
+    Python's grammar has no walrus: in what a comprehension goes through."""
     if isinstance(type_, TCon) and type_.name in ("List", "Map"):
         return contains_walrus(value)
     return isinstance(type_, TTuple) or (isinstance(type_, TCon) and type_.name == "Option")

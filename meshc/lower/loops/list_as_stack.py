@@ -1,5 +1,5 @@
-"""Lists of which a loop takes items off, to put others there, are Python lists meanwhile, the first item
-last:
+"""Lists of which a loop takes items off, to put others there, are Python lists meanwhile, the first
+item last:
 
     case stack do                                   if len(stack) >= 2:
       b :: a :: rest -> run(a + b :: rest)              b = stack[-1]

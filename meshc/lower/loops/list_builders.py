@@ -147,7 +147,8 @@ class _Builder:
         )
 
     def _turned(self, node: ast.AST) -> ast.expr | None:
-        """The items of the list from the last to the first: that is the order in which they were put before it."""
+        """The items of the list from the last to the first: that is the order in which they were
+        put before it."""
         match node:
             case ast.Subscript(
                 ast.Call(ast.Attribute(ast.Name(self.param), "to_python")),

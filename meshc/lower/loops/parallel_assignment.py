@@ -1,9 +1,10 @@
 """How a self tail call gives its parameters their new values.
 
 The assignments are made one after another, in an order in which none needs the old value of a
-parameter that has changed, if there is such an order; CPython then appends to a text in place (`text = text + …`, and nothing else, is what
-it looks for). A parameter that becomes a changed version of itself gives the old version up:
-the library's `…_owned` methods may then change it in place (`meshrt.values.collections.uniqueness`).
+parameter that has changed, if there is such an order; CPython then appends to a text in place
+(`text = text + …`, and nothing else, is what it looks for). A parameter that becomes a changed
+version of itself gives the old version up: the library's `…_owned` methods may then change it in
+place (`meshrt.values.collections.uniqueness`).
 """
 
 from __future__ import annotations
@@ -43,7 +44,8 @@ _OWNED_METHODS = {
     "remove": "delete_owned",
     "replaced": "replaced_owned",
 }
-"""What is called in place of a method where the value is given up (`meshrt.values.collections.uniqueness`)."""
+"""What is called in place of a method where the value is given up
+(`meshrt.values.collections.uniqueness`)."""
 
 
 def update(
@@ -54,8 +56,8 @@ def update(
     *,
     observed: bool = False,
 ) -> Statements:
-    """The assignments of `values`, lowered from `nodes` where those are expressions. If the parameters
-    are `observed`, other code reads them at any time."""
+    """The assignments of `values`, lowered from `nodes` where those are expressions. If the
+    parameters are `observed`, other code reads them at any time."""
     moves = [
         (param, value, node)
         for param, value, node in zip(params, values, nodes, strict=True)
@@ -88,9 +90,10 @@ def update(
 
 
 def without_early_growth(before: Statements, values: list[ast.expr]) -> Statements:
-    """The statements that compute the arguments of a tail call, but for those that only keep a longer list in a variable
-    because a later argument needs statements. That goes back into `values`, where it shows how the parameter grows:
-    nobody can notice when `fresh ++ rest` is made."""
+    """The statements that compute the arguments of a tail call, but for those that only keep a
+    longer list in a variable because a later argument needs statements. That goes back into
+    `values`, where it shows how the parameter grows: nobody can notice when `fresh ++ rest` is
+    made."""
     kept: Statements = []
     for place, statement in enumerate(before):
         match assigned(statement):
@@ -214,8 +217,8 @@ def asked_of_nothing(f: Lowerer, node: ast.AST) -> ast.expr:
 
 
 def tail_checks(f: Lowerer, statement: ast.stmt, lists: Collection[str]) -> Statements:
-    """What panics if a statement asks for the tail of one of some lists, and that is empty: for loops that take
-    items off without the call."""
+    """What panics if a statement asks for the tail of one of some lists, and that is empty: for
+    loops that take items off without the call."""
     py = f.py
     out: Statements = []
     for node in walk(statement):

@@ -1,4 +1,5 @@
-"""Values that are put together on the spot: nobody can notice when that is done, or whether it is."""
+"""Values that are put together on the spot: nobody can notice when that is done, or whether it
+is."""
 
 from __future__ import annotations
 

@@ -6,8 +6,8 @@
       run(program, %{next | stack: rest})               at = next_at
     end                                                 stack = rest
 
-So lists, maps and texts in them have no other owner, and grow in place. The struct itself is made where the
-loop is left, if it is asked for.
+So lists, maps and texts in them have no other owner, and grow in place. The struct itself is made
+where the loop is left, if it is asked for.
 """
 
 from __future__ import annotations
@@ -56,8 +56,9 @@ class _Escapes(Exception):
 def with_own_structs(
     f: Lowerer, structs: Mapping[str, StructRef], body: Statements, before: Statements
 ) -> tuple[Statements, dict[str, ScalarizedStruct]]:
-    """The body of a loop, whose end continues it, with variables for the fields of those of its variables
-    `structs` that it makes anew; and these by their names. `before` gets what stands before the loop."""
+    """The body of a loop, whose end continues it, with variables for the fields of those of its
+    variables `structs` that it makes anew; and these by their names. `before` gets what stands
+    before the loop."""
     found: dict[str, ScalarizedStruct] = {}
     for name, ref in structs.items():
         apart = ScalarizedStruct(f, name, ref)
@@ -91,7 +92,8 @@ class ScalarizedStruct:
         return {variable: info.fields[field] for field, variable in names}
 
     def taken_apart(self, body: Statements) -> Statements | None:
-        """The body of a loop with the variables; None if it needs the struct, or does not make it anew."""
+        """The body of a loop with the variables; None if it needs the struct, or does not make it
+        anew."""
         if not self._is_made(body):
             return None
         self.variables = {
@@ -206,8 +208,8 @@ def without_passing_structs(f: Lowerer, body: Statements) -> Statements:
 
 
 def _late_reads(name: str, loads: Mapping[str, set[str]], body: Statements) -> set[str]:
-    """The fields of the struct `name` that are read where a variable that their values load, `loads`, may
-    have got a new value."""
+    """The fields of the struct `name` that are read where a variable that their values load,
+    `loads`, may have got a new value."""
     late: set[str] = set()
 
     def look(node: ast.AST, changed: set[str]) -> None:

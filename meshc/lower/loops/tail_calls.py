@@ -6,8 +6,9 @@ loop that one would write by hand:
 * no `continue` where the loop's end is reached anyway, and what all branches end with stands
   once behind them;
 * `n = n + 1` is `n += 1`;
-* lists that are gone through are gone through by `for` or an index (`meshc.lower.loops.list_cursors`),
-  and lists that are put together are put together in a Python list (`meshc.lower.loops.list_builders`).
+* lists that are gone through are gone through by `for` or an index
+  (`meshc.lower.loops.list_cursors`), and lists that are put together are put together in a Python
+  list (`meshc.lower.loops.list_builders`).
 """
 
 from __future__ import annotations

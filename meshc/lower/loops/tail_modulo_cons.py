@@ -1,5 +1,5 @@
-"""A function that puts something before what it gives itself is a loop too (tail recursion modulo cons: Friedman and
-Wise, 1975):
+"""A function that puts something before what it gives itself is a loop too (tail recursion modulo
+cons: Friedman and Wise, 1975):
 
     fn doubled([]) = []                                 front = []
     fn doubled((x :: rest)) = x * 2 :: doubled(rest)    for x in elements:
@@ -26,8 +26,8 @@ _MAKING = ("List.map", "List.filter", "List.filter_map", "List.flat_map", "Range
 
 
 def is_cons_step(f: Lowerer, node: tree.Binary) -> bool:
-    """Whether an operation puts an element before a list, or a list that has just been made: to copy any other may take
-    longer than `++` does."""
+    """Whether an operation puts an element before a list, or a list that has just been made: to
+    copy any other may take longer than `++` does."""
     if node.op != "<>" or f.type_name(node) != "List":
         return node.op == "::"
     if isinstance(node.left, tree.Call):
@@ -38,7 +38,8 @@ def is_cons_step(f: Lowerer, node: tree.Binary) -> bool:
 
 
 def is_abandoned(body: tree.Block) -> bool:
-    """Whether a `return` stands in an operand, so that what was to be put before the result may be dropped."""
+    """Whether a `return` stands in an operand, so that what was to be put before the result may be
+    dropped."""
     left: list[tuple[tree.Node, bool]] = [(body, False)]
     while left:
         node, is_operand = left.pop()
@@ -59,7 +60,8 @@ def add_front(f: Lowerer, node: tree.Binary, front: str, out: Statements) -> Non
 
 
 def prepend_collected(f: Lowerer, front: str, body: Statements) -> Statements:
-    """The statements of such a function, with what has been collected before whatever they return."""
+    """The statements of such a function, with what has been collected before whatever they
+    return."""
     py = f.py
 
     def rule(node: ast.AST) -> ast.AST | None:

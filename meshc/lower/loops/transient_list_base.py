@@ -1,8 +1,8 @@
-"""What is common to lists that a loop changes in place, at the front (`stacks`) or at both ends (`queues`):
-following what its variables have of them.
+"""What is common to lists that a loop changes in place, at the front (`stacks`) or at both ends
+(`queues`): following what its variables have of them.
 
-In a round there are variables for what remains without the first items, and for items. All of them look at
-the list as it is, until it changes.
+In a round there are variables for what remains without the first items, and for items. All of them
+look at the list as it is, until it changes.
 """
 
 from __future__ import annotations
@@ -42,7 +42,8 @@ _REPEATED = (*_LATER, ast.ListComp, ast.For, ast.While)
 _EMPTY = ("meshrt.values", "EMPTY_LIST")
 
 Step = tuple[str, ast.expr]
-"""How a list grows, and by what: `prepend` and `append` an item, `precede` and `extend` it by a list."""
+"""How a list grows, and by what: `prepend` and `append` an item, `precede` and `extend` it by a
+list."""
 
 _STEPS = {
     "prepend": "prepend",
@@ -278,7 +279,8 @@ class TransientListRewriter(ABC):
                 return ("extend", value.args[0]) if item is None else ("append", item), of
             item = only_item(of)
             if not (isinstance(value.args[0], ast.Name) or is_unnoticed(as_python(of))):
-                # It is computed before what it is put in front of, and the list grows from the inside out.
+                # It is computed before what it is put in front of, and the list grows from the
+                # inside out.
                 raise UnsupportedUse
             if item is not None:
                 return ("prepend", item), value.args[0]
@@ -407,8 +409,8 @@ def _is_part(node: ast.AST, part: str) -> bool:
 
 
 def _rest_of(value: ast.expr, names: set[str]) -> tuple[str, int] | None:
-    """If a value is one of the lists `names`, or what remains of it: that one and how many items are
-    missing."""
+    """If a value is one of the lists `names`, or what remains of it: that one and how many items
+    are missing."""
     count = 0
     if _calls(value, "tail") or _calls(value, "rest"):
         value, count = value.func.value, 1  # type: ignore[attr-defined]

@@ -16,7 +16,8 @@ from meshc.lower.pyast.walking import walk
 
 
 class InPlace(NamedTuple):
-    """A loop that changes a list in place: the list before it, its body, and the Mesh list behind it."""
+    """A loop that changes a list in place: the list before it, its body, and the Mesh list behind
+    it."""
 
     opened: ast.expr
     body: Statements
@@ -24,8 +25,8 @@ class InPlace(NamedTuple):
 
 
 def own_list(f: Lowerer, name: str, start: ast.expr, body: Statements) -> InPlace | None:
-    """The loop with the variable `name`, which begins as `start`, in place; None where it has to be a Mesh
-    value all the time."""
+    """The loop with the variable `name`, which begins as `start`, in place; None where it has to be
+    a Mesh value all the time."""
     ways = growth(name, body)
     if not ways:
         return None
@@ -63,8 +64,8 @@ def _is_used_up(name: str, body: Statements) -> bool:
 def with_own_lists(
     f: Lowerer, names: Sequence[str], body: Statements, before: Statements
 ) -> Statements:
-    """The body of a loop, whose end continues it, with those of its variables `names` in place that are such
-    lists; `before` gets what stands before the loop."""
+    """The body of a loop, whose end continues it, with those of its variables `names` in place that
+    are such lists; `before` gets what stands before the loop."""
     for name in names:
         found = own_list(f, name, f.py.name(name), body)
         if found is not None:

@@ -5,11 +5,11 @@
         counts[word] = counts.get(word, 0) + 1
     counts = Map(counts)
 
-A table that a function gets, and changes in a loop, is such a dict as long as the loop goes on; others
-may have it too, so the table itself says what the loop gets (`PersistentDict.open`).
+A table that a function gets, and changes in a loop, is such a dict as long as the loop goes on;
+others may have it too, so the table itself says what the loop gets (`PersistentDict.open`).
 
-That is possible where the loop does nothing with them but change them, look a key up and ask for the
-size, and where Python compares keys as Mesh does.
+That is possible where the loop does nothing with them but change them, look a key up and ask for
+the size, and where Python compares keys as Mesh does.
 """
 
 from __future__ import annotations
@@ -60,8 +60,8 @@ def is_new(value: ast.expr) -> bool:
 
 
 def own_table(f: Lowerer, name: str, start: ast.expr, body: Statements) -> Statements | None:
-    """The body of a loop for which the table `name`, which has plain keys and begins as `start`, is a
-    dict; None where it has to be a table."""
+    """The body of a loop for which the table `name`, which has plain keys and begins as `start`, is
+    a dict; None where it has to be a table."""
     if not is_new(start):
         return None
     try:
@@ -73,8 +73,8 @@ def own_table(f: Lowerer, name: str, start: ast.expr, body: Statements) -> State
 def with_open_tables(
     f: Lowerer, tables: Mapping[str, str], body: Statements, before: Statements
 ) -> Statements:
-    """The body of a loop, whose end continues it, with dicts for those of its variables `tables` that it
-    changes; `before` gets what stands before the loop."""
+    """The body of a loop, whose end continues it, with dicts for those of its variables `tables`
+    that it changes; `before` gets what stands before the loop."""
     for name, type_ in tables.items():
         if not any(_changes(name, statement) for statement in body):
             continue

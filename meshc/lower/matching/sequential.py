@@ -89,7 +89,8 @@ def _body(f: Lowerer, choice: Branch, dest: Destination) -> Statements:
 
 
 def take_apart(f: Lowerer, pattern: tree.Pattern, value: ast.expr, out: Statements) -> None:
-    """Bind what `pattern` binds of `value`, a name or constant, or panic where it does not match."""
+    """Bind what `pattern` binds of `value`, a name or constant, or panic where it does not
+    match."""
     found = match(f, pattern, value, open_=False)
     if found.conditions:
         text = f.py.constant("non-exhaustive match")

@@ -72,7 +72,8 @@ Owner: TypeAlias = StructRef | VariantRef
 
 
 class Field(ast.Attribute):
-    """A field of a struct, or a part of a payload. `owner` is what the value was made by, if that is known."""
+    """A field of a struct, or a part of a payload. `owner` is what the value was made by, if that
+    is known."""
 
     owner: ClassVar[Owner | None]
 
@@ -187,8 +188,8 @@ class AstBuilder:
         return ast.Compare(left, [FLOAT_COMPARISONS[op]()], [right], **self.place)
 
     def fits(self, value: ast.expr) -> ast.expr:
-        """Whether an Int is within 64 bits, and not the least there, which `wrap` leaves as it is. Two
-        comparisons with the bounds take longer."""
+        """Whether an Int is within 64 bits, and not the least there, which `wrap` leaves as it is.
+        Two comparisons with the bounds take longer."""
         bits = self.call(self.attribute(value, "bit_length"), [])
         return self.compare(bits, "<", self.constant(64))
 
@@ -324,7 +325,8 @@ class AstBuilder:
     def attempt(
         self, body: list[ast.stmt], caught: str, failure: str, on_failure: list[ast.stmt]
     ) -> ast.stmt:
-        """`body`; if it raises a `caught`, `on_failure`, where the exception is called `failure`."""
+        """`body`; if it raises a `caught`, `on_failure`, where the exception is called
+        `failure`."""
         handler = ast.ExceptHandler(self.name(caught), failure, on_failure, **self.place)
         return ast.Try(body, [handler], [], [], **self.place)
 

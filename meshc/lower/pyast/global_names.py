@@ -20,7 +20,8 @@ Key = tuple[str, ...] | tuple[str, str, int]
 and `("from_row", name)` of a type that derives Json or Row; for impls and interfaces `("fn",
 name, arity)` with the name of the reference, and `("table", trait, method)`, the functions by
 class of a method that is looked up when the program runs; `("supervisor", name)`, `("service",
-name)`, `("init", service)`, `("messages", service)`, `("handler", service, client)`, `("client", service, name)`."""
+name)`, `("init", service)`, `("messages", service)`, `("handler", service, client)`, `("client",
+service, name)`."""
 
 RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
     "meshrt.values": (

@@ -21,7 +21,8 @@ def is_plain_type(type_: Type | None, *, ordered: bool = False) -> bool:
 
 
 def has_plain_fields(info: StructInfo) -> bool:
-    """Whether a struct is compared as a tuple that C code compares, unless the program says otherwise."""
+    """Whether a struct is compared as a tuple that C code compares, unless the program says
+    otherwise."""
     return bool(info.fields) and all(map(is_plain_type, info.fields.values()))
 
 
@@ -40,8 +41,9 @@ def is_plain_sum(info: SumInfo, modules: Mapping[str, TypedModule]) -> bool:
 
 
 def is_plain_key(type_: Type | None, modules: Mapping[str, TypedModule]) -> bool:
-    """Whether values of a type are themselves the keys of a table's dict (`meshrt.values.collections.persistent_dict`). No impl that
-    comes later, in the REPL, can take the place of what is derived."""
+    """Whether values of a type are themselves the keys of a table's dict
+    (`meshrt.values.collections.persistent_dict`). No impl that comes later, in the REPL, can take
+    the place of what is derived."""
     if isinstance(type_, TTuple):
         return bool(type_.items) and all(is_plain_key(item, modules) for item in type_.items)
     if not isinstance(type_, TCon) or type_.module is None or type_.module not in modules:

@@ -12,7 +12,8 @@ OK = VariantRef(None, "Result", "Ok", 0, 1)
 ERR = VariantRef(None, "Result", "Err", 1, 1)
 
 EITHER: type[ast.IfExp] = type("IfExp", (ast.IfExp,), {})
-"""What a library function gives that makes one variant or the other. Who takes it apart need not make it."""
+"""What a library function gives that makes one variant or the other. Who takes it apart need not
+make it."""
 
 DISTINCT: type[ast.Name] = type("Name", (ast.Name,), {})
 """`Some` or `Ok`, called with what cannot be taken for a failure of the same type."""
@@ -29,7 +30,8 @@ def succeeds(value: ast.expr) -> bool | None:
 
 
 def tested(test: ast.AST) -> tuple[ast.expr, bool] | None:
-    """The Option or Result whose variant a condition asks for, and whether it holds for a success."""
+    """The Option or Result whose variant a condition asks for, and whether it holds for a
+    success."""
     match test:
         case ast.Compare(left, [ast.Is() | ast.IsNot() as op], [ast.Name(name)]):
             holds = isinstance(op, ast.Is)

@@ -3,7 +3,8 @@
 A code object's `co_qualname` says what the function is called in Mesh, where that differs from
 its name in Python: `Till.Peek` for the handler `Till_on_peek`, `Box.show` for the method
 `Box_show`. Nested functions keep what `compile()` gives them. The loop of several functions
-(`meshc.lower.loops.mutual_recursion`) has the names of all, each with its first line: `even:1 odd:5`.
+(`meshc.lower.loops.mutual_recursion`) has the names of all, each with its first line:
+`even:1 odd:5`.
 """
 
 from __future__ import annotations

@@ -1,5 +1,5 @@
-"""What can be said of emitted expressions: whether they may be evaluated later, twice, or not at all, and what they
-read and bind."""
+"""What can be said of emitted expressions: whether they may be evaluated later, twice, or not at
+all, and what they read and bind."""
 
 from __future__ import annotations
 
@@ -99,8 +99,8 @@ def is_pure(value: ast.expr) -> bool:
 
 
 def _operands(node: ast.AST) -> Iterable[ast.AST]:
-    """What is below a node, without what cannot fail with an Int: a shift or a division by a positive constant, and
-    the count of its bits."""
+    """What is below a node, without what cannot fail with an Int: a shift or a division by a
+    positive constant, and the count of its bits."""
     if isinstance(node, ast.BinOp) and isinstance(node.op, ast.RShift | ast.FloorDiv | ast.Mod):
         return [node.left] if is_positive(node.right) else [node.op]
     if isinstance(node, ast.Compare) and (number := measured(node.left)) is not None:

@@ -134,8 +134,8 @@ def exits(statements: Statements) -> bool:
 
 
 def parted(body: Statements) -> tuple[Statements, Statements]:
-    """What may go on with the loop whose round, or a branch of it, `body` is; and what leaves the function
-    behind that."""
+    """What may go on with the loop whose round, or a branch of it, `body` is; and what leaves the
+    function behind that."""
     at = len(body)
     while at and not jumps(body[at - 1 : at]):
         at -= 1

@@ -1,5 +1,5 @@
-"""Going through emitted nodes, which is most of what lowering does. The functions of `ast` take three times as
-long: they look into every field, and stop at `Load` and `Store`."""
+"""Going through emitted nodes, which is most of what lowering does. The functions of `ast` take
+three times as long: they look into every field, and stop at `Load` and `Store`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,5 @@
-"""A value that is taken out of a map, a struct or a variable is *lent*, and goes back before its place is read again:
+"""A value that is taken out of a map, a struct or a variable is *lent*, and goes back before its
+place is read again:
 
     let cart = carts.get_or(user, %{})
     if cart.size() < 10 do
@@ -7,10 +8,12 @@
       carts                                     it goes back as it was, and still has one owner
     end
 
-So to look at a value does not share it. Nothing is emitted for this: the value has been in its place all the time.
+So to look at a value does not share it. Nothing is emitted for this: the value has been in its
+place all the time.
 
-Later passes may put off a read within its statement, as when a loop goes through a list and not through a copy, unless
-the statement changes a value by that very name. So what goes back in the middle of a statement that reads it is shared.
+Later passes may put off a read within its statement, as when a loop goes through a list and not
+through a copy, unless the statement changes a value by that very name. So what goes back in the
+middle of a statement that reads it is shared.
 """
 
 from __future__ import annotations
@@ -96,8 +99,8 @@ class _Loan:
         self._ends: set[Step] = {start}
 
     def give_back(self, entries: dict[Step, list[Step]], added: dict[Step, list[Step]]) -> int:
-        """Add a step wherever it ends: how many. `entries` has the steps before each one, `added` gets the new ones behind
-        each."""
+        """Add a step wherever it ends: how many. `entries` has the steps before each one, `added`
+        gets the new ones behind each."""
         start = self._start
         while True:
             held = self._held()
@@ -122,8 +125,8 @@ class _Loan:
         return count
 
     def _held(self) -> dict[Step, str]:
-        """The steps during the loan, each with the variable that has the value behind it. Where two ways disagree about
-        that it has to end, and this is to be asked again."""
+        """The steps during the loan, each with the variable that has the value behind it. Where two
+        ways disagree about that it has to end, and this is to be asked again."""
         assert self._start.target is not None
         held: dict[Step, str] = {self._start: self._start.target}
         arriving: dict[Step, str] = {}

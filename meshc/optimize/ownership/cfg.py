@@ -17,8 +17,8 @@ class Unsupported(Exception):
 
 
 class Graph:
-    """The part of the builder of a `flow` that knows nothing of Python. `_ends` are the steps that the next one follows;
-    it gets `_beside`."""
+    """The part of the builder of a `flow` that knows nothing of Python. `_ends` are the steps that
+    the next one follows; it gets `_beside`."""
 
     def __init__(self, flow: Flow) -> None:
         self.flow = flow

@@ -231,15 +231,16 @@ class _Builder(Graph):
         return path[0] if _is_temporary(path) else self._take(self._temporary(), path)
 
     def _values(self, nodes: Sequence[ast.expr]) -> list[str | None]:
-        """The parts of a new value. Variables may as well be read last: then others may look at them first."""
+        """The parts of a new value. Variables may as well be read last: then others may look at
+        them first."""
         values: list[str | None] = [None] * len(nodes)
         for at in sorted(range(len(nodes)), key=lambda at: isinstance(nodes[at], ast.Name)):
             values[at] = self._value(nodes[at])
         return values
 
     def _stored(self, node: ast.expr) -> str | None:
-        """As `_value`, of what is put into a map. Numbers there would make the maps of a tree shared at paths
-        without end."""
+        """As `_value`, of what is put into a map. Numbers there would make the maps of a tree
+        shared at paths without end."""
         value = self._value(node)
         return self._result(Construct(None, {}))[0] if self._known.is_scalar(node) else value
 

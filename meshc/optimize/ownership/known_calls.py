@@ -21,7 +21,8 @@ SEQUENCE_CHANGES = frozenset(
 )
 """Methods that give another version of a collection, also with `_owned` behind their names."""
 
-# What keeps nothing of a collection but keys, or items of a list. `pop` is that of a loop's own dict.
+# What keeps nothing of a collection but keys, or items of a list. `pop` is that of a loop's own
+# dict.
 READING_METHODS = frozenset({"front", "keys", "pop", "to_python"})
 _READING_FUNCTIONS = [("meshrt.std.list", name) for name in ("get", "head", "last")]
 
@@ -71,8 +72,9 @@ def is_of_runtime(node: ast.expr, *names: str) -> bool:
 
 
 def is_worth_adding(method: str, more: ast.expr) -> bool:
-    """Whether the second list of `concat` may be copied to the end of the first: that is no loss if it has just been made.
-    With items that are written out, the two may each do without a box, unless the result is to be the first."""
+    """Whether the second list of `concat` may be copied to the end of the first: that is no loss if
+    it has just been made. With items that are written out, the two may each do without a box,
+    unless the result is to be the first."""
     items = as_python(more)
     return items is not more and (method == "concat_owned" or not isinstance(items, ast.List))
 
@@ -102,8 +104,8 @@ def certain_fields(node: ast.AST) -> Iterator[Field]:
 
 
 def variables(function: ast.FunctionDef) -> tuple[set[str], set[str]]:
-    """The variables that a function assigns; and those that are not worth following: numbers, texts, and the
-    items of collections."""
+    """The variables that a function assigns; and those that are not worth following: numbers,
+    texts, and the items of collections."""
     stored: set[str] = set()
     plain: set[str] = set()
     for node in walk(function):
@@ -120,7 +122,8 @@ def variables(function: ast.FunctionDef) -> tuple[set[str], set[str]]:
 
 
 def missing(test: ast.expr, holds: bool) -> str | None:
-    """The variable that has just been given `ABSENT` for a value of a map, if a condition holds, or else if it does not."""
+    """The variable that has just been given `ABSENT` for a value of a map, if a condition holds, or
+    else if it does not."""
     match test:
         case ast.Compare(
             ast.NamedExpr(ast.Name(name)), [ast.Is() | ast.IsNot() as op], [ast.Name("ABSENT")]

@@ -1,7 +1,7 @@
 """Which paths are *live* behind each step: they will be read again.
 
-What a caller reads again after a call is live wherever the function returns. Many callers do so only if it has
-failed,
+What a caller reads again after a call is live wherever the function returns. Many callers do so
+only if it has failed,
 
     case transfer(accounts, order) do
       Ok(changed) -> changed
@@ -10,8 +10,8 @@ failed,
 
 and then the function may change its argument from where on it is sure to succeed.
 
-A map whose next use is to put something under a key has all its values live but that one: so what is taken out,
-changed and put back has one owner.
+A map whose next use is to put something under a key has all its values live but that one: so what
+is taken out, changed and put back has one owner.
 """
 
 from __future__ import annotations
@@ -56,8 +56,8 @@ def is_entry_live(values: Path, key: Key | None, live: Live) -> bool:
 
 
 class Liveness:
-    """Of functions that call one another. `behind` has what is live behind each step, without the target's new
-    value; `needs` has the needs of all callers, by function and parameter."""
+    """Of functions that call one another. `behind` has what is live behind each step, without the
+    target's new value; `needs` has the needs of all callers, by function and parameter."""
 
     def __init__(self, flows: Mapping[str, Flow]) -> None:
         self.behind: dict[Step, Live] = {}

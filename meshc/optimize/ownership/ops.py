@@ -1,8 +1,8 @@
 """What happens to the values of a function, as far as it bears on who has them.
 
-A *path* is a variable, or a part of it: `("bank", "Bank.accounts", VALUES)` are the values of the map in a field
-of `bank`. Values without a name get temporary variables. Where None stands for a path, the value is not
-followed: it counts as shared.
+A *path* is a variable, or a part of it: `("bank", "Bank.accounts", VALUES)` are the values of the
+map in a field of `bank`. Values without a name get temporary variables. Where None stands for a
+path, the value is not followed: it counts as shared.
 """
 
 from __future__ import annotations
@@ -18,19 +18,22 @@ VALUES = "*"
 """In a path: all values of a map."""
 
 SHELL = ""
-"""In a path: whatever a value has that is not followed, such as its class, its keys, its numbers."""
+"""In a path: whatever a value has that is not followed, such as its class, its keys, its
+numbers."""
 
 BUT = "-"
 """In a path, behind `VALUES`: without that of the key which follows."""
 
 Key = tuple[str, ...]
-"""The key of a map, by how it is written: variables, perhaps with fields behind them, constants, and brackets."""
+"""The key of a map, by how it is written: variables, perhaps with fields behind them, constants,
+and brackets."""
 
 
 @dataclass(slots=True, eq=False)
 class Step:
-    """Gives the variable `target`, if there is one, a shared value. `after` are the steps that may follow.
-    `beside` are the variables that its statement reads, and the heads of the loops around that."""
+    """Gives the variable `target`, if there is one, a shared value. `after` are the steps that may
+    follow. `beside` are the variables that its statement reads, and the heads of the loops around
+    that."""
 
     target: str | None
     after: list[Step] = field(default_factory=list, init=False, repr=False)
@@ -47,8 +50,8 @@ class Read(Step):
 
 @dataclass(slots=True, eq=False)
 class Move(Step):
-    """Gives a value to the target, or to somebody unknown. If it `is_lent`, a `EndBorrow` comes before its place is
-    read again."""
+    """Gives a value to the target, or to somebody unknown. If it `is_lent`, a `EndBorrow` comes
+    before its place is read again."""
 
     path: Path
     is_lent: bool = False
@@ -56,7 +59,8 @@ class Move(Step):
 
 @dataclass(slots=True, eq=False)
 class Construct(Step):
-    """A new value, with those of temporaries in it. The object in the variable `donor` is of its class."""
+    """A new value, with those of temporaries in it. The object in the variable `donor` is of its
+    class."""
 
     parts: dict[str, str | None]
     site: ast.AST | None = None
@@ -65,7 +69,8 @@ class Construct(Step):
 
 @dataclass(slots=True, eq=False)
 class MapGet(Step):
-    """Takes the value under a key out of a map; or else that of the temporary `default`. `is_lent` as in `Move`."""
+    """Takes the value under a key out of a map; or else that of the temporary `default`. `is_lent`
+    as in `Move`."""
 
     path: Path
     key: Key | None
@@ -76,8 +81,8 @@ class MapGet(Step):
 
 @dataclass(slots=True, eq=False)
 class EndBorrow(Step):
-    """The value in the variable `holder` is at a path again, if that will be read. Among the values of a map it is the one
-    under `key`. `is_early`: the holder has to be taken for being read again.
+    """The value in the variable `holder` is at a path again, if that will be read. Among the values
+    of a map it is the one under `key`. `is_early`: the holder has to be taken for being read again.
     """
 
     path: Path
@@ -88,7 +93,8 @@ class EndBorrow(Step):
 
 @dataclass(slots=True, eq=False)
 class Missing(Step):
-    """Comes where it has turned out that a variable has no value of a map, but what says that there is none."""
+    """Comes where it has turned out that a variable has no value of a map, but what says that there
+    is none."""
 
     variable: str
 
@@ -113,23 +119,25 @@ class Call(Step):
 
 @dataclass(slots=True, eq=False)
 class Branch(Step):
-    """Goes on with the first step after it if a variable is `Some` or `Ok`, and else with the second."""
+    """Goes on with the first step after it if a variable is `Some` or `Ok`, and else with the
+    second."""
 
     variable: str
 
 
 @dataclass(slots=True, eq=False)
 class Return(Step):
-    """Ends the function with the value of a temporary; `succeeds` if that is sure to be `Some` or `Ok`."""
+    """Ends the function with the value of a temporary; `succeeds` if that is sure to be `Some` or
+    `Ok`."""
 
     value: str | None
     succeeds: bool
 
 
 class Flow(NamedTuple):
-    """A function, which begins with the first of its `steps`. `fixed` are those of its `parameters` that are
-    followed and never get another value. `escaping` are the functions of the module that it uses otherwise than
-    by a `Call`."""
+    """A function, which begins with the first of its `steps`. `fixed` are those of its `parameters`
+    that are followed and never get another value. `escaping` are the functions of the module that
+    it uses otherwise than by a `Call`."""
 
     parameters: list[str]
     fixed: frozenset[str]

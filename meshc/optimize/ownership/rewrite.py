@@ -4,11 +4,11 @@
     Node(insert(tree._0, x), tree._1)           tree._0 = insert(tree._0, x)
     sizes.replaced(at, size)                    sizes.replaced_in_place(at, size)
 
-Assignments come to stand before the statement that they were a part of. What is evaluated on a condition only
-stays an expression: a method changes a table, and a struct is made anew.
+Assignments come to stand before the statement that they were a part of. What is evaluated on a
+condition only stays an expression: a method changes a table, and a struct is made anew.
 
-Plain keys are looked up in the dict of a table, which saves a call; an older version has none, so where that may
-be one it is `(memo.entries or memo).get(n, 0)`.
+Plain keys are looked up in the dict of a table, which saves a call; an older version has none, so
+where that may be one it is `(memo.entries or memo).get(n, 0)`.
 """
 
 from __future__ import annotations
@@ -186,7 +186,8 @@ class _Writer:
         earlier: Sequence[ast.expr] = (),
         donor: str = "",
     ) -> list[ast.expr]:
-        """The values of operands, behind `earlier` ones. Meanwhile the fields of `donor` stay as they are."""
+        """The values of operands, behind `earlier` ones. Meanwhile the fields of `donor` stay as
+        they are."""
         values = list(earlier)
         for node in nodes:
             more: Statements = []

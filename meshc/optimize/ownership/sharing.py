@@ -1,8 +1,8 @@
 """Which values have one owner where they are changed.
 
-What is known of a value is its *sharing*: the paths below it that others may have too, with all that is in them.
-A parameter has the sharing of all arguments together, a call that of all that the function returns. At first
-nothing is taken to be shared, and then more and more, until all agree.
+What is known of a value is its *sharing*: the paths below it that others may have too, with all
+that is in them. A parameter has the sharing of all arguments together, a call that of all that the
+function returns. At first nothing is taken to be shared, and then more and more, until all agree.
 """
 
 from __future__ import annotations
@@ -61,8 +61,8 @@ def owned_sites(flows: Mapping[str, Flow], entries: Iterable[str]) -> dict[str, 
 
 @dataclass(slots=True)
 class _Summary:
-    """Of a function. `leaks`: what it makes shared of an argument that the caller keeps. `refused` are sites
-    that have been met with a shared value: one node may stand in several places."""
+    """Of a function. `leaks`: what it makes shared of an argument that the caller keeps. `refused`
+    are sites that have been met with a shared value: one node may stand in several places."""
 
     parameters: dict[str, Sharing]
     leaks: dict[str, Sharing]
@@ -214,7 +214,8 @@ def _of(state: State, path: Path) -> Sharing:
 
 
 def _failed(outcome: Sharing) -> Sharing:
-    """Of an Option or Result that is a failure: there is no success in it, and nobody changes an `Err`."""
+    """Of an Option or Result that is a failure: there is no success in it, and nobody changes an
+    `Err`."""
     return frozenset(path or (ERR.name,) for path in outcome if overlap(path, (ERR.name,)))
 
 

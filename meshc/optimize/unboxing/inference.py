@@ -35,7 +35,8 @@ from meshc.optimize.unboxing.stdlib_summaries import RESULT, argument
 
 
 def infer_shapes(module: ModuleContext, body: Statements) -> Sites:
-    """The sites in the functions among the statements of a module. Its other statements are unknown code."""
+    """The sites in the functions among the statements of a module. Its other statements are unknown
+    code."""
     followed = {*module.private_functions(), *(cycle.name for cycle in module.cycles)}
     # Of one that nobody calls nothing would be known.
     followed &= {name for node in body for name in loaded_names(node) - {getattr(node, "name", "")}}
@@ -68,7 +69,8 @@ class _Inference(Operations):
         self._variables: dict[str, Shape] = {}
         self._result: Shape | None = None
         self._failed: frozenset[str] = frozenset()
-        """Variables that are known to be failures, so that nothing that a success has is in them."""
+        """Variables that are known to be failures, so that nothing that a success has is in
+        them."""
 
     def top_level(self, function: ast.FunctionDef) -> None:
         self._variables = {}

@@ -1,4 +1,5 @@
-"""What emitted code does with a `List`, done with one of Python's; and with a `Queue`, done with a deque."""
+"""What emitted code does with a `List`, done with one of Python's; and with a `Queue`, done with a
+deque."""
 
 from __future__ import annotations
 
@@ -19,7 +20,8 @@ _COPIES = ("keys", "pairs", "to_python", "values")
 
 
 class Lists:
-    """The part of the writer that has the rules for lists. They take nodes as they were, and give new ones."""
+    """The part of the writer that has the rules for lists. They take nodes as they were, and give
+    new ones."""
 
     def __init__(self, f: Lowerer, sites: Sites) -> None:
         self.f = f
@@ -97,8 +99,8 @@ class Lists:
         return 0
 
     def gone_through(self, items: ast.expr, meanwhile: Sequence[ast.AST] = ()) -> ast.expr:
-        """What somebody goes through, and keeps nothing of but the items, while some code runs. Only by the name
-        of its owner can that change a collection."""
+        """What somebody goes through, and keeps nothing of but the items, while some code runs.
+        Only by the name of its owner can that change a collection."""
         match items:
             case ast.Call(ast.Name("enumerate" | "reversed"), [inner]):
                 return replace(items, args=[self.gone_through(inner, meanwhile)])

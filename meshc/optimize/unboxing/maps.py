@@ -71,7 +71,8 @@ class Tables(Lists):
         return None
 
     def added_to_group(self, target: ast.expr, value: ast.expr) -> ast.stmt | None:
-        """`groups.setdefault(key, []).append(item)`, if an assignment to an entry of a dict comes to that."""
+        """`groups.setdefault(key, []).append(item)`, if an assignment to an entry of a dict comes
+        to that."""
         match value:
             case ast.Call(
                 ast.Name("item_appended"),

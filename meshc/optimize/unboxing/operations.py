@@ -43,7 +43,8 @@ from meshc.optimize.unboxing.stdlib_summaries import library_call, library_funct
 ASKERS = ("List.get", "List.head", "List.last")
 
 SHARING = frozenset({"append", "between", "concat", "drop", "prepend", "tail"})
-"""Methods of a list whose result shares its buffer, also with `_owned` or `_in_place` behind their names."""
+"""Methods of a list whose result shares its buffer, also with `_owned` or `_in_place` behind their
+names."""
 
 IN_PLACE = {
     "append_in_place": "item_appended",
@@ -86,8 +87,9 @@ class Operations:
         self._extended: list[tuple[Shape | None, Shape]] = []
         """Both are boxed, unless the first is always empty."""
         self._copied: list[tuple[Shape | None, Shape]] = []
-        """The second is another version of the first, of which a box would make no more than one without a copy: the
-        first is used up, or grows at its end. So to copy is as good, unless the first is made of the second again."""
+        """The second is another version of the first, of which a box would make no more than one
+        without a copy: the first is used up, or grows at its end. So to copy is as good, unless the
+        first is made of the second again."""
         self._lent: list[tuple[Shape | None, Shape]] = []
         """If the first may be what a box has lent, the second is boxed."""
         self._compared: list[Shape | None] = []

@@ -26,7 +26,8 @@ from meshc.optimize.unboxing.shapes import (
     is_changed,
 )
 
-# Functions and methods that go through their only argument at once, and call no code of the program.
+# Functions and methods that go through their only argument at once, and call no code of the
+# program.
 _CONSUMERS = frozenset(
     {"extend", "fromkeys", "join", "max", "min", "sorted", "sum", "text_of_codes"}
 )
@@ -157,8 +158,8 @@ class _Writer(Tables):
         return None
 
     def _once(self, node: ast.expr, made: ast.expr, wanted: str) -> ast.expr:
-        """What has been made of a node; a constant of the module, if that is a collection which is the same each
-        time, and stays so."""
+        """What has been made of a node; a constant of the module, if that is a collection which is
+        the same each time, and stays so."""
         site = self.sites.get(node)
         is_once = self._name == "__mesh_init__"
         if is_once or site is None or is_changed(site.result) or not _is_long_literal(made):

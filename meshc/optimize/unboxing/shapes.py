@@ -1,4 +1,5 @@
-"""What is known of the values in some places of a module: disjoint sets (Tarjan, 1975), each with its parts.
+"""What is known of the values in some places of a module: disjoint sets (Tarjan, 1975), each with
+its parts.
 
 None stands for the shape of a value that has no parts and is no collection.
 """
@@ -27,14 +28,16 @@ WALKED = 128
 """One is gone through."""
 
 EACH, AT = "each", "at"
-"""Labels of parts: what a loop gets, and what a subscript gives. They are the same of a list, and the keys and the
-values of a table. The parts of a tuple have their numbers, until one of these is asked of it."""
+"""Labels of parts: what a loop gets, and what a subscript gives. They are the same of a list, and
+the keys and the values of a table. The parts of a tuple have their numbers, until one of these is
+asked of it."""
 
 ANY_SIZE = -1
 
 
 class Shape:
-    """`size` is how many items all lists have, if they are written out; None as long as there are none."""
+    """`size` is how many items all lists have, if they are written out; None as long as there are
+    none."""
 
     __slots__ = ("facts", "parts", "same", "size")
 
@@ -166,7 +169,8 @@ def with_all_parts(shapes: Sequence[Shape | None]) -> set[Shape]:
 
 
 def bare_kind(shape: Shape | None) -> int:
-    """`LIST`, `MAP`, `SET` or `QUEUE`, if the values of a shape are such and have no box; else 0."""
+    """`LIST`, `MAP`, `SET` or `QUEUE`, if the values of a shape are such and have no box; else
+    0."""
     facts = 0 if shape is None else shape.found().facts
     kind = facts & (LIST | TABLE | QUEUE)
     if facts & BOXED or kind not in (LIST, MAP, SET, QUEUE):
@@ -193,7 +197,8 @@ def size_of(shape: Shape | None) -> int | None:
 
 
 class Site(NamedTuple):
-    """The shapes at a node that does something with collections. The receiver of a method is the first operand."""
+    """The shapes at a node that does something with collections. The receiver of a method is the
+    first operand."""
 
     operands: Sequence[Shape | None]
     result: Shape | None

@@ -1,5 +1,6 @@
-"""The shapes in calls of the library, which its signatures tell: what a function that does not look into a value of a
-type parameter gives of that type, it has been given (Wadler, "Theorems for free!", 1989)."""
+"""The shapes in calls of the library, which its signatures tell: what a function that does not look
+into a value of a type parameter gives of that type, it has been given (Wadler, "Theorems for
+free!", 1989)."""
 
 from __future__ import annotations
 
@@ -38,8 +39,9 @@ _COPYING = frozenset(
         *("String.chars", "String.codes", "String.from_codes", "String.split"),
     }
 )  # fmt: skip
-"""Functions that keep nothing of the collections that are their arguments but the items, so that a box may be put
-around those for the call; and whose result, if that is a collection, is a new one that fills its buffer, so that the box may be dropped."""
+"""Functions that keep nothing of the collections that are their arguments but the items, so that a
+box may be put around those for the call; and whose result, if that is a collection, is a new one
+that fills its buffer, so that the box may be dropped."""
 
 _MOVING = frozenset(
     {
@@ -86,8 +88,8 @@ def library_functions(module: ModuleContext) -> dict[str, LibraryFunction]:
 def library_call(
     function: LibraryFunction, operands: Sequence[Shape | None]
 ) -> tuple[Site, Shape] | None:
-    """The shapes of those arguments, and of such a result, that may do without a box; and that of the result in any
-    case. None if it is a call of unknown code."""
+    """The shapes of those arguments, and of such a result, that may do without a box; and that of
+    the result in any case. None if it is a call of unknown code."""
     info = library_function(function.name)
     type_ = info and (info.type.type if isinstance(info.type, Scheme) else info.type)
     if not isinstance(type_, TFun) or len(type_.params) != len(operands):

@@ -1,4 +1,5 @@
-"""From parse nodes to the syntax tree, by a class whose methods are named after rules of the grammar.
+"""From parse nodes to the syntax tree, by a class whose methods are named after rules of the
+grammar.
 
 walker                what all methods use; patterns and types
 blocks, expressions   blocks and what stands in them

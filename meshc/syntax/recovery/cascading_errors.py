@@ -67,7 +67,8 @@ class _Neighbourhood:
 
 
 def _has_gap(statement: tree.Node) -> bool:
-    """Whether a node that stands for an error is in a statement, but in none of the blocks in it."""
+    """Whether a node that stands for an error is in a statement, but in none of the blocks in
+    it."""
     if isinstance(statement, tree.Module):
         return False
     stack = [statement]

@@ -50,7 +50,8 @@ def correct_words(text: str, scan: Scan, problems: SyntaxErrors) -> Scan:
 
 class _Correction:
     """One run over the tokens. `braces` tells of each open one whether it stands for
-    `do … end`; tokens before `skip_to` have been dealt with, those before `copied` are in `result`."""
+    `do … end`; tokens before `skip_to` have been dealt with, those before `copied` are in
+    `result`."""
 
     def __init__(self, text: str, scan: Scan, problems: SyntaxErrors) -> None:
         self.text = text

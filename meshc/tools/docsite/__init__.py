@@ -8,5 +8,6 @@
     page         what stands around the content of each page; the search index
     writing      all of it into a directory
 
-The pages work from files, without a server: links are relative, and the index of the search is a script.
+The pages work from files, without a server: links are relative, and the index of the search is a
+script.
 """

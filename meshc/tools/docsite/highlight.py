@@ -22,7 +22,8 @@ _COMMENT: Final = re.compile(r"#=.*?=#|#[^\n]*", re.DOTALL)
 
 
 def framed(code: str, *, kind: str = "mesh", title: str = "") -> str:
-    """A frame with a piece of Mesh in colours. `kind` are the classes of the frame, `title` is HTML."""
+    """A frame with a piece of Mesh in colours. `kind` are the classes of the frame, `title` is
+    HTML."""
     return f'<figure class="{kind}">{title}<pre><code>{highlighted(code)}</code></pre></figure>\n'
 
 

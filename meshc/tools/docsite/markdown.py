@@ -24,7 +24,8 @@ class Heading(NamedTuple):
 
 
 class Text(NamedTuple):
-    """A text as HTML, with its headings, the first of which is its title. `words` is what it says."""
+    """A text as HTML, with its headings, the first of which is its title. `words` is what it
+    says."""
 
     html: str
     headings: list[Heading]
@@ -32,7 +33,8 @@ class Text(NamedTuple):
 
 
 def rendered(text: str, link: Callable[[str], str], *, html: bool = False) -> Text:
-    """`link` gives the address of what a link in the text leads to, empty if that is not there. `html`: whether HTML in it counts."""
+    """`link` gives the address of what a link in the text leads to, empty if that is not there.
+    `html`: whether HTML in it counts."""
     markdown = MarkdownIt("commonmark", {"html": html}).enable("table")
     tokens = markdown.parse(text)
     headings: list[Heading] = []

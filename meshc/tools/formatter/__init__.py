@@ -4,7 +4,8 @@
 
 * `document`, `printer`: texts with places where lines may end, and their way to a text;
 * `comments`: which token a comment belongs to;
-* `spacing`, `rules`, `lists`, `expressions`, `blocks`, `items`: the documents of the grammar's nodes;
+* `spacing`, `rules`, `lists`, `expressions`, `blocks`, `items`: the documents of the grammar's
+  nodes;
 * `checking`: that the program is the same;
 * `file`: all of it in order.
 """

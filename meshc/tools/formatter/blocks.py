@@ -1,4 +1,5 @@
-"""Documents of what stands in lines: statements, arms, members, and the expressions that hold them."""
+"""Documents of what stands in lines: statements, arms, members, and the expressions that hold
+them."""
 
 from __future__ import annotations
 

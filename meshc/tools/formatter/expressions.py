@@ -57,7 +57,8 @@ class ExpressionRules(ListRules):
     # ------------------------------------------------------------ operators
 
     def on_simple(self, n: Node) -> Part:
-        """Plain operands with prefix operators, fields and binary operators, which are one match."""
+        """Plain operands with prefix operators, fields and binary operators, which are one
+        match."""
         index, end, kinds = n.start, n.end, self.kinds
         if end - index == 1:
             return self.token(index)

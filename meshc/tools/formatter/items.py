@@ -196,8 +196,8 @@ class ItemRules(BlockRules):
 
     def apart(self, before: Node | None, after: Node, blank: bool) -> bool:
         """Whether there is an empty line between two neighbouring items of a file: always, but
-        never between imports, and between clauses of a function, or declarations of Python code, only
-        if there was one."""
+        never between imports, and between clauses of a function, or declarations of Python code,
+        only if there was one."""
         if not self.belong(before, after):
             return True
         return blank and after.expr.name not in _IMPORTS

@@ -1,4 +1,5 @@
-"""A lexer for Pygments, by which Sphinx, MkDocs and others colour programs. Pygments finds it as `mesh`."""
+"""A lexer for Pygments, by which Sphinx, MkDocs and others colour programs. Pygments finds it as
+`mesh`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,5 @@
-"""What can stand behind a dot: members of modules, services and types, fields and methods of values."""
+"""What can stand behind a dot: members of modules, services and types, fields and methods of
+values."""
 
 from __future__ import annotations
 

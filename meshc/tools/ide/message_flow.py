@@ -26,8 +26,8 @@ LOST = "H0002"
 
 @dataclass(frozen=True, slots=True)
 class Mailbox:
-    """Where an actor, or the `receive` of a service, takes its messages. `takes` are the variants that
-    its arms name, `takes_all` says whether an arm is for any message."""
+    """Where an actor, or the `receive` of a service, takes its messages. `takes` are the variants
+    that its arms name, `takes_all` says whether an arm is for any message."""
 
     definition: tree.ActorDef | tree.ServiceDef
     typed: TypedModule

@@ -1,4 +1,5 @@
-"""What other modules can see of a module, as text: while it stays, they need not be checked again."""
+"""What other modules can see of a module, as text: while it stays, they need not be checked
+again."""
 
 from __future__ import annotations
 
@@ -16,9 +17,9 @@ _DECLARATIONS = (tree.StructDef, tree.SumDef, tree.AliasDef, tree.InterfaceDef, 
 
 
 class ModuleInterface(NamedTuple):
-    """`shape` are the interfaces and impls, `types` the types, which all modules meet; `values` the functions,
-    actors and services, which those meet that import the module. `lost` are names that syntax errors
-    hide: they explain errors of other modules, and mean nothing to those without."""
+    """`shape` are the interfaces and impls, `types` the types, which all modules meet; `values` the
+    functions, actors and services, which those meet that import the module. `lost` are names that
+    syntax errors hide: they explain errors of other modules, and mean nothing to those without."""
 
     shape: tuple[str, ...]
     types: Declared

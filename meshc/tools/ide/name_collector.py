@@ -1,7 +1,7 @@
 """Finding all names of a module, for its `name_table`.
 
-What top-level names and methods mean has been noted by the checker; local names are followed here, through
-the same scopes.
+What top-level names and methods mean has been noted by the checker; local names are followed here,
+through the same scopes.
 """
 
 from __future__ import annotations
@@ -28,8 +28,8 @@ def names_of(
     paths: dict[str, str],
     words: TokenIndex,
 ) -> Names:
-    """Every name of a module, whose tokens are `words`. `paths` are the names of the project's modules by
-    the names that imports use."""
+    """Every name of a module, whose tokens are `words`. `paths` are the names of the project's
+    modules by the names that imports use."""
     walk = _Walk(typed, meanings, paths, words)
     for item in module.items:
         if isinstance(item, tree.Let):

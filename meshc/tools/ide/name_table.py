@@ -20,9 +20,9 @@ DEFINITION, USE, IMPORT = "definition", "use", "import"
 
 @dataclass(frozen=True, slots=True)
 class Names:
-    """`occurrences` are all names of a module, in the order of the text; `scopes` the local names that
-    are known in a part of it, the outer ones first; `words` the tokens; `closures` the patterns that are parameters of
-    closures."""
+    """`occurrences` are all names of a module, in the order of the text; `scopes` the local names
+    that are known in a part of it, the outer ones first; `words` the tokens; `closures` the
+    patterns that are parameters of closures."""
 
     occurrences: list[Occurrence]
     scopes: list[tuple[Span, Scope]]

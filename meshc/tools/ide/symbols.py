@@ -12,8 +12,8 @@ class Symbol(NamedTuple):
     """Something that has a name.
 
     `kind` says what it is. `module` is the Mesh name of the module that defines it, empty for what
-    the library has. `owner` is the type of a field or variant, the interface of a method, the service
-    of a function; `place` tells apart what is local, by where it is bound."""
+    the library has. `owner` is the type of a field or variant, the interface of a method, the
+    service of a function; `place` tells apart what is local, by where it is bound."""
 
     kind: str
     module: str

@@ -14,8 +14,8 @@ _WORDS = frozenset({CODE["ID"], CODE["FROM"], *(CODE[word] for word in KEYWORDS)
 
 
 class TokenIndex:
-    """The tokens of one file, without comments and what stands in strings. They are `scanned`, if that
-    has been done."""
+    """The tokens of one file, without comments and what stands in strings. They are `scanned`, if
+    that has been done."""
 
     def __init__(self, source: Source, scanned: Scan | None = None) -> None:
         self.text = source.text

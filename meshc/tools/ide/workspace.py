@@ -1,10 +1,10 @@
 """A project that is asked again and again while its texts change.
 
-Texts go in, facts come out: what is wrong, what each name means and has for a type. A change costs what it
-touches. Items that are as they were keep their trees (`meshc.syntax.item_cache`); a module is checked
-again when its text has changed, or the face of one that it may see (`faces`). Modules are checked one by
-one, so that whoever asks for a file need not wait for those that import it. What comes out is what
-a fresh workspace says of the same texts.
+Texts go in, facts come out: what is wrong, what each name means and has for a type. A change costs
+what it touches. Items that are as they were keep their trees (`meshc.syntax.item_cache`); a module
+is checked again when its text has changed, or the face of one that it may see (`faces`). Modules
+are checked one by one, so that whoever asks for a file need not wait for those that import it. What
+comes out is what a fresh workspace says of the same texts.
 """
 
 from __future__ import annotations
@@ -57,8 +57,9 @@ class _File:
 
 @dataclass(slots=True, eq=False)
 class Analysis:
-    """What is known of one module. `diagnostics` are its syntax errors and all others, in the order of
-    `meshc check`; `paths` the modules of the project by the names that imports use, `modules` all of them."""
+    """What is known of one module. `diagnostics` are its syntax errors and all others, in the order
+    of `meshc check`; `paths` the modules of the project by the names that imports use, `modules`
+    all of them."""
 
     module: ProjectModule
     scope: ModuleScope
@@ -106,8 +107,8 @@ class Analysis:
 
 
 class _Needs(NamedTuple):
-    """All that the check of a module depends on besides its own text. `explained` are names that other modules
-    have, or hide behind syntax errors: they only matter to what is wrong."""
+    """All that the check of a module depends on besides its own text. `explained` are names that
+    other modules have, or hide behind syntax errors: they only matter to what is wrong."""
 
     environment: tuple[object, ...]
     imported: Declared
@@ -196,15 +197,15 @@ class Workspace:
     # ------------------------------------------------------------ facts
 
     def analysis(self, relative: str) -> Analysis | None:
-        """What is known of a file, as soon as it is. What it tells of the modules that use it may be as it was
-        when all were last checked; `analyses` tells all."""
+        """What is known of a file, as soon as it is. What it tells of the modules that use it may
+        be as it was when all were last checked; `analyses` tells all."""
         while (relative not in self._found or not self._typed) and self.advance():
             pass
         return self._found.get(relative)
 
     def analyses(self) -> dict[str, Analysis]:
-        """What is known of all files, by their paths in the project. `problem` is set to what has no
-        place in any of them."""
+        """What is known of all files, by their paths in the project. `problem` is set to what has
+        no place in any of them."""
         while self.advance():
             pass
         return self._found
@@ -350,8 +351,8 @@ class Workspace:
         ], {}
 
     def _circles(self, module: ProjectModule, found: Iterable[Diagnostic]) -> Iterator[Diagnostic]:
-        """What is wrong with the imports of a module, where those of modules that import each other could not be
-        resolved."""
+        """What is wrong with the imports of a module, where those of modules that import each other
+        could not be resolved."""
         for each in found:
             if module.source.text[slice(*each.span)] not in self.circular:
                 yield each

@@ -1,7 +1,7 @@
 """What lives of an actor or a service on a running node, for those who look at its name.
 
-A thread asks the node, so that no request waits for a network. Whoever wants to know waits for a moment at most, and
-only if the node has answered before; otherwise the next one to ask will know.
+A thread asks the node, so that no request waits for a network. Whoever wants to know waits for a
+moment at most, and only if the node has answered before; otherwise the next one to ask will know.
 """
 
 from __future__ import annotations
@@ -21,7 +21,8 @@ _TIMEOUT: Final = 2.0  # Seconds that the node has for its answer.
 
 
 class LiveNodeInfo:
-    """What the node `name` says of its processes. `cookie_file` may be empty: then the environment has the cookie."""
+    """What the node `name` says of its processes. `cookie_file` may be empty: then the environment
+    has the cookie."""
 
     def __init__(self, name: str, cookie_file: str) -> None:
         self.name = name

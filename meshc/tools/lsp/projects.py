@@ -123,7 +123,8 @@ class Projects:
     # ------------------------------------------------------------ a running node
 
     def look_at(self, node: object, cookie_file: object) -> None:
-        """The settings name a node to be asked what lives there, or none, and perhaps the file with its cookie."""
+        """The settings name a node to be asked what lives there, or none, and perhaps the file with
+        its cookie."""
         if self.life is not None:
             self.life.close()
             self.life = None
@@ -135,7 +136,8 @@ class Projects:
     # ------------------------------------------------------------ projects
 
     def project(self, path: str) -> Project:
-        """The project of a file, which need not be on disk yet. One that is in none is one by itself."""
+        """The project of a file, which need not be on disk yet. One that is in none is one by
+        itself."""
         root = _root(path)
         key = root or path
         project = self._projects.get(key)
@@ -164,7 +166,8 @@ class Projects:
             return Project(root, Workspace(Inputs(root, False, None, [])), found)
 
     def with_tests(self, project: Project) -> None:
-        """Let the project know all its test files: what is renamed, say, has to be so in them too."""
+        """Let the project know all its test files: what is renamed, say, has to be so in them
+        too."""
         if project.has_tests or not project.root:
             return
         project.has_tests = True

@@ -1,8 +1,9 @@
 """The loop of the language server.
 
 All that has come is looked at together: changes are applied in their order, cancelled requests are
-dropped before they begin, the others are answered for the newest text, and diagnostics are sent when
-nothing else waits. So the server never works off a queue of what nobody wants to know any more.
+dropped before they begin, the others are answered for the newest text, and diagnostics are sent
+when nothing else waits. So the server never works off a queue of what nobody wants to know any
+more.
 """
 
 from __future__ import annotations
@@ -38,8 +39,8 @@ def serve(reading: int, writing: int) -> int:
 
 
 class _Session:
-    """`backlog` are the messages that have come and are not dealt with; `dirty` says whether texts have
-    changed since the last diagnostics."""
+    """`backlog` are the messages that have come and are not dealt with; `dirty` says whether texts
+    have changed since the last diagnostics."""
 
     def __init__(self, transport: Transport) -> None:
         self.transport = transport
@@ -224,8 +225,9 @@ class _Session:
     # ------------------------------------------------------------ diagnostics
 
     def publish(self) -> None:
-        """Send the diagnostics of all open files whose text, or diagnostics, are new. Newer messages
-        come first, and the text that was changed last: it is the one that somebody looks at."""
+        """Send the diagnostics of all open files whose text, or diagnostics, are new. Newer
+        messages come first, and the text that was changed last: it is the one that somebody looks
+        at."""
         documents = sorted(self.projects.open.values(), key=lambda d: -d.changed)
         for document in documents[:1]:
             self.publish_one(document)

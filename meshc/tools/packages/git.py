@@ -13,8 +13,9 @@ _PLACES = {"GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"}
 
 
 def check_out(wish: Requirement, directory: str, commit: str | None) -> str:
-    """Let `directory` be the repository that a dependency names, at a commit: the given one, or else the newest that
-    the dependency allows. Gives the commit. Raises ProjectError if it cannot be had."""
+    """Let `directory` be the repository that a dependency names, at a commit: the given one, or
+    else the newest that the dependency allows. Gives the commit. Raises ProjectError if it cannot
+    be had."""
     is_there = commit is not None and checked_out(directory) == commit and _url(wish, directory)
     if commit is not None and is_there and not has_changed(directory):
         return commit

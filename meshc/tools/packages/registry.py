@@ -1,7 +1,7 @@
 """Published packages: a directory of archives, which any web server can offer.
 
-Each package has a folder by its name, with `VERSION.tar.gz` for every version and `SHA256SUMS`, a list of them as
-`sha256sum` writes and checks it.
+Each package has a folder by its name, with `VERSION.tar.gz` for every version and `SHA256SUMS`, a
+list of them as `sha256sum` writes and checks it.
 """
 
 from __future__ import annotations
@@ -32,8 +32,9 @@ SETTING = "MESH_REGISTRY"
 
 
 def publish(directory: str, registry: str) -> str:
-    """Put the project in `directory` among the packages of a registry, which is a directory; gives the path of the
-    archive. Raises ProjectError for one that others could not use, and for a version that is there."""
+    """Put the project in `directory` among the packages of a registry, which is a directory; gives
+    the path of the archive. Raises ProjectError for one that others could not use, and for a
+    version that is there."""
     manifest = manifest_in(directory)
     if manifest is None:
         raise ProjectError(f"there is no {MANIFEST} in '{directory}'")
@@ -63,7 +64,8 @@ def publish(directory: str, registry: str) -> str:
 
 
 def archive(directory: str) -> bytes:
-    """The manifest and all modules of a project, without tests and packages. The same files give the same bytes."""
+    """The manifest and all modules of a project, without tests and packages. The same files give
+    the same bytes."""
     packed = io.BytesIO()
     files = {file.relative: file.data for file in discover(directory, packages=False).files}
     with open(os.path.join(directory, MANIFEST), "rb") as manifest:
@@ -80,8 +82,9 @@ def archive(directory: str) -> bytes:
 
 
 def fetch(wish: Requirement, directory: str, locked: Locked | None, registry: str | None) -> Locked:
-    """Install the version that a dependency names in `directory`, from where it was locked or else from a registry: a
-    directory or the URL of one. Raises ProjectError if it cannot be had, or is not what was published."""
+    """Install the version that a dependency names in `directory`, from where it was locked or else
+    from a registry: a directory or the URL of one. Raises ProjectError if it cannot be had, or is
+    not what was published."""
     name, version = wish.dependency.name, wish.dependency.source
     if locked is None or locked.revision != version or locked.sha256 is None:
         if not registry:
@@ -109,7 +112,8 @@ def fetch(wish: Requirement, directory: str, locked: Locked | None, registry: st
 
 
 def is_installed(directory: str, locked: Locked) -> bool:
-    """Whether a package is in `directory` as it was published: no file is changed, lacks, or was added."""
+    """Whether a package is in `directory` as it was published: no file is changed, lacks, or was
+    added."""
     data = _kept(directory, locked)
     if data is None:
         return False
@@ -179,11 +183,13 @@ def _unpack(wish: Requirement, data: bytes, directory: str) -> None:
 
 
 class _NoFile(Exception):
-    """A member of an archive that is a link or a device, or would lie outside of the package; its text is the name."""
+    """A member of an archive that is a link or a device, or would lie outside of the package; its
+    text is the name."""
 
 
 def _members(data: bytes) -> Iterator[tuple[str, bytes]]:
-    """The files of an archive, by their paths. Raises `_NoFile`, and what tarfile does for one that is damaged."""
+    """The files of an archive, by their paths. Raises `_NoFile`, and what tarfile does for one that
+    is damaged."""
     with tarfile.open(fileobj=io.BytesIO(data), mode="r:gz") as tar:
         for member in tar:
             content = tar.extractfile(member) if member.isreg() else None

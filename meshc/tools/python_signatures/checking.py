@@ -1,7 +1,8 @@
-"""Compares the declarations of Python code in a program with what Python says: `meshc check --python`.
+"""Compares the declarations of Python code in a program with what Python says:
+`meshc check --python`.
 
-Signatures can be wrong too, so findings are warnings (W0006). They are kept as long as the packages are those
-that they were found with.
+Signatures can be wrong too, so findings are warnings (W0006). They are kept as long as the packages
+are those that they were found with.
 """
 
 from __future__ import annotations
@@ -40,8 +41,8 @@ class InspectionTimeout(Exception):
 
 
 def check_signatures(modules: list[TypedModule], root: str) -> list[Diagnostic]:
-    """A warning for everything that does not fit, in the order of the program. `root` is the directory of the
-    project. Raises `InspectionTimeout`."""
+    """A warning for everything that does not fit, in the order of the program. `root` is the
+    directory of the project. Raises `InspectionTimeout`."""
     declared = list(_declarations(modules))
     questions = [each.question for each in declared]
     if not questions:
@@ -82,8 +83,8 @@ def _declarations(modules: list[TypedModule]) -> Iterator[_Declared]:
 
 
 def _kept(questions: list[Any], root: str) -> str | None:
-    """The file that holds the answers, if they have been given: its name is made of the questions and of the
-    packages as they are now."""
+    """The file that holds the answers, if they have been given: its name is made of the questions
+    and of the packages as they are now."""
     folder = directory()
     if folder is None:
         return None

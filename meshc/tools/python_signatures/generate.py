@@ -1,7 +1,7 @@
 """A declaration to start from: `meshc python requests.get`.
 
-It is text to be kept and edited. Types come from annotations, from the `.pyi` files beside a package, or from those
-that mypy brings for the standard library, where it is installed.
+It is text to be kept and edited. Types come from annotations, from the `.pyi` files beside a
+package, or from those that mypy brings for the standard library, where it is installed.
 """
 
 from __future__ import annotations
@@ -71,7 +71,8 @@ class _Parameter(NamedTuple):
 
 
 class _Proposal:
-    """The declaration while it is written. `types` are declarations that it needs, by their names."""
+    """The declaration while it is written. `types` are declarations that it needs, by their
+    names."""
 
     def __init__(self, found: dict[str, Any], root: str) -> None:
         self.found = found

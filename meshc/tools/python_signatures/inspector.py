@@ -1,10 +1,11 @@
 """Looks at Python packages, in a process of its own, whose argument is the project's directory.
 
-It reads a question a line from standard input, as JSON, and answers each with a line. What packages print
-while they are imported is lost.
+It reads a question a line from standard input, as JSON, and answers each with a line. What packages
+print while they are imported is lost.
 
-A question is `["check", text, parameters, options, is_type]`, and the answer a list of what is wrong; or
-`["propose", name]`, and the answer what `describe` gives, or a text that says why there is nothing.
+A question is `["check", text, parameters, options, is_type]`, and the answer a list of what is
+wrong; or `["propose", name]`, and the answer what `describe` gives, or a text that says why there
+is nothing.
 """
 
 from __future__ import annotations
@@ -139,7 +140,8 @@ def describe(name: str) -> dict[str, Any]:
 
 
 def _classes(module: str, package: str) -> Iterator[tuple[str, str]]:
-    """The classes that annotations of a module may mean, by their names, with the shortest dotted names."""
+    """The classes that annotations of a module may mean, by their names, with the shortest dotted
+    names."""
     for source in (module, package):
         for name, found in list(vars(sys.modules.get(source, builtins)).items()):
             if isinstance(found, type) and not hasattr(builtins, name):

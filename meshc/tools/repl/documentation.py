@@ -11,9 +11,9 @@ _DEFINED = rb"\b(?:fn|def|struct|type|interface|actor|service|supervisor)\s+%s\b
 
 
 def documentation(session: Session, name: str) -> str:
-    """The page of a name: of something that was entered, of a module of the project, or of a definition
-    there, with or without its module before it. Empty if it is none of these. Raises CompilationFailed and
-    ProjectError."""
+    """The page of a name: of something that was entered, of a module of the project, or of a
+    definition there, with or without its module before it. Empty if it is none of these. Raises
+    CompilationFailed and ProjectError."""
     known = session.names.get(name)
     if known is not None and known.module in session.modules:
         name = f"{known.module}.{known.name}".rstrip(".")

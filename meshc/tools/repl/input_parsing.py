@@ -38,8 +38,9 @@ def is_complete(text: str) -> bool:
 
 
 def goes_on(text: str, line: str) -> bool:
-    """Whether the line behind a complete input belongs to it: `|> f()` goes on with an expression, and
-    a function may have one more clause, if no empty line is in between. `text` ends with a newline."""
+    """Whether the line behind a complete input belongs to it: `|> f()` goes on with an expression,
+    and a function may have one more clause, if no empty line is in between. `text` ends with a
+    newline."""
     if text.lstrip().startswith(":") or line.lstrip().startswith(":"):
         return False
     before, found = parse(Source(SHOWN, text))
@@ -63,7 +64,8 @@ def is_next_clause(item: tree.Statement | None, following: tree.Statement) -> bo
 
 
 def as_expression(source: Source) -> Source:
-    """An input that begins with a closure, in parentheses: there `fn x -> …` defines no function."""
+    """An input that begins with a closure, in parentheses: there `fn x -> …` defines no
+    function."""
     text = source.text.strip()
     if re.match(r"fn\b", text) and parse(source)[1]:
         closed = Source(source.path, f"({text})")

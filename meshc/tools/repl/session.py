@@ -1,9 +1,10 @@
 """The names that a session knows, and its inputs as modules of a program.
 
-Each input is a module of its own, `Repl1`, `Repl2` …, that imports the names that occur in it from the
-newest module that has them. So a later definition shadows an earlier one, and whatever uses the
-earlier one keeps it. An expression, or the value of a `let`, is the body of a function; a module that
-uses the value has a top-level `let` for it, which gives it its type, and whose value the runtime fills in.
+Each input is a module of its own, `Repl1`, `Repl2` …, that imports the names that occur in it from
+the newest module that has them. So a later definition shadows an earlier one, and whatever uses the
+earlier one keeps it. An expression, or the value of a `let`, is the body of a function; a module
+that uses the value has a top-level `let` for it, which gives it its type, and whose value the
+runtime fills in.
 """
 
 from __future__ import annotations
@@ -38,10 +39,10 @@ _NOWHERE = tree.Span(0, 0)
 
 @dataclass(frozen=True, slots=True)
 class Known:
-    """What a name stands for: something that `module` exports, or, if `size` is not 0, one of so many
-    values of an input. `type` and `doc` are for people. What is not `is_defined` has come with something
-    else: a variant with its type, the last value. `members` can stand behind its dot; `is_function`: it
-    was written with `fn`."""
+    """What a name stands for: something that `module` exports, or, if `size` is not 0, one of so
+    many values of an input. `type` and `doc` are for people. What is not `is_defined` has come with
+    something else: a variant with its type, the last value. `members` can stand behind its dot;
+    `is_function`: it was written with `fn`."""
 
     module: str
     name: str
@@ -56,9 +57,10 @@ class Known:
 
 @dataclass(slots=True)
 class Prepared:
-    """An input that has no errors, and can be run. When it has been, `Session.accept` takes over what it
-    `defines`. `type` is that of the value, which is `shown` unless it is `()`, and `arity` the
-    number of its parameters if it is a function. `everywhere`: later inputs see it, whatever they name."""
+    """An input that has no errors, and can be run. When it has been, `Session.accept` takes over
+    what it `defines`. `type` is that of the value, which is `shown` unless it is `()`, and `arity`
+    the number of its parameters if it is a function. `everywhere`: later inputs see it, whatever
+    they name."""
 
     job: Job
     defines: dict[str, Known]
@@ -71,8 +73,8 @@ class Prepared:
 
 
 class Session:
-    """What has been entered so far. `files` are the modules of a project that inputs may use. Inputs are
-    numbered from behind `first`: on a node they must not be those of another session."""
+    """What has been entered so far. `files` are the modules of a project that inputs may use.
+    Inputs are numbered from behind `first`: on a node they must not be those of another session."""
 
     def __init__(self, files: Sequence[InputFile] = (), first: int = 0) -> None:
         self.names: dict[str, Known] = {}
@@ -149,7 +151,8 @@ class Session:
         self._drop_unused()
 
     def _drop_unused(self) -> None:
-        """Values and definitions that have been shadowed, and that nothing uses, are no longer compiled."""
+        """Values and definitions that have been shadowed, and that nothing uses, are no longer
+        compiled."""
         needed = {known.module for known in self.names.values()} | set(self._everywhere)
         for file in reversed(self._files):
             module, _ = self._shared.parsed[file]
@@ -175,7 +178,8 @@ class Session:
         own = {str(item.name) for item in items if isinstance(item, NAMED)}
         used = self._used(source.text, own)
         if is_file:
-            # Its own `let`s are evaluated when it is loaded, and those of others would be with them.
+            # Its own `let`s are evaluated when it is loaded, and those of others would be with
+            # them.
             used = {name: known for name, known in used.items() if not known.size}
         made = self._analyse(source, self._imports(source.text, used), public)
         defines: dict[str, Known] = {}

@@ -48,9 +48,9 @@ class Quit(Exception):
 
 
 class Shell:
-    """One session. `command` does what an input says that begins with a colon. `files` reads the modules of
-    its project again, `documentation` prints that of a name and tells whether there was any, `connected`
-    gives the machine that is a node, or raises ProjectError."""
+    """One session. `command` does what an input says that begins with a colon. `files` reads the
+    modules of its project again, `documentation` prints that of a name and tells whether there was
+    any, `connected` gives the machine that is a node, or raises ProjectError."""
 
     def __init__(
         self,
@@ -116,8 +116,8 @@ class Shell:
         self.machine.interrupt()
 
     async def connect(self, node: str) -> None:
-        """Let the next inputs run on another node, where nothing has been entered yet; without a name, where
-        the session has begun. Raises ProjectError."""
+        """Let the next inputs run on another node, where nothing has been entered yet; without a
+        name, where the session has begun. Raises ProjectError."""
         before = self.machine
         if node:
             # On a node, the inputs of two sessions must not have the same numbers.
@@ -154,7 +154,8 @@ class Shell:
         return True
 
     async def perform(self, prepared: Prepared, text: str, *, quiet: bool = False) -> bool:
-        """Run a part of an input; whether it came to its end. `quiet`: what it defines is not told."""
+        """Run a part of an input; whether it came to its end. `quiet`: what it defines is not
+        told."""
         for warning in prepared.warnings:
             write_error(render(warning, color=self._color) + "\n")
         outcome = await self.machine.run(prepared.job, text)

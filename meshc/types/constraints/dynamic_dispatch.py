@@ -2,7 +2,8 @@
 
 In `fn size(x) = x.length()` nothing says whether `x` is a string or a list, or of a type with an
 impl that has a `length`. The function then works for every type with such a method: its parameter
-gets a bound, each call checks it, and the running program goes by the value's class (`DynamicMethodRef`).
+gets a bound, each call checks it, and the running program goes by the value's class
+(`DynamicMethodRef`).
 """
 
 from __future__ import annotations
@@ -25,7 +26,8 @@ from meshc.types.terms.term import ANYTHING, ERROR, Scheme, TCon, TFun, TTuple, 
 from meshrt.library_types import LIBRARY_TYPES
 
 RECEIVERS = tuple(name for name, type_ in LIBRARY_TYPES.items() if type_.is_receiver)
-"""The types of the library that a method may be of whose receiver is of a type that is a parameter."""
+"""The types of the library that a method may be of whose receiver is of a type that is a
+parameter."""
 
 
 def open_method(
@@ -55,8 +57,8 @@ def open_method(
 
 
 def common_result(cx: Context, ref: DynamicMethodRef) -> list[Type]:
-    """The type that all functions of a method give, if they give one and the same. Where traits of the
-    program have the method, the library's later functions have no say."""
+    """The type that all functions of a method give, if they give one and the same. Where traits of
+    the program have the method, the library's later functions have no say."""
     functions = [
         _function(owner, ref.name, ref.arity)
         for owner, function in ref.functions

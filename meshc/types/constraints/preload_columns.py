@@ -1,8 +1,8 @@
 """Columns of rows that `Repo.preload` gives: a text, a row or a list of rows.
 
-Such a row is a `Map<String, Any>`. What `Map.get` gives there has the type that the context demands,
-which the running program checks (`meshrt.sql.row_decoding.loaded_column`). Nothing else is known of an `Any`, so it
-can only be printed and compared.
+Such a row is a `Map<String, Any>`. What `Map.get` gives there has the type that the context
+demands, which the running program checks (`meshrt.sql.row_decoding.loaded_column`). Nothing else is
+known of an `Any`, so it can only be printed and compared.
 """
 
 from __future__ import annotations

@@ -39,11 +39,12 @@ class Context(Reports):
     without the library's prelude, `services` the services in scope. `open` lists the work that
     waits for a type to become known, `deferred` what is done when all types of the module are.
     `owner` is the function that is being checked: a top-level one, a method, or one in
-    a block or a `let`, which `local_functions` has by the identity of its type; `group` those that are inferred
-    together with it, `group_uses` their uses inside the group (`meshc.types.dictionaries.passing`);
-    `relating` the implied associated types that are being looked up; `local_runs` the functions that stand
-    one after another in a block, each with its clauses, by the first clause of all;
-    `defining` the names that the `let`s around the current place will bind to closures."""
+    a block or a `let`, which `local_functions` has by the identity of its type; `group` those that
+    are inferred together with it, `group_uses` their uses inside the group
+    (`meshc.types.dictionaries.passing`); `relating` the implied associated types that are being
+    looked up; `local_runs` the functions that stand one after another in a block, each with its
+    clauses, by the first clause of all; `defining` the names that the `let`s around the current
+    place will bind to closures."""
 
     def __init__(self, scope: ModuleScope, typed: TypedModule, world: GlobalEnv) -> None:
         super().__init__(scope.source, Origins(scope.tree, typed.types, typed.refs, world))

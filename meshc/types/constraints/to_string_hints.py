@@ -10,8 +10,8 @@ _LONGEST = 30
 
 
 def advice_on_text(world: GlobalEnv, expected: Type, found: Type, written: str) -> list[str]:
-    """What makes a String of a `found` value that is `written` so, where its types of the program derive
-    neither Display nor Debug."""
+    """What makes a String of a `found` value that is `written` so, where its types of the program
+    derive neither Display nor Debug."""
     if prune(expected) != STRING:
         return []
     declared = _declared(found)

@@ -1,9 +1,9 @@
 """Which types have which of the built-in traits.
 
-Those of the library have what `meshrt.library_types` says: the language specification's table, widened
-where that is safe. Equality and hashing are structural and exist for all immutable data, the order of
-tuples, Options and Results is structural too, and there are text forms for everything but functions.
-User types have what they derive.
+Those of the library have what `meshrt.library_types` says: the language specification's table,
+widened where that is safe. Equality and hashing are structural and exist for all immutable data,
+the order of tuples, Options and Results is structural too, and there are text forms for everything
+but functions. User types have what they derive.
 """
 
 from __future__ import annotations

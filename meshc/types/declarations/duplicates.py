@@ -2,8 +2,8 @@
 
 Functions are told apart by their parameter counts and are looked at where their clauses are
 grouped (`declarations`). Everything else has one definition: types among types, services
-among services; actors, supervisors and top-level `let`s among all values, functions included. A name
-that is imported one by one is defined by its import, for values of any kind.
+among services; actors, supervisors and top-level `let`s among all values, functions included. A
+name that is imported one by one is defined by its import, for values of any kind.
 """
 
 from __future__ import annotations

@@ -4,8 +4,8 @@ They are evaluated in order, before `main`. A value may mention an earlier `let`
 functions, which are all there from the start; but neither may reach a `let` that has no
 value yet. What runs while a value is made is known of functions that are called by their names, of
 closures and functions that are handed to what calls them (`List.map(xs, f)`, or a function of the
-module that calls its parameter), and of impls that operators and text forms use. What escapes this is
-a panic when the program starts (`meshrt.crash_report`).
+module that calls its parameter), and of impls that operators and text forms use. What escapes this
+is a panic when the program starts (`meshrt.crash_report`).
 """
 
 from __future__ import annotations

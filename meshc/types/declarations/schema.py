@@ -56,7 +56,8 @@ def _field_type(column: Column | None) -> str:
 
 
 def _exact_type(column: Column | None) -> str:
-    """The same with those that `_field_type` leaves out; it says, too, whether the column may be empty."""
+    """The same with those that `_field_type` leaves out; it says, too, whether the column may be
+    empty."""
     if column is None:
         return "TEXT"
     return _EXACT.get(column[0], "TEXT") + (" NULL" if column[1] else "")

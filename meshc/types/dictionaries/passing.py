@@ -61,8 +61,8 @@ Generic = Overload | ActorInfo | GlobalInfo
 def dictionary_parameter(
     owner: Overload | None, type_: Type, trait: str, method: str
 ) -> Dictionary | None:
-    """The parameter of the function `owner` that stands for a method of an unknown type, which must be
-    bound to have the trait. None where there can be none."""
+    """The parameter of the function `owner` that stands for a method of an unknown type, which must
+    be bound to have the trait. None where there can be none."""
     variable = prune(type_)
     if not isinstance(variable, TVar):
         return None
@@ -88,8 +88,8 @@ def when_type_known(
     resume: Callable[[Type], None],
     default: Callable[[], None],
 ) -> None:
-    """Call `resume` as soon as a type is known that `node` needs to know; `default` if that is left to the
-    callers of the function around, which know it by `trait`, or to nobody."""
+    """Call `resume` as soon as a type is known that `node` needs to know; `default` if that is left
+    to the callers of the function around, which know it by `trait`, or to nobody."""
     owner = cx.owner
     waiting = Deferred(type_, (), resume, default)
     waiting.is_general = lambda variable: accepts_dictionaries(owner, variable, trait)
@@ -169,7 +169,8 @@ SHARED_CLASSES = {
 
 def needs_type(cx: Context, trait: TraitInfo, name: str) -> bool:
     """Whether the class of a value may not tell which function a method of a trait means, or
-    what it takes: some have dictionary parameters, or there are impls for two types of one class."""
+    what it takes: some have dictionary parameters, or there are impls for two types of one
+    class."""
     traits = cx.world.traits
     default = trait.defaults.get(name)
     overloads = [impl.method(name) for impl in traits.impls_of(trait.key)]
@@ -265,8 +266,8 @@ def _decide_decoded(cx: Context, node: tree.Node, passed: Iterable[Passed | None
 
 
 def decide_decoded(cx: Context, node: tree.Node, type_: Type) -> None:
-    """Demand that all of a type be known whose values `node` makes of JSON, here or by the callers of
-    the function around. That it has FromJson is demanded elsewhere."""
+    """Demand that all of a type be known whose values `node` makes of JSON, here or by the callers
+    of the function around. That it has FromJson is demanded elsewhere."""
     for variable in free_variables([type_]):
 
         def resume(known: Type) -> None:

@@ -1,9 +1,10 @@
 """What a function has to know of its types that neither methods nor the classes of values tell.
 
 One that makes values of a type parameter of JSON has to know their decoder; one that writes them as
-JSON, whether strings in them are quoted; one that takes them out of a map by `Map.get`, or sums them,
-what zero is. Bounds of the parameter say so (FromJson, ToJson, ZERO). Of encoders and zeros there are
-defaults, which go by the class of a value and have no zero; a caller passes what differs from them.
+JSON, whether strings in them are quoted; one that takes them out of a map by `Map.get`, or sums
+them, what zero is. Bounds of the parameter say so (FromJson, ToJson, ZERO). Of encoders and zeros
+there are defaults, which go by the class of a value and have no zero; a caller passes what differs
+from them.
 """
 
 from __future__ import annotations

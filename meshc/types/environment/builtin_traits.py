@@ -1,7 +1,7 @@
 """The traits that the language itself declares.
 
-Which built-in types have them is the business of `meshc.types.constraints.traits`; here they are given
-the shape of interfaces, so that a program's own impls of them are checked like any other.
+Which built-in types have them is the business of `meshc.types.constraints.traits`; here they are
+given the shape of interfaces, so that a program's own impls of them are checked like any other.
 """
 
 from __future__ import annotations

@@ -13,10 +13,11 @@ from meshc.types.terms.term import Scheme, Type
 
 @dataclass(slots=True, eq=False)
 class Overload:
-    """One function. `dictionaries` are its dictionary parameters for methods. `of` is, of a method, the type that Self
-    stands for in `type`. `type` is monomorphic while its group is being inferred. `apart` says
-    that further clauses were written elsewhere, which has been reported. `because` are the
-    places that decided its parameter types and its result type, where inference did.
+    """One function. `dictionaries` are its dictionary parameters for methods. `of` is, of a method,
+    the type that Self stands for in `type`. `type` is monomorphic while its group is being
+    inferred. `apart` says that further clauses were written elsewhere, which has been reported.
+    `because` are the places that decided its parameter types and its result type, where inference
+    did.
 
     `local` tells of a function in a block, or one that a `let` binds, by what it is defined or
     bound; `outer` is the function around that, `level` the depth of the scope it is defined in."""

@@ -97,8 +97,8 @@ _FIRST_NAMES = frozenset(
 
 
 def comes_last(function: str) -> bool:
-    """Whether all that a program defines comes before this function of the library. `function` is its
-    full name, perhaps with an arity (`String.lines`, `DateTime.format/3`)."""
+    """Whether all that a program defines comes before this function of the library. `function` is
+    its full name, perhaps with an arity (`String.lines`, `DateTime.format/3`)."""
     return function.partition("/")[0] not in _FIRST_NAMES
 
 

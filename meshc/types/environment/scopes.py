@@ -27,11 +27,11 @@ class Frame:
 
     `result` is its result type, `declared` the annotation that says so, if any. `receives`
     tells whether `receive` and `self()` are legal, `knows_self` whether at least `self()` is;
-    `message` is then the message type, None where it is untyped (in `main`). Where no result type is
-    declared, `early` has each `?` with the type of its operand, and `ends` the ends that say what the
-    function gives only when all of its body is known. `level` is the `let` depth outside the
-    body. `returned` is the place of the first value that leaves the function. `used` is false where
-    nobody uses what the last statement gives: in `main` and in actors.
+    `message` is then the message type, None where it is untyped (in `main`). Where no result type
+    is declared, `early` has each `?` with the type of its operand, and `ends` the ends that say
+    what the function gives only when all of its body is known. `level` is the `let` depth outside
+    the body. `returned` is the place of the first value that leaves the function. `used` is false
+    where nobody uses what the last statement gives: in `main` and in actors.
     """
 
     kind: Literal["function", "closure", "init", "handler", "actor", "module"]

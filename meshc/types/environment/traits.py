@@ -70,7 +70,8 @@ class ImplInfo:
     parameters of a generic target; the bounds that hang on these are what the impl asks of
     them. `header` is the place of `impl Trait for Type`, `names_in_scope` the type names that
     its annotations may use besides the module's. `methods` are its own, without the trait's
-    defaults; `undecided` those that cannot be looked up by class (`meshc.types.dictionaries.dispatch_tables`)."""
+    defaults; `undecided` those that cannot be looked up by class
+    (`meshc.types.dictionaries.dispatch_tables`)."""
 
     trait: TraitInfo
     args: tuple[Type, ...]

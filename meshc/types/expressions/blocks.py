@@ -192,9 +192,9 @@ def infer_return(cx: Context, env: Env, node: tree.Return) -> Type:
 
 
 def expect_result(cx: Context, frame: Frame, end: ExitPoint) -> None:
-    """A value leaves the function, so it has the function's result type. Where none is declared, what
-    a `()` counts as, whether a `for` gives a list, and what a value behind a `?` has to be, is decided at
-    the end of the body (`settle_ends`)."""
+    """A value leaves the function, so it has the function's result type. Where none is declared,
+    what a `()` counts as, whether a `for` gives a list, and what a value behind a `?` has to be, is
+    decided at the end of the body (`settle_ends`)."""
     open_ = frame.early or prune(end.type) == UNIT or ends_in_loops(end.node)
     if frame.declared is None and open_:
         frame.ends.append(end)
@@ -203,9 +203,9 @@ def expect_result(cx: Context, frame: Frame, end: ExitPoint) -> None:
 
 
 def unify_result(cx: Context, frame: Frame, end: ExitPoint) -> None:
-    """Unify the type of a value that leaves the function with the function's result type. Where that
-    is known to be `()!E` or `()?`, a `()` counts as `Ok(())` or `Some(())`, with a `?` in the function or
-    without: it could mean nothing else there."""
+    """Unify the type of a value that leaves the function with the function's result type. Where
+    that is known to be `()!E` or `()?`, a `()` counts as `Ok(())` or `Some(())`, with a `?` in the
+    function or without: it could mean nothing else there."""
     _, found, span = end
     result = prune(frame.result)
     if isinstance(result, TCon) and gives_unit(result) and is_unit(cx, end):

@@ -1,7 +1,7 @@
 """The time limit of a service call, written behind its arguments: `Till.peek(till, timeout: 200)`.
 
-It is in milliseconds, or `:infinity`. Where the handler has a parameter left, which keyword arguments
-fill as a map, they mean that.
+It is in milliseconds, or `:infinity`. Where the handler has a parameter left, which keyword
+arguments fill as a map, they mean that.
 """
 
 from __future__ import annotations

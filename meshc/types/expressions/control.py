@@ -41,9 +41,9 @@ from meshc.types.terms.term import (
 
 
 class _Join:
-    """The common type of several branches; the first that has a value sets it. Where nobody uses the
-    value, as `hint` says, they have none; where it leaves a function with a `?`, or one in which `()`
-    counts as `Ok(())`, each branch is an end of the function."""
+    """The common type of several branches; the first that has a value sets it. Where nobody uses
+    the value, as `hint` says, they have none; where it leaves a function with a `?`, or one in
+    which `()` counts as `Ok(())`, each branch is an end of the function."""
 
     def __init__(self, cx: Context, frame: Frame, what: str, hint: Type | None) -> None:
         self._cx = cx

@@ -169,14 +169,16 @@ def _advice(frame: Frame, kind: str) -> str:
     return f"wrap the last value in `{SUCCESS[kind]}(…)`, or handle what the `?` is for with `case`"
 
 
-# ---------------------------------------------------------------- functions without a declared result
+# ---------------------------------------------------------------- functions without a declared
+# result
 
 
 def settle_ends(cx: Context, frame: Frame) -> None:
     """Decide what a function without a declared result type gives, now that its body is known.
 
-    Behind a `?` every end has to be an Option or a Result, as the `?` has it; one that is `()` counts as
-    `Some(())` or `Ok(())`. What `main` or an actor ends with is nobody's value, so it may be anything."""
+    Behind a `?` every end has to be an Option or a Result, as the `?` has it; one that is `()`
+    counts as `Some(())` or `Ok(())`. What `main` or an actor ends with is nobody's value, so it may
+    be anything."""
     if not frame.early:
         for end in sorted(frame.ends, key=lambda end: prune(end.type) != UNIT):
             unify_result(cx, frame, end)

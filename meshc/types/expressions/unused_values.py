@@ -55,7 +55,8 @@ def check_use(cx: Context, node: tree.Node, type_: Type, *, is_last: bool) -> No
 
 
 def _changing_function(cx: Context, node: tree.Node, type_name: str) -> str | None:
-    """The library function that `node` calls for another value of its type, and for nothing else."""
+    """The library function that `node` calls for another value of its type, and for nothing
+    else."""
     while isinstance(node, tree.Pipe):
         node = node.right
     ref = cx.refs.get(node.callee if isinstance(node, tree.Call) else node)
@@ -93,8 +94,8 @@ def is_dropped(hint: Type | None) -> bool:
 
 
 def drop_lists(cx: Context, end: tree.Node) -> bool:
-    """Let a block or expression be `()` whose value is that of a `for`, as the place turns out to need.
-    False if it is another value."""
+    """Let a block or expression be `()` whose value is that of a `for`, as the place turns out to
+    need. False if it is another value."""
     found = _ending_in_loops(end)
     for node in found:
         cx.types[node] = UNIT

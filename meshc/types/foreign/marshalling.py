@@ -36,8 +36,9 @@ class Unmarshallable:
 
 @dataclass(slots=True)
 class Marshalling:
-    """What is known where a declaration is checked: the type parameters that it declares, those of them whose
-    values Python gets, whether it is for async code, and whether Python may give functions."""
+    """What is known where a declaration is checked: the type parameters that it declares, those of
+    them whose values Python gets, whether it is for async code, and whether Python may give
+    functions."""
 
     declared: set[TVar]
     is_async: bool
@@ -95,8 +96,8 @@ class Marshalling:
 
 
 def given_variables(type_: Type, *, to_python: bool = True) -> set[TVar]:
-    """The type variables whose values Python gets with a value of `type_`, or in place of one that it
-    gives."""
+    """The type variables whose values Python gets with a value of `type_`, or in place of one that
+    it gives."""
     type_ = prune(type_)
     if isinstance(type_, TVar):
         return {type_} if to_python else set()

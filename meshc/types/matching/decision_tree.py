@@ -16,9 +16,9 @@ the last variant that is possible, or a list known not to be empty.
 
 Equal subtrees are one object (hash consing), which is how the emitter sees that two
 branches do the same. A tree can be exponentially larger than its rows, though it hardly ever
-is; beyond a limit `decide` raises TreeTooLarge. It can remember which rows have been dealt with, so that
-paths on which the same is left to be decided cost nothing, but then it keeps the failures of one of
-them only.
+is; beyond a limit `decide` raises TreeTooLarge. It can remember which rows have been dealt with, so
+that paths on which the same is left to be decided cost nothing, but then it keeps the failures of
+one of them only.
 """
 
 from __future__ import annotations
@@ -163,9 +163,9 @@ def decide(
     """The decision tree of rows, each with a shape for every column, of which `guarded` says
     whether they have guards. A single column is the value itself, several are items of it.
 
-    Raises TreeTooLarge when more than `limit` steps would be needed. If it `remembers` what has been
-    decided, fewer are, but `failures` are examples only; and where one has been found at the limit,
-    that is the result, without a tree."""
+    Raises TreeTooLarge when more than `limit` steps would be needed. If it `remembers` what has
+    been decided, fewer are, but `failures` are examples only; and where one has been found at the
+    limit, that is the result, without a tree."""
     return _Builder(shapes, limit, remembers).decide(rows, guarded)
 
 

@@ -20,8 +20,8 @@ from meshc.types.environment.declarations import BUILT_IN_SUMS, Interface, SumIn
 from meshc.types.environment.refs import Ref, StructRef, VariantRef
 
 Step = tuple[str, object]
-"""From a value to a part: `("field", (ref, i))` of a variant, `("member", (ref, name))` of a struct,
-`("item", i)` of a tuple, `("element", i)` of a list, `("rest", n)` all but its first n, and
+"""From a value to a part: `("field", (ref, i))` of a variant, `("member", (ref, name))` of a
+struct, `("item", i)` of a tuple, `("element", i)` of a list, `("rest", n)` all but its first n, and
 `("same", None)`, the value itself once its class is known."""
 
 
@@ -68,8 +68,8 @@ _CLASSES = {"Int": "int", "Float": "float", "String": "str", "Bool": "bool", "un
 class Shapes:
     """Makes shapes of patterns.
 
-    `refs` says what the names in them mean, `interface` what a module declares. `cons_is_any` treats `h :: t` as matching every
-    list; `is_open` makes the shapes of messages.
+    `refs` says what the names in them mean, `interface` what a module declares. `cons_is_any`
+    treats `h :: t` as matching every list; `is_open` makes the shapes of messages.
     """
 
     def __init__(

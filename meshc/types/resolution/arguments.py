@@ -154,8 +154,8 @@ def check_arguments(
 def _meant_for_first(
     cx: Context, env: Env, callee: tree.Expr, arguments: Sequence[Argument]
 ) -> str | None:
-    """The library function that was meant by the name without its `on_`, if the first argument is one
-    for that: `HTTP.get(router, "/", handler)`."""
+    """The library function that was meant by the name without its `on_`, if the first argument is
+    one for that: `HTTP.get(router, "/", handler)`."""
     ref = cx.refs.get(callee)
     if not isinstance(ref, LibraryRef) or not arguments:
         return None

@@ -2,8 +2,8 @@
 
 An `impl From<A> for B` gives `B.from(a)`, `a.into()` where a B is expected, and lets `?` turn
 an error of type A into one of type B. `TryFrom` gives `B.try_from(a)` and `a.try_into()`. The
-language converts Int to Float, and Int, Float and Bool to String by itself. An HttpResponse needs no
-conversion to stand for its body.
+language converts Int to Float, and Int, Float and Bool to String by itself. An HttpResponse needs
+no conversion to stand for its body.
 """
 
 from __future__ import annotations

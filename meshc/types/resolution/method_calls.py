@@ -1,8 +1,8 @@
 """Method calls: `receiver.name(args)` where the receiver is a value.
 
-The type of the receiver decides what is called (`meshc.types.resolution.methods_by_receiver`). Where it is
-not known yet, the decision waits until it is. If nothing ever tells it, the name of the method
-has to: there may be only one trait or one type of the library with such a method.
+The type of the receiver decides what is called (`meshc.types.resolution.methods_by_receiver`).
+Where it is not known yet, the decision waits until it is. If nothing ever tells it, the name of the
+method has to: there may be only one trait or one type of the library with such a method.
 """
 
 from __future__ import annotations
@@ -253,9 +253,9 @@ class _Undecided:
 
 
 def _owners(cx: Context, name: str, arity: int) -> list[str]:
-    """The types of the library that may be meant by a method call with so many arguments, the receiver
-    included. Where the running program tells some apart from all others, it is one of these: so a
-    function that the library gets for another type changes no program."""
+    """The types of the library that may be meant by a method call with so many arguments, the
+    receiver included. Where the running program tells some apart from all others, it is one of
+    these: so a function that the library gets for another type changes no program."""
     types = list(LIBRARY_TYPES)
     if is_field(cx, name):
         types = [owner for owner in types if not comes_last(f"{owner}.{name}")]
@@ -268,7 +268,8 @@ def _owners(cx: Context, name: str, arity: int) -> list[str]:
 
 
 def _has_method(owner: str, name: str, arity: int | None) -> bool:
-    """Whether a value of a type of the library has a method, with `arity` parameters if that is given."""
+    """Whether a value of a type of the library has a method, with `arity` parameters if that is
+    given."""
     function = library_function(f"{owner}.{name}", arity)
     return (
         function is not None

@@ -190,7 +190,8 @@ class _Use:
             self._of_parameter()
 
     def _keep_bound(self) -> None:
-        """Of several traits that have the method, those that the type is bound to have are meant."""
+        """Of several traits that have the method, those that the type is bound to have are
+        meant."""
         variable = prune(self.subject)
         assert isinstance(variable, TVar)
         bound = among_bounds(variable, self.traits)

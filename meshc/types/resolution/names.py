@@ -2,9 +2,9 @@
 
 A bare name is, in order: an upper-case variant; a local name; a name of the module or
 imported into it; a library function imported bare; the prelude; a flat alias of a library
-function (`string_length`); a method of a trait; `exit`. `M.f` is, in order: a function of an imported module; a client
-function of service `M`; a library function; a variant of sum type `M`; a function that type `M`
-derives.
+function (`string_length`); a method of a trait; `exit`. `M.f` is, in order: a function of an
+imported module; a client function of service `M`; a library function; a variant of sum type `M`; a
+function that type `M` derives.
 """
 
 from __future__ import annotations

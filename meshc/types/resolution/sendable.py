@@ -1,13 +1,14 @@
-"""What goes to another process: no iterator, and no object of Python's unless its type is `:shared` (E0014).
+"""What goes to another process: no iterator, and no object of Python's unless its type is `:shared`
+(E0014).
 
 An iterator is a cursor that moves, so two processes that hold it would pull from one source,
 at once even. Where the type of a message is not known, because it is a parameter, the running
-program looks at the message (`meshrt.process.core.sendable`). An object of Python's belongs to the thread of its
-process, and whoever has it may change it.
+program looks at the message (`meshrt.process.core.sendable`). An object of Python's belongs to the
+thread of its process, and whoever has it may change it.
 
-Functions, compiled patterns and handles belong to the program that made them, so that they may go to
-another process, but not to another node. What a type does not show, such as what stands for a type
-parameter, is found out when a value is sent.
+Functions, compiled patterns and handles belong to the program that made them, so that they may go
+to another process, but not to another node. What a type does not show, such as what stands for a
+type parameter, is found out when a value is sent.
 """
 
 from __future__ import annotations
@@ -63,8 +64,8 @@ def note_sent(cx: Context, span: Span, type_: Type, node: tree.Send | None = Non
 
 
 def note_captured(cx: Context, env: Env, expression: tree.Expr | None) -> None:
-    """An expression stands for what another process runs. A function that is written there takes along what it
-    mentions: report objects of Python's among these."""
+    """An expression stands for what another process runs. A function that is written there takes
+    along what it mentions: report objects of Python's among these."""
     if not isinstance(expression, tree.Closure):
         return
     mentioned = {name: env.lookup(name) for name, _ in mentions([expression])}
@@ -117,8 +118,8 @@ def _holds_iterator(world: GlobalEnv, type_: Type) -> tuple[bool, bool]:
 
 
 def _python_objects(world: GlobalEnv, type_: Type) -> Iterator[tuple[TCon, tree.PythonCode | None]]:
-    """The types of objects of Python's that values of `type_` may hold, with what declares them. What a function
-    does with such objects is no matter, nor what a process takes."""
+    """The types of objects of Python's that values of `type_` may hold, with what declares them.
+    What a function does with such objects is no matter, nor what a process takes."""
     entered: set[tuple[str | None, str]] = set()
     stack = [type_]
     while stack:

@@ -60,7 +60,8 @@ def show_scheme(scheme: Scheme | Type) -> str:
 
 
 def show_header(names: Sequence[str], scheme: Scheme | Type) -> str:
-    """A function's type with the names of its parameters: `(a :: A, n :: Int) -> Bool where A: Eq`."""
+    """A function's type with the names of its parameters:
+    `(a :: A, n :: Int) -> Bool where A: Eq`."""
     type_ = prune(scheme.type if isinstance(scheme, Scheme) else scheme)
     if not isinstance(type_, TFun):
         return show_scheme(scheme)

@@ -83,8 +83,8 @@ class CallRequests:
         deadline: float,
     ) -> int:
         """Ask, for the local process `requester`, the process `service` of the peer for the answer
-        of `handler` (names of service and handler, types): the request number. `key` is resolved as by
-        `start`."""
+        of `handler` (names of service and handler, types): the request number. `key` is resolved as
+        by `start`."""
         request = self._expect(key, session, deadline)
         message = Request(request, requester, service.number, service.creation, *handler, args)
         self._emit(Transmit(session.connection, message))

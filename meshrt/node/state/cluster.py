@@ -349,9 +349,9 @@ class Cluster:
         patience: float,
         now: float,
     ) -> int | None:
-        """Call `handler` (names of service and handler, types) of the process `service` of another node,
-        for the local process `requester`. `key` is resolved as by `call`; `patience` in seconds
-        may be infinite."""
+        """Call `handler` (names of service and handler, types) of the process `service` of another
+        node, for the local process `requester`. `key` is resolved as by `call`; `patience` in
+        seconds may be infinite."""
         session = self.session_with(service)
         if session is None:
             reason = NOPROC if service.node == self.name else NOCONNECTION

@@ -30,8 +30,8 @@ class DuplicateNodes:
         self._patience = min(PATIENCE, ticktime / 4)
 
     def refuse(self, session: Session, creation: int, now: float) -> Refusal | None:
-        """Why a newcomer of the incarnation `creation`, which has proved the cookie, cannot take the
-        place of `session` now; None if it can, because the peer of `session` is silent."""
+        """Why a newcomer of the incarnation `creation`, which has proved the cookie, cannot take
+        the place of `session` now; None if it can, because the peer of `session` is silent."""
         asked = session.claims.get(creation)
         if asked is not None and session.connection.last_received <= asked:
             return Refusal.CONNECTING if now - asked < self._patience else None

@@ -46,8 +46,8 @@ DROPPED = 0xFFFF_FFFF
 
 @dataclass(slots=True)
 class Redial:
-    """A node to be dialled: `at`, again after `pause`, not after `until`. `known_to`: peers that say
-    they are connected to it, and have not heard that this node cannot reach it."""
+    """A node to be dialled: `at`, again after `pause`, not after `until`. `known_to`: peers that
+    say they are connected to it, and have not heard that this node cannot reach it."""
 
     at: float
     pause: float
@@ -68,8 +68,8 @@ class Break:
 
 @dataclass(slots=True)
 class Dropped:
-    """A node that was given up, with its creation, for the sake of these members. Who gives up a node
-    is the one that has to find it again."""
+    """A node that was given up, with its creation, for the sake of these members. Who gives up a
+    node is the one that has to find it again."""
 
     creation: int
     members: set[str]
@@ -165,8 +165,8 @@ class Membership:
             self._look_for_dropped(name, now)
 
     def _look_for_dropped(self, name: str, now: float) -> None:
-        """Dial a node that was dropped, if there is no reason for that any more. While another one of
-        its name is connected it cannot be reached."""
+        """Dial a node that was dropped, if there is no reason for that any more. While another one
+        of its name is connected it cannot be reached."""
         dropped = self._dropped.get(name)
         if dropped is None or dropped.members or self._sessions.find(name) is not None:
             return

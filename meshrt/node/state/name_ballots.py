@@ -37,8 +37,8 @@ class Ballot:
     attempts: int = 0
 
     def granted_by_most(self) -> bool:
-        """Whether those that granted it are so many that no rival can have as many: more than half of the
-        asked, or half of them with the one whose name sorts lowest."""
+        """Whether those that granted it are so many that no rival can have as many: more than half
+        of the asked, or half of them with the one whose name sorts lowest."""
         for_it, all_votes = len(self.asked) - len(self.awaited), len(self.asked)
         if 2 * for_it == all_votes:
             return min(self.asked) not in self.awaited

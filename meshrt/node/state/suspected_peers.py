@@ -1,8 +1,9 @@
 """Which peers do not answer just now: they are stopped, swapped out or cut off, but not lost yet.
 
-Until the tick time has passed nobody knows what will become of such a peer. Whoever needs an answer of
-all peers looks at them every `INTERVAL` seconds meanwhile: one of whom nothing came since the last
-time gets a ping, and one of whom nothing came since that ping is silent, until something comes.
+Until the tick time has passed nobody knows what will become of such a peer. Whoever needs an answer
+of all peers looks at them every `INTERVAL` seconds meanwhile: one of whom nothing came since the
+last time gets a ping, and one of whom nothing came since that ping is silent, until something
+comes.
 """
 
 from __future__ import annotations

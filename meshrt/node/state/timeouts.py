@@ -1,8 +1,8 @@
 """When requests to peers have waited for too long.
 
-Who is asked a thousand things at once answers one after the other, and is not to blame that the last
-answer takes its time. So the time of a request runs from the latest answer of that peer, if that came
-after it; and of all requests to a peer only the oldest can be overdue.
+Who is asked a thousand things at once answers one after the other, and is not to blame that the
+last answer takes its time. So the time of a request runs from the latest answer of that peer, if
+that came after it; and of all requests to a peer only the oldest can be overdue.
 """
 
 from __future__ import annotations

@@ -6,11 +6,11 @@ polls for more for a moment, one look in each turn of Trio's loop, in which ever
 Linux does so for sockets (`SO_BUSY_POLL`) and virtual machines (`halt_poll_ns`), and the BEAM's
 schedulers do (`+sbwt`).
 
-That is of use only if the answer comes soon. So there is no polling after a long wait, as when a peer
-gives a sign of life: only when messages have begun to go to and fro. And where they do, but the
-answer does not come in time (the peer is far away, or thinks, or other programs have its processor),
-there is none for a while, twice as long each time. So a node in no conversation uses no processor,
-and one whose peers are slow next to none.
+That is of use only if the answer comes soon. So there is no polling after a long wait, as when a
+peer gives a sign of life: only when messages have begun to go to and fro. And where they do, but
+the answer does not come in time (the peer is far away, or thinks, or other programs have its
+processor), there is none for a while, twice as long each time. So a node in no conversation uses no
+processor, and one whose peers are slow next to none.
 """
 
 from __future__ import annotations

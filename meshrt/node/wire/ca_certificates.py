@@ -1,11 +1,11 @@
 """Certificates that somebody signs, instead of those that nodes make for themselves.
 
-`MESH_TLS_CA`, `MESH_TLS_CERT` and `MESH_TLS_KEY` name files in PEM form: the authority's certificates,
-this node's (with intermediate ones after it), and its private key. With them both ends of a
-connection show a certificate, and neither goes on with one that the authority has not signed; the
-proof of the cookie comes on top. So a stranger does not even get to say a name, and whoever is
-dialled sees no proof unless the authority knows him. Names in certificates do not count: a node is
-who its cookie says it is.
+`MESH_TLS_CA`, `MESH_TLS_CERT` and `MESH_TLS_KEY` name files in PEM form: the authority's
+certificates, this node's (with intermediate ones after it), and its private key. With them both
+ends of a connection show a certificate, and neither goes on with one that the authority has not
+signed; the proof of the cookie comes on top. So a stranger does not even get to say a name, and
+whoever is dialled sees no proof unless the authority knows him. Names in certificates do not count:
+a node is who its cookie says it is.
 """
 
 from __future__ import annotations

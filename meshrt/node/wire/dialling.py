@@ -1,8 +1,8 @@
 """How connections come about: dialling, listening, and the handshake over TLS.
 
 Connect, TLS and cookie together have one deadline, at both ends. A listener shakes hands with all
-comers at the same time, but with no more than `MAX_PENDING_HANDSHAKES`: then the one that has been at it
-longest is dropped, so that silent clients cannot keep members out.
+comers at the same time, but with no more than `MAX_PENDING_HANDSHAKES`: then the one that has been
+at it longest is dropped, so that silent clients cannot keep members out.
 """
 
 from __future__ import annotations

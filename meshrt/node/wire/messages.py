@@ -35,8 +35,9 @@ PROTOCOL_VERSION = 2
 MAX_MESSAGE = 64 * 1024 * 1024
 """Largest encoded message in bytes; more raises `TooLarge` at the sender.
 
-Longer ones could travel, in pieces. But a message is encoded and decoded in one go, while nobody else
-on the node runs: 64 MiB of text take a third of a second on either side, collections longer."""
+Longer ones could travel, in pieces. But a message is encoded and decoded in one go, while nobody
+else on the node runs: 64 MiB of text take a third of a second on either side, collections
+longer."""
 
 U32 = Annotated[int, "u32"]
 U64 = Annotated[int, "u64"]

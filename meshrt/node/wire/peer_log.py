@@ -1,8 +1,8 @@
 """Lines on stderr about peers that misbehave, as few as a person can read.
 
 Strangers can cause such lines as often as they like, so a bucket limits them: a burst, then one
-every few seconds; how many were left out is said with the next line. The same line is not said again
-for a while: who waits for another node to start asks for it all the time.
+every few seconds; how many were left out is said with the next line. The same line is not said
+again for a while: who waits for another node to start asks for it all the time.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Mesh values as bytes and back: msgpack with two conventions.
 
-A msgpack **array is a tuple**; int, float, str, bytes, bool and nil are themselves. Everything else is a
-msgpack **map whose first key is a negative number that says what it is**; the other keys are
+A msgpack **array is a tuple**; int, float, str, bytes, bool and nil are themselves. Everything else
+is a msgpack **map whose first key is a negative number that says what it is**; the other keys are
 positions or names:
 
 ========  ===========================================================================

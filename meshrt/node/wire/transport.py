@@ -6,15 +6,15 @@ due. With a second one the writer is woken, which sends everything that is due w
 round as one write of up to 64 KiB, and after it what has become due meanwhile. So a lone message
 leaves at once and wakes nobody, and a burst costs two system calls for thousands of messages.
 
-The reader waits in two ways for what comes next: for a moment it looks again in every turn of Trio's
-loop, if that has been worth while of late (`polling`), and then it sleeps.
+The reader waits in two ways for what comes next: for a moment it looks again in every turn of
+Trio's loop, if that has been worth while of late (`polling`), and then it sleeps.
 
 Back-pressure: past `HIGH_WATER` queued bytes a connection is `full`, and whoever is able to should
 wait for `drained` (the way OTP suspends a sender whose distribution buffer is busy). What others
 send then is queued as well, however much it is: a slow peer is not lost for being slow. One that
-takes nothing for `write_timeout` is. A connection that is being closed has less patience. A deadline
-that this program itself slept through (it was stopped, or the machine was) says nothing about the
-peer, and is set anew.
+takes nothing for `write_timeout` is. A connection that is being closed has less patience. A
+deadline that this program itself slept through (it was stopped, or the machine was) says nothing
+about the peer, and is set anew.
 
 Dialling and listening are in `dialling`.
 """

@@ -2,10 +2,11 @@
 
 Ordinary calls pay nothing for that: they read no clock and start no timer. Instead, all calls that
 wait are looked at twice a second, and those that have been met ten times before fail. So a call may
-wait for a second more; and when the whole program was held up, nobody is blamed for it. Nor is anybody while a
-process stands at a breakpoint.
+wait for a second more; and when the whole program was held up, nobody is blamed for it. Nor is
+anybody while a process stands at a breakpoint.
 
-Where nobody waits, nobody looks. A service at which none waited at the last look is forgotten until its next call.
+Where nobody waits, nobody looks. A service at which none waited at the last look is forgotten until
+its next call.
 """
 
 from __future__ import annotations
@@ -73,7 +74,8 @@ def _is_late(request: Request) -> bool:
 
 
 def timeout_message(handler: tuple[str, str, str], ms: int) -> str:
-    """Why a call has failed that waited for `ms` milliseconds. `handler`: as other nodes know it."""
+    """Why a call has failed that waited for `ms` milliseconds. `handler`: as other nodes know
+    it."""
     service, name, _ = handler
     return f"{shown(service)}.{name} has not answered in {ms} ms"
 

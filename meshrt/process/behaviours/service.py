@@ -112,8 +112,8 @@ class _RequestOfNode(Request):
 
 class Server:
     """What makes a process one of a service: its state, and the calls not answered so far. One of
-    these that found the service idle is `handed`, which costs less than a place among the `requests`.
-    `is_unwatched`: a call has to tell `patience`."""
+    these that found the service idle is `handed`, which costs less than a place among the
+    `requests`. `is_unwatched`: a call has to tell `patience`."""
 
     __slots__ = ("handed", "is_unwatched", "requests", "service", "state")
 

@@ -1,7 +1,7 @@
 """Services that make their first state in their own process.
 
-The monitors, links, timers and objects of Python's that `init` makes are then its own. Who starts such a
-service waits for that, and fails as `init` does.
+The monitors, links, timers and objects of Python's that `init` makes are then its own. Who starts
+such a service waits for that, and fails as `init` does.
 """
 
 from __future__ import annotations
@@ -44,8 +44,8 @@ class _Start:
 def begin(
     service: Service, me: Process, init: Callable[..., Any], *arguments: Any
 ) -> Generator[Any, Any, Process]:
-    """Start a process of `service` that makes its first state by iterating `init(process, *arguments)`, and wait
-    until it has: its pid. Fails as that does."""
+    """Start a process of `service` that makes its first state by iterating
+    `init(process, *arguments)`, and wait until it has: its pid. Fails as that does."""
     server = Server(service, None)
     start = _Start(me)
     process = spawn(_begin, server, start, init, arguments)

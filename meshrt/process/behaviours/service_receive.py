@@ -9,11 +9,12 @@ from meshrt.process.core.reason import Reason
 
 
 class ReceivingService(Service):
-    """A service that takes messages: `other(process, state, message)` is iterated for each that is no
-    request, and gives the new state."""
+    """A service that takes messages: `other(process, state, message)` is iterated for each that is
+    no request, and gives the new state."""
 
     __slots__ = ()
 
     def exit_message(self, sender: Pid, reason: Reason, linked: bool) -> object:
-        """What an exit signal becomes when a process of the service traps exits: as for an actor."""
+        """What an exit signal becomes when a process of the service traps exits: as for an
+        actor."""
         return (EXIT, sender, reason.text)

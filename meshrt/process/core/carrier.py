@@ -198,8 +198,8 @@ def park(seat: Carrier) -> Any:
 
 @preemptible_in_callback
 def assign_carrier(process: Process) -> Any:
-    """The first step of a process: it gets a task. Not before, or a burst of short processes would need
-    one each, where one does for all of them."""
+    """The first step of a process: it gets a task. Not before, or a burst of short processes would
+    need one each, where one does for all of them."""
     if scheduler.pool:
         seat = process.seat = scheduler.pool.pop()
         seat.process = process

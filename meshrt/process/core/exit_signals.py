@@ -1,7 +1,7 @@
 """How others hear that a process has ended: those linked with it, and those that monitor it.
 
-To tell one on another node takes up to 0.1 ms, so a process that very many know tells them little by
-little, in the background, while others go on.
+To tell one on another node takes up to 0.1 ms, so a process that very many know tells them little
+by little, in the background, while others go on.
 """
 
 from __future__ import annotations
@@ -17,8 +17,8 @@ if TYPE_CHECKING:
     from meshrt.process.core.pid import Pid
     from meshrt.process.core.reason import Reason
 
-# How many hear of it between two looks at the clock, and for how many seconds others may have to wait
-# for that.
+# How many hear of it between two looks at the clock, and for how many seconds others may have to
+# wait for that.
 _SIGNALS: Final = 50
 _PATIENCE: Final = 0.005
 

@@ -3,7 +3,8 @@
 Most processes wait for their messages, which are then handed to them directly: so a process
 begins with `EMPTY`, an immutable empty tuple that any number of them share, and gets a
 deque when a first message has to wait. (An empty one takes 600 bytes. It is of no subclass,
-whose methods Python would call more slowly.) A process that has ended has `CLOSED`, into which messages vanish.
+whose methods Python would call more slowly.) A process that has ended has `CLOSED`, into which
+messages vanish.
 
 A selective receive takes out one message after the other until one matches, and puts back those
 that did not, in order: to look into the middle of a deque takes the longer, the more messages there

@@ -22,7 +22,8 @@ class Pid:
     __slots__ = ()
 
     mailbox: Any = ()
-    """The messages that wait for a process of this node. Emitted code may add to them, if there are any."""
+    """The messages that wait for a process of this node. Emitted code may add to them, if there are
+    any."""
 
     def send(self, message: object) -> None:
         """Put `message` at the end of the mailbox; lost if there is no such process."""

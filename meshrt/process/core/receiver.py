@@ -1,4 +1,5 @@
-"""The half of a process that takes messages. `receive` is emitted inline; docs/architecture.md shows its shape.
+"""The half of a process that takes messages. `receive` is emitted inline; docs/architecture.md
+shows its shape.
 
 A message for a process in `receive` is the value of its `yield`: it never enters the mailbox.
 """
@@ -33,7 +34,8 @@ TIMEOUT: Final = _Timeout()
 
 
 class Receiver(Pid):
-    """The base of `Process`, which sets these fields too: one more call would slow down every spawn."""
+    """The base of `Process`, which sets these fields too: one more call would slow down every
+    spawn."""
 
     __slots__ = ("_timer", "budget", "mailbox", "out", "passed", "waiting")
 

@@ -70,16 +70,17 @@ class Sockets(Protocol):
 class Scheduler:
     """The one scheduler of this operating-system process.
 
-    `running` is the process that is being stepped, `resumed` the last that went on after it had been
-    pre-empted. `parked` is the dispatcher's Trio task
-    while it sleeps, `wake_deadline` until when at most (monotonic; None: for ever). `turn` counts its
-    turns, also those that other Trio tasks take for it by `in_turn(action, …)`. `worker` is the
-    greenlet that steps processes, `idle` are greenlets that can take over, `main_greenlet` is the greenlet
-    of Trio's loop. `starting` counts processes whose Trio task has yet to begin, `operations` the
-    Trio operations of processes. `watched_services` are the services whose calls are looked at from time to
-    time (see `patience`), and `at_breakpoint` how many processes stand at a breakpoint. `stop` ends the program, for a `SystemExit` that reached the end
-    of a process; `end(status)` does it in order, as after `main`. `thread` is the one in which all of
-    that happens, and `token` stands for Trio's loop there, while it runs.
+    `running` is the process that is being stepped, `resumed` the last that went on after it had
+    been pre-empted. `parked` is the dispatcher's Trio task while it sleeps, `wake_deadline` until
+    when at most (monotonic; None: for ever). `turn` counts its turns, also those that other Trio
+    tasks take for it by `in_turn(action, …)`. `worker` is the greenlet that steps processes, `idle`
+    are greenlets that can take over, `main_greenlet` is the greenlet of Trio's loop. `starting`
+    counts processes whose Trio task has yet to begin, `operations` the Trio operations of
+    processes. `watched_services` are the services whose calls are looked at from time to time (see
+    `patience`), and `at_breakpoint` how many processes stand at a breakpoint. `stop` ends the
+    program, for a `SystemExit` that reached the end of a process; `end(status)` does it in order,
+    as after `main`. `thread` is the one in which all of that happens, and `token` stands for Trio's
+    loop there, while it runs.
     """
 
     __slots__ = (

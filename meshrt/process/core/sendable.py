@@ -20,8 +20,8 @@ _MOST_PARTS = 100
 
 
 def near(pid: Pid, kind: str) -> Pid:
-    """`pid`, which is to get an object of Python's of the class `kind`. Panics if it is of another node: some
-    such objects look like data there."""
+    """`pid`, which is to get an object of Python's of the class `kind`. Panics if it is of another
+    node: some such objects look like data there."""
     if isinstance(pid, Process):
         return pid
     raise Panic(f"cannot send a value of type {kind} to another node")

@@ -26,7 +26,8 @@ class Timer:
     """A timer: `action(timer)` is called once, not before `due` (seconds, monotonic).
 
     `awaited`: a process waits for it. `pid`: the receiver of a delayed message. `number`: by which
-    the program knows it, 0 if it does not. `action` is None when it has been called or is not to be.
+    the program knows it, 0 if it does not. `action` is None when it has been called or is not to
+    be.
     """
 
     __slots__ = ("action", "awaited", "due", "number", "pid")

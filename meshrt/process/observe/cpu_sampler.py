@@ -1,8 +1,8 @@
 """Which processes use the processor, found out while somebody asks for it.
 
-A timer of processor time (`ITIMER_PROF`) says every ten milliseconds who runs, so that a program which
-waits, or which nobody looks at, pays nothing. Such signals reach Python's main thread only, and there are none on
-Windows.
+A timer of processor time (`ITIMER_PROF`) says every ten milliseconds who runs, so that a program
+which waits, or which nobody looks at, pays nothing. Such signals reach Python's main thread only,
+and there are none on Windows.
 """
 
 from __future__ import annotations
@@ -32,8 +32,8 @@ _asked = _begun = _spent = 0.0
 
 
 def shares() -> dict[Process, float] | None:
-    """The part of a processor that each process has used in the last second, if any. None at the first question,
-    which begins the measurement, and where it cannot be measured."""
+    """The part of a processor that each process has used in the last second, if any. None at the
+    first question, which begins the measurement, and where it cannot be measured."""
     global _asked, _begun, _spent
     now = monotonic()
     if not _begun:
@@ -76,7 +76,8 @@ def _on_tick(_number: int, _frame: FrameType | None) -> None:
 
 
 def _stop() -> None:
-    """No more signals. The handler stays: the last one may be on its way, and would end the program."""
+    """No more signals. The handler stays: the last one may be on its way, and would end the
+    program."""
     global _begun
     if _begun:
         _begun = 0.0

@@ -1,6 +1,7 @@
 """The messages of single processes, while somebody looks at them: as they come, or the last ones.
 
-Sending costs more meanwhile, for everyone: `Process.send` is another function, and nothing goes past it.
+Sending costs more meanwhile, for everyone: `Process.send` is another function, and nothing goes
+past it.
 """
 
 from __future__ import annotations

@@ -1,7 +1,8 @@
-"""What operators see of all processes: those with the longest mailboxes, with most time, with most restarts; the
-tree of supervisors; and how the processes of each definition are.
+"""What operators see of all processes: those with the longest mailboxes, with most time, with most
+restarts; the tree of supervisors; and how the processes of each definition are.
 
-There may be very many of them, and the program is to go on meanwhile: they are gone through by and by.
+There may be very many of them, and the program is to go on meanwhile: they are gone through by and
+by.
 """
 
 from __future__ import annotations
@@ -29,8 +30,8 @@ _PIECE: Final = 2000
 
 
 async def overview(*arguments: Any) -> str:
-    """The answer to a tool, as JSON: to an order and a number, `processes(…)`; to `definitions` and any number,
-    those. Raises ValueError for another question."""
+    """The answer to a tool, as JSON: to an order and a number, `processes(…)`; to `definitions` and
+    any number, those. Raises ValueError for another question."""
     match arguments:
         case ("definitions", int()):
             return json.dumps(await definitions())
@@ -40,8 +41,8 @@ async def overview(*arguments: Any) -> str:
 
 
 async def processes(order: str, limit: int) -> dict[str, Any]:
-    """At most `limit` processes, those first that have most of `order`, and as many children of each supervisor.
-    `time` is a part of a processor, or None if it is not known yet."""
+    """At most `limit` processes, those first that have most of `order`, and as many children of
+    each supervisor. `time` is a part of a processor, or None if it is not known yet."""
     used = shares()
     overseers = _overseers()
     restarts = dict(_restarts(overseers))
@@ -78,8 +79,8 @@ async def processes(order: str, limit: int) -> dict[str, Any]:
 
 
 async def definitions() -> dict[str, dict[str, int]]:
-    """What each actor, service, supervisor and function has, by its qualified name: how many processes live, the
-    longest mailbox, and how often supervisors have restarted them."""
+    """What each actor, service, supervisor and function has, by its qualified name: how many
+    processes live, the longest mailbox, and how often supervisors have restarted them."""
     restarts = dict(_restarts(_overseers()))
     found: dict[str, dict[str, int]] = {}
     async for piece in _pieces():
@@ -141,7 +142,8 @@ def _trees(overseers: dict[Process, SupervisorState], limit: int) -> list[dict[s
 
 
 def _below(pid: Pid | None, left: dict[Process, SupervisorState], limit: int) -> dict[str, Any]:
-    """What a process has as a supervisor; nothing if it is none. Each is shown once, from `left`."""
+    """What a process has as a supervisor; nothing if it is none. Each is shown once, from
+    `left`."""
     overseer = left.pop(pid, None) if isinstance(pid, Process) else None
     if overseer is None:
         return {}

@@ -93,8 +93,8 @@ def _of_service(process: Process) -> tuple[str, str, int]:
 
 
 def definition(process: Process) -> tuple[str, str]:
-    """Module and name of the actor, service, supervisor or function that a process was started as. Empty
-    strings for what runs no code of the program, or has not begun."""
+    """Module and name of the actor, service, supervisor or function that a process was started as.
+    Empty strings for what runs no code of the program, or has not begun."""
     role = process.role
     # The library's own services, such as that of all supervisors, are in no module.
     if isinstance(role, Server) and "." in role.service.name:
@@ -114,12 +114,14 @@ def definition(process: Process) -> tuple[str, str]:
 
 
 _NAMES: Final[dict[int, tuple[str, str, CodeType]]] = {}
-"""What the functions are called that processes were in, by the identity of their code, since equal code may be in two
-modules. To ask each process for its frame would cost more, also memory, which it keeps."""
+"""What the functions are called that processes were in, by the identity of their code, since equal
+code may be in two modules. To ask each process for its frame would cost more, also memory, which it
+keeps."""
 
 
 def _name_of(frame: FrameType | None) -> tuple[str, str, CodeType]:
-    """Module and name of the function of a frame, empty if it is none of the program, and its code."""
+    """Module and name of the function of a frame, empty if it is none of the program, and its
+    code."""
     assert frame is not None
     code, module = frame.f_code, frame.f_globals.get("__mesh__", "")
     if not module or is_part(code):
@@ -149,8 +151,8 @@ def _innermost(frame: FrameType | None) -> FrameType | None:
 
 
 def _waiting(process: Process) -> Iterator[FrameType]:
-    """The frames of emitted code of a process that waits, the outermost first: along the chain of coroutines
-    and generators that wait for one another."""
+    """The frames of emitted code of a process that waits, the outermost first: along the chain of
+    coroutines and generators that wait for one another."""
     steps: Any = process.seat.task.coro
     while steps is not None:
         frame = getattr(steps, "cr_frame", None) or getattr(steps, "gi_frame", None)

@@ -1,10 +1,11 @@
 """Pre-emption of actors that compute.
 
-A timer signal comes every 5 ms of work, in a program with sockets more often. If its handler finds that a process runs emitted
-code, it leaves the greenlet from inside the handler, with the whole stack in it: the actor
-goes on right there when the handler returns. So emitted code contains nothing for it, and a
-loop without calls can be interrupted like any other code. With sockets, while others wait, a first
-signal spares who has just begun: those that are left wait longer than the others.
+A timer signal comes every 5 ms of work, in a program with sockets more often. If its handler finds
+that a process runs emitted code, it leaves the greenlet from inside the handler, with the whole
+stack in it: the actor goes on right there when the handler returns. So emitted code contains
+nothing for it, and a loop without calls can be interrupted like any other code. With sockets, while
+others wait, a first signal spares who has just begun: those that are left wait longer than the
+others.
 
 CPython runs signal handlers between bytecodes of the main thread, at function entries, after
 calls and at loop back edges. That suits emitted code; it does not suit the runtime in the
@@ -109,8 +110,8 @@ def possible() -> Iterator[None]:
 def arm() -> None:
     """A turn of the dispatcher begins, and there is work. The timer runs until a signal finds none.
 
-    In a program with sockets it is put off while nobody computes: a signal wakes Trio, too, and takes as
-    long as two requests."""
+    In a program with sockets it is put off while nobody computes: a signal wakes Trio, too, and
+    takes as long as two requests."""
     global _armed, _armed_at
     computing = scheduler.background or scheduler.resumed is not None
     if not _available or (_armed and (computing or scheduler.sockets is None)):

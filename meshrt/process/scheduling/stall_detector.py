@@ -1,8 +1,9 @@
 """Python code that a declaration calls `:here`, and that holds up all processes.
 
-The handler of the timer signal asks (`preemption`) when it has found a process where it cannot be left. If that
-is in Python code, and has been for a tenth of a second, a line on standard error says so, once for each
-declaration. C code that does not let the handler run in between is known by the time since the last signal.
+The handler of the timer signal asks (`preemption`) when it has found a process where it cannot be
+left. If that is in Python code, and has been for a tenth of a second, a line on standard error says
+so, once for each declaration. C code that does not let the handler run in between is known by the
+time since the last signal.
 
 This module does not allow pre-emption.
 """
@@ -34,8 +35,9 @@ def note_signal() -> None:
 
 
 def note_python_code(frame: FrameType | None, since: float) -> bool:
-    """Whether the process is in Python code that was called in place; reports that if it lasts. `frame`: where
-    the signal has found it; None if it can be left there. `since`: when signals began."""
+    """Whether the process is in Python code that was called in place; reports that if it lasts.
+    `frame`: where the signal has found it; None if it can be left there. `since`: when signals
+    began."""
     global _held
     call = _call_in_place(frame)
     if call is None:

@@ -17,7 +17,8 @@ from meshrt.process.core.suspending import Suspending
 from meshrt.process.scheduling.parking import parkable
 from meshrt.system.offload import OFFLOAD, make
 
-# How many calls that compute are under way at once: they take processors, of which the node needs one.
+# How many calls that compute are under way at once: they take processors, of which the node needs
+# one.
 _MOST: Final = 8
 
 # Of those that wait. Trio's own limit of 40 would let as many readers of pipes that nobody writes

@@ -1,10 +1,11 @@
 """Which statements a server has prepared for a connection.
 
-A text is prepared when it has been used a few times: from then on the server neither reads nor plans
-it anew. When a table changes, the server makes a new plan but keeps the old types of the parameters, and
-tells nobody: `01234` would be stored as `1234` in what is a column of texts by now. So only queries use
-plans, and only those whose parameters are read exactly or refused. What is refused is asked again without
-the plan, which is why transactions use none: they do not survive an error.
+A text is prepared when it has been used a few times: from then on the server neither reads nor
+plans it anew. When a table changes, the server makes a new plan but keeps the old types of the
+parameters, and tells nobody: `01234` would be stored as `1234` in what is a column of texts by now.
+So only queries use plans, and only those whose parameters are read exactly or refused. What is
+refused is asked again without the plan, which is why transactions use none: they do not survive an
+error.
 """
 
 from __future__ import annotations
@@ -24,19 +25,19 @@ _CHANGES: Final = (b"CREATE", b"ALTER", b"DROP", b"DISCARD", b"DEALLOCATE")
 # Not WITH, which may write.
 _QUERY: Final = re.compile(r"\s*select\b", re.IGNORECASE)
 
-# boolean, bigint, smallint, integer, uuid. A date would drop the time, a real digits, and a text would
-# compare as one with a column of citext.
+# boolean, bigint, smallint, integer, uuid. A date would drop the time, a real digits, and a text
+# would compare as one with a column of citext.
 _EXACT: Final = frozenset((16, 20, 21, 23, 2950))
 
 DOUBTFUL: Final = (b"0A", b"22", b"26", b"42")
-"""The classes of errors that an old plan may be to blame for: it would give other columns, a value is not of
-the old type, the plan is not known (a pooler may lend several connections of a server by turns), there is no
-operator for the old type."""
+"""The classes of errors that an old plan may be to blame for: it would give other columns, a value
+is not of the old type, the plan is not known (a pooler may lend several connections of a server by
+turns), there is no operator for the old type."""
 
 
 class Plans:
-    """`names` has the names of those that are prepared, None for a plan that is not to be used. With
-    `discarded` the server still has some that are not in it."""
+    """`names` has the names of those that are prepared, None for a plan that is not to be used.
+    With `discarded` the server still has some that are not in it."""
 
     __slots__ = ("_number", "_uses", "discarded", "names")
 

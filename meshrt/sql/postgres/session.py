@@ -49,8 +49,8 @@ Result = pq.abc.PGresult
 
 
 class PostgresSession:
-    """`usable` is False when the connection is closed or lost. For `patience` seconds the server may be silent
-    in the middle of a statement."""
+    """`usable` is False when the connection is closed or lost. For `patience` seconds the server
+    may be silent in the middle of a statement."""
 
     __slots__ = (
         "_asked",
@@ -221,7 +221,8 @@ class PostgresSession:
         return result
 
     def _ask(self, me: Process) -> None:
-        """Let the process wait for the answer to what has just been sent: its next `yield` has it."""
+        """Let the process wait for the answer to what has just been sent: its next `yield` has
+        it."""
         self._send(self.patience)
         self._process = me
         me.awaiting = self
@@ -242,8 +243,8 @@ class PostgresSession:
             process.answer(self, answer)
 
     def _settle(self) -> None:
-        """The turn of a process is over, or a step of what has to be done after it: do the next, and
-        let the next process have the connection in the end."""
+        """The turn of a process is over, or a step of what has to be done after it: do the next,
+        and let the next process have the connection in the end."""
         if self._process is not None:
             # It was killed while it waited.
             self._answer(None)

@@ -40,8 +40,8 @@ Table = tuple[list[str], list[tuple[Any, ...]]]
 
 
 def open_database(path: str, strict: bool = False) -> Variant:
-    """`Ok` of the `Database` in a file, which is made if there is none, or `Err`. `strict` is as for
-    `Database`."""
+    """`Ok` of the `Database` in a file, which is made if there is none, or `Err`. `strict` is as
+    for `Database`."""
     if "\0" in path:
         return Err("path contains null byte")
     try:
@@ -53,10 +53,11 @@ def open_database(path: str, strict: bool = False) -> Variant:
 class Database:
     """An open database. Only one thread at a time may use it, but for `interrupt`.
 
-    A `strict` one refuses what PostgreSQL refuses, too: several statements at once, of which only the
-    first would run, missing parameters, names in double quotes that are unknown, which SQLite takes for
-    texts, and rows that refer to none (`REFERENCES`). And where a failure has made SQLite roll a transaction
-    back, it refuses all but `ROLLBACK`: what follows would be kept, each statement by itself."""
+    A `strict` one refuses what PostgreSQL refuses, too: several statements at once, of which only
+    the first would run, missing parameters, names in double quotes that are unknown, which SQLite
+    takes for texts, and rows that refer to none (`REFERENCES`). And where a failure has made SQLite
+    roll a transaction back, it refuses all but `ROLLBACK`: what follows would be kept, each
+    statement by itself."""
 
     def __init__(self, path: str, strict: bool = False) -> None:
         """Raises `sqlite3.Error`."""
@@ -164,8 +165,9 @@ class Database:
             return Err(str(error))
 
     def _begin(self) -> Variant:
-        """Begin a transaction that may write. One that began to read could not wait for the lock when it
-        comes to write: what it has read might have changed meanwhile, and SQLite refuses it at once."""
+        """Begin a transaction that may write. One that began to read could not wait for the lock
+        when it comes to write: what it has read might have changed meanwhile, and SQLite refuses it
+        at once."""
         begun = self.execute("BEGIN IMMEDIATE", ())
         if isinstance(begun, Err) and "readonly" in begun._0:
             return self.execute("BEGIN DEFERRED", ())

@@ -215,7 +215,8 @@ class SqliteSession:
 
 
 def connect(me: Process, path: str, strict: bool = False) -> Generator[Any, Any, Variant]:
-    """`Ok` of a `SqliteSession` for the database in a file, or `Err`. `strict` is as for `Database`."""
+    """`Ok` of a `SqliteSession` for the database in a file, or `Err`. `strict` is as for
+    `Database`."""
     if _close_all not in scheduler.shutdown_hooks:
         scheduler.at_shutdown(_close_all)
     worker = _Worker(current_trio_token())

@@ -4,9 +4,9 @@ Python's `sqlite3` refuses texts of several statements, and versions of it diffe
 parameters that have names. So the text is cut behind its first statement, and every placeholder but
 `?` and `?1` gets a number.
 
-SQLite takes a name in double quotes that it does not know for a text: a misspelt column in a condition
-then makes it true for all rows. Where names have to be names they are put in backquotes, which it
-never takes for texts. (Python can switch that off since 3.12 only.)
+SQLite takes a name in double quotes that it does not know for a text: a misspelt column in a
+condition then makes it true for all rows. Where names have to be names they are put in backquotes,
+which it never takes for texts. (Python can switch that off since 3.12 only.)
 """
 
 from __future__ import annotations
@@ -19,8 +19,8 @@ from typing import Final
 # Texts longer than this are read each time: those that programs put together are many, and large.
 _KEPT: Final = 5_000
 
-# A doubled quote in a literal is read as two literals without anything between them, but for names in
-# double quotes, which may have to be written anew.
+# A doubled quote in a literal is read as two literals without anything between them, but for names
+# in double quotes, which may have to be written anew.
 _TOKEN: Final = re.compile(
     r"""
     '[^']*'? | `[^`]*`? | \[[^\]]*\]?
@@ -71,8 +71,8 @@ _CHANGES: Final = frozenset(("insert", "update", "delete", "replace"))
 
 
 class Statement:
-    """A statement as `sqlite3` takes it. `parameters` is how many it has; `selects`, whether it is a
-    query and nothing else; `calls`, whether there is a function in it; `alone`, whether no other
+    """A statement as `sqlite3` takes it. `parameters` is how many it has; `selects`, whether it is
+    a query and nothing else; `calls`, whether there is a function in it; `alone`, whether no other
     statement followed it."""
 
     __slots__ = ("alone", "calls", "parameters", "selects", "text")
@@ -86,7 +86,8 @@ class Statement:
 
 
 def statement(sql: str, strict: bool = False) -> Statement:
-    """The first statement of a text. If `strict`, what is in double quotes is a name, never a text."""
+    """The first statement of a text. If `strict`, what is in double quotes is a name, never a
+    text."""
     return _read(sql, strict) if len(sql) > _KEPT else _read_and_keep(sql, strict)
 
 

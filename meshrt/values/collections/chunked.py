@@ -1,7 +1,7 @@
 """Long calls into C code, cut into pieces between which other processes can go on.
 
-The interpreter is held up while C code works on a list, a second for sorting two million Ints. What is
-shorter than two pieces is done at once.
+The interpreter is held up while C code works on a list, a second for sorting two million Ints. What
+is shorter than two pieces is done at once.
 """
 
 from __future__ import annotations
@@ -68,9 +68,9 @@ def joined(text: Callable[[Any], str], values: Sequence[Any]) -> str:
 def sorted_in_pieces(values: Sequence[Any], key: Callable[[Any], Any] | None = None) -> list[Any]:
     """`sorted(values, key=key)`, for keys that C code compares.
 
-    A long list is sorted like a large pile of cards: in handfuls; then bounds are chosen that cut the
-    whole into parts of about that size, and what lies between two of them is taken from all handfuls
-    and sorted together, which is quick, since each has it in order already.
+    A long list is sorted like a large pile of cards: in handfuls; then bounds are chosen that cut
+    the whole into parts of about that size, and what lies between two of them is taken from all
+    handfuls and sorted together, which is quick, since each has it in order already.
     """
     if len(values) <= 2 * PIECE:
         return sorted(values, key=key)

@@ -1,10 +1,12 @@
-"""What stands in a table's dict for keys that are *computed* (`meshrt.values.collections.persistent_dict`): to hash them and
-to compare them may take code of the program, which may run for long, or wait.
+"""What stands in a table's dict for keys that are *computed*
+(`meshrt.values.collections.persistent_dict`): to hash them and to compare them may take code of the
+program, which may run for long, or wait.
 
-A token is equal to itself alone, so changes and moves of the dict call nothing. To find a computed key in
-a version is a matter of three steps: the key is hashed; the tokens with that hash in the version are
-written down; their keys are compared with the key. What comes of it is true for good, because no version
-ever changes, so others may use the dict, and take it over, during the first step and the last.
+A token is equal to itself alone, so changes and moves of the dict call nothing. To find a computed
+key in a version is a matter of three steps: the key is hashed; the tokens with that hash in the
+version are written down; their keys are compared with the key. What comes of it is true for good,
+because no version ever changes, so others may use the dict, and take it over, during the first step
+and the last.
 
 Most programs have no such keys, so the table imports this module when it meets the first.
 """

@@ -24,7 +24,8 @@ __mesh_preemptible__ = True
 _DEEPEST = 5000
 
 CURSORS: dict[type, Callable[[Any], Iterator[Any]]] = {}
-"""What gives the cursor where `iter` does not. Maps and sets enter theirs, so that only those load them who have one."""
+"""What gives the cursor where `iter` does not. Maps and sets enter theirs, so that only those load
+them who have one."""
 
 
 class Iter:

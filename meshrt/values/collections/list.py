@@ -9,7 +9,8 @@ changes a slot that some version can see; two kinds of free slots may be filled:
 * before the first item: a slot that holds `GAP` belongs to no version yet, so `x :: xs`
   stores `x` there. Where the buffer begins with the list, it is copied to one with a gap as long
   as the list itself: amortised O(1) again. Where the slot is taken, as in `x :: rest` after
-  `old :: rest`, a short list is copied, and a long one gets a `ListPrefix`, which stands for a buffer.
+  `old :: rest`, a short list is copied, and a long one gets a `ListPrefix`, which stands for a
+  buffer.
 
 `tail` and `drop` only move `start`. A view keeps its whole buffer alive: appending to a
 list whose dead prefix is much longer than itself copies it, so that a list used as a queue
@@ -103,7 +104,8 @@ class List:
         return made
 
     def append_owned(self, item: Any) -> List:
-        """`append`, where the caller gives this version up (`meshrt.values.collections.uniqueness`)."""
+        """`append`, where the caller gives this version up
+        (`meshrt.values.collections.uniqueness`)."""
         items = self.items
         start = self.start
         stop = self.stop
@@ -172,7 +174,8 @@ class List:
         return view(items, 0, len(items))
 
     def replaced_owned(self, index: int, item: Any) -> List:
-        """`replaced`, where the caller gives this version up (`meshrt.values.collections.uniqueness`)."""
+        """`replaced`, where the caller gives this version up
+        (`meshrt.values.collections.uniqueness`)."""
         items = self.items
         if (
             references(self) == OWNED
@@ -207,7 +210,8 @@ class List:
         return view(items, start, len(items))
 
     def concat_owned(self, other: List) -> List:
-        """`concat`, where the caller gives this version up (`meshrt.values.collections.uniqueness`)."""
+        """`concat`, where the caller gives this version up
+        (`meshrt.values.collections.uniqueness`)."""
         items = self.items
         start = self.start
         stop = self.stop
@@ -255,8 +259,8 @@ class List:
         return view([GAP] * gap + first + items[start:stop], gap, 2 * gap)
 
     # ------------------------------------------------------------------ by the only owner
-    # The compiler has shown that nobody will look at this version, or at another one of its buffer, again. An
-    # empty list may be anybody's.
+    # The compiler has shown that nobody will look at this version, or at another one of its buffer,
+    # again. An empty list may be anybody's.
 
     def append_in_place(self, item: Any) -> List:
         start, stop = self.start, self.stop
@@ -305,8 +309,8 @@ class List:
     # ------------------------------------------------------------------ lent to a loop
 
     def stack(self) -> Any:
-        """A Python list whose last item is the first of this one, for a loop that takes items off and puts
-        others there. Where a copy may cost more than the loop it is a `TransientStack`."""
+        """A Python list whose last item is the first of this one, for a loop that takes items off
+        and puts others there. Where a copy may cost more than the loop it is a `TransientStack`."""
         if self.stop - self.start <= _SHORT:
             return self.whole_stack()
         from meshrt.values.collections.transient_list import TransientStack
@@ -314,7 +318,8 @@ class List:
         return TransientStack(self)
 
     def whole_stack(self) -> list[Any]:
-        """A Python list of the items, the first one last, for a loop that goes on until there are none."""
+        """A Python list of the items, the first one last, for a loop that goes on until there are
+        none."""
         return self.to_python()[::-1]
 
     @staticmethod
@@ -326,8 +331,8 @@ class List:
         return List.adopt(stack)
 
     def deque(self) -> Any:
-        """A `collections.deque` of the items, for a loop that changes both ends. Where a copy may cost more
-        than the loop it is a `TransientDeque`."""
+        """A `collections.deque` of the items, for a loop that changes both ends. Where a copy may
+        cost more than the loop it is a `TransientDeque`."""
         if self.stop - self.start <= _SHORT:
             return self.whole_deque()
         from meshrt.values.collections.transient_list import TransientDeque
@@ -379,8 +384,8 @@ class List:
         return False
 
     def __getitem__(self, index: Any) -> Any:
-        """For Python code: the item at `index`, which may count from the end, or a slice as a Python list.
-        Raises IndexError if there is no such item."""
+        """For Python code: the item at `index`, which may count from the end, or a slice as a
+        Python list. Raises IndexError if there is no such item."""
         if index.__class__ is slice:
             return self.to_python()[index]
         at = (self.start if index >= 0 else self.stop) + index
@@ -400,7 +405,8 @@ class List:
         return rest
 
     def take(self, count: int) -> List:
-        """The first `count` items, or fewer where there are not so many. A `FEW` are copied in any case."""
+        """The first `count` items, or fewer where there are not so many. A `FEW` are copied in any
+        case."""
         if count >= self.stop - self.start:
             return self if count > FEW else List.adopt(self.items[self.start : self.stop])
         return List.adopt(self.items[self.start : self.start + count]) if count > 0 else EMPTY_LIST

@@ -1,13 +1,13 @@
 """`ListPrefix`: the slots of a list that begins otherwise than the buffer on which it goes on.
 
-Where `b :: rest` finds that the slot before `rest` holds what some other version sees, a long list is
-not copied for it. The new list has a `ListPrefix` in place of a buffer: some slots of its own, and the
-buffer of `rest` for those that follow, which may be a `ListPrefix` too. A slot has the same number in
-both, so whoever reads `xs.items[xs.start]` need not know. In effect that is a cons cell, with room
-for what is put before it later.
+Where `b :: rest` finds that the slot before `rest` holds what some other version sees, a long list
+is not copied for it. The new list has a `ListPrefix` in place of a buffer: some slots of its own,
+and the buffer of `rest` for those that follow, which may be a `ListPrefix` too. A slot has the same
+number in both, so whoever reads `xs.items[xs.start]` need not know. In effect that is a cons cell,
+with room for what is put before it later.
 
-Where there are several fronts one behind another, the first keeps what is read beyond its own slots:
-so going through the list takes time in proportion to what is read.
+Where there are several fronts one behind another, the first keeps what is read beyond its own
+slots: so going through the list takes time in proportion to what is read.
 """
 
 from __future__ import annotations
@@ -22,8 +22,8 @@ GAP: Final = type("Gap", (), {"__slots__": ()})()
 
 
 class ListPrefix:
-    """`item` in the slot before `start`, then the slots of `rest` from `start` on. It has as much of a
-    Python list as `List` needs of its buffer."""
+    """`item` in the slot before `start`, then the slots of `rest` from `start` on. It has as much
+    of a Python list as `List` needs of its buffer."""
 
     __slots__ = ("at", "end", "join", "rest", "slots")
 

@@ -30,8 +30,8 @@ class KeyNotFound(Panic, KeyError):
 
 
 class Map(PersistentDict):
-    """An immutable Mesh map. `Map()` is empty; fill it with `put` or `from_pairs`. `Map(entries)` takes a
-    dict over, whose keys are plain and no Floats."""
+    """An immutable Mesh map. `Map()` is empty; fill it with `put` or `from_pairs`. `Map(entries)`
+    takes a dict over, whose keys are plain and no Floats."""
 
     __slots__ = ()
 
@@ -53,7 +53,8 @@ class Map(PersistentDict):
 
     @preemptible_in_callback
     def __getitem__(self, key: Any) -> Any:
-        """The value under `key`; a panic if there is none, which Python code may take for its KeyError."""
+        """The value under `key`; a panic if there is none, which Python code may take for its
+        KeyError."""
         if key.__class__ is str or key.__class__ is int:
             # Most maps, without another call.
             try:
@@ -68,8 +69,8 @@ class Map(PersistentDict):
 
     @preemptible_in_callback
     def update_owned(self, key: Any, initial: Any, function: Callable[[Any], Any]) -> Map:
-        """`function` applied to the value under `key`, or `initial` there if there is none, where the
-        caller gives this version up."""
+        """`function` applied to the value under `key`, or `initial` there if there is none, where
+        the caller gives this version up."""
         before = self.get(key, ABSENT)
         value = initial if before is ABSENT else function(before)
         entries = self.entries or self.own_entries()

@@ -1,5 +1,5 @@
-"""`PersistentDict`: an immutable dict that keeps its order, as a version of a shared mutable one. `Map` and
-`Set` are tables.
+"""`PersistentDict`: an immutable dict that keeps its order, as a version of a shared mutable one.
+`Map` and `Set` are tables.
 
 This is Baker's trick ("Shallow binding makes functional arrays fast", 1991) on Python's dict. The
 newest version has the dict; every older version knows the one change that leads back to it from the
@@ -12,17 +12,17 @@ version that is read and does not have the dict takes it over:
 * or, when the way is long, or the dict has been moved about for as long as a copy takes, on a copy.
   Two versions that are used by turns are thereby separated after O(size) work.
 
-A dict is also copied after a number of changes proportional to its size, so that an old version that
-stays alive holds no more than O(size) changes; a small one with every change, which is cheaper.
-Amortised, every operation on a newest version is O(1).
+A dict is also copied after a number of changes proportional to its size, so that an old version
+that stays alive holds no more than O(size) changes; a small one with every change, which is
+cheaper. Amortised, every operation on a newest version is O(1).
 
-Undoing a deletion puts the key at the dict's end. Therefore keys are numbered from the first deletion on
-(`UndoLog.places`), and who asks for the order has them sorted first.
+Undoing a deletion puts the key at the dict's end. Therefore keys are numbered from the first
+deletion on (`UndoLog.places`), and who asks for the order has them sorted first.
 
-Nothing here must be interrupted by another actor that shares the dict, so this module does not allow
-pre-emption. But to hash and to compare keys may
-take the program's own code (`impl Hash`, `impl Eq`), which may run for long, or wait. Such keys are
-*computed*: the dict has a token for each (`meshrt.values.collections.custom_keys`).
+Nothing here must be interrupted by another actor that shares the dict, so this module does not
+allow pre-emption. But to hash and to compare keys may take the program's own code (`impl Hash`,
+`impl Eq`), which may run for long, or wait. Such keys are *computed*: the dict has a token for each
+(`meshrt.values.collections.custom_keys`).
 
 Keys are compared as Mesh compares them; NaN is never equal to a key. A NaN inside a key is found by
 identity, as Python's dict does it: under `(nan, 1)` a map finds what was put there with that same
@@ -60,7 +60,8 @@ _SMALL = 12
 # Up to so many are copied for a loop that changes them.
 _SHORT = 128
 
-# How many entries are copied at a time for those who go through a table, at first and at least later.
+# How many entries are copied at a time for those who go through a table, at first and at least
+# later.
 _FIRST_CHUNK = 64
 _LARGE_CHUNK = 1 << 16
 
@@ -73,9 +74,9 @@ class PersistentDict:
     __slots__ = ("_change", "_history", "_next", "entries")
 
     entries: dict[Any, Any] | None
-    """None in an older version. Emitted code looks plain keys up in it, with no call in between: another
-    process might take the dict away meanwhile. It changes it where it is the only owner of a table that never
-    had other versions."""
+    """None in an older version. Emitted code looks plain keys up in it, with no call in between:
+    another process might take the dict away meanwhile. It changes it where it is the only owner of
+    a table that never had other versions."""
     _history: UndoLog | None
     _next: Any  # Of the same class.
     _change: Change
@@ -181,8 +182,8 @@ class PersistentDict:
     # ------------------------------------------------------------------ versions
 
     def own_entries(self) -> dict[Any, Any]:
-        """The dict of this version, taken over if need be. Computed keys are tokens in it. `entries or
-        own_entries()` is quicker."""
+        """The dict of this version, taken over if need be. Computed keys are tokens in it.
+        `entries or own_entries()` is quicker."""
         return self._taken_over() if self.entries is None else self.entries
 
     def _taken_over(self) -> dict[Any, Any]:
@@ -214,8 +215,8 @@ class PersistentDict:
         return entries
 
     def _fresh(self, entries: dict[Any, Any]) -> Self:
-        """The table of a copy of the entries, which may have been changed. It shares nothing, and has no places and
-        no tokens that it does not need."""
+        """The table of a copy of the entries, which may have been changed. It shares nothing, and
+        has no places and no tokens that it does not need."""
         history = self._history
         table = self.__class__(entries)
         if history is not None and history.tokens is not None:
@@ -224,8 +225,8 @@ class PersistentDict:
         return table
 
     def _successor(self, key: Any, value: Any) -> Self:
-        """The version after the change, which it makes: it has the entries from now on. A computed key
-        is given by its token; `value` is ABSENT to delete the key, which is there."""
+        """The version after the change, which it makes: it has the entries from now on. A computed
+        key is given by its token; `value` is ABSENT to delete the key, which is there."""
         entries = self.entries or self.own_entries()
         newer = _new(self.__class__)
         history = self._history
@@ -274,8 +275,8 @@ class PersistentDict:
     # ------------------------------------------------------------------ in a loop
 
     def open(self) -> dict[Any, Any] | TransientMap:
-        """What a loop may change and read as a dict, if the caller gives this version up; its keys are
-        plain. `closed` makes a table of it."""
+        """What a loop may change and read as a dict, if the caller gives this version up; its keys
+        are plain. `closed` makes a table of it."""
         entries = self.entries or self.own_entries()
         if references(self) == OWNED:
             return self.ordered()
@@ -315,10 +316,11 @@ class PersistentDict:
         entries[key] = value
         return newer
 
-    @preemptible_in_callback  # More than `put` of a map: that of a set is interruptible like the program's code.
+    # More than `put` of a map: that of a set is interruptible like the program's code.
+    @preemptible_in_callback
     def put_owned(self, key: Any, value: Any = None) -> Self:
-        """`put`, where the caller gives this version up (`meshrt.values.collections.uniqueness`). An older
-        version would refer to this one, so if nothing does, the entries are not shared."""
+        """`put`, where the caller gives this version up (`meshrt.values.collections.uniqueness`).
+        An older version would refer to this one, so if nothing does, the entries are not shared."""
         entries = self.entries or self.own_entries()
         if references(self) != OWNED:
             return self.put(key, value)
@@ -487,8 +489,8 @@ class PersistentDict:
         return chain.from_iterable(self._chunks(False))
 
     def _chunks(self, pairs: bool) -> Iterator[Iterable[Any]]:
-        """The keys, or the pairs, of more and more entries at a time. The order of a version stays what
-        it is, whatever happens to the dict between two chunks."""
+        """The keys, or the pairs, of more and more entries at a time. The order of a version stays
+        what it is, whatever happens to the dict between two chunks."""
         start, count = 0, _FIRST_CHUNK
         while True:
             entries = self.ordered()

@@ -34,8 +34,8 @@ class _NoKey(Exception):
 
 
 def in_c_order(values: list[Any]) -> list[Any] | None:
-    """What C code orders as `order` does the values, which are of one static type: they themselves, or
-    a key for each. None if there is no such thing."""
+    """What C code orders as `order` does the values, which are of one static type: they themselves,
+    or a key for each. None if there is no such thing."""
     if not values:
         return values
     first = values[0]

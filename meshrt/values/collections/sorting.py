@@ -45,8 +45,8 @@ def by_plain_keys(values: list[Any], keys: list[Any]) -> list[Any]:
 
 
 def place_of(choose: Callable[[Any], Any], values: list[Any]) -> int:
-    """Where the first of the least values is if `choose` is `min`, of the greatest if it is `max`. There are
-    values; NaN is passed over."""
+    """Where the first of the least values is if `choose` is `min`, of the greatest if it is `max`.
+    There are values; NaN is passed over."""
     if values[0].__class__ is float:
         # Python passes over a NaN too, unless that comes first.
         numbers = values if values[0] == values[0] else [n for n in values if n == n]

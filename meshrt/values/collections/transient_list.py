@@ -1,5 +1,5 @@
-"""What a loop that changes a long list at its ends has in its place (`List.stack`, `List.deque`). Nothing is
-copied, so a loop of few rounds costs no more than its changes."""
+"""What a loop that changes a long list at its ends has in its place (`List.stack`, `List.deque`).
+Nothing is copied, so a loop of few rounds costs no more than its changes."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ __mesh_preemptible__ = True
 
 
 class TransientStack:
-    """Used like a Python list whose last item is the first of the Mesh list, as far as emitted code does
-    that."""
+    """Used like a Python list whose last item is the first of the Mesh list, as far as emitted code
+    does that."""
 
     __slots__ = ("_below", "_top")
 
@@ -70,8 +70,8 @@ class TransientStack:
 
 
 class TransientDeque:
-    """Used like a `collections.deque`, as far as emitted code does that. It is a view on the buffer of a list,
-    and follows the same rules as that (`meshrt.values.collections.list`)."""
+    """Used like a `collections.deque`, as far as emitted code does that. It is a view on the buffer
+    of a list, and follows the same rules as that (`meshrt.values.collections.list`)."""
 
     __slots__ = ("_items", "_start", "_stop")
 

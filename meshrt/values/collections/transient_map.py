@@ -1,5 +1,5 @@
-"""What a loop that changes a table has in its place (`PersistentDict.open`): a dict, or this, where others have the
-table too and a copy may cost more than the loop."""
+"""What a loop that changes a table has in its place (`PersistentDict.open`): a dict, or this, where
+others have the table too and a copy may cost more than the loop."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ __mesh_preemptible__ = True
 
 
 class TransientMap:
-    """Used like a dict whose keys are plain. The first changes make versions of the table; when there have
-    been so many that a copy costs no more than they did, there is one: `own`."""
+    """Used like a dict whose keys are plain. The first changes make versions of the table; when
+    there have been so many that a copy costs no more than they did, there is one: `own`."""
 
     __slots__ = ("_left", "own", "table")
 

@@ -1,5 +1,6 @@
-"""What emitted code does with lists, queues, maps and sets that are Python's own lists, deques and dicts (`meshc.optimize.unboxing`), where
-an expression will not do. The keys of the dicts are plain, and who changes one is its only owner."""
+"""What emitted code does with lists, queues, maps and sets that are Python's own lists, deques and
+dicts (`meshc.optimize.unboxing`), where an expression will not do. The keys of the dicts are plain,
+and who changes one is its only owner."""
 
 from __future__ import annotations
 
@@ -97,7 +98,8 @@ def items_appended(items: list[Any], others: list[Any]) -> list[Any]:
 
 
 def float_sum(numbers: list[float]) -> float:
-    """`List.sum` of Floats, which are added in their order. From Python 3.12 on `sum` is more exact than that."""
+    """`List.sum` of Floats, which are added in their order. From Python 3.12 on `sum` is more exact
+    than that."""
     if _ADDS_IN_ORDER and len(numbers) <= PIECE:
         return sum(numbers, 0.0)
     total = 0.0

@@ -1,4 +1,5 @@
-"""Changes of a dict that versions of a table share, which can be undone (`meshrt.values.collections.persistent_dict`)."""
+"""Changes of a dict that versions of a table share, which can be undone
+(`meshrt.values.collections.persistent_dict`)."""
 
 from __future__ import annotations
 
@@ -17,10 +18,11 @@ ABSENT: Final = type("Absent", (), {"__slots__": ()})()
 class UndoLog:
     """What the versions that share a dict have in common.
 
-    `changes` counts them since the dict was made, with those that are `left` before somebody has to ask whether
-    they are too many. `moves` counts the steps between versions. `places` has for
-    each key a number that grows in order of insertion, and the key itself; None while the dict's order
-    is that. `sorted` says whether it still is. `tokens` are those of computed keys, if there are any.
+    `changes` counts them since the dict was made, with those that are `left` before somebody has to
+    ask whether they are too many. `moves` counts the steps between versions. `places` has for each
+    key a number that grows in order of insertion, and the key itself; None while the dict's order
+    is that. `sorted` says whether it still is. `tokens` are those of computed keys, if there are
+    any.
     """
 
     __slots__ = ("changes", "left", "moves", "next", "places", "sorted", "tokens")

@@ -6,8 +6,8 @@ in place of `put`. When the variable is all that refers to the old version, nobo
 change in place from a new version, which is dearer. (CPython does the same for `text +=`.)
 
 Inside such a method, called as `variable.put_owned(…)`, the references to `self` are the
-variable, the parameter, and the argument of `references`. Only a variable may be called in this way: the
-value of another call has one reference less, and may well belong to somebody, as in
+variable, the parameter, and the argument of `references`. Only a variable may be called in this
+way: the value of another call has one reference less, and may well belong to somebody, as in
 `m.put(a, 1).put(b, 2)`, where `m` refers to the version after it. From Python 3.14 on calls borrow
 references instead, so there nothing ever counts as owned.
 """

@@ -82,7 +82,8 @@ class Stream:
         return "" if self._is_cancelled else text
 
     async def _receive(self) -> bytes:
-        """What comes next; nothing at the end, after a failure, and when the stream is cancelled."""
+        """What comes next; nothing at the end, after a failure, and when the stream is
+        cancelled."""
         assert self._body is not None
         with trio.CancelScope() as self._waiting:
             try:

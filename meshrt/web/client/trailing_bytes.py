@@ -1,7 +1,8 @@
 """Bytes that a server sends behind its answer.
 
-`httpx2` drops an idle connection on which something arrives. What came together with the answer is in the
-buffer of its parser by then, and would be the next request's answer. There is no public way to that parser.
+`httpx2` drops an idle connection on which something arrives. What came together with the answer is
+in the buffer of its parser by then, and would be the next request's answer. There is no public way
+to that parser.
 """
 
 from __future__ import annotations

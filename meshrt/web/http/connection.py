@@ -73,8 +73,8 @@ class Server:
 
 
 class HttpConnection(Connection):
-    """A client that speaks HTTP. `process` answers it, once there is one; `streaming` says that it is
-    writing an answer of which nobody knows how long it takes."""
+    """A client that speaks HTTP. `process` answers it, once there is one; `streaming` says that it
+    is writing an answer of which nobody knows how long it takes."""
 
     __slots__ = ("_begun", "_body", "_expected", "_request", "process", "server", "streaming")
 
@@ -200,8 +200,8 @@ class HttpConnection(Connection):
     # Requests.
 
     def _next(self) -> Request | None:
-        """The next request, whole unless its handler takes the body piece by piece; None if there is
-        more to come. Raises `HttpError`."""
+        """The next request, whole unless its handler takes the body piece by piece; None if there
+        is more to come. Raises `HttpError`."""
         request = self._request
         if request is None:
             if not self.buffer:
@@ -250,8 +250,8 @@ class HttpConnection(Connection):
         self._expected = False
 
     def piece(self, me: Process) -> Generator[Any, Any, bytes]:
-        """The next piece of a body that is taken piece by piece; empty when all of it has been. Raises
-        `HttpError`, also when the client does not send the rest."""
+        """The next piece of a body that is taken piece by piece; empty when all of it has been.
+        Raises `HttpError`, also when the client does not send the rest."""
         while self._request is not None:
             assert self._body is not None
             self._encourage()

@@ -17,7 +17,8 @@ def cookie(name: str, value: str, seconds: int) -> str:
 
 
 def find(field: str, name: str) -> str | None:
-    """The value of a cookie in a `Cookie` field: of several the first, which has the longest path."""
+    """The value of a cookie in a `Cookie` field: of several the first, which has the longest
+    path."""
     for pair in field.split(";"):
         found, equals, value = pair.strip(" \t").partition("=")
         if equals and found == name:

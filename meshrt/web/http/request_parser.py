@@ -3,8 +3,8 @@
 Where two programs read the same bytes differently, a request can be smuggled past one of them. So
 whatever the standard does not allow is refused, also where the meaning seems clear.
 
-Clients send the same heads again and again. So what a head means is kept under its very bytes, and so
-are its two parts: a line, and a block of fields.
+Clients send the same heads again and again. So what a head means is kept under its very bytes, and
+so are its two parts: a line, and a block of fields.
 """
 
 from __future__ import annotations
@@ -70,10 +70,10 @@ NOWHERE: Final = Target(None, {})
 
 
 class Head:
-    """What a head says; many requests share it. `fields` are by their names in lower case; `length` is
-    that of the body, or `CHUNKED`; `closing` says that the client wants no second answer, `old` that it
-    speaks HTTP/1.0, `expects` that it sends the body only when it is asked to. `handler`, `parameters`
-    and `upload` are what the routes say of it (`Target`)."""
+    """What a head says; many requests share it. `fields` are by their names in lower case; `length`
+    is that of the body, or `CHUNKED`; `closing` says that the client wants no second answer, `old`
+    that it speaks HTTP/1.0, `expects` that it sends the body only when it is asked to. `handler`,
+    `parameters` and `upload` are what the routes say of it (`Target`)."""
 
     __slots__ = (
         "closing",
@@ -115,8 +115,8 @@ class Head:
 
 class Request:
     """A request. `body` is bytes until somebody asks for the text, `file` where an upload is;
-    `closing` says that the connection ends after the answer; `origin` is the connection; `told` is called
-    with the status of the answer."""
+    `closing` says that the connection ends after the answer; `origin` is the connection; `told` is
+    called with the status of the answer."""
 
     __slots__ = ("body", "closing", "file", "head", "origin", "told")
 
@@ -183,8 +183,8 @@ class RequestParser:
         self._blocks: dict[bytes, _Fields] = {}
 
     def read(self, data: bytes) -> tuple[Head, int] | None:
-        """The head that `data` begins with, and where it ends; None if there is more to come. Raises
-        `HttpError`."""
+        """The head that `data` begins with, and where it ends; None if there is more to come.
+        Raises `HttpError`."""
         if data.endswith(_END):
             # Most of the time a head is all there is, and was seen before.
             known = self._heads.get(data)

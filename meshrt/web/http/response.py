@@ -19,8 +19,8 @@ Fields = tuple[tuple[str, str], ...]
 
 
 class Response:
-    """What a handler answers. `fields` are names and values, in order; the body's type among them if
-    it is not `JSON`."""
+    """What a handler answers. `fields` are names and values, in order; the body's type among them
+    if it is not `JSON`."""
 
     __slots__ = ("body", "fields", "status")
 

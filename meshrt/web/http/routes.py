@@ -124,8 +124,8 @@ def _segments(path: str) -> list[str]:
 
 
 def _as_matched(path: str, pattern: list[str]) -> str:
-    """A path without the slashes that a pattern has passed over: middleware that guards `/admin/` has to
-    know `//admin/7` for what it is taken for."""
+    """A path without the slashes that a pattern has passed over: middleware that guards `/admin/`
+    has to know `//admin/7` for what it is taken for."""
     return re.sub("/+", "/", path, count=len(pattern)) if pattern and "//" in path else path
 
 

@@ -23,7 +23,8 @@ if TYPE_CHECKING:
 def serve(
     me: Process, router: Router, port: int, tls: ssl.SSLContext | None = None, address: str = ""
 ) -> Generator[Any, Any, None]:
-    """Listen on `port`, of one address or of all, and serve for ever. Returns if that cannot be, after a line that says why."""
+    """Listen on `port`, of one address or of all, and serve for ever. Returns if that cannot be,
+    after a line that says why."""
     server = Server(hub(), RequestParser(Routes(router).find))
     kind = "HTTP" if tls is None else "HTTPS"
     connected = partial(HttpConnection, server)

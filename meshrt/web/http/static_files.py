@@ -1,5 +1,6 @@
-"""Files as answers: their types, ranges, and whether the client has them already (RFC 9110, sections 13
-and 14). Threads read them, so that a slow disk holds up the one who asked and nobody else."""
+"""Files as answers: their types, ranges, and whether the client has them already (RFC 9110,
+sections 13 and 14). Threads read them, so that a slow disk holds up the one who asked and nobody
+else."""
 
 from __future__ import annotations
 
@@ -35,8 +36,8 @@ _RANGE: Final = re.compile(r"bytes=([0-9]{0,18})-([0-9]{0,18})")
 
 _SLASHES: Final = re.compile("//+")
 
-# What stands for itself in a path (RFC 3986, section 3.3). No client encodes these by itself, or decodes
-# others, so none is redirected in a circle.
+# What stands for itself in a path (RFC 3986, section 3.3). No client encodes these by itself, or
+# decodes others, so none is redirected in a circle.
 _PLAIN: Final = "/:@!$&'()*+,;="
 
 # What browsers need and not every system knows.
@@ -180,8 +181,8 @@ def _is_known(request: Request, tag: str, changed: int) -> bool:
 
 
 def _range(request: Request, size: int, tag: str) -> tuple[int, int] | None:
-    """Where what the client wants begins and ends; None if there is no such part. Several ranges, and
-    those of another version of the file, are answered with all of it."""
+    """Where what the client wants begins and ends; None if there is no such part. Several ranges,
+    and those of another version of the file, are answered with all of it."""
     found = _RANGE.fullmatch(request.head.fields.get("range", ""))
     if found is None or request.head.fields.get("if-range", tag) != tag or found[0] == "bytes=-":
         return 0, size
@@ -201,7 +202,8 @@ def _one_spelling(path: str) -> str:
 
 
 class Folder:
-    """What the route of a folder does: the file that the path of a request means, or `index.html`."""
+    """What the route of a folder does: the file that the path of a request means, or
+    `index.html`."""
 
     def __init__(self, prefix: str, folder: str) -> None:
         self._prefix = prefix.rstrip("/")
@@ -229,7 +231,8 @@ class Folder:
             # Or the links in it would mean something else.
             own += "/"
         if own != request.head.path:
-            # Routes and middleware compare paths as they are written, and may keep some from the client.
+            # Routes and middleware compare paths as they are written, and may keep some from the
+            # client.
             target = f"{own}?{request.head.query}" if request.head.query else own
             return Response(301, "", (("Location", quote(target, safe=f"{_PLAIN}?%")),))
         return FileResponse(path)

@@ -1,7 +1,7 @@
 """Answers that are written piece by piece, such as server-sent events.
 
-The program's function runs in the process of the connection and is given one with which it writes. That
-waits while the client reads more slowly; when the client is gone the process ends.
+The program's function runs in the process of the connection and is given one with which it writes.
+That waits while the client reads more slowly; when the client is gone the process ends.
 """
 
 from __future__ import annotations

@@ -27,8 +27,8 @@ class Upload:
 
     @preemptible_in_callback
     def answer(self, me: Process, request: Request) -> Generator[Any, Any, Response]:
-        """Receive the body, and call the handler. The file is removed afterwards, unless it has been
-        moved."""
+        """Receive the body, and call the handler. The file is removed afterwards, unless it has
+        been moved."""
         descriptor, path = yield from me.trio(to_thread.run_sync, tempfile.mkstemp, ".upload")
         try:
             with os.fdopen(descriptor, "wb", buffering=0) as file:

@@ -1,8 +1,8 @@
 """Who says more than the other side reads has to wait.
 
 A little may wait to be read, so that a moment's delay holds up nobody. Then whoever says more waits
-until all of that has been sent. Where no process can be parked (`meshrt.process.scheduling.parking`) nobody waits:
-then there is a limit.
+until all of that has been sent. Where no process can be parked
+(`meshrt.process.scheduling.parking`) nobody waits: then there is a limit.
 """
 
 from __future__ import annotations
@@ -32,8 +32,8 @@ GIVEN_UP: Final = CloseFrame(1008, "does not read", b"")
 
 
 class Backlog:
-    """What the other side has yet to take: `since` when there is any (seconds, monotonic; 0 if there is
-    none), and the processes that wait until all of it has been sent."""
+    """What the other side has yet to take: `since` when there is any (seconds, monotonic; 0 if
+    there is none), and the processes that wait until all of it has been sent."""
 
     __slots__ = ("_waiting", "since")
 
@@ -99,8 +99,8 @@ def wait(peer: Reader) -> None:
 
 
 def wait_for_all(peers: Sequence[Reader]) -> None:
-    """As `wait`, for those in a room. They may not hold up the others for long: who has not kept up after
-    `PATIENCE` is given up."""
+    """As `wait`, for those in a room. They may not hold up the others for long: who has not kept up
+    after `PATIENCE` is given up."""
     if parkable() is None:
         for peer in peers:
             _limit(peer)

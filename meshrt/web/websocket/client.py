@@ -40,9 +40,9 @@ _silent.disabled = True
 
 
 class OutboundConnection:
-    """A connection to a server. `starter` waits until it is there. `number` is by which programs know
-    it; 0 before the handshake and after the end. `inbox` is what its process has not taken, `unsent` how
-    much is to be written; `departing` says that it takes no further message."""
+    """A connection to a server. `starter` waits until it is there. `number` is by which programs
+    know it; 0 before the handshake and after the end. `inbox` is what its process has not taken,
+    `unsent` how much is to be written; `departing` says that it takes no further message."""
 
     def __init__(self, starter: Process, on_message: Any, on_close: Any) -> None:
         self.number = 0

@@ -51,7 +51,8 @@ HANDSHAKE: Final = 5.0
 QUIET: Final = 30.0
 """Seconds between two pings."""
 
-# Python has room for so many bytes at hand; for more it asks the system, and gives back what is left.
+# Python has room for so many bytes at hand; for more it asks the system, and gives back what is
+# left.
 _LITTLE: Final = 448
 
 
@@ -94,8 +95,8 @@ class Server:
 
 class WebSocketConnection(Connection):
     """A client that speaks WebSocket. `number` is by which programs know it; 0 before the handshake
-    and after the end. `inbox` is what its process has not taken, of `size` characters; `departing` says
-    that it takes no further message."""
+    and after the end. `inbox` is what its process has not taken, of `size` characters; `departing`
+    says that it takes no further message."""
 
     __slots__ = (
         "_decoder",
@@ -137,8 +138,8 @@ class WebSocketConnection(Connection):
     # The hub's side.
 
     def ready(self, events: int) -> None:
-        """As `Connection` does it, and without a detour what is done for nearly every message: it is a short
-        text, has come alone, and the process waits for it."""
+        """As `Connection` does it, and without a detour what is done for nearly every message: it
+        is a short text, has come alone, and the process waits for it."""
         process = self.process
         if (
             events != READ
@@ -258,8 +259,8 @@ class WebSocketConnection(Connection):
         self.backlog.clear()
 
     def overdue(self, now: float) -> None:
-        """A ping is due, or its answer was; or the client reads nothing, or has not done its part of the
-        end."""
+        """A ping is due, or its answer was; or the client reads nothing, or has not done its part
+        of the end."""
         if not self.number or self._leaving:
             self.close()
         elif self.unsent:
@@ -413,15 +414,15 @@ def run_connection(
 
 
 def close_reason(end: BaseException) -> tuple[int, str]:
-    """Code and reason for the other side of a connection whose process ends by an exception: the program
-    ends, or somebody has ended the process, or `on_close` has failed."""
+    """Code and reason for the other side of a connection whose process ends by an exception: the
+    program ends, or somebody has ended the process, or `on_close` has failed."""
     leaving = scheduler.ending or isinstance(end, SystemExit)
     return (1001, "") if leaving else (1011, "internal error")
 
 
 class Messages(Protocol):
-    """What a connection has for its process. One that waits is answered with a message, or with None
-    when there is something in `inbox`. `departing`: no further message is to be taken."""
+    """What a connection has for its process. One that waits is answered with a message, or with
+    None when there is something in `inbox`. `departing`: no further message is to be taken."""
 
     inbox: list[str | CloseFrame]
     departing: bool

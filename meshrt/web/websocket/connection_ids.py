@@ -1,5 +1,5 @@
-"""The numbers by which programs know WebSocket connections: never used twice, valid in all processes
-of the node."""
+"""The numbers by which programs know WebSocket connections: never used twice, valid in all
+processes of the node."""
 
 from __future__ import annotations
 
@@ -26,8 +26,8 @@ def enter(peer: Peer) -> int:
 
 
 def send(number: int, text: str, binary: bool = False) -> int:
-    """Send a message, when the other side has read enough of what came before: 0, or -1 if there is no such
-    connection."""
+    """Send a message, when the other side has read enough of what came before: 0, or -1 if there is
+    no such connection."""
     peer = PEERS.get(number)
     if peer is None:
         return -1

@@ -65,7 +65,8 @@ class Decoder:
         # The beginning of a frame, and how many bytes it lacks, as far as that is known.
         self._held: list[bytes] = []
         self._missing = 0
-        # The message whose fragments are coming, if one is: its kind, what they say, and their size.
+        # The message whose fragments are coming, if one is: its kind, what they say, and their
+        # size.
         self._kind = 0
         self._parts: list[str] = []
         self._size = 0
@@ -79,8 +80,8 @@ class Decoder:
         return bool(self._held or self._kind)
 
     def read(self, data: bytes, messages: list[str | CloseFrame]) -> None:
-        """Put what the frames in `data` say into `messages`. Raises `ProtocolError`; what came before that
-        is in `messages`."""
+        """Put what the frames in `data` say into `messages`. Raises `ProtocolError`; what came
+        before that is in `messages`."""
         if self._held:
             self._held.append(data)
             self._missing -= len(data)

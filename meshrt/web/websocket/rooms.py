@@ -1,8 +1,8 @@
 """Rooms: WebSocket connections that hear the same. A room exists while somebody is in it.
 
-Each node knows its own members. A process of its own, whose global name has the node's name in it, hears
-what is said on other nodes: they find it in the registry that all of them have. Now and then who says much
-asks them to answer when their members have kept up.
+Each node knows its own members. A process of its own, whose global name has the node's name in it,
+hears what is said on other nodes: they find it in the registry that all of them have. Now and then
+who says much asks them to answer when their members have kept up.
 """
 
 from __future__ import annotations
@@ -56,8 +56,8 @@ _waiting: list[Process] | None = None
 
 
 def join(me: Process, number: int, room: str) -> Generator[Any, Any, int]:
-    """Put a connection into a room: 0, or -1 if there is no such connection. What is said in the room
-    from then on, on whatever node, reaches it."""
+    """Put a connection into a room: 0, or -1 if there is no such connection. What is said in the
+    room from then on, on whatever node, reaches it."""
     if number not in PEERS:
         return -1
     _rooms.setdefault(room, {})[number] = None
@@ -94,7 +94,8 @@ def _take_out(number: int, room: str) -> None:
 
 
 def broadcast(room: str, text: str, *, but: int = 0) -> int:
-    """Send a message to all in a room, on all nodes, but one: how many of this node did not get it."""
+    """Send a message to all in a room, on all nodes, but one: how many of this node did not get
+    it."""
     global _said
     _listen()
     if _known_as:

@@ -1,7 +1,7 @@
 """What becomes of WebSocket connections when the program ends.
 
-As with requests: the message that is being handled is handled to its end, no other is taken, and then
-`on_close` is called. All of that has the time that `before_shutdown` gives.
+As with requests: the message that is being handled is handled to its end, no other is taken, and
+then `on_close` is called. All of that has the time that `before_shutdown` gives.
 """
 
 from __future__ import annotations

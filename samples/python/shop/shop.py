@@ -4,8 +4,8 @@
     .venv/bin/python samples/python/shop/shop.py 8000 4202 4201
     curl -d '{"item": "tea", "count": 3}' -H 'Content-Type: application/json' localhost:8000/orders
 
-The arguments are the ports of the web service, of its node, and of the warehouse. The answer is `7`; ten more
-teas are refused with status 409. http://localhost:8000/docs shows what can be asked.
+The arguments are the ports of the web service, of its node, and of the warehouse. The answer is
+`7`; ten more teas are refused with status 409. http://localhost:8000/docs shows what can be asked.
 """
 
 import sys

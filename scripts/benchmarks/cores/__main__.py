@@ -1,8 +1,9 @@
 """How much faster work is on all cores: ./scripts/bench cores [--quick]
 
-Pieces that compute are done by `Job` on all cores, and on one, where MESH_CORES=1 switches workers off. How
-many times as fast all cores are is compared with `concurrent.futures.ProcessPoolExecutor` and joblib, against
-a plain loop of Python. All of it is time, so nothing else should run on the machine meanwhile.
+Pieces that compute are done by `Job` on all cores, and on one, where MESH_CORES=1 switches workers
+off. How many times as fast all cores are is compared with `concurrent.futures.ProcessPoolExecutor`
+and joblib, against a plain loop of Python. All of it is time, so nothing else should run on the
+machine meanwhile.
 """
 
 from __future__ import annotations
@@ -28,8 +29,8 @@ PEERS = {"executor": "ProcessPoolExecutor", "joblib": "joblib"}
 
 @dataclass(frozen=True, slots=True)
 class Task:
-    """`steps` of each of `count` pieces, done in a `way` of the program; `warm`: workers have been started
-    before."""
+    """`steps` of each of `count` pieces, done in a `way` of the program; `warm`: workers have been
+    started before."""
 
     title: str
     way: str
@@ -65,7 +66,8 @@ def measure(command: tuple[str, ...], task: Task, way: str, cores: str = "") -> 
 
 
 def compare(task: Task, peers: list[str]) -> tuple[float, list[float]]:
-    """Seconds of one round on one core; how many times as fast all cores are: Mesh, then the peers."""
+    """Seconds of one round on one core; how many times as fast all cores are: Mesh, then the
+    peers."""
     one = measure(MESH, task, task.way, "1")
     ratios = [one / measure(MESH, task, task.way)]
     if peers:

@@ -1,4 +1,5 @@
-"""The same work with what Python has for it: python -m scripts.benchmarks.cores.peers WAY STEPS PIECES [warm]
+"""The same work with what Python has for it: python -m scripts.benchmarks.cores.peers WAY STEPS
+PIECES [warm]
 
 Prints the microseconds that all pieces take together.
 """

@@ -34,8 +34,8 @@ _ROWS = "INSERT INTO item VALUES " + ", ".join(f"({n}, 'name{n}', {n}.5)" for n 
 
 @dataclass(frozen=True, slots=True)
 class Task:
-    """`sql` is Mesh's query. `peers` do the same, the first of them is what Mesh is measured by, and
-    `goal` how many times as many queries it should do."""
+    """`sql` is Mesh's query. `peers` do the same, the first of them is what Mesh is measured by,
+    and `goal` how many times as many queries it should do."""
 
     title: str
     database: str

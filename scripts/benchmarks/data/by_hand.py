@@ -1,7 +1,7 @@
 """The queries of `data.mpl`, written by hand: `SIDE SIZE TASKS URL`.
 
-asyncpg has its own pool, which is told not to reset connections that come back. psycopg has the least
-pool that one can write. Both run on uvloop. `sqlite3` needs no tasks.
+asyncpg has its own pool, which is told not to reset connections that come back. psycopg has the
+least pool that one can write. Both run on uvloop. `sqlite3` needs no tasks.
 """
 
 from __future__ import annotations

@@ -2,11 +2,12 @@
 
     ./scripts/bench editor [--rounds N]
 
-Lines are typed into a module of a thousand lines, key by key, at several places, with `meshc lsp` behind it;
-nearly every key leaves a text with errors in it. A time is that from the first byte of the change to the last
-byte of its diagnostics. The same is done in a module that five others import, all open, and to the head of a
-function that they call. Then what an editor asks while somebody types, right behind a key; and what the server
-takes to start, and how much its memory grows.
+Lines are typed into a module of a thousand lines, key by key, at several places, with `meshc lsp`
+behind it; nearly every key leaves a text with errors in it. A time is that from the first byte of
+the change to the last byte of its diagnostics. The same is done in a module that five others
+import, all open, and to the head of a function that they call. Then what an editor asks while
+somebody types, right behind a key; and what the server takes to start, and how much its memory
+grows.
 """
 
 from __future__ import annotations

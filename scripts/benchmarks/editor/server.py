@@ -56,8 +56,8 @@ class Server:
         return time.perf_counter() - started
 
     def change(self, document: Document, start: int, end: int, new: str) -> tuple[float, bool]:
-        """Put something in the place of some characters: the milliseconds until the diagnostics are here, and
-        whether there are errors among them."""
+        """Put something in the place of some characters: the milliseconds until the diagnostics are
+        here, and whether there are errors among them."""
         started = time.perf_counter()
         self.put(document, start, end, new)
         found = self.diagnostics(document)

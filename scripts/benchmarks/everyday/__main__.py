@@ -6,9 +6,9 @@ Each program of this folder is there twice, as people write it who care about cl
 are measured, in processor time: calls of `run` that follow others in one process, the first call
 in a fresh process, and the whole command, `meshc run` of a program in the cache beside `python`.
 
-The compiler has been improved with the programs of this folder in view, so they flatter it. Those in `unseen` say
-what to expect of the next program. Who improves the compiler by one of them moves it here, and has it replaced
-by somebody who does not know the compiler.
+The compiler has been improved with the programs of this folder in view, so they flatter it. Those
+in `unseen` say what to expect of the next program. Who improves the compiler by one of them moves
+it here, and has it replaced by somebody who does not know the compiler.
 """
 
 from __future__ import annotations
@@ -72,8 +72,8 @@ def measure(name: str, size: int, rounds: int) -> tuple[Times, Times, Times]:
 
 
 def table(results: Mapping[str, tuple[Times, ...]]) -> list[list[str]]:
-    """The times in milliseconds with their ratios, each with the least and the greatest; below them the
-    median of the ratios, and how many are too high."""
+    """The times in milliseconds with their ratios, each with the least and the greatest; below them
+    the median of the ratios, and how many are too high."""
     lines = [["", "Mesh ms", "Python ms", "ratio"]]
     lines[0] += [
         f"{kind}{head}" for kind in ("first ", "whole ") for head in ("Mesh", "Python", "ratio")

@@ -1,4 +1,5 @@
-"""Folk tunes in ABC notation are parsed into bars of notes; their range is told, and bars of a wrong length."""
+"""Folk tunes in ABC notation are parsed into bars of notes; their range is told, and bars of a
+wrong length."""
 
 import sys
 from dataclasses import dataclass

@@ -1,4 +1,5 @@
-"""The script of a play is cut into a part for each role: its speeches, each behind the words that cue it."""
+"""The script of a play is cut into a part for each role: its speeches, each behind the words that
+cue it."""
 
 import re
 import sys

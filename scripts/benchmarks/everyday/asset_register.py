@@ -1,4 +1,5 @@
-"""A CSV of what a firm owns becomes a CSV of book values, written off evenly or by declining balance."""
+"""A CSV of what a firm owns becomes a CSV of book values, written off evenly or by declining
+balance."""
 
 import csv
 import io

@@ -1,4 +1,5 @@
-"""Servers are started and stopped minute by minute as the load changes; policies are compared by cost and delay."""
+"""Servers are started and stopped minute by minute as the load changes; policies are compared by
+cost and delay."""
 
 import sys
 from dataclasses import dataclass, field

@@ -1,4 +1,5 @@
-"""Games of Battleships: shots search the sea in a pattern, and after a hit try the cells around it."""
+"""Games of Battleships: shots search the sea in a pattern, and after a hit try the cells around
+it."""
 
 import sys
 

@@ -1,4 +1,5 @@
-"""From a CSV of bird counts: how diverse each site is in each year, and which species came and went."""
+"""From a CSV of bird counts: how diverse each site is in each year, and which species came and
+went."""
 
 import csv
 import io

@@ -1,4 +1,5 @@
-"""The start-up logs of a fleet of servers: which units are slow to start, and which never come up."""
+"""The start-up logs of a fleet of servers: which units are slow to start, and which never come
+up."""
 
 import sys
 from collections import defaultdict

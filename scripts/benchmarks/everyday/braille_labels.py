@@ -1,4 +1,5 @@
-"""The labels of a museum are put into braille, with contractions and signs for capitals and numbers."""
+"""The labels of a museum are put into braille, with contractions and signs for capitals and
+numbers."""
 
 import sys
 

@@ -1,4 +1,5 @@
-"""For bursts in a town's water mains: which valves to shut, and how many homes are then without water."""
+"""For bursts in a town's water mains: which valves to shut, and how many homes are then without
+water."""
 
 import sys
 from collections import defaultdict

@@ -1,4 +1,5 @@
-"""Annotated games of chess are parsed, with comments and variations within variations, and their main lines told."""
+"""Annotated games of chess are parsed, with comments and variations within variations, and their
+main lines told."""
 
 import re
 import sys

@@ -1,4 +1,5 @@
-"""Commit messages are held against the house rules, and release notes are made of those that pass."""
+"""Commit messages are held against the house rules, and release notes are made of those that
+pass."""
 
 import sys
 from collections import Counter, defaultdict

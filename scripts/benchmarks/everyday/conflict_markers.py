@@ -1,4 +1,5 @@
-"""The merge conflicts in a long file are settled where that is safe; the others keep their markers."""
+"""The merge conflicts in a long file are settled where that is safe; the others keep their
+markers."""
 
 import sys
 from collections import Counter

@@ -1,4 +1,5 @@
-"""A long contract gets its clauses numbered, its cross-references and parties filled in, and a table of contents."""
+"""A long contract gets its clauses numbered, its cross-references and parties filled in, and a
+table of contents."""
 
 import re
 import sys

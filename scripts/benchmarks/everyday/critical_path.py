@@ -1,4 +1,5 @@
-"""The jobs of a building project wait for each other: when it ends, which jobs must not slip, and who has slack."""
+"""The jobs of a building project wait for each other: when it ends, which jobs must not slip, and
+who has slack."""
 
 import sys
 from collections import defaultdict

@@ -1,4 +1,5 @@
-"""A style sheet is parsed, and each element gets its style by specificity and order of the rules."""
+"""A style sheet is parsed, and each element gets its style by specificity and order of the
+rules."""
 
 import re
 import sys

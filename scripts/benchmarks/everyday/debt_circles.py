@@ -1,4 +1,5 @@
-"""A clearing house looks for circles of firms that owe each other money, and cancels what goes round."""
+"""A clearing house looks for circles of firms that owe each other money, and cancels what goes
+round."""
 
 import sys
 from collections import deque

@@ -1,4 +1,5 @@
-"""The chance to take a country in a board game of armies and dice; each state of a battle is worked out once."""
+"""The chance to take a country in a board game of armies and dice; each state of a battle is worked
+out once."""
 
 import sys
 from collections import Counter

@@ -1,4 +1,5 @@
-"""An audit of access rights: who can both enter and approve in the same company, and which rights nobody used."""
+"""An audit of access rights: who can both enter and approve in the same company, and which rights
+nobody used."""
 
 import sys
 from collections import Counter, defaultdict

@@ -1,4 +1,5 @@
-"""Purchase orders in EDIFACT are read character by character, with its escapes, then checked and totalled."""
+"""Purchase orders in EDIFACT are read character by character, with its escapes, then checked and
+totalled."""
 
 import sys
 

@@ -1,4 +1,5 @@
-"""A row of test files is cut into shards for several machines so that the slowest ends soonest, by a table."""
+"""A row of test files is cut into shards for several machines so that the slowest ends soonest, by
+a table."""
 
 import sys
 from dataclasses import dataclass

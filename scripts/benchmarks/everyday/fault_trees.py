@@ -1,4 +1,5 @@
-"""Fault trees of plants: how likely a breakdown is, the fewest faults that cause it, and what to renew."""
+"""Fault trees of plants: how likely a breakdown is, the fewest faults that cause it, and what to
+renew."""
 
 import math
 import sys

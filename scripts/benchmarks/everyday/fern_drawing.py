@@ -1,4 +1,5 @@
-"""Plants grow by rules that rewrite a long string; it is pruned, measured and set in lines of one width."""
+"""Plants grow by rules that rewrite a long string; it is pruned, measured and set in lines of one
+width."""
 
 import re
 import sys

@@ -1,4 +1,5 @@
-"""A learner reviews flashcards day by day: known cards move up a box, forgotten ones start again."""
+"""A learner reviews flashcards day by day: known cards move up a box, forgotten ones start
+again."""
 
 import sys
 from dataclasses import dataclass

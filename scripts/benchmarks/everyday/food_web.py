@@ -1,4 +1,5 @@
-"""In a web of who eats whom: the species whose loss would starve the most others, one after another."""
+"""In a web of who eats whom: the species whose loss would starve the most others, one after
+another."""
 
 import sys
 from collections import defaultdict

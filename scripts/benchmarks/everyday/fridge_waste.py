@@ -1,4 +1,5 @@
-"""A family's fridge day by day, the oldest pack eaten first: what is thrown away and missed if they shop more or less often."""
+"""A family's fridge day by day, the oldest pack eaten first: what is thrown away and missed if they
+shop more or less often."""
 
 import sys
 from dataclasses import dataclass, field

@@ -1,4 +1,5 @@
-"""The wiring of houses as trees of fuses, timers and appliances: which fuses blow at which hour, and what stays on."""
+"""The wiring of houses as trees of fuses, timers and appliances: which fuses blow at which hour,
+and what stays on."""
 
 import sys
 from dataclasses import dataclass

@@ -1,4 +1,5 @@
-"""The garbage collections in the log of several services: their pauses, and whose heap keeps growing."""
+"""The garbage collections in the log of several services: their pauses, and whose heap keeps
+growing."""
 
 import re
 import sys

@@ -1,4 +1,5 @@
-"""Lock files in JSON are checked against security advisories, and the upgrades due written as JSON."""
+"""Lock files in JSON are checked against security advisories, and the upgrades due written as
+JSON."""
 
 import json
 import sys

@@ -1,4 +1,5 @@
-"""A cloud bill in JSON is charged to teams by its tags; what has no tag is shared out. Statements as JSON."""
+"""A cloud bill in JSON is charged to teams by its tags; what has no tag is shared out. Statements
+as JSON."""
 
 import json
 import sys

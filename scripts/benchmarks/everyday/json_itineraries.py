@@ -1,4 +1,5 @@
-"""Journeys by air are read from JSON; their hours in the air and doubtful connections are written as JSON."""
+"""Journeys by air are read from JSON; their hours in the air and doubtful connections are written
+as JSON."""
 
 import json
 import sys

@@ -1,4 +1,5 @@
-"""Flats with the outlines of their rooms are read from JSON; a decorator's quotes are written as JSON."""
+"""Flats with the outlines of their rooms are read from JSON; a decorator's quotes are written as
+JSON."""
 
 import json
 import sys

@@ -1,4 +1,5 @@
-"""The animations of a game are read from JSON, their frames packed onto shelves, and the atlas written as JSON."""
+"""The animations of a game are read from JSON, their frames packed onto shelves, and the atlas
+written as JSON."""
 
 import json
 import sys

@@ -1,4 +1,5 @@
-"""An interpreter of knitting patterns with nested repeats: it knits the rows and draws the chart."""
+"""An interpreter of knitting patterns with nested repeats: it knits the rows and draws the
+chart."""
 
 import sys
 from collections import deque

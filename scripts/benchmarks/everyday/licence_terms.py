@@ -1,4 +1,5 @@
-"""Licence expressions such as "MIT OR (GPL AND Zlib)" are parsed, and the mildest way to comply is chosen."""
+"""Licence expressions such as "MIT OR (GPL AND Zlib)" are parsed, and the mildest way to comply is
+chosen."""
 
 import sys
 from collections import Counter, deque

@@ -1,4 +1,5 @@
-"""The log of a mail server: how well each domain takes our mail, and which addresses to stop writing to."""
+"""The log of a mail server: how well each domain takes our mail, and which addresses to stop
+writing to."""
 
 import re
 import sys

@@ -1,4 +1,5 @@
-"""Games of Kalah, in which seeds are sown round a board: a greedy player meets one who plays by chance."""
+"""Games of Kalah, in which seeds are sown round a board: a greedy player meets one who plays by
+chance."""
 
 import sys
 from functools import partial

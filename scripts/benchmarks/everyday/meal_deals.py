@@ -1,4 +1,5 @@
-"""The cheapest way to pay for orders at a snack bar with meal deals; each rest is priced only once."""
+"""The cheapest way to pay for orders at a snack bar with meal deals; each rest is priced only
+once."""
 
 import sys
 from collections import Counter

@@ -1,4 +1,5 @@
-"""An interpreter for the G-code of a milling machine: how far each tool cuts, and how long it all takes."""
+"""An interpreter for the G-code of a milling machine: how far each tool cuts, and how long it all
+takes."""
 
 import math
 import sys

@@ -1,4 +1,5 @@
-"""An interpreter for the script of a hotline's phone menu, run for many callers: where they end up, and how soon."""
+"""An interpreter for the script of a hotline's phone menu, run for many callers: where they end up,
+and how soon."""
 
 import sys
 from collections import defaultdict

@@ -1,4 +1,5 @@
-"""Passengers walk down the aisle of a plane and stow their bags; orders of boarding are compared."""
+"""Passengers walk down the aisle of a plane and stow their bags; orders of boarding are
+compared."""
 
 import sys
 from collections import deque

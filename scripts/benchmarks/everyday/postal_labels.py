@@ -1,4 +1,5 @@
-"""Addresses as customers typed them are tidied into postal labels; those that are no use are counted."""
+"""Addresses as customers typed them are tidied into postal labels; those that are no use are
+counted."""
 
 import re
 import sys

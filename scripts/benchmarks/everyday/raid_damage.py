@@ -1,4 +1,5 @@
-"""The combat log of a game: each player's damage, critical hits, best spell and strongest ten seconds."""
+"""The combat log of a game: each player's damage, critical hits, best spell and strongest ten
+seconds."""
 
 import re
 import sys

@@ -1,4 +1,5 @@
-"""A regatta: races are ranked by corrected time, each boat drops its worst, and ties go to the better places."""
+"""A regatta: races are ranked by corrected time, each boat drops its worst, and ties go to the
+better places."""
 
 import sys
 from dataclasses import dataclass

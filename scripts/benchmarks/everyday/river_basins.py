@@ -1,4 +1,5 @@
-"""A river as a tree of its tributaries: Strahler's order, the longest course, and what a drought leaves of it."""
+"""A river as a tree of its tributaries: Strahler's order, the longest course, and what a drought
+leaves of it."""
 
 import sys
 from dataclasses import dataclass, replace

@@ -1,4 +1,5 @@
-"""Strands of RNA are folded so that their bonds are strongest, by Nussinov's table of all stretches."""
+"""Strands of RNA are folded so that their bonds are strongest, by Nussinov's table of all
+stretches."""
 
 import sys
 
@@ -14,7 +15,8 @@ def strand(n: int) -> str:
 
 
 def pairings(bases: str, table: Table, start: int, stop: int) -> list[tuple[int, int]]:
-    """The bases with which the first of a stretch can pair, each with the best strength that gives."""
+    """The bases with which the first of a stretch can pair, each with the best strength that
+    gives."""
     return [
         (partner, bond + table.get((start + 1, partner), 0) + table.get((partner + 1, stop), 0))
         for partner in range(start + SHORTEST_LOOP + 1, stop)

@@ -1,4 +1,5 @@
-"""A manuscript gets curly quotes, dashes and ellipses; paragraphs that leave a quote open are listed."""
+"""A manuscript gets curly quotes, dashes and ellipses; paragraphs that leave a quote open are
+listed."""
 
 import sys
 from itertools import pairwise

@@ -1,4 +1,5 @@
-"""A round on which a snow plough clears every lane of a town exactly once, by Hierholzer's method."""
+"""A round on which a snow plough clears every lane of a town exactly once, by Hierholzer's
+method."""
 
 import sys
 from collections import defaultdict, deque

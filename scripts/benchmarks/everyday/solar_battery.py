@@ -1,4 +1,5 @@
-"""A house with solar panels is simulated hour by hour, to see what batteries of several sizes save."""
+"""A house with solar panels is simulated hour by hour, to see what batteries of several sizes
+save."""
 
 import sys
 from dataclasses import dataclass

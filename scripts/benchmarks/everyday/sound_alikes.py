@@ -1,4 +1,5 @@
-"""The surnames of a parish register are grouped by their sound (Soundex), under the usual spelling."""
+"""The surnames of a parish register are grouped by their sound (Soundex), under the usual
+spelling."""
 
 import sys
 from collections import Counter, defaultdict

@@ -1,4 +1,5 @@
-"""In a graph of commits: how far each branch is ahead of the trunk and behind it, and where it forked."""
+"""In a graph of commits: how far each branch is ahead of the trunk and behind it, and where it
+forked."""
 
 import sys
 from dataclasses import dataclass

@@ -1,4 +1,5 @@
-"""Travellers on standby get the free seats by cause, status, fare and time; parties stay together."""
+"""Travellers on standby get the free seats by cause, status, fare and time; parties stay
+together."""
 
 import sys
 from collections import defaultdict

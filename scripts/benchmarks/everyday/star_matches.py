@@ -1,4 +1,5 @@
-"""The stars on a new plate of the sky are matched with a catalogue, cell by cell, to find what is new or has changed."""
+"""The stars on a new plate of the sky are matched with a catalogue, cell by cell, to find what is
+new or has changed."""
 
 import sys
 from collections import defaultdict

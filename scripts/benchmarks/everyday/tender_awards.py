@@ -1,4 +1,5 @@
-"""Bids for the lots of a public tender are ranked by validity, score, price, delivery and time of arrival."""
+"""Bids for the lots of a public tender are ranked by validity, score, price, delivery and time of
+arrival."""
 
 import sys
 from collections import defaultdict

@@ -1,4 +1,5 @@
-"""An interpreter for the commands of a text adventure: walking, taking, dropping, and doors that need keys."""
+"""An interpreter for the commands of a text adventure: walking, taking, dropping, and doors that
+need keys."""
 
 import sys
 from dataclasses import dataclass

@@ -1,4 +1,5 @@
-"""The people who own a quarter or more of each company through chains of holdings; each company is worked out once."""
+"""The people who own a quarter or more of each company through chains of holdings; each company is
+worked out once."""
 
 import math
 import sys

@@ -1,4 +1,5 @@
-"""From a CSV of sales and purchases with gross amounts, the VAT return of each quarter, to the exact cent."""
+"""From a CSV of sales and purchases with gross amounts, the VAT return of each quarter, to the
+exact cent."""
 
 import csv
 import io

@@ -1,4 +1,5 @@
-"""The instrument log of a yacht: sentences with a wrong checksum are dropped, the rest summed up by the hour."""
+"""The instrument log of a yacht: sentences with a wrong checksum are dropped, the rest summed up by
+the hour."""
 
 import sys
 from collections import defaultdict

@@ -1,4 +1,5 @@
-"""A log of 100 MB, gone through by whole programs in Mesh and in Python: processor time, and the most memory.
+"""A log of 100 MB, gone through by whole programs in Mesh and in Python: processor time, and the
+most memory.
 
 ./scripts/bench files [--quick] [--rounds N] [--markdown]
 """

@@ -2,8 +2,8 @@
 
 Each module has a function `measure(workload, size)`, which gives the operations and the seconds
 of processor time that they took; of `idle` the actors and their bytes; of `latency` the two
-numbers of `scripts.benchmarks.workloads.distribution`. The programs are what one would write who knows
-the library and wants them fast.
+numbers of `scripts.benchmarks.workloads.distribution`. The programs are what one would write who
+knows the library and wants them fast.
 """
 
 from __future__ import annotations

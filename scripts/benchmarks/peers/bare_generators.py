@@ -1,8 +1,9 @@
-"""The floor of CPython: generators, a run queue, a mailbox for each actor and a function that sends.
+"""The floor of CPython: generators, a run queue, a mailbox for each actor and a function that
+sends.
 
 That is what any system of actors in Python must have, written as fast as is known. There is nothing
-else: no identities, links, monitors, timers, failures or pre-emption, and an actor with a full mailbox
-keeps the processor as long as it likes.
+else: no identities, links, monitors, timers, failures or pre-emption, and an actor with a full
+mailbox keeps the processor as long as it likes.
 """
 
 from __future__ import annotations
@@ -25,7 +26,8 @@ _RESULTS: list[Result] = []
 
 
 class Actor:
-    """It has no deque until a message has to wait, and one that it waits for is the value of its `yield`."""
+    """It has no deque until a message has to wait, and one that it waits for is the value of its
+    `yield`."""
 
     __slots__ = ("argument", "entry", "mailbox", "out", "step", "waiting")
 

@@ -2,8 +2,8 @@
 
     ./scripts/bench python [--quick] [--rounds N] [--markdown]
 
-`calls.mpl` is what runs, and `from_python.py`, which calls `called.mpl`; `by_hand.py` has what they are compared with.
-A time is the least of all rounds. `ticker.mpl` says how long others wait.
+`calls.mpl` is what runs, and `from_python.py`, which calls `called.mpl`; `by_hand.py` has what they
+are compared with. A time is the least of all rounds. `ticker.mpl` says how long others wait.
 """
 
 from __future__ import annotations

@@ -112,8 +112,8 @@ def in_executor(count: int) -> None:
             executor.submit(sqrt, 2.0).result()
 
 
-# What each measurement is compared with, in words and as a function of the number of calls, and the share of the
-# calls that it makes.
+# What each measurement is compared with, in words and as a function of the number of calls, and the
+# share of the calls that it makes.
 PEERS: dict[str, tuple[str, str, Callable[[int], None], int]] = {
     "sqrt": ("`math.sqrt` declared `:here`", "a function that calls it", _call(sqrt, 2.0), 1),
     "try_sqrt": ("the same with `Float!String`", "a function that calls it", _call(sqrt, 2.0), 1),

@@ -1,7 +1,8 @@
 """Requests a second: ./scripts/bench web [--quick] [--rounds N]
 
 Each server has one process and does the same: the handlers stand in `web.mpl`, `application.py`,
-`peers.py`, `server.js` and `cowboy.exs`. Server and client have a processor each, where the system allows that.
+`peers.py`, `server.js` and `cowboy.exs`. Server and client have a processor each, where the system
+allows that.
 """
 
 from __future__ import annotations
@@ -33,8 +34,8 @@ ROOT = HERE.parents[2]
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Task:
-    """`name`: see `load.REQUESTS`. `goals`: how many times as many requests as each peer Mesh should
-    answer. `latency` means: what counts is the median, with at most so many ms."""
+    """`name`: see `load.REQUESTS`. `goals`: how many times as many requests as each peer Mesh
+    should answer. `latency` means: what counts is the median, with at most so many ms."""
 
     title: str
     name: str
@@ -139,7 +140,8 @@ def _wait_for(port: int, server: subprocess.Popen[bytes]) -> None:
 
 
 def _pin(server: int) -> None:
-    """The server, with what it has started, on one processor, and what this one starts on others."""
+    """The server, with what it has started, on one processor, and what this one starts on
+    others."""
     processors = sorted(os.sched_getaffinity(0))
     children = subprocess.run(
         ["ps", "-o", "pid=", "--ppid", str(server)], capture_output=True, text=True, check=False
@@ -165,8 +167,8 @@ def measure(server: Served, task: Task, seconds: float) -> Found:
 def compare(
     task: Task, sides: Iterable[str], turns: int, warming: float
 ) -> Iterator[dict[str, Found]]:
-    """Measure the servers by turns, for half a second each: what else the machine does changes from second to
-    second. Each is asked for `warming` seconds before."""
+    """Measure the servers by turns, for half a second each: what else the machine does changes from
+    second to second. Each is asked for `warming` seconds before."""
     with ExitStack() as running:
         servers = {side: running.enter_context(serving(side, task)) for side in sides}
         for server in servers.values():

@@ -2,8 +2,8 @@
 
     python -m scripts.benchmarks.web.load PORT CONNECTIONS SECONDS TASK
 
-It prints how many answers came in how many seconds, and the median and the 99th percentile of the time
-that one took, in microseconds.
+It prints how many answers came in how many seconds, and the median and the 99th percentile of the
+time that one took, in microseconds.
 """
 
 from __future__ import annotations

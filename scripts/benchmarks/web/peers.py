@@ -1,4 +1,5 @@
-"""The other servers of `bench web`, each with one process: python -m scripts.benchmarks.web.peers NAME PORT"""
+"""The other servers of `bench web`, each with one process: python -m scripts.benchmarks.web.peers
+NAME PORT"""
 
 from __future__ import annotations
 

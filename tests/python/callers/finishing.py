@@ -1,4 +1,5 @@
-"""A program that finishes what it does when it is told to end: its processes are there until it has."""
+"""A program that finishes what it does when it is told to end: its processes are there until it
+has."""
 
 from threading import Event
 

@@ -1,4 +1,5 @@
-"""Test files of one project: what they have in common is compiled once, and only where it is the same."""
+"""Test files of one project: what they have in common is compiled once, and only where it is the
+same."""
 
 from __future__ import annotations
 

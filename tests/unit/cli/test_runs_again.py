@@ -1,5 +1,5 @@
-"""`meshc test --failed`, `--watch` and `--slowest`: which tests are run again, and in which order; `meshc check
---watch`."""
+"""`meshc test --failed`, `--watch` and `--slowest`: which tests are run again, and in which order;
+`meshc check --watch`."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
-"""Random lives of a cluster: whatever happens, everybody who waits gets one answer, and at the end all
-nodes agree."""
+"""Random lives of a cluster: whatever happens, everybody who waits gets one answer, and at the end
+all nodes agree."""
 
 from __future__ import annotations
 

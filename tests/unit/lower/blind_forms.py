@@ -1,9 +1,12 @@
-"""More of the grammar of `random_state`, written as in `state_forms`, for the programs that are *blind*.
+"""More of the grammar of `random_state`, written as in `state_forms`, for the programs that are
+*blind*.
 
-To print a value is to hand it to the runtime, which needs boxes around all that is in it. So blind programs print
-only Ints, and their collections can be Python's own at any depth (`meshc.optimize.unboxing`).
+To print a value is to hand it to the runtime, which needs boxes around all that is in it. So blind
+programs print only Ints, and their collections can be Python's own at any depth
+(`meshc.optimize.unboxing`).
 
-Two more roles: `digest` gives an Int that depends on all of a state. `fixed` is as `new`, but a constant if it can.
+Two more roles: `digest` gives an Int that depends on all of a state. `fixed` is as `new`, but a
+constant if it can.
 """
 
 OF_BLIND = """

@@ -1,8 +1,9 @@
-"""Random expressions about collections, which often panic and say in which order they are evaluated.
+"""Random expressions about collections, which often panic and say in which order they are
+evaluated.
 
-In `FORMS`, `[L]` heads the forms of a kind of value: `I` Int, `O` Option, `B` Bool, `L` list, `G` list of lists, `M` map,
-`N` map of lists, `S` set, `Q` queue, `R` struct. Those behind `=` have no holes. `@L` is a hole for a value of a kind, `#L` a new
-variable, and `;` ends an arm.
+In `FORMS`, `[L]` heads the forms of a kind of value: `I` Int, `O` Option, `B` Bool, `L` list, `G`
+list of lists, `M` map, `N` map of lists, `S` set, `Q` queue, `R` struct. Those behind `=` have no
+holes. `@L` is a hole for a value of a kind, `#L` a new variable, and `;` ends an arm.
 """
 
 from __future__ import annotations

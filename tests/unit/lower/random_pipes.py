@@ -1,5 +1,5 @@
-"""Random pipes: steps of the library over a list or a range, which lowering makes one loop of where nobody can
-notice, and what is then asked of the list."""
+"""Random pipes: steps of the library over a list or a range, which lowering makes one loop of where
+nobody can notice, and what is then asked of the list."""
 
 from __future__ import annotations
 
@@ -118,7 +118,8 @@ class Pipes(Expressions):
         return Expr(f"{text}\nend\nelse\n0\nend)", run)
 
     def _int_table(self, names: Names, depth: int) -> Expr:
-        """A map that a reduction puts together, of which some entries are then chosen and summed up."""
+        """A map that a reduction puts together, of which some entries are then chosen and summed
+        up."""
         items = self._list_pipe(names, depth)
         inner = self._inside(names)
         key = self.expression(inner, "Int", depth)

@@ -1,8 +1,9 @@
 """Random programs that thread a state through private functions, with what they print.
 
-They are for the passes that change values in place. A third are linear: nobody looks at a version of the
-state after it has been changed. The others have one or two *hazards*, where somebody does. `state_forms` has
-the pieces, and `state_model` says what is printed. Those of odd seeds are *blind*: see `blind_forms`.
+They are for the passes that change values in place. A third are linear: nobody looks at a version
+of the state after it has been changed. The others have one or two *hazards*, where somebody does.
+`state_forms` has the pieces, and `state_model` says what is printed. Those of odd seeds are
+*blind*: see `blind_forms`.
 """
 
 from __future__ import annotations
@@ -47,7 +48,8 @@ def random_state(seed: int) -> tuple[str, str]:
 
 
 def _with_hazards(random: Random, count: int, *, is_blind: bool) -> str | None:
-    """A program is made again for each hazard, and is the same up to there. None if there is no room."""
+    """A program is made again for each hazard, and is the same up to there. None if there is no
+    room."""
     seed = random.getrandbits(64)
     hazards: list[int] = []
     while True:
@@ -123,7 +125,8 @@ _KEYS = [
 
 @dataclass(frozen=True)
 class _Hole:
-    """What is wanted. `ints` are the Ints in scope; `is_block` says that statements may stand here."""
+    """What is wanted. `ints` are the Ints in scope; `is_block` says that statements may stand
+    here."""
 
     role: str
     type: _Type
@@ -142,7 +145,8 @@ class _Program:
             self.forms = _UNSHARED_FORMS if self.random.random() < 0.75 else _BLIND_FORMS
         self.numbers = itertools.count(1)
         self.is_tight = self.random.random() < 0.3
-        """Whether it is one loop with the changes written out in it, as the passes for loops want it."""
+        """Whether it is one loop with the changes written out in it, as the passes for loops want
+        it."""
         self.hazards = hazards
         self.places: list[int] = []
         """Where a hazard could be, each as often as it weighs."""
@@ -194,7 +198,8 @@ class _Program:
         return self.random.choice([number, ints[-1], ints[-1], f"({ints[0]} + {number})"])
 
     def _form(self, hole: _Hole) -> str:
-        """One with a hazard if this is its place; one of the type's kind where the depth is used up."""
+        """One with a hazard if this is its place; one of the type's kind where the depth is used
+        up."""
         role, kind = "try" if hole.role in _WRAPPERS else hole.role, hole.type.kind
         place = next(self.numbers)
         if hole.type.parts and self.forms[f"{role}!"]:
@@ -215,7 +220,8 @@ class _Program:
         return self.random.choice(general + own * 3)
 
     def _code(self, hole: _Hole) -> str:
-        """What fills the hole: a form, or the call of a function, which may be one that others call too."""
+        """What fills the hole: a form, or the call of a function, which may be one that others call
+        too."""
         known = self.functions[hole.role, hole.type]
         if known and not self.is_tight and self.random.random() < 0.35:
             name = self.random.choice(known)

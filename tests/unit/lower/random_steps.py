@@ -1,5 +1,5 @@
-"""Random programs whose lists go through steps, in pipes and by names, of which some print and some may panic: where loops
-become one that should not, another line comes first."""
+"""Random programs whose lists go through steps, in pipes and by names, of which some print and some
+may panic: where loops become one that should not, another line comes first."""
 
 from __future__ import annotations
 

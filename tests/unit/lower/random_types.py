@@ -1,4 +1,5 @@
-"""Random types of a program: a struct, a sum type, and an interface that both implement, as Int does.
+"""Random types of a program: a struct, a sum type, and an interface that both implement, as Int
+does.
 
 A `Pair` is the tuple ("Pair", left, right), a `Shape` one of ("Dot",), ("One", a), ("Two", a, b).
 """

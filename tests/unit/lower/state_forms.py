@@ -1,8 +1,9 @@
 """The grammar of `random_state`: pieces of Mesh with holes.
 
-`[role kind]` heads the forms of a role for one kind of type, or without a kind for all; `[role!]` heads those
-with a hazard. A form is one line, in which `;` ends a statement; `3x` before it is its weight. Indented lines
-below it are the definitions that it needs, whose functions all have an Int `n`.
+`[role kind]` heads the forms of a role for one kind of type, or without a kind for all; `[role!]`
+heads those with a hazard. A form is one line, in which `;` ends a statement; `3x` before it is its
+weight. Indented lines below it are the definitions that it needs, whose functions all have an Int
+`n`.
 
     $s             the state, of the type $T, whose parts are of the types $A and $B
     'x             a name of this form's own
@@ -12,9 +13,9 @@ below it are the definitions that it needs, whose functions all have an Int `n`.
     $Ok $Err $Fail $M $R    `Some`, the pattern `None`, the value `None`, `Option`, `Option<$T>`;
                    or the same of Result. `$W` behind a type makes it such a one.
 
-The roles: `new` makes a state and `up` changes it. `pair` changes it and gives `(Int, $T)`. `try` changes it and
-gives an $R; `option` and `result` say which. `read` gives an Int, `test` a Bool, `see` prints.
-`other` makes a key of a key.
+The roles: `new` makes a state and `up` changes it. `pair` changes it and gives `(Int, $T)`. `try`
+changes it and gives an $R; `option` and `result` say which. `read` gives an Int, `test` a Bool,
+`see` prints. `other` makes a key of a key.
 A program begins as `main`, or as `tight`, which is one `loop`.
 """
 

@@ -1,7 +1,7 @@
 """What a program of `random_state` prints: a naive interpreter that copies with every change.
 
-It has the parser in common with the compiler, and nothing with the runtime. Ints are taken to be small, and
-not negative where they are divided.
+It has the parser in common with the compiler, and nothing with the runtime. Ints are taken to be
+small, and not negative where they are divided.
 """
 
 from __future__ import annotations

@@ -1,4 +1,5 @@
-"""A program prints the same, and panics in the same line, as if all collections had boxes and none changed in place.
+"""A program prints the same, and panics in the same line, as if all collections had boxes and none
+changed in place.
 
 `MESH_SEEDS=0:5000` gives this test other seeds.
 """

@@ -1,4 +1,5 @@
-"""Programs whose jobs are done on all cores: the same as on one, whatever happens to the workers."""
+"""Programs whose jobs are done on all cores: the same as on one, whatever happens to the
+workers."""
 
 from __future__ import annotations
 

@@ -269,7 +269,8 @@ def main(me):
         library_code=library_code,
     )
     assert ran.log == ["slept"]
-    # Some, if the machine does not let the program run in between. By force there are 100,000 and more.
+    # Some, if the machine does not let the program run in between. By force there are 100,000 and
+    # more.
     assert tries < 5000
 
 

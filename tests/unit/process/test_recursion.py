@@ -163,7 +163,8 @@ def main(me):
 
 @pytest.mark.skipif(sys.version_info < (3, 13), reason="C code may go as deep as Python code")
 def test_no_waiting_at_the_end_of_the_stack(in_own_process: Start) -> None:
-    """There the interpreter has objects that it frees later, and greenlets would free them twice."""
+    """There the interpreter has objects that it frees later, and greenlets would free them
+    twice."""
     ran = in_own_process(
         PROGRAMS
         + """

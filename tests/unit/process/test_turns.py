@@ -1,4 +1,5 @@
-"""Turns that another Trio task takes for the dispatcher, which sleeps: `scheduler.in_turn`; and who else has one."""
+"""Turns that another Trio task takes for the dispatcher, which sleeps: `scheduler.in_turn`; and who
+else has one."""
 
 from __future__ import annotations
 

@@ -1,4 +1,5 @@
-"""What counts as a value of a type when it comes from Python, and what is said of everything else."""
+"""What counts as a value of a type when it comes from Python, and what is said of everything
+else."""
 
 from __future__ import annotations
 

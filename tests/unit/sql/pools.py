@@ -26,7 +26,8 @@ def row(**columns: str) -> Map:
 
 
 class NotingPool:
-    """Gives prepared answers, and notes each statement with its parameters. It is its own session."""
+    """Gives prepared answers, and notes each statement with its parameters. It is its own
+    session."""
 
     aborted = False
 

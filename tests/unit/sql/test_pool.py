@@ -349,7 +349,8 @@ def test_a_file_that_is_made_anew_is_opened_anew(in_process: InProcess, tmp_path
 def test_lost_connections_are_replaced(
     in_process: InProcess, postgres: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Whether the loss is noticed at once, or by the test of a connection that was idle for long."""
+    """Whether the loss is noticed at once, or by the test of a connection that was idle for
+    long."""
     others = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid <> pg_backend_pid()"
 
     def main(me: Any) -> Any:

@@ -41,8 +41,8 @@ def running(me: Any, db: Handle) -> Generator[Any, Any, None]:
 
 @pytest.fixture
 def answers(in_process: InProcess, postgres: str) -> Callable[..., list[str]]:
-    """What a connection gives for statements, one after the other. What begins with `!` is executed,
-    anything else is a query."""
+    """What a connection gives for statements, one after the other. What begins with `!` is
+    executed, anything else is a query."""
 
     def ask(*statements: str | tuple[str, ...]) -> list[str]:
         def main(me: Any) -> Any:

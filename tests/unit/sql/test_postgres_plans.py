@@ -1,4 +1,5 @@
-"""A connection that has run a statement often answers like a new one after another has changed the table."""
+"""A connection that has run a statement often answers like a new one after another has changed the
+table."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
-"""`List`: groups, pieces and searches against the same in plain Python, for keys that C code compares and
-for others."""
+"""`List`: groups, pieces and searches against the same in plain Python, for keys that C code
+compares and for others."""
 
 from __future__ import annotations
 

@@ -1,4 +1,5 @@
-"""The pieces of a text are the same whether they are made at once or part by part, and so is the text of a file."""
+"""The pieces of a text are the same whether they are made at once or part by part, and so is the
+text of a file."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
-"""The vectors of the additions to the library that have to do with texts and data: expressions inside
-an interpolation, or of a type that is wanted, and what is printed."""
+"""The vectors of the additions to the library that have to do with texts and data: expressions
+inside an interpolation, or of a type that is wanted, and what is printed."""
 
 from __future__ import annotations
 

@@ -1,4 +1,5 @@
-"""A text that was changed has the tokens that it would have if it were new, and few items are read again."""
+"""A text that was changed has the tokens that it would have if it were new, and few items are read
+again."""
 
 from __future__ import annotations
 

@@ -17,7 +17,8 @@ from meshc.types.declarations.services import client_name
 
 
 def to_service(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAction]:
-    """An actor that only takes messages becomes a service, and all that is sent to it a call or cast."""
+    """An actor that only takes messages becomes a service, and all that is sent to it a call or
+    cast."""
     actor = next((n for n in nodes if isinstance(n, tree.ActorDef)), None)
     if actor is None or span.start > actor.name_span.end:
         return
@@ -167,8 +168,8 @@ class _Conversion:
 
 
 class _Handler:
-    """What an arm of the `receive` becomes. `customer` is the place of the pid, in the message, that gets an
-    answer."""
+    """What an arm of the `receive` becomes. `customer` is the place of the pid, in the message,
+    that gets an answer."""
 
     def __init__(self, conversion: _Conversion, arm: tree.Arm, state: list[str]) -> None:
         self.conversion = conversion
@@ -241,7 +242,8 @@ class _Handler:
     def _finish(
         self, block: tree.Block, reply: str | None, edits: list[Edit], left: set[tree.Send]
     ) -> None:
-        """Let a block give the new state, and the reply, instead of going on with the actor's own call."""
+        """Let a block give the new state, and the reply, instead of going on with the actor's own
+        call."""
         written = self.conversion.written
         if not block.statements:
             raise _NotPossible

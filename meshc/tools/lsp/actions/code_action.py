@@ -41,8 +41,8 @@ def edited(text: str, edits: Sequence[Edit]) -> str:
 
 
 def compiles(view: View, offer: CodeAction) -> bool:
-    """Whether the result has no errors that are not there already, and less of them if it is to mend
-    one."""
+    """Whether the result has no errors that are not there already, and less of them if it is to
+    mend one."""
     texts = {view.analysis.module.relative: edited(view.text, offer.edits)}
     for relative, edits in offer.others.items():
         texts[relative] = edited(view.project.workspace.text(relative) or "", edits)

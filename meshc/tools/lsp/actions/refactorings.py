@@ -200,8 +200,8 @@ def _inline(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeActi
 
 
 def _runs_before(statement: tree.Statement, use: Span, text: str) -> bool:
-    """Whether something is called in a statement before a name in it is read, or the name is read later
-    or more than once."""
+    """Whether something is called in a statement before a name in it is read, or the name is read
+    later or more than once."""
     stack: list[tree.Node] = [statement]
     while stack:
         node = stack.pop()

@@ -8,8 +8,8 @@ from meshc.tools.ide.workspace import Analysis
 
 
 def import_edit(analysis: Analysis, path: str, name: str) -> tuple[Span, str]:
-    """What to write where, so that a file imports a name from a module: into the list of that module
-    if there is one, else behind the last import, or at the top."""
+    """What to write where, so that a file imports a name from a module: into the list of that
+    module if there is one, else behind the last import, or at the top."""
     written = analysis.module.written or analysis.module.tree
     imports = [item for item in written.items if isinstance(item, tree.Import)]
     for item in imports:

@@ -10,7 +10,8 @@ from meshc.types.environment.refs import VariantRef
 
 
 def lenses(view: View) -> list[dict[str, Any]]:
-    """At each arm of an actor's `receive` its senders, at each `send` the actors that it may be for."""
+    """At each arm of an actor's `receive` its senders, at each `send` the actors that it may be
+    for."""
     modules = [analysis.typed for analysis in view.project.workspace.analyses().values()]
     sent = senders(view.analysis, modules)
     known = [box for typed in modules for box in mailboxes(typed)]

@@ -16,8 +16,8 @@ CLOSING = ("end", "else")
 
 
 def indented(view: View, offset: int) -> list[dict[str, Any]] | None:
-    """The edit that puts the word before `offset` below the line that it closes; None if it is no such
-    word, is not alone in its line, or stands there already."""
+    """The edit that puts the word before `offset` below the line that it closes; None if it is no
+    such word, is not alone in its line, or stands there already."""
     start = view.text.rfind("\n", 0, offset) + 1
     line = view.text[start:offset]
     word = line.lstrip()
@@ -37,7 +37,8 @@ def indented(view: View, offset: int) -> list[dict[str, Any]] | None:
 
 
 def _open_block(text: str) -> int | None:
-    """Where the innermost block begins that has no `end` yet: at its `do`, or the `fn` of a function value."""
+    """Where the innermost block begins that has no `end` yet: at its `do`, or the `fn` of a
+    function value."""
     kinds, starts, _ = scan(text, SyntaxErrors(Source("", text)))
     names = [NAME[kind] for kind in kinds]
     blocks: list[int] = []
@@ -55,6 +56,7 @@ def _open_block(text: str) -> int | None:
 
 
 def _is_named(text: str, names: list[str], starts: Sequence[int], at: int) -> bool:
-    """Whether an `fn` defines a function, as `fn area(…)` does, and `fn Some(n) -> n end` does not."""
+    """Whether an `fn` defines a function, as `fn area(…)` does, and `fn Some(n) -> n end` does
+    not."""
     following = names[at + 1 : at + 3]
     return following[:1] == ["ID"] and following[1] in "(<" and text[starts[at + 1]].islower()

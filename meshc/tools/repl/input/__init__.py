@@ -17,8 +17,8 @@ PROMPT = "mesh> "
 MORE = "  ... "
 
 Complete = Callable[[str], tuple[int, list[tuple[str, str]]]]
-"""For the text before the cursor: how many characters belong to the word there, and what it could become,
-each with a few words about it."""
+"""For the text before the cursor: how many characters belong to the word there, and what it could
+become, each with a few words about it."""
 
 
 class Lines(Protocol):

@@ -1,5 +1,5 @@
-"""What was entered in earlier sessions: a file with a JSON text on each line, since an input may have
-several lines."""
+"""What was entered in earlier sessions: a file with a JSON text on each line, since an input may
+have several lines."""
 
 from __future__ import annotations
 

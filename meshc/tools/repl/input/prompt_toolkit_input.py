@@ -1,5 +1,5 @@
-"""Inputs from a terminal, by prompt_toolkit: an input of several lines is edited, and comes back from the
-history, as one."""
+"""Inputs from a terminal, by prompt_toolkit: an input of several lines is edited, and comes back
+from the history, as one."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """Inputs from a terminal, by Python's `readline`.
 
-It reads in a thread, while actors run. Signals do not reach a thread: so while a line is typed, Ctrl-C is
-a character, which ends the line and stands at its end.
+It reads in a thread, while actors run. Signals do not reach a thread: so while a line is typed,
+Ctrl-C is a character, which ends the line and stands at its end.
 """
 
 from __future__ import annotations
@@ -17,8 +17,9 @@ from meshc.tools.repl.input.interactive import InteractiveInput
 
 _CANCEL: Final = "^C"
 
-# Tab completes, and Ctrl-C types `_CANCEL` at the end and then Return: for GNU readline, and for libedit, which
-# Python has on macOS and from some distributors. That one does all but the first step when the next key comes.
+# Tab completes, and Ctrl-C types `_CANCEL` at the end and then Return: for GNU readline, and for
+# libedit, which Python has on macOS and from some distributors. That one does all but the first
+# step when the next key comes.
 _READLINE: Final = ("tab: complete", rf'"\C-c": "\C-e{_CANCEL}\C-m"')
 _EDITLINE: Final = ("bind ^I rl_complete", rf'bind -s ^C "^E\{_CANCEL}^M"')
 

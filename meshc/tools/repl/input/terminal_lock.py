@@ -1,8 +1,8 @@
 """Whose turn it is to read the terminal: that of the prompt, or of the input that runs.
 
-A thread that waits in a read cannot be stopped: after Ctrl-C it would take the next line from the prompt.
-So a program's read waits until there is something *and* an input runs. What a thread reads that nobody
-waits for any more is kept for the next `IO.read_line()`.
+A thread that waits in a read cannot be stopped: after Ctrl-C it would take the next line from the
+prompt. So a program's read waits until there is something *and* an input runs. What a thread reads
+that nobody waits for any more is kept for the next `IO.read_line()`.
 """
 
 from __future__ import annotations
@@ -28,7 +28,8 @@ class Foreground:
             self._given.clear()
 
     def read(self, size: int) -> bytes:
-        """At most `size` bytes of what has been typed for the program; b"" at Ctrl-D. Called in a thread."""
+        """At most `size` bytes of what has been typed for the program; b"" at Ctrl-D. Called in a
+        thread."""
         while True:
             select.select([0], [], [])
             self._given.wait()

@@ -1,4 +1,5 @@
-"""The ingredients of a bakery's goods get their allergens in capitals, and claims such as "vegan" are checked."""
+"""The ingredients of a bakery's goods get their allergens in capitals, and claims such as "vegan"
+are checked."""
 
 import re
 import sys

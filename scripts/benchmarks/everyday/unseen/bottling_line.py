@@ -1,4 +1,5 @@
-"""An interpreter for the instruction list of a programmable controller, which runs a bottling line scan by scan."""
+"""An interpreter for the instruction list of a programmable controller, which runs a bottling line
+scan by scan."""
 
 import sys
 from dataclasses import dataclass, field

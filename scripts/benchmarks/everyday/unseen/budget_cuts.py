@@ -1,4 +1,5 @@
-"""A saving is shared out down the tree of a city's budget, sparing what the law requires; the hardest hit are listed."""
+"""A saving is shared out down the tree of a city's budget, sparing what the law requires; the
+hardest hit are listed."""
 
 from __future__ import annotations
 

@@ -1,4 +1,5 @@
-"""When a shop should lower its prices to earn the most from a season's stock; each state is worked out only once."""
+"""When a shop should lower its prices to earn the most from a season's stock; each state is worked
+out only once."""
 
 import sys
 from dataclasses import dataclass

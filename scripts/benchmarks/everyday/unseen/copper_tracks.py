@@ -1,4 +1,5 @@
-"""The tracks of a circuit board with two layers are laid on a grid, and checked for short circuits and narrow gaps."""
+"""The tracks of a circuit board with two layers are laid on a grid, and checked for short circuits
+and narrow gaps."""
 
 import sys
 from collections import Counter, defaultdict

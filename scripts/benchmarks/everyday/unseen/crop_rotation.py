@@ -1,4 +1,5 @@
-"""The most profitable order of crops for each field, where a harvest depends on the two crops before it."""
+"""The most profitable order of crops for each field, where a harvest depends on the two crops
+before it."""
 
 import sys
 from dataclasses import dataclass

@@ -1,4 +1,5 @@
-"""A helper for cryptic crosswords finds answers that hide in a clue: forwards, backwards or in its initials."""
+"""A helper for cryptic crosswords finds answers that hide in a clue: forwards, backwards or in its
+initials."""
 
 import re
 import sys

@@ -1,4 +1,5 @@
-"""A post office sorts letters into the order of each walk: street by street, up the odd side and down the even."""
+"""A post office sorts letters into the order of each walk: street by street, up the odd side and
+down the even."""
 
 import sys
 from collections import Counter

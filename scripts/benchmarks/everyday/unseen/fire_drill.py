@@ -1,4 +1,5 @@
-"""Everyone leaves a building by the nearest exit: the busiest door, and what a blocked exit costs."""
+"""Everyone leaves a building by the nearest exit: the busiest door, and what a blocked exit
+costs."""
 
 import sys
 from collections import defaultdict, deque

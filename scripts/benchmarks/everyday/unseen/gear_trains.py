@@ -1,4 +1,5 @@
-"""Wheels that mesh, share a shaft or are belted form a graph: how fast each machine's last wheel turns, or that it jams."""
+"""Wheels that mesh, share a shaft or are belted form a graph: how fast each machine's last wheel
+turns, or that it jams."""
 
 import math
 import sys

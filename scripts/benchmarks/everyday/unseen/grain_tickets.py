@@ -1,4 +1,5 @@
-"""The weighbridge tickets of a grain store, in CSV, are corrected for moisture and dirt, and the farms paid."""
+"""The weighbridge tickets of a grain store, in CSV, are corrected for moisture and dirt, and the
+farms paid."""
 
 import csv
 import io

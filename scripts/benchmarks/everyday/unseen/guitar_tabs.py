@@ -1,4 +1,5 @@
-"""A long piece for guitar is written out as six long lines of tablature, which are then broken into systems at bar lines."""
+"""A long piece for guitar is written out as six long lines of tablature, which are then broken into
+systems at bar lines."""
 
 import sys
 from dataclasses import dataclass

@@ -1,4 +1,5 @@
-"""Mobiles of rods and ornaments, as trees: where to tie each rod so that it balances, and how much room the whole needs."""
+"""Mobiles of rods and ornaments, as trees: where to tie each rod so that it balances, and how much
+room the whole needs."""
 
 import sys
 from dataclasses import dataclass
@@ -68,7 +69,8 @@ def drop(mobile: Mobile) -> int:
 
 
 def clashes(mobile: Mobile, path: str) -> list[str]:
-    """The rods whose two sides can knock against each other as they turn, by the way that leads to them."""
+    """The rods whose two sides can knock against each other as they turn, by the way that leads to
+    them."""
     if isinstance(mobile, Ornament):
         return []
     below = clashes(mobile.left, path + "L") + clashes(mobile.right, path + "R")

@@ -1,4 +1,5 @@
-"""The headlines of a newspaper are put into title case by its house style, and cut to fit their column."""
+"""The headlines of a newspaper are put into title case by its house style, and cut to fit their
+column."""
 
 import sys
 

@@ -1,4 +1,5 @@
-"""High jumpers are ranked in their groups by best height, then by tries at it, then by all failures; equals share a place."""
+"""High jumpers are ranked in their groups by best height, then by tries at it, then by all
+failures; equals share a place."""
 
 import sys
 from collections import defaultdict

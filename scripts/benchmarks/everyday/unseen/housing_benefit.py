@@ -1,4 +1,5 @@
-"""An interpreter for the rules of a housing benefit, kept as formulas, is run for households before and after a reform."""
+"""An interpreter for the rules of a housing benefit, kept as formulas, is run for households before
+and after a reform."""
 
 from __future__ import annotations
 

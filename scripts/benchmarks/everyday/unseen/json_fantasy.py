@@ -1,4 +1,5 @@
-"""A week of fantasy football: players' figures and managers' teams are read from JSON, the scores written as JSON."""
+"""A week of fantasy football: players' figures and managers' teams are read from JSON, the scores
+written as JSON."""
 
 import json
 import sys
@@ -40,7 +41,8 @@ def points(player: dict[str, Any]) -> int:
 
 
 def score(team: dict[str, Any], earned: dict[str, int]) -> dict[str, Any]:
-    """Starters who did not play are replaced from the bench, in its order; the captain counts twice."""
+    """Starters who did not play are replaced from the bench, in its order; the captain counts
+    twice."""
     playing = [name for name in team["starters"] if name in earned]
     substitutes = [name for name in team["bench"] if name in earned][: 11 - len(playing)]
     total = sum(earned[name] for name in playing + substitutes)

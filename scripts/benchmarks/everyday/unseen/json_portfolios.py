@@ -1,4 +1,5 @@
-"""Portfolios are read from JSON, and the trades that bring them back to their target mix are written as JSON."""
+"""Portfolios are read from JSON, and the trades that bring them back to their target mix are
+written as JSON."""
 
 import json
 import sys

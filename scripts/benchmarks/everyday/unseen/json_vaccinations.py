@@ -1,4 +1,5 @@
-"""Children's vaccination records in JSON are held against the schedule, and the reminders written as JSON."""
+"""Children's vaccination records in JSON are held against the schedule, and the reminders written
+as JSON."""
 
 import json
 import sys

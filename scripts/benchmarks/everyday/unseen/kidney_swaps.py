@@ -1,4 +1,5 @@
-"""Patients whose own donors do not suit them swap kidneys in rings of two or three, the neediest rings first."""
+"""Patients whose own donors do not suit them swap kidneys in rings of two or three, the neediest
+rings first."""
 
 import sys
 from collections.abc import Iterator

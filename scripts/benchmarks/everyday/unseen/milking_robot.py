@@ -1,4 +1,5 @@
-"""The log of a milking robot: cows whose yield has dropped, or one of whose teats gives salty milk."""
+"""The log of a milking robot: cows whose yield has dropped, or one of whose teats gives salty
+milk."""
 
 import sys
 from collections import Counter, defaultdict

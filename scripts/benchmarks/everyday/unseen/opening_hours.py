@@ -1,4 +1,5 @@
-"""Opening hours such as "Mo-Fr 08:00-12:30,14:00-18:00; We off" are parsed, to tell which shops are open when."""
+"""Opening hours such as "Mo-Fr 08:00-12:30,14:00-18:00; We off" are parsed, to tell which shops are
+open when."""
 
 import sys
 from collections import Counter

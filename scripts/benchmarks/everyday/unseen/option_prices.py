@@ -1,4 +1,5 @@
-"""Options on a share are priced backwards through a lattice of its ups and downs, with and without early exercise."""
+"""Options on a share are priced backwards through a lattice of its ups and downs, with and without
+early exercise."""
 
 import math
 import sys

@@ -1,4 +1,5 @@
-"""A herd is moved from paddock to paddock while the grass grows back; herds of several sizes are compared."""
+"""A herd is moved from paddock to paddock while the grass grows back; herds of several sizes are
+compared."""
 
 import sys
 from dataclasses import dataclass

@@ -1,4 +1,5 @@
-"""Doctors' shorthand such as "2 tab po tid pc" is spelled out and wrapped for the labels of a pharmacy."""
+"""Doctors' shorthand such as "2 tab po tid pc" is spelled out and wrapped for the labels of a
+pharmacy."""
 
 import sys
 

@@ -1,4 +1,5 @@
-"""On which laps of a motor race to change tyres, and to which, by a table of the best time to the end of each lap."""
+"""On which laps of a motor race to change tyres, and to which, by a table of the best time to the
+end of each lap."""
 
 import sys
 from dataclasses import dataclass
@@ -34,7 +35,8 @@ def make_circuit(n: int, laps: int) -> Circuit:
 
 
 def stint(circuit: Circuit, tyre: Tyre, start: int, laps: int) -> int:
-    """Tyres lose time with every lap, and more so early in the race, when the car is heavy with fuel."""
+    """Tyres lose time with every lap, and more so early in the race, when the car is heavy with
+    fuel."""
     worn = tyre.wear * circuit.roughness * laps * (laps - 1) // 2
     stop = 0 if start == 0 else circuit.pit_loss
     return stop + tyre.pace * laps + worn * (300 - start) // 250

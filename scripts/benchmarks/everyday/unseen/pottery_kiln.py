@@ -1,4 +1,5 @@
-"""A controller fires a pottery kiln along a schedule of ramps and holds; its settings are compared by how well it follows."""
+"""A controller fires a pottery kiln along a schedule of ramps and holds; its settings are compared
+by how well it follows."""
 
 import sys
 from dataclasses import dataclass

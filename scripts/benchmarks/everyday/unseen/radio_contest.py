@@ -1,4 +1,5 @@
-"""The logs of an amateur radio contest are checked against each other; only confirmed contacts score."""
+"""The logs of an amateur radio contest are checked against each other; only confirmed contacts
+score."""
 
 import re
 import sys

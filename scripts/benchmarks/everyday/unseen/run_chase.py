@@ -1,4 +1,5 @@
-"""The chance that a cricket side gets its runs if it picks the best approach for every ball; each state is worked out once."""
+"""The chance that a cricket side gets its runs if it picks the best approach for every ball; each
+state is worked out once."""
 
 import sys
 from dataclasses import dataclass

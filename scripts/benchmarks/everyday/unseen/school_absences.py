@@ -1,4 +1,5 @@
-"""From a school's register in CSV: each pupil's attendance and spells of absence, and whose parents get a letter."""
+"""From a school's register in CSV: each pupil's attendance and spells of absence, and whose parents
+get a letter."""
 
 import csv
 import io

@@ -1,4 +1,5 @@
-"""The cheapest mix of day, week and month tickets for the days on which each commuter travels, by a table of days."""
+"""The cheapest mix of day, week and month tickets for the days on which each commuter travels, by a
+table of days."""
 
 import sys
 from collections import Counter

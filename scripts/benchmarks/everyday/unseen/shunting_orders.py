@@ -1,4 +1,5 @@
-"""An interpreter for the orders of a goods yard: an engine pulls wagons from tracks, pushes them and sends trains off."""
+"""An interpreter for the orders of a goods yard: an engine pulls wagons from tracks, pushes them
+and sends trains off."""
 
 import sys
 from collections import Counter

@@ -1,4 +1,5 @@
-"""The lifts and pistes of a ski area as a graph: where skiers of each skill can get to, and where they would be stuck."""
+"""The lifts and pistes of a ski area as a graph: where skiers of each skill can get to, and where
+they would be stuck."""
 
 import sys
 from collections import defaultdict

@@ -1,4 +1,5 @@
-"""A CSV of streams is priced by country and plan, and shared among each song's writers from a second CSV."""
+"""A CSV of streams is priced by country and plan, and shared among each song's writers from a
+second CSV."""
 
 import csv
 import io

@@ -1,4 +1,5 @@
-"""The log of a video player: for each delivery network, how long viewings stalled and how often the quality fell."""
+"""The log of a video player: for each delivery network, how long viewings stalled and how often the
+quality fell."""
 
 import sys
 from collections import defaultdict

@@ -1,4 +1,5 @@
-"""The lessons of absent teachers are covered by colleagues who are free, those of the same subject first."""
+"""The lessons of absent teachers are covered by colleagues who are free, those of the same subject
+first."""
 
 import sys
 from collections import Counter

@@ -1,4 +1,5 @@
-"""A swimming coach's shorthand such as "3x(100 free @95, 2x50 kick)" is parsed, and each session's metres and time added up."""
+"""A swimming coach's shorthand such as "3x(100 free @95, 2x50 kick)" is parsed, and each session's
+metres and time added up."""
 
 import re
 import sys

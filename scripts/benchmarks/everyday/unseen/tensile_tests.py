@@ -1,4 +1,5 @@
-"""From a CSV of steel rods pulled until they break: the stiffness, strength and toughness of each, as CSV."""
+"""From a CSV of steel rods pulled until they break: the stiffness, strength and toughness of each,
+as CSV."""
 
 import csv
 import io

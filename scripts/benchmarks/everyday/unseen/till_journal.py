@@ -1,4 +1,5 @@
-"""The day's journal of a till, one long text, is cut into receipts, checked, and set two abreast for the archive."""
+"""The day's journal of a till, one long text, is cut into receipts, checked, and set two abreast
+for the archive."""
 
 import re
 import sys
