@@ -1,0 +1,110 @@
+"""Modules that are loaded at start-up. They determine how long a start takes."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+ROOT = Path(__file__).parents[2]
+
+HEAVY = {
+    "argparse",
+    "ast",
+    "asyncio",
+    "cryptography",
+    "dataclasses",
+    "hashlib",
+    "inspect",
+    "parsimonious",
+    "pathlib",
+    "re",
+    "tomllib",
+    "trio",
+    "typing",
+    "zipfile",
+}
+
+PLAIN = """
+struct Point do
+  x :: Int
+end
+
+fn main() do
+  println("${List.map([1, 2], fn n -> n + 1 end)} ${Point { x: 1 }} ${%{1 => "a"}}")
+end
+"""
+
+ACTORS = """
+actor idle() do
+  receive do
+    n -> println("${n}")
+  end
+end
+
+fn main() do
+  send(spawn(idle), 1)
+end
+"""
+
+
+def loaded_by_warm_run(program: str, directory: Path) -> set[str]:
+    """The modules that a second `meshc run` of a program loads, as a process of its own.
+
+    Python starts with -S, so that what `site` loads for other packages does not count."""
+    (directory / "p.mpl").write_text(program)
+    script = (
+        "import atexit, sys\n"
+        f"sys.path[:0] = {[p for p in sys.path if p]!r}\n"
+        f"sys.path.insert(0, {str(ROOT)!r})\n"
+        "atexit.register(lambda: sys.stderr.write(' '.join(sys.modules)))\n"
+        "from meshc.cli import main\n"
+        "sys.exit(main(['run', 'p.mpl']))\n"
+    )
+    for _ in range(2):
+        done = subprocess.run(
+            [sys.executable, "-S", "-c", script],
+            cwd=directory,
+            env={**os.environ, "XDG_CACHE_HOME": str(directory / "cache")},
+            capture_output=True,
+            text=True,
+            check=True,
+            timeout=60,
+        )
+    return set(done.stderr.split())
+
+
+def test_a_warm_start_of_a_plain_program_loads_next_to_nothing(tmp_path: Path) -> None:
+    loaded = loaded_by_warm_run(PLAIN, tmp_path)
+    assert "meshrt.loader" in loaded
+    assert loaded & HEAVY == set()
+    assert not any(
+        name.startswith(("meshc.syntax", "meshc.types", "meshc.lower")) for name in loaded
+    )
+    assert not any(name.startswith(("meshrt.process", "meshrt.node")) for name in loaded)
+    assert "meshrt.values.collections.map" in loaded
+    assert (
+        loaded & {"collections", "meshrt.values.collections.queue", "meshrt.values.hashing"}
+        == set()
+    )
+    assert "meshrt.values.collections.custom_keys" not in loaded
+
+
+def test_a_warm_start_with_actors_loads_no_compiler_and_no_cluster(tmp_path: Path) -> None:
+    loaded = loaded_by_warm_run(ACTORS, tmp_path)
+    assert "trio" in loaded
+    assert loaded & {"parsimonious", "cryptography", "argparse", "msgpack"} == set()
+    assert not any(
+        name.startswith(("meshc.syntax", "meshc.types", "meshc.lower")) for name in loaded
+    )
+    assert not any(name.startswith("meshrt.node") for name in loaded)
+
+
+def test_the_cluster_state_machine_loads_no_transport() -> None:
+    code = "import sys, meshrt.node.state.cluster; print(*sys.modules)"
+    done = subprocess.run(
+        [sys.executable, "-c", code], cwd=ROOT, capture_output=True, text=True, check=True
+    )
+    wire = {name for name in done.stdout.split() if name.startswith("meshrt.node.wire.")}
+    assert wire == {"meshrt.node.wire.messages", "meshrt.node.wire.names"}
