@@ -2,7 +2,8 @@
 
 In a document that shows commands of `meshc`, ```` ```KIND FILE ```` is a file of one directory, and
 ````
-```console ```` what commands there print, one after the other. A command with `&` behind it runs until the end of the block; `…`
+```console ```` what commands there print, one after the other. A command with `&` behind it runs \
+until the end of the block; `…`
 stands for anything, and so does every time in seconds. That a node is not there yet is left out.
 """
 

@@ -81,7 +81,8 @@ def configuration(program: Path, **settings: Any) -> dict[str, Any]:
     """What the extension makes of a launch of the program."""
     given = {"type": "mesh", "program": str(program), **settings}
     script = (
-        f"const {{ resolveDebugConfiguration: resolve }} = require({json.dumps(str(ROOT / 'editors/vscode/debugging.js'))});"
+        f"const {{ resolveDebugConfiguration: resolve }} = "
+        f"require({json.dumps(str(ROOT / 'editors/vscode/debugging.js'))});"
         f"console.log(JSON.stringify(resolve(undefined, {json.dumps(given)})))"
     )
     found: dict[str, Any] = json.loads(subprocess.check_output(["node", "-e", script]))

@@ -177,7 +177,8 @@ def main(arguments: list[str]) -> int:
     parser = argparse.ArgumentParser(
         prog="fuzz",
         description="Mutated and random input for what the cluster reads from strangers and "
-        "peers: decoders and state machines. Or random programs, whose output is compared with what "
+        "peers: decoders and state machines. Or random programs, "
+        "whose output is compared with what "
         "the rules of the language say. An input is made from its seed alone.",
     )
     parser.add_argument("what", nargs="?", choices=("cluster", PROGRAMS), default="cluster")

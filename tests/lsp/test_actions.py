@@ -41,7 +41,8 @@ def make(editor: Editor, main: str, title: str, kinds: list[str] | None = None) 
 
 CASES = {
     "Add the missing arms": (
-        "type By do\n  Nothing\n  Percent(Int)\n  Off(cents :: Int, why :: String)\nend\n\nfn f(by :: By) -> Int do\n  ca¦se by do\n    Nothing -> 0\n  end\nend",
+        "type By do\n  Nothing\n  Percent(Int)\n  Off(cents :: Int, why :: String)\nend\n\n"
+        "fn f(by :: By) -> Int do\n  ca¦se by do\n    Nothing -> 0\n  end\nend",
         '    Nothing -> 0\n    Percent(_) -> panic("not written yet")\n'
         '    Off(cents, why) -> panic("not written yet")\n  end',
     ),
@@ -62,7 +63,8 @@ CASES = {
         '\nfn subtract(n :: Int, b :: Int) -> Int do\n  panic("not written yet")\nend',
     ),
     "Write the missing methods": (
-        "interface Shown do\n  fn shown(self, n :: Int) -> String\nend\n\nstruct Item do\n  n :: Int\nend\n\n"
+        "interface Shown do\n  fn shown(self, n :: Int) -> String\nend\n\n"
+        "struct Item do\n  n :: Int\nend\n\n"
         "im¦pl Shown for Item do\nend",
         '  fn shown(self, arg1) -> String do\n    panic("not written yet")\n  end\nend',
     ),
@@ -104,7 +106,8 @@ CASES = {
         'fn f(n :: Int) = "n = ${n}"',
     ),
     "Handle `Ask` in `clerk`": (
-        "type R do\n  Add(Int)\n  Ask\nend\n\nactor clerk(sum :: Int) do\n  receive do\n    Add(n) -> clerk(sum + n)\n  end\nend\n\n"
+        "type R do\n  Add(Int)\n  Ask\nend\n\nactor clerk(sum :: Int) do\n  receive do\n"
+        "    Add(n) -> clerk(sum + n)\n  end\nend\n\n"
         "fn f() = send(spawn(clerk, 0), ¦Ask)",
         "    Ask -> clerk(sum)\n",
     ),
@@ -120,12 +123,15 @@ CASES = {
     ),
     "Take the value out with `case`": (
         "fn f(n :: Int) -> Int? = Some(n)\n\nfn g() -> Int do\n  ¦f(1)\nend",
-        '  case f(1) do\n    Some(value) -> value\n    None -> panic("not written yet")\n  end\nend',
+        "  case f(1) do\n    Some(value) -> value\n"
+        '    None -> panic("not written yet")\n  end\nend',
     ),
     "Supervise in `Shop`": (
-        "service Till do\n  fn init(n :: Int) = n\nend\n\nsupervisor Shop do\n  strategy: one_for_one\nend\n\n"
+        "service Till do\n  fn init(n :: Int) = n\nend\n\n"
+        "supervisor Shop do\n  strategy: one_for_one\nend\n\n"
         'fn f() do\n  Till.sta¦rt(0)\n  println("open")\nend',
-        "  child till do\n    start: fn -> Till.start(0) end\n    restart: permanent\n  end\nend\n\n"
+        "  child till do\n    start: fn -> Till.start(0) end\n"
+        "    restart: permanent\n  end\nend\n\n"
         "fn f() do\n  println",
     ),
     "Add a time limit": (

@@ -46,7 +46,8 @@ def texts(shown: object) -> str:
             "call PayOut(cents :: Int) :: Int",
         ),
         (
-            "service S do\n  fn init(n :: Int) = n\n  cast Add(a :: Int) do |sta¦te|\n    state + a\n  end\n"
+            "service S do\n  fn init(n :: Int) = n\n"
+            "  cast Add(a :: Int) do |sta¦te|\n    state + a\n  end\n"
             'end\n\nfn main() = println("")',
             "state :: Int",
         ),
@@ -92,7 +93,8 @@ def test_definitions_in_other_files(shared: Editor) -> None:
 
 def test_a_call_leads_to_its_handler(shared: Editor) -> None:
     place = shared.open(
-        "service Till do\n  fn init() = 0\n  call PayOut() :: Int do |s|\n    (s, s)\n  end\nend\n\n"
+        "service Till do\n  fn init() = 0\n"
+        "  call PayOut() :: Int do |s|\n    (s, s)\n  end\nend\n\n"
         'fn main() = println("${Till.pay¦_out(Till.start())}")'
     )
     (found,) = shared.at("Definition", "text_document_definition", place)
@@ -144,7 +146,8 @@ def test_renaming_in_all_files(shared: Editor) -> None:
 
 def test_handlers_and_the_functions_that_call_them_are_one_name(shared: Editor) -> None:
     main = (
-        "service Till do\n  fn init() = 0\n  call PayOut() :: Int do |s|\n    (s, s)\n  end\nend\n\n"
+        "service Till do\n  fn init() = 0\n"
+        "  call PayOut() :: Int do |s|\n    (s, s)\n  end\nend\n\n"
         'fn main() = println("${Till.pay¦_out(Till.start())}")'
     )
     place = shared.open(main)
@@ -191,7 +194,10 @@ def test_members_of_modules_and_services(shared: Editor) -> None:
     found = labels(shared, "fn main() do\n  String.tr¦\nend")
     assert "trim" in found
     assert not {"println", "let"} & set(found)
-    service = "service Till do\n  fn init() = 0\n  call PayOut() :: Int do |s|\n    (s, s)\n  end\nend\n\n"
+    service = (
+        "service Till do\n  fn init() = 0\n"
+        "  call PayOut() :: Int do |s|\n    (s, s)\n  end\nend\n\n"
+    )
     assert labels(shared, f"{service}fn main() do\n  Till.¦\nend") == ["pay_out", "start"]
 
 
@@ -201,7 +207,10 @@ def test_local_names_come_first(shared: Editor) -> None:
 
 
 def test_names_that_are_bound_again(shared: Editor) -> None:
-    text = "fn main() do\n  let ada = 1\n  let near = fn adam -> adam end\n  println(ad¦)\n  let ada = 2\nend"
+    text = (
+        "fn main() do\n  let ada = 1\n  let near = fn adam -> adam end\n"
+        "  println(ad¦)\n  let ada = 2\nend"
+    )
     assert labels(shared, text)[0] == "ada"
     assert "adam" not in labels(shared, text)
 
@@ -233,7 +242,8 @@ def test_names_of_other_modules_bring_their_import(shared: Editor) -> None:
         ('from Shop import ¦\n\nfn main() = println("")', ["Item", "total"]),
         ('from Shop import Item\n\nfn main() do\n  Item { name: "", ¦ }\nend', ["cents"]),
         (
-            "fn f(a :: Int?) do\n  case a do\n    Some(n) -> n\n    ¦\n  end\nend\n\nfn main() = f(None)",
+            "fn f(a :: Int?) do\n  case a do\n    Some(n) -> n\n    ¦\n"
+            "  end\nend\n\nfn main() = f(None)",
             ["None"],
         ),
     ],
@@ -277,7 +287,8 @@ def test_signatures(shared: Editor, call: str, active: int) -> None:
 
 def test_outline(shared: Editor) -> None:
     shared.open(
-        "type T do\n  A\n  B(Int)\nend\n\nservice S do\n  fn init() = 0\n  cast Go() do |s|\n    s\n  end\nend\n\n"
+        "type T do\n  A\n  B(Int)\nend\n\nservice S do\n  fn init() = 0\n"
+        "  cast Go() do |s|\n    s\n  end\nend\n\n"
         'fn f(n) do\n  n.\nend\n\nfn main() = println("")'
     )
     found = shared.about("DocumentSymbol", "text_document_document_symbol")
@@ -306,7 +317,8 @@ def test_folding(shared: Editor) -> None:
 
 def test_inlay_hints(shared: Editor) -> None:
     shared.open(
-        "fn f(a :: Int) do\n  let b = a + 1\n  let c = 2\n  [b, c]\nend\n\nfn main() do\n  f(1).\nend"
+        "fn f(a :: Int) do\n  let b = a + 1\n  let c = 2\n  [b, c]\n"
+        "end\n\nfn main() do\n  f(1).\nend"
     )
     whole = lsp.Range(lsp.Position(0, 0), lsp.Position(9, 0))
     found = shared.about("InlayHint", "text_document_inlay_hint", range=whole)
@@ -384,8 +396,10 @@ def test_who_sends_and_who_takes(shared: Editor) -> None:
 
 def test_calls_that_can_hang(shared: Editor) -> None:
     shared.open(
-        "service A do\n  fn init(b :: Pid<()>) = b\n  call One() :: Int do |b|\n    (b, B.two(b))\n  end\nend\n\n"
-        "service B do\n  fn init(a :: Pid<()>) = a\n  call Two() :: Int do |a|\n    (a, ask(a))\n  end\nend\n\n"
+        "service A do\n  fn init(b :: Pid<()>) = b\n"
+        "  call One() :: Int do |b|\n    (b, B.two(b))\n  end\nend\n\n"
+        "service B do\n  fn init(a :: Pid<()>) = a\n"
+        "  call Two() :: Int do |a|\n    (a, ask(a))\n  end\nend\n\n"
         'fn ask(a :: Pid<()>) -> Int = A.one(a)\n\nfn main() = println("")'
     )
     found = [d for d in shared.diagnostics() if d.code == "H0003"]
@@ -398,7 +412,8 @@ def test_the_tree_of_supervisors(shared: Editor) -> None:
         "service Till do\n  fn init(n :: Int) = n\nend\n\n"
         "supervisor Inner do\n  child till do\n    start: fn -> Till.start(1) end\n"
         "    restart: transient\n  end\nend\n\n"
-        "supervisor Ou¦ter do\n  strategy: one_for_one\n  child inner do\n    start: fn -> spawn(Inner) end\n"
+        "supervisor Ou¦ter do\n  strategy: one_for_one\n  child inner do\n"
+        "    start: fn -> spawn(Inner) end\n"
         '    restart: permanent\n  end\nend\n\nfn main() = println("")'
     )
     shown = texts(shared.at("Hover", "text_document_hover", place))

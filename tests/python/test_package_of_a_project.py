@@ -119,8 +119,10 @@ def test_type_checkers_know_signatures(tmp_path: Path) -> None:
         check=False,
     )
     assert done.stdout.splitlines() == [
-        'use.py:3: error: Argument 1 to "gross" has incompatible type "str"; expected "int"  [arg-type]',
-        'use.py:4: error: Argument 2 to "Item" has incompatible type "str"; expected "int"  [arg-type]',
+        'use.py:3: error: Argument 1 to "gross" has incompatible type '
+        '"str"; expected "int"  [arg-type]',
+        'use.py:4: error: Argument 2 to "Item" has incompatible type '
+        '"str"; expected "int"  [arg-type]',
         "use.py:5: error: Missing return statement  [return]",
         "Found 3 errors in 1 file (checked 1 source file)",
     ]

@@ -41,7 +41,8 @@ def test_data() -> None:
         "[3] 1.25 0.5 [0, 1, 2] true",
         "[0.  0.5 1. ] Err(expected Int, found float64: 1.5)",
         "the same object: true",
-        "Ok(%{1 => 1.5, 2 => 5}) Err(KeyError: 'Column not found: nope') [Row(1, 1), Row(1, 2), Row(2, 5)]",
+        "Ok(%{1 => 1.5, 2 => 5}) Err(KeyError: 'Column not found: nope') "
+        "[Row(1, 1), Row(1, 2), Row(2, 5)]",
         "3 mistakes",
         "Order(2, Bo, 3) 6",
     ]

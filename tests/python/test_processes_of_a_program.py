@@ -65,7 +65,8 @@ START = "import meshc.importer as m; shop = m.install('shop'); from meshrt.pytho
         # What was sent before the end is done.
         ("run(lambda: send(shop.printer.spawn(), 'hello'))", (0, "hello\n", "")),
         (
-            "import os; shop.slow(1); child = os.fork(); child or shop.slow(2); print(os.wait()[1])",
+            "import os; shop.slow(1); child = os.fork(); "
+            "child or shop.slow(2); print(os.wait()[1])",
             (
                 0,
                 "256\n",

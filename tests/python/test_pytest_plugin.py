@@ -146,6 +146,7 @@ def test_mistakes(project: Path) -> None:
 def test_the_plugin_loads_no_compiler_without_need(tmp_path: Path) -> None:
     (tmp_path / "test_a.py").write_text(
         "import sys\n\n\ndef test_a():\n"
-        "    assert not [m for m in sys.modules if m.startswith(('meshrt', 'meshc.')) and 'pytest' not in m]\n"
+        "    assert not [m for m in sys.modules if m.startswith(('meshrt', "
+        "'meshc.')) and 'pytest' not in m]\n"
     )
     assert "1 passed" in run(tmp_path)

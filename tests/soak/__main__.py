@@ -122,7 +122,8 @@ class Soak:
         if not took:
             return f"no round is over; {done}"
         return (
-            f"{len(took)} round{'s' if len(took) > 1 else ''}, {done}; all views equal after {statistics.median(took):.2f} s "
+            f"{len(took)} round{'s' if len(took) > 1 else ''}, {done}; "
+            f"all views equal after {statistics.median(took):.2f} s "
             f"(median), {took[-1]:.2f} s at most"
         )
 

@@ -64,7 +64,8 @@ class Clients:
             body = b"b" * rng.choice((0, 10, 50_000)) if path == "/echo" else b""
             method = "POST" if path == "/echo" else "GET"
             request = (
-                f"{method} {path}?id={tag} HTTP/1.1\r\nHost: x\r\nContent-Length: {len(body)}\r\n\r\n"
+                f"{method} {path}?id={tag} HTTP/1.1\r\nHost: x\r\n"
+                f"Content-Length: {len(body)}\r\n\r\n"
             ).encode() + body
             if rng.random() < _VANISHING:
                 await stream.send_all(request[: rng.randrange(len(request) + 1)])

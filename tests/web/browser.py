@@ -32,7 +32,8 @@ QUIET = (
 WAITING = """new Promise(resolve => {
   const look = () => { if (%s) { observer.disconnect(); resolve(true) } }
   const observer = new MutationObserver(look)
-  observer.observe(document, {subtree: true, childList: true, characterData: true, attributes: true})
+  observer.observe(document, {subtree: true, childList: true, characterData: true, \
+attributes: true})
   addEventListener("resize", look)
   look()
 })"""

@@ -19,7 +19,8 @@ fn slow(request) do
 end
 
 fn main() do
-  HTTP.serve(HTTP.router() |> HTTP.on_get("/slow", slow) |> HTTP.on_get("/", fn r -> HTTP.response(200, "quick") end), 0)
+  HTTP.serve(HTTP.router() |> HTTP.on_get("/slow", slow) |> HTTP.on_get("/", \
+fn r -> HTTP.response(200, "quick") end), 0)
 end
 """
 
@@ -57,7 +58,8 @@ def test_requests_under_way_are_answered(start: Callable[[str], Program]) -> Non
 def test_websocket_clients_hear_that_the_server_goes(start: Callable[[str], Program]) -> None:
     program = start(
         "fn main() do\n"
-        '  Ws.serve(fn conn -> Ws.send(conn, "hi") end, fn conn, text -> 1 end, fn conn -> 1 end, 0)\n'
+        '  Ws.serve(fn conn -> Ws.send(conn, "hi") end, fn conn, '
+        "text -> 1 end, fn conn -> 1 end, 0)\n"
         "end\n"
     )
     with Peer(port_of(program)) as peer:

@@ -127,7 +127,8 @@ def main(arguments: list[str]) -> int:
         f"{platform.python_implementation()} {platform.python_version()}; {options.rounds} rounds"
     )
     print(
-        f"\n{'ms from key to diagnostics':34}{'keys':>6}{'median':>9}{'95 %':>9}{'most':>9}{'goal':>7}"
+        f"\n{'ms from key to diagnostics':34}{'keys':>6}{'median':>9}"
+        f"{'95 %':>9}{'most':>9}{'goal':>7}"
     )
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder) / "typed.mpl"

@@ -80,7 +80,10 @@ def describe(text: str) -> str:
     wrong = [
         str(i) for i, bar in enumerate(bars, start=1) if sum(note.sixteenths for note in bar) != 16
     ]
-    return f"{len(pitches)} notes from {min(pitches)} to {max(pitches)}, wrong bars [{' '.join(wrong)}]"
+    return (
+        f"{len(pitches)} notes from {min(pitches)} to {max(pitches)}, "
+        f"wrong bars [{' '.join(wrong)}]"
+    )
 
 
 def run(size: int) -> str:

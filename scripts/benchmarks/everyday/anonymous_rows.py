@@ -22,7 +22,10 @@ class Patient:
 
 def patient_line(n):
     sex = "m" if n * 7 % 11 < 5 else "f"
-    return f'Patient {n},{18 + n * n // 3 % 67},{41000 + n * 7919 % 1900},{sex},"{DIAGNOSES[n // 2 % 5]}"'
+    return (
+        f"Patient "
+        f'{n},{18 + n * n // 3 % 67},{41000 + n * 7919 % 1900},{sex},"{DIAGNOSES[n // 2 % 5]}"'
+    )
 
 
 def blur(patient, level):

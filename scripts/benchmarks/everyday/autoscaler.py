@@ -62,7 +62,10 @@ def simulate(policy: Policy, loads: list[int]) -> str:
     for minute, requests in enumerate(loads):
         fleet.serve(minute, requests)
         fleet.scale(policy, minute, requests)
-    return f"{policy.name}: {fleet.paid_minutes // 60} server hours, {fleet.late_minutes} minutes with a backlog"
+    return (
+        f"{policy.name}: {fleet.paid_minutes // 60} server hours, "
+        f"{fleet.late_minutes} minutes with a backlog"
+    )
 
 
 def run(size: int) -> str:

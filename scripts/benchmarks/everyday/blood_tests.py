@@ -5,7 +5,10 @@ import io
 import sys
 from dataclasses import dataclass
 
-RANGES_TABLE = "test;low;high;unit\nglucose;3.9;7.8;mmol/l\npotassium;3.5;5.1;mmol/l\nleucocytes;4.0;10.0;G/l\nurea;2.5;7.1;mmol/l"
+RANGES_TABLE = (
+    "test;low;high;unit\nglucose;3.9;7.8;mmol/l\npotassium;3.5;5.1;mmol/l\n"
+    "leucocytes;4.0;10.0;G/l\nurea;2.5;7.1;mmol/l"
+)
 TESTS = ["glucose", "potassium", "leucocytes", "urea"]
 
 

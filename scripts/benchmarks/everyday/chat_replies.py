@@ -54,7 +54,8 @@ def run(size):
         waits = sorted(b.minute - a.minute for a, b in pairs)
         words = sum(b.words for _, b in pairs)
         lines.append(
-            f"{who} to {whom}: {len(pairs)} replies, {words} words, median {waits[len(waits) // 2]} min"
+            f"{who} to {whom}: {len(pairs)} replies, {words} words, "
+            f"median {waits[len(waits) // 2]} min"
         )
     return "\n".join(lines)
 

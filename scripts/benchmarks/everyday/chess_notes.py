@@ -76,7 +76,10 @@ def describe(text: str) -> str:
     captures = sum("x" in move for move in played)
     deepest = max(map(depth, items), default=0)
     words = sum(map(comment_words, items))
-    return f"{' '.join(played[:4])}: {len(played)} moves, {captures} captures, depth {deepest}, {words} words"
+    return (
+        f"{' '.join(played[:4])}: {len(played)} moves, "
+        f"{captures} captures, depth {deepest}, {words} words"
+    )
 
 
 def run(size: int) -> str:

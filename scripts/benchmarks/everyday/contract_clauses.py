@@ -17,7 +17,10 @@ SENTENCES = [
 def clause(n: int, size: int) -> str:
     depth = [1, 2, 2, 3, 3, 2, 3][n % 7]
     body = " ".join(SENTENCES[k * 3 % 5] for k in range(n, n + 2 + n % 3))
-    return f"{'=' * depth} c{n} {TOPICS[n // 3 % 7]}\n{body}\nThis is subject to [[c{n * 31 % (size + 5)}]].\n"
+    return (
+        f"{'=' * depth} c{n} {TOPICS[n // 3 % 7]}\n{body}\n"
+        f"This is subject to [[c{n * 31 % (size + 5)}]].\n"
+    )
 
 
 def advance(counters: list[int], depth: int) -> list[int]:

@@ -20,7 +20,10 @@ class Rule:
 def rule_text(n):
     first = f"{TAGS[n % 5]}.c{n * 7 % 9}"
     second = [f".c{n % 9}.c{n // 2 % 9}", f"#e{n * 3}", TAGS[n // 3 % 5]][n % 3]
-    return f"{first}, {second} {{\n  {PROPERTIES[n % 6]}: {n}px;\n  {PROPERTIES[n // 4 % 6]} : {n % 5}em;\n}}\n"
+    return (
+        f"{first}, {second} "
+        f"{{\n  {PROPERTIES[n % 6]}: {n}px;\n  {PROPERTIES[n // 4 % 6]} : {n % 5}em;\n}}\n"
+    )
 
 
 def specificity(parts):

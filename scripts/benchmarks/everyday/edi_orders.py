@@ -10,7 +10,8 @@ Segment = list[list[str]]
 
 def message(n: int) -> str:
     items = [
-        f"LIN+{k + 1}++{40000 + n * 17 + k}:EN'QTY+21:{1 + (n + k * 5) % 24}'PRI+AAA:{99 + n * k % 700}'"
+        f"LIN+{k + 1}++{40000 + n * 17 + k}:EN'"
+        f"QTY+21:{1 + (n + k * 5) % 24}'PRI+AAA:{99 + n * k % 700}'"
         for k in range(1 + n % 4)
     ]
     count = 3 + 3 * len(items) + (1 if n % 14 == 0 else 0)

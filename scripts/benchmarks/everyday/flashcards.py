@@ -46,7 +46,10 @@ def report(deck, day):
     learned = (day + 1) * NEW_PER_DAY - len(deck)
     behind = sum(card.due <= day for card in deck)
     hard = sum(card.lapses >= 4 for card in deck)
-    return f"week {day // 7 + 1}: boxes {'/'.join(boxes)}, {learned} learned, {behind} behind, {hard} hard"
+    return (
+        f"week {day // 7 + 1}: boxes {'/'.join(boxes)}, "
+        f"{learned} learned, {behind} behind, {hard} hard"
+    )
 
 
 def run(size):

@@ -58,7 +58,10 @@ def report(program: str, collections: list[Collection]) -> str:
     worst = max(collections, key=lambda c: c.pause)
     slope = growth(collections)
     verdict = f"leaks {slope} MB an hour" if slope > 30 else "steady"
-    return f"{program}: {paused} ms paused, worst at {worst.second} s, {full} full, {freed} MB freed, {verdict}"
+    return (
+        f"{program}: {paused} ms paused, worst at {worst.second} s, "
+        f"{full} full, {freed} MB freed, {verdict}"
+    )
 
 
 def run(size: int) -> str:

@@ -63,7 +63,8 @@ def run(size: int) -> str:
         plans = best_plans(huts, hours * 60)
         names = [huts[i].name for i in nights(plans, size)]
         lines.append(
-            f"{hours} hours a day: {len(names)} days, penalty {plans[-1].penalty}: {', '.join(names)}"
+            f"{hours} hours a day: {len(names)} days, "
+            f"penalty {plans[-1].penalty}: {', '.join(names)}"
         )
     return "\n".join(lines)
 

@@ -25,12 +25,16 @@ Document = dict[str, Any]
 
 def advisory_text(n: int) -> str:
     fixed = "null" if n % 7 == 6 else f'"{n % 3 + 1}.{n % 5 + 8}.2"'
-    return f'{{"id": "ADV-{400 + n}", "library": "{LIBRARIES[n * 3 % 11]}", "introduced": "{n % 3 + 1}.{n % 6}.0", "fixed": {fixed}, "score": {n * 7 % 10 + 1}}}'
+    return (
+        f'{{"id": "ADV-{400 + n}", "library": "{LIBRARIES[n * 3 % 11]}", '
+        f'"introduced": "{n % 3 + 1}.{n % 6}.0", "fixed": {fixed}, "score": {n * 7 % 10 + 1}}}'
+    )
 
 
 def project_text(n: int) -> str:
     packages = ", ".join(
-        f'{{"name": "{LIBRARIES[k % 11]}", "version": "{(n + k * k) % 4}.{k * n % 14}.{k % 5}", "dev": {"true" if k % 6 == 0 else "false"}}}'
+        f'{{"name": "{LIBRARIES[k % 11]}", "version": "{(n + k * k) % 4}.{k * n % 14}.{k % 5}", '
+        f'"dev": {"true" if k % 6 == 0 else "false"}}}'
         for k in range(n, n + 4 + n % 6)
     )
     return f'{{"name": "app-{n}", "packages": [{packages}]}}'

@@ -7,7 +7,10 @@ import sys
 def link_text(n, size):
     page = n * n // 3 % (size * 2)
     tail = ["", "/", "#top", "?from=mail"][n % 4]
-    return f'{{"title": "Page {page}", "url": "https://site{page % 17}.org/p/{page}{tail}", "visits": {n * 7 % 20}}}'
+    return (
+        f'{{"title": "Page {page}", "url": "https://site{page % 17}.org/p/{page}{tail}", '
+        f'"visits": {n * 7 % 20}}}'
+    )
 
 
 def folder_text(n, size):

@@ -12,7 +12,8 @@ def document(size):
         sides = f"[{10 + n * 7 % 90}, {10 + n * 11 % 70}, {5 + n * 13 % 60}]"
         insured = f', "insured": {n * 910 % 50000}' if n % 6 == 0 else ""
         parcels.append(
-            f'{{"id": {n}, "to": {address}, "grams": {200 + n * 613 % 24000}, "sides": {sides}{insured}}}'
+            f'{{"id": {n}, "to": {address}, "grams": {200 + n * 613 % 24000}, '
+            f'"sides": {sides}{insured}}}'
         )
     return f"[{', '.join(parcels)}]"
 

@@ -25,7 +25,10 @@ def log_line(n):
     job = n // 2
     if n % 2 == 0:
         mode = ["grey", "colour", "grey", "grey"][job % 4]
-        return f"t={n * 9} event=queued job={job} user=s{job * job % 53} pages={1 + job * 7 % 30} mode={mode}"
+        return (
+            f"t={n * 9} event=queued job={job} user=s{job * job % 53} "
+            f"pages={1 + job * 7 % 30} mode={mode}"
+        )
     event = "jammed" if job % 9 == 4 else "printed"
     return f"t={n * 9} event={event} job={job - 3} printer={PRINTERS[job % 3]}"
 

@@ -56,7 +56,10 @@ def summary(player: str, hits: list[Hit]) -> str:
         by_start[hit.second // 10 * 10] += hit.damage
     [(spell, _)] = by_spell.most_common(1)
     [(start, burst)] = by_start.most_common(1)
-    return f"{player}: {total(hits)} damage, {critical}% critical, most by {spell}, {burst} from second {start}"
+    return (
+        f"{player}: {total(hits)} damage, {critical}% critical, "
+        f"most by {spell}, {burst} from second {start}"
+    )
 
 
 def run(size: int) -> str:

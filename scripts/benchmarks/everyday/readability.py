@@ -1,7 +1,10 @@
 import re
 import sys
 
-TEXT = "we take the little boat across an unusually beautiful lake while everybody considers simple alternatives to rain"
+TEXT = (
+    "we take the little boat across an unusually beautiful lake while "
+    "everybody considers simple alternatives to rain"
+)
 VOCABULARY = TEXT.split()
 VOWELS = re.compile(r"[aeiouy]+")
 STOP = re.compile(r"[.?!]")

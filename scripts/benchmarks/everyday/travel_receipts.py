@@ -18,7 +18,10 @@ def rates_table():
 
 def receipt(n):
     amount = f"{5 + n * 53 % 120}.{10 + n * 7 % 90}"
-    return f'"Miller, no. {n % 23}",{n // 50 % 60},{KINDS[n // 2 % 3]},{amount},{CURRENCIES[n * n // 5 % 4]}'
+    return (
+        f'"Miller, no. '
+        f'{n % 23}",{n // 50 % 60},{KINDS[n // 2 % 3]},{amount},{CURRENCIES[n * n // 5 % 4]}'
+    )
 
 
 def rate_on(rates, currency, day):

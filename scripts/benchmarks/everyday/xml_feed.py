@@ -20,7 +20,10 @@ class Element:
 def item_text(n):
     title = f"<title>Salt &amp; pepper, part {n * 13 % 47}</title>"
     audio = f'<audio url="/e/{n}.mp3" seconds="{600 + n * 7919 % 3000}"/>'
-    return f'<item season="{1 + n % 6}">\n  {title}\n  {audio}\n  <notes>With <b>guest {n % 11}</b></notes>\n</item>'
+    return (
+        f'<item season="{1 + n % 6}">\n  {title}\n  {audio}\n'
+        f"  <notes>With <b>guest {n % 11}</b></notes>\n</item>"
+    )
 
 
 def opened(tag):

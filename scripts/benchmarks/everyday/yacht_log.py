@@ -58,7 +58,8 @@ def run(size: int) -> str:
         else:
             dropped += 1
     lines = [
-        f"hour {number}: {hour.fastest:.1f} kn, gusts {hour.gust}, {hour.shallowest:.1f} m, {hour.tacks} tacks"
+        f"hour {number}: {hour.fastest:.1f} kn, gusts {hour.gust}, "
+        f"{hour.shallowest:.1f} m, {hour.tacks} tacks"
         for number, hour in hours.items()
     ]
     return "\n".join([*lines, f"{dropped} dropped"])

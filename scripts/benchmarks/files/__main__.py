@@ -33,7 +33,8 @@ def write_log(path: Path, size: int) -> None:
                 break
             status = (200, 200, 304, 404, 500)[n % 5]
             file.write(
-                f"10.0.{n % 200}.{n % 50} GET /articles/{n * 31 % 5000}/comments {status} {n % 9000}\n"
+                f"10.0.{n % 200}.{n % 50} GET "
+                f"/articles/{n * 31 % 5000}/comments {status} {n % 9000}\n"
             )
 
 

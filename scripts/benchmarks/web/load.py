@@ -19,7 +19,9 @@ _BODY = b"x" * 10_240
 
 REQUESTS = {
     "hello": b"GET /hello HTTP/1.1\r\nHost: localhost\r\nUser-Agent: bench\r\nAccept: */*\r\n\r\n",
-    "item": b"GET /items/42 HTTP/1.1\r\nHost: localhost\r\nUser-Agent: bench\r\nAccept: */*\r\n\r\n",
+    "item": (
+        b"GET /items/42 HTTP/1.1\r\nHost: localhost\r\nUser-Agent: bench\r\nAccept: */*\r\n\r\n"
+    ),
     "echo": b"POST /echo HTTP/1.1\r\nHost: localhost\r\nContent-Type: text/plain\r\n"
     b"Content-Length: %d\r\n\r\n%b" % (len(_BODY), _BODY),
     "new": b"GET /hello HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n",

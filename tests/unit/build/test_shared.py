@@ -30,7 +30,9 @@ end
 """
 FILES = {
     "plain": 'import Shop\ntest("plain") do\n  assert_eq(Shop.called(fn n -> n + 1 end), 3)\nend\n',
-    "again": 'import Shop\ntest("again") do\n  assert_eq(Shop.called(fn n -> n * 5 end), 10)\nend\n',
+    "again": (
+        'import Shop\ntest("again") do\n  assert_eq(Shop.called(fn n -> n * 5 end), 10)\nend\n'
+    ),
     "waits": """import Shop
 test("waits") do
   let wait = fn n do

@@ -30,7 +30,8 @@ pub fn up(pool) do
   Migration.create_table(pool, "towns", ["id:INTEGER:PRIMARY KEY"])?
   # Who does not mind an error may go on.
   let _ = Migration.execute(pool, "nonsense")
-  let kept = Repo.transaction(pool, fn conn -> Pg.execute(conn, "INSERT INTO towns VALUES (1)", []) end)
+  let kept = Repo.transaction(pool, fn conn -> Pg.execute(conn, "INSERT INTO towns VALUES (1)", \
+[]) end)
   let lost = Repo.transaction(pool, fn conn ->
     Pg.execute(conn, "INSERT INTO towns VALUES (2)", [])?
     Err("no")

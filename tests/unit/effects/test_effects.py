@@ -184,7 +184,8 @@ def portable(text: str) -> set[str]:
         # The library calls the text form wherever it may meet such a value.
         (
             "struct A do\n  n :: Int\nend\n"
-            'impl Display for A do\n  fn to_string(self) do\n    println("seen")\n    "A"\n  end\nend\n'
+            "impl Display for A do\n  fn to_string(self) do\n"
+            '    println("seen")\n    "A"\n  end\nend\n'
             'fn f(x) = "${x}"\nfn g(n :: Int) = n + 1',
             {"g"},
         ),

@@ -29,9 +29,11 @@ List.reduce([1, 2], $s, fn 't, 'i -> let ('u, 'j) = 'with('t, 'i); @up('u, 'j) e
   fn 'with(s, n) = (s, n + 1)
 [up!]
 let 'o = [$s, @new()]; let 't = @up($s); for 'v in 'o do @see('v) end; 't
-let 'o = %{1 => $s}; let 'v = Map.get('o, 1); let 't = @up('v); for {'k, 'w} in 'o do @see('w) end; 't
+let 'o = %{1 => $s}; let 'v = Map.get('o, 1); let 't = @up('v); for {'k, \
+'w} in 'o do @see('w) end; 't
 let 'o = for 'i in 0..3 do @up($s, 'i) end; for 'v in 'o do @see('v) end; List.last('o)
-let 'g = fn ('v :: $T) -> @up('v) end; let 'o = List.map([$s, $s], 'g); for 'w in 'o do @see('w) end; $s
+let 'g = fn ('v :: $T) -> @up('v) end; let 'o = List.map([$s, $s], 'g); \
+for 'w in 'o do @see('w) end; $s
 let 't = @up($s); if 't == $s do @new() else 't end
 List.reduce([1, 2], $s, fn 't, 'i -> let ('o, 'p) = 'two('t); let 'u = @up('p); @see('o); 'u end)
   fn 'two(s :: $T) = (s, s)
@@ -61,7 +63,8 @@ Tuple.first($s)
 (if $s == Left do 1 else 2 end)
 
 [fixed Map]
-%{@fixed.A() => @fixed.B(), @fixed.A() => @fixed.B(), @fixed.A() => @fixed.B(), @fixed.A() => @fixed.B()}
+%{@fixed.A() => @fixed.B(), @fixed.A() => @fixed.B(), @fixed.A() => @fixed.B(), \
+@fixed.A() => @fixed.B()}
 [new Map]
 @fixed()
 9x Map.put(Map.put(%{}, @new.A(), @new.B()), @new.A(), @new.B())
@@ -83,8 +86,10 @@ Map.merge_with($s, @up($s), fn 'v, _ -> @up.B('v) end)
 [read Map]
 (if $s == @new() do 1 else 2 end)
 [digest Map]
-List.reduce(Map.to_list($s), 1, fn ('m, ('k, 'v)) -> ('m * 31 + @digest.A('k) * 7 + @digest.B('v)) % 9973 end)
-List.reduce(Map.keys($s), 1, fn 'm, 'k -> let 'v = Map.get($s, 'k); ('m * 31 + @digest.A('k) * 7 + @digest.B('v)) % 9973 end)
+List.reduce(Map.to_list($s), 1, fn ('m, ('k, \
+'v)) -> ('m * 31 + @digest.A('k) * 7 + @digest.B('v)) % 9973 end)
+List.reduce(Map.keys($s), 1, fn 'm, 'k -> let 'v = Map.get($s, 'k); \
+('m * 31 + @digest.A('k) * 7 + @digest.B('v)) % 9973 end)
 List.sum(for {'k, 'v} in $s do (@digest.A('k) + 1) * (@digest.B('v) + 1) % 9973 end)
 
 [fixed Set]
@@ -129,31 +134,37 @@ List.reduce([1, 2], $s, fn 't, 'i -> 't ++ @new(, 'i) end)
 List.reduce([1, 2], $s, fn 't, 'i -> 'add('t, @new.A(, 'i)) end)
   fn 'add(s :: $T, v :: $A) -> $T = List.append(s, v)
 'more($s, @new(), 2)
-  fn 'more(s :: $T, t :: $T, n :: Int) -> $T do if n == 0 do s else 'more(@up(s) ++ t, t, n - 1) end end
+  fn 'more(s :: $T, t :: $T, n :: Int) -> $T do if n == 0 do s else 'more(@up(s) ++ t, t, \
+n - 1) end end
 [up! List]
 let 'o = List.reverse($s); let 't = @up($s); @see('o); 't
 let 'o = List.flatten([$s]); let 't = @up('o); @see($s); 't
 let 'o = List.take($s, @int); let 't = @up($s); @see('o); 't
 let 'o = List.take($s, 50); let 't = @up('o); @see($s); 't
 let 'o = List.enumerate($s); let 't = @up($s); let (_, 'b) = List.unzip('o); @see('b); 't
-let 'v :: $T = @new(); let 't = List.reduce([1, 2], $s, fn 'u, 'i -> @up('u) ++ 'v end); @see('v); 't
+let 'v :: $T = @new(); let 't = List.reduce([1, 2], $s, fn 'u, 'i -> @up('u) ++ 'v end); \
+@see('v); 't
 if List.is_empty($s) do $s else let 'v = List.last($s); let 't = @up($s); @see.A('v); 't end
 [read List]
 (if $s == @new() do 1 else 2 end)
 if $s == [] do 0 else let 'v = List.last($s); @read.A('v) end
 Option.unwrap_or(List.min(for 'v in $s do @read.A('v) end), 0)
 Option.unwrap_or(List.max(List.map($s, fn 'v -> @read.A('v) end)), 0)
-Option.unwrap_or(List.find_map($s, fn 'v -> if @test.A('v) do Some(@read.A('v)) else None end end), 0)
+Option.unwrap_or(List.find_map($s, fn 'v -> if @test.A('v) do Some(@read.A('v)) else None end \
+end), 0)
 List.sum(List.take(List.sort(List.uniq(for 'v in $s do @read.A('v) end)), 2))
 Map.get_or(List.frequencies(for 'v in $s do @read.A('v) % 3 end), 1, 0)
 [digest List]
 2x List.reduce($s, 1, fn 'm, 'v -> ('m * 31 + @digest.A('v)) % 9973 end)
-List.sum(for 'i in 0..List.length($s) do let 'v = List.get($s, 'i); ('i + 1) * (@digest.A('v) + 1) % 9973 end)
-List.reduce(List.enumerate($s), 1, fn ('m, ('i, 'v)) -> ('m + ('i + 1) * (@digest.A('v) + 1)) % 9973 end)
+List.sum(for 'i in 0..List.length($s) do let 'v = List.get($s, 'i); \
+('i + 1) * (@digest.A('v) + 1) % 9973 end)
+List.reduce(List.enumerate($s), 1, fn ('m, ('i, \
+'v)) -> ('m + ('i + 1) * (@digest.A('v) + 1)) % 9973 end)
 
 [digest Queue]
 'drain($s, 1)
-  fn 'drain(s :: $T, n :: Int) -> Int do case Queue.try_pop(s) do Some((v, rest)) -> 'drain(rest, (n * 31 + @digest.A(v)) % 9973); None -> n end end
+  fn 'drain(s :: $T, n :: Int) -> Int do case Queue.try_pop(s) do Some((v, rest)) -> 'drain(rest, \
+(n * 31 + @digest.A(v)) % 9973); None -> n end end
 [digest Struct]
 (@digest.A($s.a) * 7 + @digest.B($s.b) * 3 + $s.c)
 [digest Tuple]
@@ -162,5 +173,6 @@ case $s do ('a, 'b) -> @digest.A('a) * 7 + @digest.B('b) end
 case $s do Some('v) -> @digest.A('v) + 1; None -> 0 end
 [digest Tree]
 'total($s, 1)
-  fn 'total(s :: $T, n :: Int) -> Int do case s do No$T -> n; At$T(l, k, v, r) -> ('total(l, n) * 31 + k * 7 + @digest.A(v) + 'total(r, n) * 3) % 9973 end end
+  fn 'total(s :: $T, n :: Int) -> Int do case s do No$T -> n; At$T(l, k, v, r) -> ('total(l, \
+n) * 31 + k * 7 + @digest.A(v) + 'total(r, n) * 3) % 9973 end end
 """

@@ -30,7 +30,8 @@ class _Programs(Lists):
         body = self.block(names, "Int", 5)
         wait = "  Timer.sleep(0)\n" if waits else ""
         self.texts.append(
-            f'fn say(tag :: Int, value :: Int) -> Int do\n{wait}  println("<${{tag}}>")\n  value\nend'
+            f"fn say(tag :: Int, value :: Int) -> Int do\n"
+            f'{wait}  println("<${{tag}}>")\n  value\nend'
         )
         text = "\n\n".join(
             [

@@ -29,12 +29,28 @@ _LEAVES_EARLY = re.compile(r"\?|\breturn\b")
 # The Ints of forms are called i, j, m and n.
 _SHOWS_WHOLE = re.compile(r"""println\(".*\$\{(\$s|old|'[^ijmn])""")
 _SHARES_BUFFER = re.compile(r"(\)|_|'v|x) :: ('r|rest|\$s)|\+\+ \$s|List\.(drop|slice)")
-_RESULTS = {"new": "$T", "up": "$T", "loop": "$T", "other": "$T", "read": "Int", "test": "Bool", "pair": "(Int, $T)",
-            "option": "Option<$T>", "result": "Result<$T, String>", "digest": "Int"}  # fmt: skip
+_RESULTS = {
+    "new": "$T",
+    "up": "$T",
+    "loop": "$T",
+    "other": "$T",
+    "read": "Int",
+    "test": "Bool",
+    "pair": "(Int, $T)",
+    "option": "Option<$T>",
+    "result": "Result<$T, String>",
+    "digest": "Int",
+}
 _WRAPPERS = {
     "option": {"Ok": "Some", "Err": "None", "Fail": "None", "M": "Option", "W": "?"},
-    "result": {"Ok": "Ok", "Err": "Err(_)", "Fail": 'Err("e${@int}")', "M": "Result", "W": "!String"},
-}  # fmt: skip
+    "result": {
+        "Ok": "Ok",
+        "Err": "Err(_)",
+        "Fail": 'Err("e${@int}")',
+        "M": "Result",
+        "W": "!String",
+    },
+}
 
 
 def random_state(seed: int) -> tuple[str, str]:

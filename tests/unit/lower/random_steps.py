@@ -81,9 +81,11 @@ end
                     f"{items}.map(fn k -> {value} end)",
                     f"{items}.filter(fn k -> ({value}) % 3 != 0 end)",
                     f"{items}.flat_map(fn k -> [k, {value}] end)",
-                    f"{items}.map(fn k -> (k, {value}) end).map(fn ((a, b)) -> {self._int('a', 'b')} end)",
+                    f"{items}.map(fn k -> (k, {value}) end).map(fn ((a, "
+                    f"b)) -> {self._int('a', 'b')} end)",
                     f"{items}.map(fn k -> fn () -> {value} end end).map(fn later -> later() end)",
-                    f"{items}.map(fn k -> (0..k % 3).map(fn j -> {self._int('j', 'k')} end) end).flatten()",
+                    f"{items}.map(fn k -> (0..k % 3).map(fn j -> "
+                    f"{self._int('j', 'k')} end) end).flatten()",
                     f"(for k in {items} when k != 2 do {value} end)",
                     f"(for k in {items} do checked({value})? end)",
                     f"Iter.from({items}).map(fn k -> {value} end).collect()",

@@ -67,22 +67,31 @@ Map.put(@up($s), @new.A(), @new.B())
 Map.merge($s, @new())
 Map.map_values($s, fn 'v -> @up.B('v) end)
 2x let 'k = @new.A(); let 'v = Map.get_or($s, 'k, @new.B()); Map.put($s, 'k, @up.B('v))
-2x let 'k = @new.A(); case Map.find($s, 'k) do Some('v) -> Map.put($s, 'k, @up.B('v)); None -> Map.put($s, 'k, @new.B()) end
-2x let 'k = @new.A(); let 'v = Map.get_or($s, 'k, @new.B()); if @test.B('v) do Map.put($s, 'k, @up.B('v)) else $s end
-let 'k = @new.A(); case Map.find($s, 'k) do Some('v) when @test.B('v) -> Map.put($s, 'k, @up.B('v)); _ -> @up($s) end
-let 'k = @new.A(); let 'v = Map.get_or($s, 'k, @new.B()); case @try.B('v) do $Ok('w) -> Map.put($s, 'k, 'w); $Err -> $s end
+2x let 'k = @new.A(); case Map.find($s, 'k) do Some('v) -> Map.put($s, 'k, @up.B('v)); \
+None -> Map.put($s, 'k, @new.B()) end
+2x let 'k = @new.A(); let 'v = Map.get_or($s, 'k, @new.B()); if @test.B('v) do Map.put($s, 'k, \
+@up.B('v)) else $s end
+let 'k = @new.A(); case Map.find($s, 'k) do Some('v) when @test.B('v) -> Map.put($s, 'k, \
+@up.B('v)); _ -> @up($s) end
+let 'k = @new.A(); let 'v = Map.get_or($s, 'k, @new.B()); \
+case @try.B('v) do $Ok('w) -> Map.put($s, 'k, 'w); $Err -> $s end
 [up! Map]
-2x let 'k = @new.A(); let 'v = Map.get_or($s, 'k, @new.B()); let 'w = @up.B('v); if @test.B('w) do Map.put($s, 'k, 'w) else $s end
-let 'k = @new.A(); let 'v = Map.get_or($s, 'k, @new.B()); let 'w = Map.get_or($s, 'k, @new.B()); let 't = Map.put($s, 'k, @up.B('w)); @see.B('v); 't
-let 'k = @new.A(); let 'v = Map.get_or($s, 'k, @new.B()); let 'w = if @test.B('v) do 'v else @new.B() end; let 'u = @up.B('w); @see.B('u); $s
-let 'k = @new.A(); let 'v = Map.get_or($s, 'k, @new.B()); let 't = if @test.B('v) do Map.put($s, 'k, @up.B('v)) else $s end; Map.put('t, @new.A(), 'v)
+2x let 'k = @new.A(); let 'v = Map.get_or($s, 'k, @new.B()); let 'w = @up.B('v); \
+if @test.B('w) do Map.put($s, 'k, 'w) else $s end
+let 'k = @new.A(); let 'v = Map.get_or($s, 'k, @new.B()); let 'w = Map.get_or($s, 'k, @new.B()); \
+let 't = Map.put($s, 'k, @up.B('w)); @see.B('v); 't
+let 'k = @new.A(); let 'v = Map.get_or($s, 'k, @new.B()); \
+let 'w = if @test.B('v) do 'v else @new.B() end; let 'u = @up.B('w); @see.B('u); $s
+let 'k = @new.A(); let 'v = Map.get_or($s, 'k, @new.B()); let 't = if @test.B('v) do Map.put($s, \
+'k, @up.B('v)) else $s end; Map.put('t, @new.A(), 'v)
 Map.put(Map.put($s, @new.A(), @new.B()), @new.A(), Map.get_or($s, @new.A(), @new.B()))
 let 'v :: $T = @new(); let 'u = Map.merge($s, 'v); let 't = @up('u); @see('v); 't
 let 'k :: $A = @new.A(); let 't = Map.put($s, 'k, @new.B()); Map.put('t, @other.A('k), @new.B())
 let 'v = Map.get_or($s, @new.A(), @new.B()); let 't = @up($s); @see.B('v); 't
 let 'v = Map.get_or($s, @new.A(), @new.B()); Map.put($s, @new.A(), @up.B('v))
 let 'v :: $B = @new.B(); let 't = $s |> Map.put(@new.A(), 'v) |> Map.put(@new.A(), 'v); @up('t)
-let 'v :: $B = @new.B(); List.reduce([0, 1, 0, 1], $s, fn 't, 'i -> Map.update('t, @new.A(, 'i), 'v, fn 'w -> @up.B('w) end) end)
+let 'v :: $B = @new.B(); List.reduce([0, 1, 0, 1], $s, fn 't, 'i -> Map.update('t, @new.A(, 'i), \
+'v, fn 'w -> @up.B('w) end) end)
 let 'v = Map.values($s); let 't = @up($s); println("${'v}"); 't
 let 'v = Map.filter($s, fn _, _ -> true end); let 't = @up($s); @see('v); 't
 let 'v = Map.merge($s, %{}); let 't = @up('v); @see($s); 't
@@ -137,26 +146,31 @@ List.reverse($s)
 List.drop($s, 1)
 List.slice($s, @int % 2, @int)
 List.sort_by($s, fn 'v -> @read.A('v) end)
-case List.min_by($s, fn 'v -> @read.A('v) end) do Some('v) -> List.append($s, @up.A('v)); None -> $s end
+case List.min_by($s, fn 'v -> @read.A('v) end) do Some('v) -> List.append($s, @up.A('v)); \
+None -> $s end
 Map.get_or(List.group_by($s, fn 'v -> @read.A('v) % 2 end), 1, [])
 (@new.A() :: List.drop($s, 2))
 List.append(List.drop($s, 2), @new.A())
 List.map($s, fn 'v -> @up.A('v) end)
 3x if List.is_empty($s) do [@new.A()] else List.set($s, @int % List.length($s), @new.A()) end
-3x if List.length($s) < 2 do List.append($s, @new.A()) else let 'v = List.get($s, 1); List.set($s, 1, @up.A('v)) end
+3x if List.length($s) < 2 do List.append($s, @new.A()) else let 'v = List.get($s, 1); \
+List.set($s, 1, @up.A('v)) end
 2x case $s do [] -> [@new.A()]; 'v :: 'r -> @up.A('v) :: 'r end
 case $s do [] -> [@new.A()]; _ :: 'r -> @up('r) end
 2x 'skip($s, @int % 3)
-  fn 'skip(s :: $T, n :: Int) -> $T do case s do _ :: _ :: rest when n > 1 -> 'skip(rest, n - 2); x :: rest when n > 0 and @test.A(x) -> 'skip(rest, n - 1); _ -> @up(s) end end
+  fn 'skip(s :: $T, n :: Int) -> $T do case s do _ :: _ :: rest when n > 1 -> 'skip(rest, n - 2); \
+x :: rest when n > 0 and @test.A(x) -> 'skip(rest, n - 1); _ -> @up(s) end end
 List.take($s, 3)
 [up! List]
 let 'o = $s; List.reduce('o, $s, fn 't, 'v -> List.append('t, 'v) end)
 let 'o = $s; $s ++ (for 'i in 0..3 when List.length('o) % 2 == 'i % 2 do @new.A(, 'i) end)
 let 'r = 'skip($s, @int % 3); let 't = @up('r); @see($s); 't
-  fn 'skip(s :: $T, n :: Int) -> $T do case s do _ :: _ :: rest when n > 1 -> 'skip(rest, n - 2); _ :: rest when n > 0 -> 'skip(rest, n - 1); _ -> s end end
+  fn 'skip(s :: $T, n :: Int) -> $T do case s do _ :: _ :: rest when n > 1 -> 'skip(rest, n - 2); \
+_ :: rest when n > 0 -> 'skip(rest, n - 1); _ -> s end end
 (@up($s) ++ $s)
 ($s ++ @up($s))
-if List.length($s) < 2 do $s else $s |> List.set(0, List.get($s, 1)) |> List.set(1, List.get($s, 0)) end
+if List.length($s) < 2 do $s else $s |> List.set(0, List.get($s, 1)) |> List.set(1, List.get($s, \
+0)) end
 case $s do [] -> $s; 'v :: 'r -> let 't = @up($s); @see.A('v); @see('r); 't end
 case $s do [] -> $s; _ :: 'r -> let 't = @up('r); @see($s); 't end
 case $s do [] -> $s; 'v :: _ -> List.append($s, @up.A('v)) end
@@ -165,7 +179,8 @@ let 'r = List.take($s, 9); let 't = @up('r); @see($s); 't
 let 'v = List.find($s, fn _ -> true end); let 't = @up($s); println("${'v}"); 't
 List.reduce($s, $s, fn 't, 'v -> let 'u = @up('t); @see.A('v); 'u end)
 'walk($s, $s, @int)
-  fn 'walk(xs :: $T, s :: $T, n :: Int) -> $T do case xs do [] -> s; x :: rest -> @see.A(x); 'walk(rest, @up(s), n + 1) end end
+  fn 'walk(xs :: $T, s :: $T, n :: Int) -> $T do case xs do [] -> s; x :: rest -> @see.A(x); \
+'walk(rest, @up(s), n + 1) end end
 [read List]
 List.length($s)
 case List.at($s, @int % 3) do Some('v) -> @read.A('v); None -> 0 end
@@ -181,10 +196,12 @@ Queue.new()
 (Queue.new() |> Queue.push(@new.A()) |> Queue.push(@new.A()))
 [up Queue]
 3x Queue.push($s, @new.A())
-case Queue.try_pop($s) do Some(('v, 'r)) -> Queue.push('r, @up.A('v)); None -> Queue.push($s, @new.A()) end
+case Queue.try_pop($s) do Some(('v, 'r)) -> Queue.push('r, @up.A('v)); None -> Queue.push($s, \
+@new.A()) end
 if Queue.is_empty($s) do $s else let (_, 'r) = Queue.pop($s); @up('r) end
 [up! Queue]
-case Queue.try_pop($s) do Some(('v, 'r)) -> let 't = @up($s); @see('r); @see.A('v); 't; None -> $s end
+case Queue.try_pop($s) do Some(('v, 'r)) -> let 't = @up($s); @see('r); @see.A('v); 't; \
+None -> $s end
 [read Queue]
 Queue.size($s)
 if Queue.is_empty($s) do 0 else let 'v = Queue.peek($s); @read.A('v) end
@@ -202,7 +219,8 @@ let 'a :: $A = @new.A(); let 't = $T { a: 'a, b: @new.B(), c: 0 }; let 'u = @up(
 ($T { a: @up.A($s.a), b: $s.b, c: $s.c + 1 })
 let $T { a: 'a, b: 'b, c: 'c } = $s; $T { b: @up.B('b, 'c), a: 'a, c: 'c + 1 }
 let ('i, 'a) = @pair.A($s.a); %{$s | a: 'a, c: 'i}
-let 't = Twin$T { a: $s.a, b: $s.b, c: 1 }; let 'u = %{'t | a: @up.A('t.a)}; $T { a: 'u.a, b: 'u.b, c: 'u.c }
+let 't = Twin$T { a: $s.a, b: $s.b, c: 1 }; let 'u = %{'t | a: @up.A('t.a)}; $T { a: 'u.a, \
+b: 'u.b, c: 'u.c }
 [up! Struct]
 %{$s | a: @up.A($s.a), c: @read.A($s.a)}
 %{$s | c: $s.c + 1, b: @up.B($s.b, $s.c)}
@@ -232,7 +250,8 @@ case $s do ('a, 'b) -> (@up.A('a), @up.B('b)) end
 'both($s, @int)
   fn 'both((a, b) :: $T, n :: Int) -> $T = (a, @up.B(b))
 let ('a, 'b) = $s; 'loop('a, 'b, 3)
-  fn 'loop(a :: $A, b :: $B, n :: Int) -> $T do if n == 0 do (a, b) else 'loop(@up.A(a), @up.B(b), n - 1) end end
+  fn 'loop(a :: $A, b :: $B, n :: Int) -> $T do if n == 0 do (a, b) else 'loop(@up.A(a), \
+@up.B(b), n - 1) end end
 [up! Tuple]
 let ('a, _) = $s; let 't = @up($s); @see.A('a); 't
 case $s do ('a, 'b) as 'w -> let 't = (@up.A('a), 'b); @see('w); 't end
@@ -260,11 +279,14 @@ No$T
 let 't = At$T(No$T, 3, @new.A(), No$T); At$T('t, 3, @new.A(), 't)
 [up Tree]
 3x 'insert($s, @int % 7)
-  fn 'insert(s :: $T, n :: Int) -> $T do case s do No$T -> At$T(No$T, n, @new.A(), No$T); At$T(l, k, v, r) when n < k -> At$T('insert(l, n), k, v, r); At$T(l, k, v, r) -> if n > k do At$T(l, k, v, 'insert(r, n)) else At$T(l, k, @up.A(v), r) end end end
+  fn 'insert(s :: $T, n :: Int) -> $T do case s do No$T -> At$T(No$T, n, @new.A(), No$T); At$T(l, \
+k, v, r) when n < k -> At$T('insert(l, n), k, v, r); At$T(l, k, v, r) -> if n > k do At$T(l, k, \
+v, 'insert(r, n)) else At$T(l, k, @up.A(v), r) end end end
 2x merge$T($s, At$T(No$T, @int, @new.A(), No$T))
 case $s do No$T -> @new(); At$T('l, _, _, 'r) -> merge$T('l, 'r) end
 case $s do No$T -> @new(); At$T('l, 'k, 'v, 'r) -> At$T('r, 'k + 1, 'v, @up('l)) end
-case $s do At$T(At$T('a, 'j, 'w, 'b), 'k, 'v, 'c) -> At$T('a, 'j, 'w, At$T('b, 'k, 'v, 'c)); 't -> @up('t) end
+case $s do At$T(At$T('a, 'j, 'w, 'b), 'k, 'v, 'c) -> At$T('a, 'j, 'w, At$T('b, 'k, 'v, 'c)); \
+'t -> @up('t) end
 'mirror($s, @int)
   fn 'mirror(No$T, n) = No$T
   fn 'mirror(At$T(l, k, v, r), n) = At$T('mirror(r, n), k, @up.A(v), 'mirror(l, n + 1))
@@ -277,7 +299,8 @@ case $s do No$T -> @new(); At$T('l, _, _, _) -> let 't = @up($s); @see('l); 't e
 [read Tree]
 case $s do No$T -> 0; At$T(_, 'k, _, _) -> 'k end
 2x 'total($s, 1)
-  fn 'total(s :: $T, n :: Int) -> Int do case s do No$T -> n; At$T(l, k, v, r) -> ('total(l, n) * 2 + k + @read.A(v) + 'total(r, n)) % 101 end end
+  fn 'total(s :: $T, n :: Int) -> Int do case s do No$T -> n; At$T(l, k, v, r) -> ('total(l, \
+n) * 2 + k + @read.A(v) + 'total(r, n)) % 101 end end
 """
 
 OF_ALL = """
@@ -285,32 +308,40 @@ OF_ALL = """
 3x let 'a :: $T = @new(); let 'b = @up('a); let 'c = @up('b); println("${'c}")
 let 'a :: $T = @new(); let 'a = @up('a); @see('a); let 'a = @up('a); @see('a)
 for 'i in 0..3 do let 'a :: $T = @new(); let 'b = @up('a, 'i); println("${'b}") end
-let 'a :: $T = List.reduce([3, 0, 1, 6, 1], @new(), fn ('t :: $T, 'i) -> @up('t, 'i) end); println("${'a}")
+let 'a :: $T = List.reduce([3, 0, 1, 6, 1], @new(), fn ('t :: $T, 'i) -> @up('t, 'i) end); \
+println("${'a}")
 let 'a :: $T = Iter.reduce(0..15, @new(), fn ('t :: $T, 'i) -> @up('t, 'i) end); @see('a)
 for 'i in 0..4 do let 'a :: $T = @new(); let 'b :: $R = @try('a, 'i); println("${'b}") end
 [tight]
-3x let 'a :: $T = @new(); let 'b = @loop('a); let 'i = @read('b); let 'c = @up('b); println("${'i} ${'c}")
+3x let 'a :: $T = @new(); let 'b = @loop('a); let 'i = @read('b); let 'c = @up('b); \
+println("${'i} ${'c}")
 let 'a :: $T = Iter.reduce(0..15, @new(), fn ('t :: $T, 'i) -> @up('t, 'i) end); println("${'a}")
 [loop]
-List.reduce([3, 0, 1, 6, 1], $s, fn 't, 'i -> if @test('t, 'i) do @up('t, 'i) else @up('t, 'i) end end)
+List.reduce([3, 0, 1, 6, 1], $s, fn 't, 'i -> if @test('t, 'i) do @up('t, 'i) else @up('t, \
+'i) end end)
 'loop($s, 15)
   fn 'loop(s :: $T, n :: Int) -> $T do if n == 0 do s else 'loop(@up(s), n - 1) end end
 'loop($s, 6)
-  fn 'loop(s :: $T, n :: Int) -> $T do if n == 0 do s else let t = @up(s); if @test(t) do 'loop(t, n - 1) else 'loop(@up(t), n - 1) end end end
+  fn 'loop(s :: $T, n :: Int) -> $T do if n == 0 do s else let t = @up(s); \
+if @test(t) do 'loop(t, n - 1) else 'loop(@up(t), n - 1) end end end
 'each([2, 0, 5, 1, 2], $s)
-  fn 'each(xs :: List<Int>, s :: $T) -> $T do case xs do [] -> s; n :: rest when @test(s) -> 'each(rest, @up(s)); n :: rest -> 'each(rest, @up(s)) end end
+  fn 'each(xs :: List<Int>, s :: $T) -> $T do case xs do [] -> s; \
+n :: rest when @test(s) -> 'each(rest, @up(s)); n :: rest -> 'each(rest, @up(s)) end end
 [loop List]
 'work($s, 9)
-  fn 'work(s :: $T, n :: Int) -> $T do case s do [] -> s; _ when n == 0 -> s; x :: rest -> if @test.A(x) do 'work(rest, n - 1) else 'work(@up(rest), n - 1) end end end
+  fn 'work(s :: $T, n :: Int) -> $T do case s do [] -> s; _ when n == 0 -> s; \
+x :: rest -> if @test.A(x) do 'work(rest, n - 1) else 'work(@up(rest), n - 1) end end end
 [loop Queue]
 'work($s, 9)
-  fn 'work(s :: $T, n :: Int) -> $T do if n == 0 or Queue.is_empty(s) do s else let (x, rest) = Queue.pop(s); @see.A(x); 'work(@up(rest), n - 1) end end
+  fn 'work(s :: $T, n :: Int) -> $T do if n == 0 or Queue.is_empty(s) do s else let (x, \
+rest) = Queue.pop(s); @see.A(x); 'work(@up(rest), n - 1) end end
 [loop!]
 2x let 'b = @loop($s); @see('b); $s
 'loop($s, 6)
   fn 'loop(s :: $T, n :: Int) -> $T do let t = @up(s); if n == 0 do s else 'loop(t, n - 1) end end
 'loop($s, 0, 6)
-  fn 'loop(s :: $T, m :: Int, n :: Int) -> $T do if n == 0 do println("${m}"); s else 'loop(@up(s), m + @read(s), n - 1) end end
+  fn 'loop(s :: $T, m :: Int, n :: Int) -> $T do if n == 0 do println("${m}"); \
+s else 'loop(@up(s), m + @read(s), n - 1) end end
 [see]
 println("${$s}")
 let 'i = @read($s); println("${'i}")
@@ -363,17 +394,22 @@ List.reduce([@int, 3], @up($s), @step)
   fn 'loop(s :: $T, n :: Int) -> $T when n <= 0 = s
   fn 'loop(s :: $T, n :: Int) -> $T = 'loop(@up(s), n - 1)
 'loop(4, $s)
-  fn 'loop(n :: Int, s :: $T) -> $T do if n == 0 do s else let t = @up(s); if @test(t) do t else 'loop(n - 1, t) end end end
+  fn 'loop(n :: Int, s :: $T) -> $T do if n == 0 do s else let t = @up(s); \
+if @test(t) do t else 'loop(n - 1, t) end end end
 2x 'each([@int, 4, 1], $s)
-  fn 'each(xs :: List<Int>, s :: $T) -> $T do case xs do [] -> s; n :: rest when @test(s) -> 'each(rest, s); n :: rest -> 'each(rest, @up(s)) end end
+  fn 'each(xs :: List<Int>, s :: $T) -> $T do case xs do [] -> s; \
+n :: rest when @test(s) -> 'each(rest, s); n :: rest -> 'each(rest, @up(s)) end end
 'deep($s, 2)
-  fn 'deep(s :: $T, n :: Int) -> $T do if n == 0 do s else let t = 'deep('deep(s, n - 1), n - 1); @up(t) end end
+  fn 'deep(s :: $T, n :: Int) -> $T do if n == 0 do s else let t = 'deep('deep(s, n - 1), n - 1); \
+@up(t) end end
 'ping($s, 2)
   fn 'ping(s :: $T, n :: Int) -> $T do if n == 0 do s else 'pong(n, @up(s)) end end
   fn 'pong(n :: Int, t :: $T) -> $T = 'ping(@up(t), n - 1)
 'swap($s, @new(), 3)
-  fn 'swap(s :: $T, t :: $T, n :: Int) -> $T do if n == 0 do @see(s); t else 'swap(t, @up(s), n - 1) end end
-case 'nested($s, @int) do $Ok(Some('t)) -> 't; $Ok(None) -> println("inner"); @new(); $Err -> @new() end
+  fn 'swap(s :: $T, t :: $T, n :: Int) -> $T do if n == 0 do @see(s); t else 'swap(t, @up(s), \
+n - 1) end end
+case 'nested($s, @int) do $Ok(Some('t)) -> 't; $Ok(None) -> println("inner"); @new(); \
+$Err -> @new() end
   fn 'nested(s :: $T, n :: Int) -> Option<$T>$W do if @test(s) do $Fail else $Ok(@option(s)) end end
 case 'nested($s, @int) do $Ok(Ok('t)) -> 't; $Ok(Err('e)) -> println('e); @new(); $Err -> @new() end
   fn 'nested(s :: $T, n :: Int) -> Result<$T, String>$W do let t = @try(s)?; $Ok(@result(t)) end
@@ -381,10 +417,12 @@ case 'either($s, @int) do Ok('t) -> 't; Err('t) -> @up('t) end
   fn 'either(s :: $T, n :: Int) -> Result<$T, $T> do if @test(s) do Err(s) else Ok(@up(s)) end end
 2x case 'checked($s, @int) do $Ok('t) -> 't; $Err -> $s end
   fn 'checked(s :: $T, n :: Int) -> $R do if @test(s) do $Fail else $Ok(@up(s)) end end
-let 'p = @pair($s); case 'p do (_, 'o) when @test('o) -> @up('o); _ -> case 'p do (_, 't) -> 't end end
+let 'p = @pair($s); case 'p do (_, 'o) when @test('o) -> @up('o); _ -> case 'p do (_, \
+'t) -> 't end end
 let 'o = $s; if @test('o) do @up('o) else @up($s) end
 [up!]
-2x let 'p = @pair($s); case 'p do (_, 'o) -> let 'w = @up('o); if @test('w) do 'w else case 'p do (_, 't) -> 't end end end
+2x let 'p = @pair($s); case 'p do (_, 'o) -> let 'w = @up('o); \
+if @test('w) do 'w else case 'p do (_, 't) -> 't end end end
 let 'o = $s; let 'w = @up('o); if @test('w) do 'w else @up($s) end
 3x let 't = @up($s); @see($s); 't
 let 't = @up($s); @see('t); @up($s)
@@ -413,13 +451,17 @@ let ('o, 'p) = 'two($s); let 't = @up('p); @see('o); 't
 'second($s, @up($s), 1)
   fn 'second(o :: $T, s :: $T, n :: Int) -> $T do @see(o); s end
 'swap($s, $s, 3)
-  fn 'swap(s :: $T, t :: $T, n :: Int) -> $T do if n == 0 do @see(s); t else 'swap(t, @up(s), n - 1) end end
+  fn 'swap(s :: $T, t :: $T, n :: Int) -> $T do if n == 0 do @see(s); t else 'swap(t, @up(s), \
+n - 1) end end
 'lag(@new(), $s, 3)
-  fn 'lag(o :: $T, s :: $T, n :: Int) -> $T do if n == 0 do @see(o); s else 'lag(s, @up(s), n - 1) end end
+  fn 'lag(o :: $T, s :: $T, n :: Int) -> $T do if n == 0 do @see(o); s else 'lag(s, @up(s), \
+n - 1) end end
 'keep($s, [], 3)
-  fn 'keep(s :: $T, old :: List<$T>, n :: Int) -> $T do if n == 0 do println("${old}"); s else 'keep(@up(s), s :: old, n - 1) end end
+  fn 'keep(s :: $T, old :: List<$T>, n :: Int) -> $T do if n == 0 do println("${old}"); \
+s else 'keep(@up(s), s :: old, n - 1) end end
 'back($s, 2)
-  fn 'back(s :: $T, n :: Int) -> $T do if n == 0 do s else let t = 'back(@up(s), n - 1); @see(s); t end end
+  fn 'back(s :: $T, n :: Int) -> $T do if n == 0 do s else let t = 'back(@up(s), n - 1); @see(s); \
+t end end
 let 'o = for 'i in 0..3 do @up($s, 'i) end; println("${'o}"); List.head('o)
 let 'o = List.filter_map([0, 1, 2], fn 'i -> @option($s, 'i) end); println("${'o}"); @new()
 Option.unwrap_or(List.find_map([0, 1, 2], fn 'i -> @option($s, 'i) end), @new())
@@ -434,7 +476,8 @@ case @up($s) do 't when @test('t) -> 't; _ -> $s end
 4x case @try($s) do $Ok('t) -> 't; $Err -> $s end
 2x $M.unwrap_or(@try($s), $s)
 3x 'retry($s, 4)
-  fn 'retry(s :: $T, n :: Int) -> $T do if n == 0 do s else case @try(s) do $Ok(t) -> 'retry(t, n - 1); $Err -> 'retry(s, n - 1) end end end
+  fn 'retry(s :: $T, n :: Int) -> $T do if n == 0 do s else case @try(s) do $Ok(t) -> 'retry(t, \
+n - 1); $Err -> 'retry(s, n - 1) end end end
 
 [pair]
 (@read($s), @up($s))

@@ -67,7 +67,8 @@ pub fn run(size :: Int) -> Int do
 end""",
     "letters that are moved in the alphabet": """
 fn moved(code :: Int, by :: Int) -> Int = Int.modulo(code - 97 + by, 26) + 97
-pub fn run(by :: Int) -> List<Int> = String.codes("abc").map(fn code -> moved(code, by % 26) end)""",
+pub fn run(by :: Int) -> List<Int> = String.codes("abc").map(fn code -> moved(code, \
+by % 26) end)""",
     "an accumulator that adds what is small": """
 fn digits(n :: Int, sum :: Int) -> Int = if n <= 0 do sum else digits(n / 10, sum + n % 10) end
 pub fn run(n :: Int) -> Int = digits(n, 0)""",
@@ -147,7 +148,9 @@ def test_no_check_is_needed(shape: str) -> None:
 
 
 WITH_CHECKS = {
-    "a loop that makes a list only at times": "pub fn run(n) = for i in 0..n when i > 5 do i * 7919 end",
+    "a loop that makes a list only at times": (
+        "pub fn run(n) = for i in 0..n when i > 5 do i * 7919 end"
+    ),
     "a loop that goes on early": """
 pub fn run(n) = for i in 0..n do
   if i % 2 == 0 do
@@ -380,7 +383,8 @@ end""",
         110,
     ),
     "a number is needed several times": (
-        "pub fn run(x :: Int) -> Int = List.sum([x - 1, (x - 1) / 2, if x - 1 > 0 do x - 1 else 0 end])",
+        "pub fn run(x :: Int) -> Int = List.sum([x - 1, (x - 1) / 2, "
+        "if x - 1 > 0 do x - 1 else 0 end])",
         [-(2**63)],
         wrap(2 * (2**63 - 1) + (2**63 - 1) // 2),
     ),

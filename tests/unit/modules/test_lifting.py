@@ -80,12 +80,14 @@ LIFTED = [
         "fn g(s :: M__S) = M__S { a: 1 }",
     ),
     (
-        "module M do type T<A> do V(A) W end fn f(x :: T<Int>) = case x do V(a) -> a W -> 0 end end",
+        "module M do type T<A> do V(A) W end fn f(x :: T<Int>) = "
+        "case x do V(a) -> a W -> 0 end end",
         "type M__T<A> do V(A) W end\n"
         "fn M__f(x :: M__T<Int>) = case x do M__T.V(a) -> a M__T.W -> 0 end",
     ),
     (
-        "module M do pub type T do V(Int) W end end fn f(x) = case x do M.V(a) -> V(a) _ -> M.T.W end",
+        "module M do pub type T do V(Int) W end end fn f(x) = case x "
+        "do M.V(a) -> V(a) _ -> M.T.W end",
         "type M__T do V(Int) W end\nfn f(x) = case x do M__T.V(a) -> M__T.V(a) _ -> M__T.W end",
     ),
     (
@@ -111,11 +113,13 @@ LIFTED = [
         "actor f__w(n) do f__w(n + 1) end fn f() do spawn(f__w, 1) end",
     ),
     (
-        "fn f<T>(x :: T) do type U = T end type T = Int module M do type T = Int fn g<T>(x :: T) = x end",
+        "fn f<T>(x :: T) do type U = T end type T = Int module M do "
+        "type T = Int fn g<T>(x :: T) = x end",
         "type f__U = T fn f<T>(x :: T) do end type T = Int type M__T = Int fn M__g<T>(x :: T) = x",
     ),
     (
-        "module M do interface I do fn a(self) -> Int end impl I for Int do fn a(self) = b(self) end\n"
+        "module M do interface I do fn a(self) -> Int end impl I for "
+        "Int do fn a(self) = b(self) end\n"
         "fn b(x) = x fn c<T>(x :: T) -> T where T: I = x end",
         "interface M__I do fn a(self) -> Int end impl M__I for Int do fn a(self) = M__b(self) end\n"
         "fn M__b(x) = x fn M__c<T>(x :: T) -> T where T: M__I = x",
@@ -127,7 +131,8 @@ LIFTED = [
         "fn M__h(n) = n fn M__go() = M__S.start(1) fn f() = M__S.start(2)",
     ),
     (
-        "module M do supervisor S do strategy: one_for_one child start do start: fn -> start() end\n"
+        "module M do supervisor S do strategy: one_for_one child "
+        "start do start: fn -> start() end\n"
         "restart: permanent end end fn start() = 1 fn permanent() = 2 end",
         "supervisor M__S do strategy: one_for_one child start do start: fn -> M__start() end\n"
         "restart: permanent end end fn M__start() = 1 fn M__permanent() = 2",

@@ -175,7 +175,8 @@ def test_workers_that_cannot_be_started(start: Start, tmp_path: Path) -> None:
     source = """
 fn main() do
   println("${places(200) == [place()]}")
-  println("${(0..200).to_list().map(fn n -> Job.async(fn -> work(20) + n end) end).map(fn job -> Job.await(job) end).last()}")
+  println("${(0..200).to_list().map(fn n -> Job.async(fn -> work(20) + n end) end).map(fn job -> \
+Job.await(job) end).last()}")
 end
 """
     command = changed("workers", "_COMMAND", "raise SystemExit", tmp_path / "program.mpl")
@@ -241,7 +242,8 @@ end
 fn round(here :: String) do
   let found = places(Random.int(5..60))
   let killed = spawn(owner, Random.int(0..60))
-  let jobs = (0..Random.int(1..30)).to_list().map(fn n -> Job.async(fn -> work(10 + n % 13) end) end)
+  let jobs = (0..Random.int(1..30)).to_list().map(fn n -> Job.async(fn -> work(10 + n % 13) end) \
+end)
   let endless = (0..Random.int(0..4)).to_list().map(fn n -> Job.async(fn -> forever(n) end) end)
   Timer.sleep(Random.int(0..30))
   let others = found.filter(fn each -> each != here end)

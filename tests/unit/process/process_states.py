@@ -15,6 +15,8 @@ STATES = {
     "pre-empted in a generator": "while True: me.budget += 1",
     "blocked in plain code": "sorted([2, 1], key=Suspending(lambda me, x: receive(me)))",
     "asleep in plain code": "sorted([2, 1], key=Suspending(lambda me, x: me.sleep(60_000)))",
-    "in Trio under plain code": "sorted([2], key=Suspending(lambda me, x: me.trio(trio.sleep, 60)))",
+    "in Trio under plain code": (
+        "sorted([2], key=Suspending(lambda me, x: me.trio(trio.sleep, 60)))"
+    ),
     "pre-empted under a suspended one": "sorted([2], key=Suspending(lambda me, x: forever(me)))",
 }

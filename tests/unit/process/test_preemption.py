@@ -55,7 +55,9 @@ ENDLESS = {
     "a loop that computes": "x = 1\n    while True: x = x * 3 % 1_000_003",
     "recursion": "while True: burn(12)",
     "deep recursion": "sink(1000)",
-    "a callback of the library": "xs = List.of(1, 2, 3)\n    while True: xs = List_.map_items(xs, burn)",
+    "a callback of the library": (
+        "xs = List.of(1, 2, 3)\n    while True: xs = List_.map_items(xs, burn)"
+    ),
     "an endless callback of the library": "List_.map_items(List.of(1), lambda x: forever(me))",
     "a callback of a sort": "while True: sorted([3, 1, 2], key=burn)",
     "the library's structures": "m = Map()\n    while True: m = m.put(len(m) % 50, 1)",

@@ -96,7 +96,8 @@ def changed(value, model, wrap, choose, other):
         if kind == 1:
             return value.merge(other[0]), {**model, **other[1]}
         if kind == 2:
-            return (Map.from_pairs((wrap(Key(k, mark + k)), v) for k, v in [*model.items(), (n, mark)]),
+            return (Map.from_pairs((wrap(Key(k, mark + k)), v) for k, v in [*model.items(), (n, \
+mark)]),
                     {**model, n: mark})
         if kind == 3:
             # Given up where it is made: changed in place.

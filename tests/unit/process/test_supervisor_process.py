@@ -53,7 +53,8 @@ def test_children_run_when_it_has_started(tree: Program) -> None:
     ran = tree("""
 def main(me):
     pid = yield from start_supervisor(
-        me, sup("one_for_one", *[Child(n, lambda: spawn(quiet), "permanent", 10) for n in "abc"]), False)
+        me, sup("one_for_one", *[Child(n, lambda: spawn(quiet), "permanent", \
+10) for n in "abc"]), False)
     log.append((yield from S.count(me, pid)))
     child = yield from S.child(me, pid, "b")
     log.append(child.alive and child in pid.links)

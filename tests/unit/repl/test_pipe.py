@@ -51,7 +51,10 @@ def test_values_with_their_types(tmp_path: Path) -> None:
 
 
 def test_failures_end_an_input_and_not_the_session(tmp_path: Path) -> None:
-    text = "1 / 0\n\nnope\nexit(3)\nfn f(x) do\n  let y = 10 / x\n\n  y\nend\nf(0)\n1 + )\n:what\nf(5)\n"
+    text = (
+        "1 / 0\n\nnope\nexit(3)\nfn f(x) do\n  let y = 10 / x\n\n  y\n"
+        "end\nf(0)\n1 + )\n:what\nf(5)\n"
+    )
     done = repl(text, tmp_path)
     assert done.stdout == "Defined: f :: (Int) -> Int\n2 :: Int\n"
     assert done.returncode == 1
@@ -143,7 +146,10 @@ def test_modules_of_a_project(tmp_path: Path) -> None:
     (tmp_path / "more.txt").write_text(
         "## Twice.\nfn twice(x) = x * 2\nlet base = 3\nfn more() = base + 1\n"
     )
-    text = "Tax.gross(100)\nfrom Pricing.Tax import gross\ngross(200)\n:load more.txt\ntwice(more())\n:doc twice\n:reload\n"
+    text = (
+        "Tax.gross(100)\nfrom Pricing.Tax import gross\ngross(200)\n"
+        ":load more.txt\ntwice(more())\n:doc twice\n:reload\n"
+    )
     done = repl(text, tmp_path)
     assert done.stderr == ""
     assert done.stdout.splitlines() == [
@@ -190,7 +196,8 @@ def test_a_function_that_replaces_another_says_so(tmp_path: Path) -> None:
         "Defined: f :: (Int) -> Int",
         "1 :: Int",
         "Defined: f :: (A) -> A",
-        "  instead of the earlier `f`; clauses of one function are one input, with `;` between them",
+        "  instead of the earlier `f`; "
+        "clauses of one function are one input, with `;` between them",
         "Defined: g :: (Int) -> Int",
     ]
 
@@ -198,10 +205,14 @@ def test_a_function_that_replaces_another_says_so(tmp_path: Path) -> None:
 def test_documentation(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() = println(1)\n")
     (tmp_path / "tax.mpl").write_text(
-        "##! Taxes.\n\n## With tax.\npub fn gross(0) = 0\npub fn gross(net) = net * 119 / 100\n\nfn own() = 1\n"
+        "##! Taxes.\n\n## With tax.\npub fn gross(0) = 0\n"
+        "pub fn gross(net) = net * 119 / 100\n\nfn own() = 1\n"
     )
     (tmp_path / "more.txt").write_text("## Small ones.\nfn size(0) = 0\nfn size(_) = 1\n")
-    text = ":doc Tax.gross\n:doc gross\n:doc Tax\nfrom Tax import gross\n:doc gross\n:load more.txt\n:doc size\n"
+    text = (
+        ":doc Tax.gross\n:doc gross\n:doc Tax\nfrom Tax import gross\n"
+        ":doc gross\n:load more.txt\n:doc size\n"
+    )
     done = repl(text, tmp_path)
     page = ["fn gross(net :: Int) -> Int", "  With tax."]
     assert done.stderr == ""
@@ -292,7 +303,10 @@ def test_what_is_saved_can_be_entered_again(tmp_path: Path) -> None:
 def test_reloading_while_processes_run(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() = println(1)\n")
     module = tmp_path / "tax.mpl"
-    text = "pub fn gross(n) = n * 2\n\nactor waiting() do\n  receive do\n    _ -> waiting()\n  end\nend\n"
+    text = (
+        "pub fn gross(n) = n * 2\n\nactor waiting() do\n  receive do\n"
+        "    _ -> waiting()\n  end\nend\n"
+    )
     module.write_text(text)
     command = [sys.executable, "-m", "meshc", "repl"]
     with subprocess.Popen(

@@ -48,11 +48,13 @@ def test_an_invalid_url(url: str, message: str) -> None:
 
 MESSAGES = [
     (
-        'connection to server at "::1", port 1 failed: Connection refused\n\tIs the server running?',
+        'connection to server at "::1", '
+        "port 1 failed: Connection refused\n\tIs the server running?",
         "connection failed: Connection refused (os error 111)",
     ),
     (
-        'connection to server at "db", port 1 failed: FATAL:  password authentication failed for user "x"',
+        'connection to server at "db", '
+        'port 1 failed: FATAL:  password authentication failed for user "x"',
         'password authentication failed for user "x"',
     ),
     (
@@ -60,7 +62,8 @@ MESSAGES = [
         "TLS: SSL error: certificate verify failed",
     ),
     (
-        'connection to server at "db", port 1 failed: server does not support SSL, but SSL was required',
+        'connection to server at "db", '
+        "port 1 failed: server does not support SSL, but SSL was required",
         "TLS: server does not support SSL, but SSL was required",
     ),
     ("out of memory", "connection failed: out of memory"),

@@ -103,7 +103,7 @@ Url.decode_query("q=a+b%26c&n=1")                           | %{q => a b&c, n =>
 for (i, (a, _)) in List.enumerate([(5, "x"), (6, "y")]) do i * 10 + a end | [5, 16]
 File.read("/nonexistent")                               | \
 Err(No such file or directory (os error 2))
-"""
+"""  # noqa: E501 (one vector per line)
 
 SETTING = """
 struct Pair do

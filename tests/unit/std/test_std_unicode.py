@@ -78,7 +78,8 @@ def test_escapes_of_json_make_no_surrogates() -> None:
 def test_arguments_and_variables_that_are_not_utf8(tmp_path: Path) -> None:
     path = tmp_path / "environment.mpl"
     path.write_text(
-        'fn main() do\n  println("${Env.args()} ${Env.get("ODD", "default")} ${Env.get_int("ODD", 7)}")\n'
+        'fn main() do\n  println("${Env.args()} ${Env.get("ODD", '
+        '"default")} ${Env.get_int("ODD", 7)}")\n'
         "end\n"
     )
     done = subprocess.run(

@@ -14,7 +14,7 @@ Path.join("data/", "/a.csv")                            | data/a.csv
 Path.dirname("a.csv")                                   | .
 Path.extension("x/a.tar.gz")                            | .gz
 Env.options(["--port", "80", "-v", "a.txt"], ["port=", "v"]) | Ok((%{port => 80, v => true}, [a.txt]))
-"""
+"""  # noqa: E501 (one vector per line)
 
 WANTED = r"""
 List<Int>!String | Json.decode("[1, 2]")                            | Ok([1, 2])

@@ -119,7 +119,8 @@ INTERFACES = [
         "interface I {fn a(); fn b(); fn c(self :: T)}",
     ),
     (
-        "impl Stack<Int> for Pile do\n type Elem = Int\n pub fn peek(self) -> Int do self.top end\nend",
+        "impl Stack<Int> for Pile do\n type Elem = Int\n"
+        " pub fn peek(self) -> Int do self.top end\nend",
         "impl Stack<Int> for Pile {type Elem = Int; pub fn peek(self) -> Int {self.top}}",
     ),
     ("impl A.B for C.D where T: Show do end", "impl A.B for C.D where T: Show {}"),
@@ -146,7 +147,8 @@ ACTORS = [
     ("service S do end", "service S {}"),
     (
         "service Till do\n fn init(start :: Int) -> Int do\n start\n end\n"
-        " call Peek() :: Int do |cash|\n (cash, cash)\n end\n cast Clear() do |_cash|\n 0\n end\nend",
+        " call Peek() :: Int do |cash|\n (cash, cash)\n end\n"
+        " cast Clear() do |_cash|\n 0\n end\nend",
         "service Till {fn init(start :: Int) -> Int {start}; "
         "call Peek() :: Int |cash| {(cash, cash)}; cast Clear() |_cash| {0}}",
     ),

@@ -116,7 +116,10 @@ def test_a_parameter_is_looked_up_by_class(check: Any) -> None:
 
 
 def test_bare_and_qualified_names(check: Any) -> None:
-    text = "fn main() do\n  area(Square { side: 1.0 })\n  Shape.area(Box { item: Square { side: 1.0 } })"
+    text = (
+        "fn main() do\n  area(Square { side: 1.0 })\n"
+        "  Shape.area(Box { item: Square { side: 1.0 } })"
+    )
     assert meaning(check, text + "\n  to_string(1)\n  Square.area(Square { side: 1.0 })\nend") == [
         FunctionRef("Main", "Shape for Square.area", 1),
         FunctionRef("Main", "Shape for Box.area", 1),
@@ -142,7 +145,10 @@ def test_the_argument_chooses_among_impls(check: Any) -> None:
 
 
 def test_the_result_chooses_among_impls(check: Any) -> None:
-    text = "fn main() do\n  let f = fn s, v -> s.feed(v) end\n  let n :: Int = f(Square { side: 1.0 }, 2)\nend"
+    text = (
+        "fn main() do\n  let f = fn s, v -> s.feed(v) end\n"
+        "  let n :: Int = f(Square { side: 1.0 }, 2)\nend"
+    )
     assert meaning(check, text)[0] == method("Feed<Int> for Square.feed", 2)
 
 

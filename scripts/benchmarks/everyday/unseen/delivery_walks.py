@@ -63,7 +63,8 @@ def sheet(walk: str, letters: list[Letter]) -> list[str]:
         bundle = letters[start : start + 50]
         signatures = sum(letter.signed for letter in bundle)
         lines.append(
-            f"  from {bundle[0].name}, {address(bundle[0])} to {address(bundle[-1])}: {signatures} to sign"
+            f"  from {bundle[0].name}, {address(bundle[0])} to "
+            f"{address(bundle[-1])}: {signatures} to sign"
         )
     return lines + [f"  {count} for {door}" for door, count in busiest]
 

@@ -39,7 +39,10 @@ def ticket(n: int) -> str:
     crop = ["wheat", "barley", "wheat", "rapeseed", "wheat"][n % 5]
     tare = "" if n % 53 == 0 else str(7200 + n * 37 % 2100)
     moisture = f"{8 + n * n % 13},{n % 10}"
-    return f"{n};{FARMS[n % 7]};{crop};{21000 + n * 613 % 17000};{tare};{moisture};{n % 4},{n * 7 % 10}"
+    return (
+        f"{n};{FARMS[n % 7]};{crop};{21000 + n * 613 % 17000};"
+        f"{tare};{moisture};{n % 4},{n * 7 % 10}"
+    )
 
 
 def figure(row: dict[str, str], column: str) -> float:

@@ -53,7 +53,10 @@ def run(size: int) -> str:
         for start, stop in breaks(top)
     ]
     sheet = "\n\n".join(systems)
-    return f"{sheet}\n\n{top.count('|')} bars, {sheet.count('-0-')} open strings, {len(sheet)} characters"
+    return (
+        f"{sheet}\n\n{top.count('|')} bars, "
+        f"{sheet.count('-0-')} open strings, {len(sheet)} characters"
+    )
 
 
 if __name__ == "__main__":

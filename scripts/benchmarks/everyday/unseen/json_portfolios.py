@@ -31,7 +31,10 @@ def portfolio_text(n: int) -> str:
         amounts = f'"units": {10 + (n * 37 + k * k * 53) % 400}, "price": {9000 - k * 1700}'
         holdings.append(f'{{"fund": "{fund}", "kind": "{kind}", {amounts}}}')
     tolerance = '"tolerance": 10, ' if n % 3 == 0 else ""
-    return f'{{"owner": "client {n}", {tolerance}"target": {MIXES[n // 2 % 2]}, "holdings": [{", ".join(holdings)}]}}'
+    return (
+        f'{{"owner": "client {n}", {tolerance}"target": {MIXES[n // 2 % 2]}, '
+        f'"holdings": [{", ".join(holdings)}]}}'
+    )
 
 
 def worth(holdings: list[Holding]) -> int:

@@ -69,7 +69,8 @@ def run(size: int) -> str:
         median = times[len(times) // 2]
         slow = sum(seconds > 900 for seconds in times)
         lines.append(
-            f"{ward}, {shift}: {len(times)} calls, median {median} s, longest {times[-1]} s, {slow} slow"
+            f"{ward}, {shift}: {len(times)} calls, median {median} s, "
+            f"longest {times[-1]} s, {slow} slow"
         )
     return "\n".join(lines)
 

@@ -69,7 +69,8 @@ def run(size: int) -> str:
     for cows in [30, 45, 60, 80]:
         farm = simulate(cows, size)
         lines.append(
-            f"{cows} cows: {farm.moves} moves, {int(farm.eaten)} kg of grass, {int(farm.hay)} kg of hay"
+            f"{cows} cows: {farm.moves} moves, "
+            f"{int(farm.eaten)} kg of grass, {int(farm.hay)} kg of hay"
         )
     return "\n".join(lines)
 

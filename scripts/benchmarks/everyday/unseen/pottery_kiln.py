@@ -67,7 +67,8 @@ def run(size: int) -> str:
     for n in range(size):
         kiln = fire(Gains(0.01 * (1 + n % 5), 0.0004 * (1 + n % 3), 0.03 * (n % 4)), schedule)
         lines.append(
-            f"setting {n}: {kiln.minutes_off} minutes off, {kiln.overshoot:.1f} over, {kiln.energy:.2f} kWh"
+            f"setting {n}: {kiln.minutes_off} minutes off, "
+            f"{kiln.overshoot:.1f} over, {kiln.energy:.2f} kWh"
         )
     return "\n".join(lines)
 

@@ -59,7 +59,10 @@ def report(who: str, limit: Grade, ways: list[Way]) -> str:
     traps = outward - homeward
     signs = sum(w.finish in traps and w.start in homeward for w in usable)
     examples = ", ".join(sorted(traps)[:3])
-    return f"{who} reach {len(outward)}, are stuck at {len(traps)} ({examples}) and need {signs} warning signs"
+    return (
+        f"{who} reach {len(outward)}, are stuck at {len(traps)} "
+        f"({examples}) and need {signs} warning signs"
+    )
 
 
 def run(size: int) -> str:

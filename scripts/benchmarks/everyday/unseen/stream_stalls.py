@@ -62,7 +62,10 @@ def summary(network: str, viewings: list[Viewing]) -> str:
     stalled = sum(v.stalled_ms for v in viewings) // len(viewings)
     drops = sum(v.drops for v in viewings)
     gave_up = sum(v.stalled_at is not None for v in viewings)
-    return f"{network}: {len(viewings)} viewings, {stalled} ms stalled each, {drops} drops, {gave_up} gave up"
+    return (
+        f"{network}: {len(viewings)} viewings, {stalled} ms stalled each, "
+        f"{drops} drops, {gave_up} gave up"
+    )
 
 
 def run(size: int) -> str:
