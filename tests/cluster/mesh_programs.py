@@ -23,6 +23,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.support import forking
+
 PATIENCE = 40.0
 """Seconds to wait for a line before a test fails; a passing test never waits so long."""
 
@@ -48,7 +50,7 @@ class Program:
         self.path = path
         source = path.is_dir() or path.suffix == ".mpl"
         command = [sys.executable, "-m", "meshc", "run", path, "--"] if source else [path]
-        self.process = subprocess.Popen(
+        self.process = forking.Popen(
             [*command, *arguments],
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,

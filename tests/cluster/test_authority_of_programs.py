@@ -8,11 +8,12 @@ import sys
 from pathlib import Path
 
 from tests.cluster.mesh_programs import COOKIE, Member
+from tests.support import forking
 from tests.support.certificates import VARIABLES, TestAuthority
 
 
 def status(node: Member, **environment: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(
+    return forking.run(
         [sys.executable, "-m", "meshc", "cluster", "status", node.name, "--cookie", COOKIE],
         capture_output=True,
         text=True,

@@ -17,6 +17,7 @@ import pytest
 
 from meshc.cli.commands.cluster import as_text
 from tests.cluster.mesh_programs import COOKIE, Member
+from tests.support import forking
 
 COOKIES = ("MESH_CLUSTER_COOKIE", "MESH_CLUSTER_COOKIE_FILE")
 
@@ -28,7 +29,7 @@ def command(*arguments: str) -> list[str]:
 def status(*arguments: str, **environment: str) -> tuple[int, str, str]:
     """Exit status, output and errors of the command."""
     settings = {key: value for key, value in os.environ.items() if key not in COOKIES}
-    done = subprocess.run(
+    done = forking.run(
         command(*arguments),
         capture_output=True,
         text=True,
@@ -164,7 +165,7 @@ def test_something_else_listens_there(listener: socket.socket) -> None:
     assert code == 1
     assert f"no answer from {name} within 0.3 s" in err
     # Not every server is silent.
-    asking = subprocess.Popen(
+    asking = forking.Popen(
         command(name, "--cookie", COOKIE), stderr=subprocess.PIPE, text=True, env=os.environ
     )
     listener.accept()[0].close()  # of the first command
@@ -178,7 +179,7 @@ def test_something_else_listens_there(listener: socket.socket) -> None:
 
 def test_watching(pair: tuple[Member, Member]) -> None:
     a, b = pair
-    watching = subprocess.Popen(
+    watching = forking.Popen(
         command(a.name, "--cookie", COOKIE, "--json", "--watch", "0.01"),
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,

@@ -12,6 +12,7 @@ from typing import Any
 import pytest
 
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs, reserved_ports
+from tests.support import forking
 
 PROGRAM = Path(__file__).parent / "programs" / "clustered.mpl"
 
@@ -125,7 +126,7 @@ def test_work_is_done_once(workers: list[Worker]) -> None:
 
 def cluster(*arguments: str) -> subprocess.CompletedProcess[str]:
     """Run `meshc cluster`."""
-    return subprocess.run(
+    return forking.run(
         [sys.executable, "-m", "meshc", "cluster", *arguments, "--cookie", COOKIE],
         capture_output=True,
         text=True,

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import signal
 import socket
-import subprocess
 import sys
 from pathlib import Path
 
 from tests.cluster.mesh_programs import COOKIE, Member, Program, killing_programs, reserved_ports
+from tests.support import forking
 
 
 def test_codes_of_starting(member: type[Member], port: int) -> None:
@@ -161,5 +161,5 @@ def test_a_node_stays_up_unless_it_is_to_halt(tmp_path: Path) -> None:
         staying.expect("up")
         staying.stop()
     command = [sys.executable, "-m", "meshc", "run", "--halt", str(program)]
-    ran = subprocess.run(command, capture_output=True, text=True, check=False)
+    ran = forking.run(command, capture_output=True, text=True, check=False)
     assert (ran.returncode, ran.stdout, ran.stderr) == (0, "up\n", "")

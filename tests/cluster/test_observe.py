@@ -15,6 +15,7 @@ import pytest
 
 from meshc.cli.commands.observe import fitted, overview_lines
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs, reserved_ports
+from tests.support import forking
 from tests.support.terminal import Terminal
 
 MAIN = """\
@@ -93,9 +94,7 @@ def command(*arguments: str) -> list[str]:
 
 
 def observe(*arguments: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(
-        command(*arguments), capture_output=True, text=True, timeout=60, check=False
-    )
+    return forking.run(command(*arguments), capture_output=True, text=True, timeout=60, check=False)
 
 
 def observed(*arguments: str) -> Any:

@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 from tests.cluster.mesh_programs import COOKIE, Program, reserved_ports
+from tests.support import forking
 
 MODULE = "pub fn price(id :: Int) -> Int = id * 3\n"
 MAIN = """\
@@ -36,7 +37,7 @@ def shop(directory: Path, port: int, **environment: str) -> Program:
 
 
 def ask(text: str, directory: Path, port: int, cookie: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(
+    return forking.run(
         [
             *(sys.executable, "-m", "meshc", "repl", "--cookie", cookie),
             *("--node", f"shop@127.0.0.1:{port}"),
@@ -88,7 +89,7 @@ n
 :connect nobody@127.0.0.1:{port}
 n
 """
-        done = subprocess.run(
+        done = forking.run(
             [sys.executable, "-m", "meshc", "repl", "--cookie", COOKIE],
             input=text,
             cwd=tmp_path,

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import subprocess
 import sys
 from collections.abc import Callable
 from pathlib import Path
 
 from tests.cluster.mesh_programs import PATIENCE, Program
+from tests.support import forking
 
 RECEIVER = """
 actor once() do
@@ -56,7 +56,7 @@ def test_a_timer_ends_with_its_receiver(program: Callable[..., Program], tmp_pat
     path = tmp_path / "sender.mpl"
     path.write_text(SENDER)
     # It keeps the program alive until then.
-    ran = subprocess.run(
+    ran = forking.run(
         [sys.executable, "-m", "meshc", "run", "--halt", path, "--", receiver.first_line()],
         capture_output=True,
         text=True,

@@ -8,7 +8,6 @@
 from __future__ import annotations
 
 import re
-import subprocess
 import sys
 from pathlib import Path
 
@@ -16,6 +15,7 @@ import pytest
 
 from tests.docs.test_readme import BLOCKS, DOCUMENTS, TIMEOUT
 from tests.other_languages.programs import LANGUAGES
+from tests.support import forking
 from tests.support.conda_forge import Missing
 
 GUIDE = [document for document in DOCUMENTS if document.parent.name == "guide"]
@@ -66,7 +66,7 @@ def test_phrase_book(document: Path, language: str, tmp_path: Path) -> None:
 
     path = tmp_path / "main.mpl"
     path.write_text("\n".join(["fn main() do", *(PRINTING["mesh"] % each for each in ours), "end"]))
-    done = subprocess.run(
+    done = forking.run(
         [sys.executable, "-m", "meshc", "run", str(path)],
         capture_output=True,
         text=True,

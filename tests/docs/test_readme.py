@@ -31,6 +31,7 @@ from meshc.cli.options.run import add_options
 from meshc.cli.parser import Parser
 from meshc.manifest.schema import read as read_manifest
 from tests.cluster.mesh_programs import Program, killing_programs, reserved_ports
+from tests.support import forking
 from tests.support.free_ports import free_ports
 
 ROOT = Path(__file__).parents[2]
@@ -88,7 +89,7 @@ def test_program(program: Block, output: Block, tmp_path: Path) -> None:
             (tmp_path / block.name).write_text(block.text)
     with reserved_ports(1) as (port,):
         path.write_text(program.text.replace("8080", str(port)))
-        done = subprocess.run(
+        done = forking.run(
             command(path),
             cwd=tmp_path,
             capture_output=True,
@@ -114,7 +115,7 @@ def wrong_programs() -> list[tuple[Block, Block]]:
 def test_wrong_program(program: Block, report: Block, tmp_path: Path) -> None:
     assert report.language == "text"
     (tmp_path / "main.mpl").write_text(program.text)
-    done = subprocess.run(
+    done = forking.run(
         command(Path("main.mpl")),
         cwd=tmp_path,
         stdout=subprocess.PIPE,
@@ -199,13 +200,13 @@ def test_two_nodes(document: str, tmp_path: Path) -> None:
 
     for name, text in sources.items():
         (tmp_path / name).write_text(here(text))
-    worker = subprocess.Popen(
+    worker = forking.Popen(
         command(tmp_path / first), stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
     )
     try:
         assert worker.stdout is not None
         assert worker.stdout.readline() == outputs[first]
-        client = subprocess.run(
+        client = forking.run(
             command(tmp_path / second),
             capture_output=True,
             text=True,

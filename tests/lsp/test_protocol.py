@@ -13,6 +13,7 @@ import pytest
 from lsprotocol import types as lsp
 
 from tests.lsp.editor import Editor, applied, marked
+from tests.support import forking
 
 PROGRAM = "fn main() do\n  println(1)\nend\n"
 
@@ -22,7 +23,7 @@ class Wire:
 
     def __init__(self) -> None:
         command = [sys.executable, "-m", "meshc", "lsp"]
-        self.process = subprocess.Popen(
+        self.process = forking.Popen(
             command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE
         )
 

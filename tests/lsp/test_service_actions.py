@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import subprocess
 import sys
 
 import pytest
 
 from tests.lsp.editor import Editor
 from tests.lsp.test_actions import make, offered
+from tests.support import forking
 
 BANK = """\
 type Request do
@@ -95,7 +95,7 @@ end
 
 def output(editor: Editor) -> str:
     command = [sys.executable, "-m", "meshc", "run", str(editor.root / "main.mpl")]
-    done = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
+    done = forking.run(command, capture_output=True, text=True, timeout=60, check=False)
     assert done.stderr == ""
     return done.stdout
 

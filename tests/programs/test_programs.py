@@ -29,7 +29,7 @@ import pytest
 from meshc.build.pipeline import CompilationFailed, analyse_program
 from meshc.diagnostics import render, render_json
 from meshc.discovery import discover
-from tests.support.forking import shared
+from tests.support import forking
 
 PROGRAMS = Path(__file__).parent
 TIMEOUT = 60
@@ -63,7 +63,7 @@ def _expected(program: Path, kind: str) -> str | None:
 
 
 def _environment(cache: Path) -> dict[str, str]:
-    return {**os.environ, "XDG_CACHE_HOME": str(cache), "PYTHONIOENCODING": "utf-8"}
+    return {**os.environ, "XDG_CACHE_HOME": str(cache)}
 
 
 def _meshc(
@@ -74,7 +74,7 @@ def _meshc(
         cwd=directory,
         env=_environment(cache),
         capture_output=True,
-        text=True,
+        encoding="utf-8",
         timeout=TIMEOUT,
         check=False,
         input=standard_input,
@@ -100,7 +100,7 @@ def test_program(program: Path, tmp_path: Path) -> None:
     for run in ("compiled", "from the cache") if program in {TELLS, *ALONE} else ("compiled",):
         if program != TELLS and run == "compiled":
             environment = _environment(tmp_path)
-            done = shared().run(command, program.parent, environment, given, TIMEOUT)
+            done = forking.meshc(command, program.parent, environment, given)
         else:
             done = _meshc(command, program.parent, tmp_path, given)
         assert done.stdout == output, (run, done.stderr)

@@ -18,6 +18,7 @@ import trio
 
 import meshc.importer
 from meshrt.python import MeshError
+from tests.support import forking
 
 HERE = Path(__file__).parent
 
@@ -97,7 +98,7 @@ def test_who_is_cancelled_ends_the_process(shop: Any, mesh: Any) -> None:
 def test_type_checkers_know_signatures(tmp_path: Path) -> None:
     pytest.importorskip("mypy")
     command = [sys.executable, "-m", "meshc", "stubs", HERE / "shop", "-o", tmp_path]
-    subprocess.run(command, check=True, capture_output=True, timeout=120)
+    forking.run(command, check=True, capture_output=True, timeout=120)
     (tmp_path / "use.py").write_text(
         "from shop import Empty, Item, Order, Several, aio, total\n"
         "from shop.pricing.tax_rate import gross\n"

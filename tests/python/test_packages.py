@@ -16,13 +16,14 @@ from pathlib import Path
 import pytest
 
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs
+from tests.support import forking
 
 PROGRAMS = Path(__file__).parent / "programs"
 
 
 def run(name: str, **environment: str) -> subprocess.CompletedProcess[str]:
     """Run a program of this directory."""
-    return subprocess.run(
+    return forking.run(
         [sys.executable, "-m", "meshc", "run", PROGRAMS / f"{name}.mpl"],
         env=os.environ | environment,
         capture_output=True,

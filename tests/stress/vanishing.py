@@ -17,6 +17,8 @@ from typing import Final
 
 import trio
 
+from tests.support import forking
+
 PROGRAM: Final = Path(__file__).with_name("web.mpl")
 
 # What the server is asked for, and how often.
@@ -99,7 +101,7 @@ class Server:
     """The running program."""
 
     def __init__(self) -> None:
-        self._process = subprocess.Popen(
+        self._process = forking.Popen(
             [sys.executable, "-m", "meshc", "run", str(PROGRAM)],
             stderr=subprocess.PIPE,
             text=True,

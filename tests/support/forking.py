@@ -1,151 +1,261 @@
-"""Many `meshc` commands in little time: one process loads the compiler and forks for each.
+"""Fork server for `meshc` commands: drop-in replacements for `subprocess.Popen` and `run`.
 
-A command has a process of its own as it would have from a shell, with its own directory,
-environment and standard streams; only loading the compiler, most of the time of a short
-program's first run, is done once. Where a program is not compiled, there is nothing to
-save, and `subprocess` does it.
+Importing the compiler and Trio takes about half a second, which is most of the time of a short
+program. The server imports them once and forks for each command. The command still gets its own OS
+process, working directory, environment, standard streams and exit status, and it exits through the
+interpreter's normal shutdown.
+
+Only `python -m meshc ...` is forked. Any other command, and any option or environment variable that
+a fork cannot reproduce, starts a new process as `subprocess` does. Set `MESH_TEST_FORK=0` to start
+a new process for every command. Tests of start-up and of lazy imports must use `subprocess`.
 """
 
 from __future__ import annotations
 
 import atexit
+import functools
+import gc
 import json
 import os
+import runpy
 import select
 import signal
+import socket
+import struct
 import subprocess
 import sys
-import tempfile
-import threading
 from collections.abc import Mapping
+from importlib import import_module
 from pathlib import Path
 from typing import Any
 
+ROOT = Path(__file__).parents[2]
+MESHC = [sys.executable, "-m", "meshc"]
 
-class Forks:
-    """Runs command lines of `meshc`, one after another."""
+_FORKABLE_OPTIONS = {
+    *("stdin", "stdout", "stderr", "cwd", "env", "start_new_session"),
+    *("text", "encoding", "errors", "bufsize"),
+}
+_PRELOADED = (
+    *("meshc.cli.arguments", "meshc.cli.commands.run", "meshc.cli.compile", "meshc.cli.report"),
+    *("meshrt.loader", "meshrt.process.lifecycle", "meshrt.node.wire.self_signed"),
+    *("meshrt.node.wire.dialling", "meshrt.node.state.cluster"),
+)
+_INT = struct.Struct("i")
 
-    def __init__(self) -> None:
-        self._server = subprocess.Popen(
+
+def _interpreter_settings(environment: Mapping[str, str]) -> dict[str, str]:
+    """Return the environment variables that Python reads only when it starts."""
+    prefixes = ("PYTHON", "LANG", "LC_", "TZ", "COVERAGE_")
+    return {name: value for name, value in environment.items() if name.startswith(prefixes)}
+
+
+_SERVER_ENVIRONMENT = dict(os.environ)
+
+
+class Popen(subprocess.Popen[Any]):
+    """A `subprocess.Popen` that forks `python -m meshc` from the server where it can.
+
+    The forked process is not a child of this one, so its exit status arrives over a socket.
+    """
+
+    _status_socket: socket.socket | None = None
+
+    def __init__(self, command: Any, **options: Any) -> None:
+        environment = os.environ if options.get("env") is None else options["env"]
+        self._request = None
+        if (
+            list(command[:3]) == MESHC
+            and options.keys() <= _FORKABLE_OPTIONS
+            and _interpreter_settings(environment) == _interpreter_settings(_SERVER_ENVIRONMENT)
+            and os.environ.get("MESH_TEST_FORK") != "0"
+        ):
+            self._request = {
+                "arguments": [os.fsdecode(argument) for argument in command[3:]],
+                "directory": os.path.abspath(options.get("cwd") or "."),
+                "environment": dict(environment),
+                "new_session": options.get("start_new_session", False),
+            }
+        super().__init__(command, **options)
+
+    def _execute_child(self, *arguments: Any) -> None:
+        # `subprocess` calls this hook after it has created the pipes. Arguments 10 to 15 are their
+        # ends, in all versions since Python 3.3.
+        if self._request is None:
+            super()._execute_child(*arguments)  # type: ignore[misc]
+            return
+        pipes = arguments[10:16]
+        child_ends = pipes[0], pipes[3], pipes[5]
+        streams = [number if end == -1 else end for number, end in enumerate(child_ends)]
+        ours, theirs = socket.socketpair()
+        with theirs:
+            socket.send_fds(_server(), [b"\0"], [theirs.fileno(), *streams])
+        ours.sendall(json.dumps(self._request).encode() + b"\n")
+        (self.pid,) = _INT.unpack(ours.recv(_INT.size))
+        self._status_socket = ours
+        self._close_pipe_fds(*pipes)  # type: ignore[attr-defined]
+
+    def poll(self) -> int | None:
+        if self._status_socket is None:
+            return super().poll()
+        return self._read_status(0)
+
+    def wait(self, timeout: float | None = None) -> int:
+        if self._status_socket is None:
+            return super().wait(timeout)
+        status = self._read_status(timeout)
+        if status is None:
+            raise subprocess.TimeoutExpired(self.args, timeout or 0)
+        return status
+
+    def _read_status(self, timeout: float | None) -> int | None:
+        """Return the exit status, or None if the process still runs after `timeout` seconds."""
+        channel = self._status_socket
+        assert channel is not None
+        if self.returncode is None:
+            poller = select.poll()
+            poller.register(channel, select.POLLIN)
+            if poller.poll(None if timeout is None else max(timeout, 0) * 1000):
+                # Peek, because several threads may wait for one process.
+                (self.returncode,) = _INT.unpack(channel.recv(_INT.size, socket.MSG_PEEK))
+        return self.returncode
+
+    def __del__(self) -> None:
+        if self._status_socket is not None:
+            self._status_socket.close()
+        super().__del__()
+
+
+def run(
+    command: Any,
+    *,
+    input: str | bytes | None = None,
+    capture_output: bool = False,
+    timeout: float | None = None,
+    check: bool = False,
+    **options: Any,
+) -> subprocess.CompletedProcess[Any]:
+    """Run a command like `subprocess.run`, through the fork server where possible."""
+    if input is not None:
+        options["stdin"] = subprocess.PIPE
+    if capture_output:
+        options["stdout"] = options["stderr"] = subprocess.PIPE
+    with Popen(command, **options) as process:
+        try:
+            output, errors = process.communicate(input, timeout)
+        except BaseException:
+            process.kill()
+            raise
+    done = subprocess.CompletedProcess(command, process.wait(), output, errors)
+    if check:
+        done.check_returncode()
+    return done
+
+
+def meshc(
+    arguments: list[str], directory: Path, environment: Mapping[str, str], input: str = ""
+) -> subprocess.CompletedProcess[str]:
+    """Run `meshc ARGUMENTS` in `directory` and capture its output as text."""
+    return run(
+        [*MESHC, *arguments],
+        cwd=directory,
+        env=environment,
+        input=input,
+        capture_output=True,
+        encoding="utf-8",
+        timeout=120,
+    )
+
+
+@functools.cache
+def _server() -> socket.socket:
+    """Start the server and return the socket for requests. The server exits when it is closed."""
+    ours, theirs = socket.socketpair()
+    with theirs:
+        process = subprocess.Popen(
             [sys.executable, "-m", "tests.support.forking"],
-            cwd=Path(__file__).parents[2],
-            stdin=subprocess.PIPE,
-            stdout=subprocess.PIPE,
+            cwd=ROOT,
+            env=_SERVER_ENVIRONMENT,
+            stdin=theirs,
+            stdout=subprocess.DEVNULL,
         )
+    atexit.register(process.wait)
+    atexit.register(ours.close)
+    return ours
 
-    def run(
-        self,
-        arguments: list[str],
-        directory: Path,
-        environment: Mapping[str, str],
-        standard_input: str = "",
-        timeout: float = 60,
-    ) -> subprocess.CompletedProcess[str]:
-        """What `subprocess.run` gives for `python -m meshc ARGUMENTS`, with captured text.
 
-        `timeout` is in seconds; raises TimeoutExpired.
-        """
-        with tempfile.TemporaryDirectory() as streams:
-            paths = [os.path.join(streams, name) for name in ("in", "out", "err")]
-            Path(paths[0]).write_text(standard_input, encoding="utf-8")
-            self._tell([arguments, str(directory), dict(environment), paths])
-            child = self._answer(timeout)
+def _preload() -> None:
+    """Import the compiler and the runtime, and fill the caches that a first compilation fills."""
+    for name in _PRELOADED:
+        import_module(name)
+    from meshc.build.pipeline import compile_program
+    from meshc.discovery import discover
+
+    compile_program(discover(str(ROOT / "samples" / "hello.mpl")))
+    # Otherwise each garbage collection in a fork would copy all these pages.
+    gc.collect()
+    gc.freeze()
+
+
+def _serve() -> None:
+    """Fork for each request. Return only in a process that is ready to run a command."""
+    requests = socket.socket(fileno=os.dup(0))
+    signal.signal(signal.SIGCHLD, signal.SIG_IGN)
+    signal.signal(signal.SIGINT, signal.SIG_IGN)
+    while True:
+        _, descriptors, _, _ = socket.recv_fds(requests, 1, 4)
+        if not descriptors:
+            os._exit(0)
+        if os.fork() == 0:
+            break
+        for descriptor in descriptors:
+            os.close(descriptor)
+    requests.close()
+    signal.signal(signal.SIGCHLD, signal.SIG_DFL)
+    with socket.socket(fileno=descriptors[0]) as channel:
+        with channel.makefile("rb") as lines:
+            request = json.loads(lines.readline())
+        if child := os.fork():
+            # This process only waits for the command and reports its status.
             try:
-                status = self._answer(timeout)
-            except TimeoutError:
-                os.kill(child, signal.SIGKILL)
-                self._answer(timeout)
-                raise subprocess.TimeoutExpired(arguments, timeout) from None
-            out, err = (Path(path).read_text(encoding="utf-8") for path in paths[1:])
-        return subprocess.CompletedProcess(arguments, status, out, err)
-
-    def close(self) -> None:
-        """End the server."""
-        assert self._server.stdin is not None
-        self._server.stdin.close()
-        self._server.wait()
-
-    def _tell(self, command: list[Any]) -> None:
-        assert self._server.stdin is not None
-        self._server.stdin.write(json.dumps(command).encode() + b"\n")
-        self._server.stdin.flush()
-
-    def _answer(self, timeout: float) -> int:
-        assert self._server.stdout is not None
-        # One number a line and one line at a time: nothing stays behind in the buffer.
-        if not select.select([self._server.stdout], [], [], timeout)[0]:
-            raise TimeoutError
-        return int(self._server.stdout.readline())
+                for descriptor in descriptors[1:]:
+                    os.close(descriptor)
+                channel.sendall(_INT.pack(os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])))
+            finally:
+                os._exit(0)
+        signal.signal(signal.SIGINT, signal.default_int_handler)
+        if request["new_session"]:
+            os.setsid()
+        channel.sendall(_INT.pack(os.getpid()))
+    _adopt_streams(descriptors[1:])
+    os.chdir(request["directory"])
+    os.environ.clear()
+    os.environ.update(request["environment"])
+    sys.path[0] = os.getcwd()
+    sys.argv[1:] = request["arguments"]
 
 
-_OWN = threading.local()
-
-
-def shared() -> Forks:
-    """The one of this thread; it ends with the process."""
-    if not hasattr(_OWN, "forks"):
-        _OWN.forks = Forks()
-        atexit.register(_OWN.forks.close)
-    forks: Forks = _OWN.forks
-    return forks
-
-
-def serve() -> None:
-    """Read command lines from standard input; write the process id and the status of each."""
-    import meshrt.process.lifecycle  # noqa: F401
-    from meshc.source import Source
-    from meshc.syntax import parse
-    from meshrt.std import load
-
-    load()
-    # That loads the grammar.
-    parse(Source("first.mpl", "fn main() = ()"))
-    answers = os.fdopen(os.dup(1), "w", buffering=1)
-    for line in sys.stdin.buffer:
-        child = os.fork()
-        if child == 0:
-            _become(*json.loads(line))
-        print(child, file=answers)
-        print(os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]), file=answers)
-
-
-def _become(
-    arguments: list[str], directory: str, environment: dict[str, str], streams: list[str]
-) -> None:
-    """Run a command line in this process, and end it."""
-    status = 1
-    try:
-        os.chdir(directory)
-        os.environ.clear()
-        os.environ.update(environment)
-        # As `python -m` begins the path.
-        sys.path[0] = directory
-        sys.path[1:1] = [
-            path for path in environment.get("PYTHONPATH", "").split(os.pathsep) if path
-        ]
-        for number, path in enumerate(streams):
-            flags = os.O_WRONLY | os.O_CREAT if number else os.O_RDONLY
-            os.dup2(os.open(path, flags, 0o600), number)
-        sys.stdin = os.fdopen(0, encoding="utf-8", closefd=False)
-        sys.stdout = os.fdopen(1, "w", encoding="utf-8", closefd=False)
-        sys.stderr = os.fdopen(2, "w", encoding="utf-8", errors="backslashreplace", closefd=False)
-        from meshc.cli import main
-
-        sys.argv = ["meshc", *arguments]
-        status = main()
-        sys.stdout.flush()
-        sys.stderr.flush()
-    except SystemExit as exit_:
-        status = exit_.code if isinstance(exit_.code, int) else 1
-        sys.stdout.flush()
-    except BaseException:
-        import traceback
-
-        traceback.print_exc()
-        sys.stderr.flush()
-    finally:
-        os._exit(status)
+def _adopt_streams(descriptors: list[int]) -> None:
+    """Make three descriptors the standard streams, configured as Python does at start-up."""
+    for number, name in enumerate(("stdin", "stdout", "stderr")):
+        os.dup2(descriptors[number], number)
+        os.close(descriptors[number])
+        old = getattr(sys, name)
+        unbuffered = number > 0 and old.write_through
+        binary = os.fdopen(number, "wb" if number else "rb", 0 if unbuffered else -1, closefd=False)
+        stream = type(old)(
+            binary,
+            old.encoding,
+            old.errors,
+            newline="\n",
+            line_buffering=not unbuffered and (number == 2 or os.isatty(number)),
+            write_through=unbuffered,
+        )
+        setattr(sys, name, stream)
+        setattr(sys, f"__{name}__", stream)
 
 
 if __name__ == "__main__":
-    serve()
+    _preload()
+    _serve()
+    runpy.run_module("meshc", run_name="__main__", alter_sys=True)

@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.support import forking
 from tests.web.browser import running_browser
 
 PROGRAM = """\
@@ -37,7 +38,7 @@ fn main() do println("${total([1])} ${hidden()}") end
 
 
 def write(directory: Path, *arguments: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(
+    return forking.run(
         [sys.executable, "-m", "meshc", "doc", "--html", "site", *arguments],
         cwd=directory,
         capture_output=True,

@@ -10,7 +10,6 @@ import json
 import os
 import shutil
 import signal
-import subprocess
 import sys
 import threading
 from collections import Counter
@@ -26,6 +25,7 @@ import pytest
 
 from tests.cluster.mesh_programs import Program, killing_programs
 from tests.postgres.psql import psql
+from tests.support import forking
 from tests.web.curl import Api, routes
 from tests.web.http_client import SECONDS, Client
 from tests.web.websocket_client import Peer
@@ -89,7 +89,7 @@ def webhook() -> Iterator[tuple[str, Queue[Any]]]:
 def meshc(*arguments: object, **environment: str) -> str:
     """What a command of the compiler has said."""
     command = [sys.executable, "-m", "meshc", *map(str, arguments)]
-    done = subprocess.run(command, capture_output=True, text=True, env=os.environ | environment)
+    done = forking.run(command, capture_output=True, text=True, env=os.environ | environment)
     assert done.returncode == 0, done.stderr
     return done.stdout + done.stderr
 

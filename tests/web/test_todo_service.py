@@ -8,7 +8,6 @@ import os
 import signal
 import socket
 import sqlite3
-import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -16,6 +15,7 @@ from pathlib import Path
 import pytest
 
 from tests.cluster.mesh_programs import Program, killing_programs, reserved_ports
+from tests.support import forking
 from tests.web.curl import Api, routes
 from tests.web.http_client import Client, port_of
 
@@ -23,7 +23,7 @@ from tests.web.http_client import Client, port_of
 def made(directory: Path, database: str) -> Path:
     """A new project from the template."""
     command = [sys.executable, "-m", "meshc", "init", "--template", "todo-api", "--db", database]
-    done = subprocess.run([*command, "todos"], cwd=directory, capture_output=True, text=True)
+    done = forking.run([*command, "todos"], cwd=directory, capture_output=True, text=True)
     assert (done.stdout, done.stderr) == ("Created todo-api project 'todos'\n", "")
     return directory / "todos"
 
@@ -31,7 +31,7 @@ def made(directory: Path, database: str) -> Path:
 def migrate(project: Path, url: str) -> None:
     """Make its tables."""
     command = [sys.executable, "-m", "meshc", "migrate", str(project), "up"]
-    subprocess.run(command, env=os.environ | {"DATABASE_URL": url}, check=True)
+    forking.run(command, env=os.environ | {"DATABASE_URL": url}, check=True)
 
 
 def all_routes(project: Path, **settings: str) -> None:

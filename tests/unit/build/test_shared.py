@@ -3,7 +3,6 @@ same."""
 
 from __future__ import annotations
 
-import subprocess
 import sys
 from pathlib import Path
 from types import CodeType
@@ -11,6 +10,7 @@ from types import CodeType
 from meshc.build.module_cache import ModuleCache
 from meshc.build.pipeline import compile_program
 from meshc.cli.testing.targets import program_of, project_modules
+from tests.support import forking
 
 SHOP = """pub struct Item do
   name :: String
@@ -76,7 +76,7 @@ def project(directory: Path, shop: str) -> Path:
 def test_every_file_runs_as_if_it_were_alone(tmp_path: Path) -> None:
     project(tmp_path, SHOP)
     for jobs in ("1", "2"):
-        done = subprocess.run(
+        done = forking.run(
             [sys.executable, "-m", "meshc", "test", "-j", jobs],
             cwd=tmp_path,
             capture_output=True,

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from meshc.cli.report import wants_colour
-from tests.support.forking import shared
+from tests.support import forking
 
 HELLO = 'fn main() do\n  println("hello")\nend\n'
 
@@ -27,7 +27,7 @@ def meshc(
     *arguments: str, cwd: Path | None = None, env: dict[str, str] | None = None
 ) -> subprocess.CompletedProcess[str]:
     environment = {k: v for k, v in os.environ.items() if k not in ("NO_COLOR", "FORCE_COLOR")}
-    return shared().run([*arguments], cwd or Path.cwd(), {**environment, **(env or {})})
+    return forking.meshc([*arguments], cwd or Path.cwd(), {**environment, **(env or {})})
 
 
 # ------------------------------------------------------------------------------- usage

@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 
 from meshc.cli.options import test as command
+from tests.support import forking
 from tests.unit.cli.test_test_command import meshc_test
 
 SHOP = """pub fn size(n :: Int) -> String do
@@ -127,10 +128,9 @@ def test_an_interrupt_ends_it_quietly(shop: Path) -> None:
     (shop / "sizes.test.mpl").write_text(
         'test("long") do\n  println("begun")\n  Timer.sleep(60000)\nend\n'
     )
-    running = subprocess.Popen(
+    running = forking.Popen(
         [sys.executable, "-m", "meshc", "test", "--coverage"],
         cwd=shop,
-        env={**os.environ, "PYTHONPATH": os.getcwd()},
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import os
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 
+from tests.support import forking
 from tests.support.project_files import write_files
 
 FILES = {
@@ -36,10 +36,9 @@ def project(tmp_path: Path, request: pytest.FixtureRequest) -> Path:
 
 
 def meshc(directory: Path, *arguments: str) -> tuple[int, str, str]:
-    done = subprocess.run(
+    done = forking.run(
         [sys.executable, "-m", "meshc", *arguments],
         cwd=directory,
-        env={**os.environ, "PYTHONPATH": os.getcwd()},
         capture_output=True,
         text=True,
         timeout=60,

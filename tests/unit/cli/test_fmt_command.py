@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 
 from meshc.cli.commands import fmt as command
+from tests.support import forking
 from tests.support.project_files import write_files
 
 UGLY = "let a=1\n"
@@ -29,7 +30,7 @@ def fmt(
     *arguments: str | Path, cwd: Path, stdin: bytes = b"", cache: Path | None = None
 ) -> tuple[str, str, int]:
     """Standard output, standard error and exit status."""
-    done = subprocess.run(
+    done = forking.run(
         [sys.executable, "-m", "meshc", "fmt", *map(str, arguments)],
         cwd=cwd,
         input=stdin,

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from meshc.cli import main
-from tests.support.forking import shared
+from tests.support import forking
 
 USERS = """
 from Names import table
@@ -70,7 +70,7 @@ class Project:
         """Exit status, standard output, and the lines of standard error."""
         environment = {**os.environ, "XDG_CACHE_HOME": str(self.directory / "cache")}
         environment["DATABASE_URL"] = self.url
-        done = shared().run(["migrate", *arguments], self.directory, environment)
+        done = forking.meshc(["migrate", *arguments], self.directory, environment)
         assert "Traceback" not in done.stderr
         return done.returncode, done.stdout, done.stderr.splitlines()
 

@@ -14,6 +14,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.support import forking
 from tests.support.project_files import write_files
 from tests.unit.cli.test_command_line import meshc
 from tests.unit.cli.test_test_command import meshc_test
@@ -134,10 +135,10 @@ def watching(
     directory: Path, command: str, cache: dict[str, str], *arguments: str
 ) -> Iterator[subprocess.Popen[str]]:
     """A command that waits for changes; an interrupt ends it."""
-    running = subprocess.Popen(
+    running = forking.Popen(
         [sys.executable, "-m", "meshc", command, "--watch", *arguments],
         cwd=directory,
-        env={**os.environ, **cache, "PYTHONPATH": os.getcwd()},
+        env={**os.environ, **cache},
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,

@@ -11,7 +11,7 @@ from xml.etree import ElementTree
 
 import pytest
 
-from tests.support.forking import shared
+from tests.support import forking
 
 BOOKKEEPING = """
 from Ledger import total
@@ -45,8 +45,8 @@ def meshc_test(
     directory: Path, *arguments: str, env: dict[str, str] | None = None
 ) -> subprocess.CompletedProcess[str]:
     environment = {k: v for k, v in os.environ.items() if k not in ("NO_COLOR", "FORCE_COLOR")}
-    environment |= {"PYTHONPATH": os.environ.get("PYTHONPATH", os.getcwd()), **(env or {})}
-    return shared().run(["test", *arguments], directory, environment)
+    environment |= env or {}
+    return forking.meshc(["test", *arguments], directory, environment)
 
 
 def output_of(directory: Path, text: str, *arguments: str) -> str:
@@ -515,7 +515,7 @@ end
         'fn test(x) = x\nfn assert(b) = "own ${b}"\n'
         'fn main() do\n  println(assert(test("a") == "a"))\nend\n'
     )
-    result = subprocess.run(
+    result = forking.run(
         [sys.executable, "-m", "meshc", "run", str(project)],
         capture_output=True,
         text=True,
@@ -639,7 +639,7 @@ def test_output_that_nobody_can_read(project: Path) -> None:
     (project / "x.test.mpl").write_text(BOOKKEEPING)
     reading, writing = os.pipe()
     os.close(reading)
-    done = subprocess.run(
+    done = forking.run(
         [sys.executable, "-m", "meshc", "test", str(project)],
         stdin=subprocess.DEVNULL,
         stdout=writing,
@@ -732,7 +732,7 @@ def test_reports_stand_in_their_places_with_several_files_at_a_time(project: Pat
     (project / "a.test.mpl").write_text("nonsense\n")
     (project / "b.test.mpl").write_text('test("b") do\n  IO.eprintln("from b")\nend\n')
     said = [
-        subprocess.run(
+        forking.run(
             [sys.executable, "-m", "meshc", "test", str(project), "-j", jobs],
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,

@@ -15,6 +15,7 @@ import pytest
 
 import meshc
 from meshc.diagnostics import catalogue
+from tests.support import forking
 from tests.unit.diagnostics.examples import GIVEN, reported
 
 COMPILER = Path(meshc.__file__).parent
@@ -97,7 +98,7 @@ def test_how_a_code_may_be_written(written: str, code: str | None) -> None:
 
 
 def meshc_explain(*arguments: str, **environment: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(
+    return forking.run(
         [sys.executable, "-m", "meshc", "explain", *arguments],
         env={**os.environ, "PYTHONIOENCODING": "utf-8", **environment},
         capture_output=True,

@@ -13,6 +13,8 @@ from time import monotonic, sleep
 
 import pytest
 
+from tests.support import forking
+
 ROOT = Path(__file__).parents[3]
 PROGRAMS = ROOT / "tests/programs/actors/cores"
 
@@ -54,7 +56,7 @@ def start(tmp_path: Path) -> Iterator[Start]:
         file = tmp_path / "program.mpl"
         file.write_text(PRELUDE + source)
         run = command or (sys.executable, "-m", "meshc", "run", str(file))
-        process = subprocess.Popen(
+        process = forking.Popen(
             run,
             cwd=ROOT,
             env={**os.environ, "MESH_CORES": str(cores)},
@@ -85,10 +87,10 @@ def printed(process: subprocess.Popen[str]) -> list[str]:
 def test_the_same_on_any_number_of_cores(program: Path) -> None:
     seen = []
     for cores in ("1", "2", "5"):
-        done = subprocess.run(
+        done = forking.run(
             [sys.executable, "-m", "meshc", "run", program.name],
             cwd=program.parent,
-            env={**os.environ, "MESH_CORES": cores, "PYTHONPATH": str(ROOT)},
+            env={**os.environ, "MESH_CORES": cores},
             capture_output=True,
             text=True,
             timeout=60,
@@ -133,7 +135,7 @@ end
 def test_a_built_program(start: Start, tmp_path: Path) -> None:
     source = 'fn main() do println("${workers().length()}") end'
     start(source).communicate()
-    subprocess.run(
+    forking.run(
         [sys.executable, "-m", "meshc", "build", str(tmp_path / "program.mpl")],
         cwd=ROOT,
         check=True,

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import gc
 import sqlite3
-import subprocess
 import sys
 from collections.abc import Callable, Generator
 from pathlib import Path
@@ -21,6 +20,7 @@ from meshrt.sql.postgres.url import Address
 from meshrt.std import migration, pg, repo
 from meshrt.values import Err, Map, Ok, display
 from tests.postgres.gate import Gate
+from tests.support import forking
 
 InProcess = Callable[[Callable[..., Any]], Any]
 
@@ -417,7 +417,7 @@ end
 def test_a_program(url: str, tmp_path: Path) -> None:
     (tmp_path / "p.mpl").write_text(PROGRAM)
     command = [sys.executable, "-m", "meshc", "run", str(tmp_path / "p.mpl"), "--", url]
-    done = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
+    done = forking.run(command, capture_output=True, text=True, timeout=60, check=False)
     assert done.stderr == ""
     assert done.stdout == ("20 Ok(Ok(1))\nErr(pool is closed)\nOk([%{n => 20, last => 20}])\n")
 
@@ -462,7 +462,7 @@ end
 def test_nothing_is_kept_of_a_transaction_that_fails(url: str, tmp_path: Path) -> None:
     (tmp_path / "p.mpl").write_text(ALL_OR_NOTHING)
     command = [sys.executable, "-m", "meshc", "run", str(tmp_path / "p.mpl"), "--", url]
-    done = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
+    done = forking.run(command, capture_output=True, text=True, timeout=60, check=False)
     assert done.stderr == ""
     assert done.stdout.splitlines() == [
         "Err(BEGIN: cannot start a transaction within a transaction)",

@@ -21,6 +21,7 @@ from meshrt.sql.postgres.lazy_open import open_session
 from meshrt.sql.postgres.session import PostgresSession
 from meshrt.values import Err, Ok, Panic, display
 from tests.postgres.databases import connect, run
+from tests.support import forking
 
 InProcess = Callable[[Callable[..., Any]], Any]
 
@@ -485,7 +486,7 @@ end
 def test_a_program(postgres: str, tmp_path: Path) -> None:
     (tmp_path / "p.mpl").write_text(PROGRAM)
     command = [sys.executable, "-m", "meshc", "run", str(tmp_path / "p.mpl"), "--", postgres]
-    done = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
+    done = forking.run(command, capture_output=True, text=True, timeout=60, check=False)
     assert (done.stdout, done.stderr) == ("1 5 None\n2 8 Some(x)\nOk(2)\n", "")
 
 
@@ -506,7 +507,7 @@ def test_a_program_is_interrupted_while_a_statement_runs(postgres: str, tmp_path
         b"SELECT 1 FROM pg_stat_activity WHERE query LIKE 'SELECT pg_sleep(%' AND state = 'active'"
     )
     control = connect(postgres)
-    with subprocess.Popen(
+    with forking.Popen(
         [sys.executable, "-m", "meshc", "run", str(tmp_path / "p.mpl"), "--", postgres],
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,
@@ -525,7 +526,7 @@ def test_without_psycopg(tmp_path: Path) -> None:
     (tmp_path / "p.mpl").write_text(PROGRAM)
     (tmp_path / "psycopg.py").write_text("raise ImportError")
     command = [sys.executable, "-m", "meshc", "run", str(tmp_path / "p.mpl"), "--"]
-    done = subprocess.run(
+    done = forking.run(
         [*command, "postgres://ann@localhost"],
         env={"PYTHONPATH": str(tmp_path), "PATH": "", "HOME": str(tmp_path)},
         capture_output=True,

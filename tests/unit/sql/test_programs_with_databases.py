@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
-import subprocess
 import sys
 from pathlib import Path
+
+from tests.support import forking
 
 PROGRAMS = Path(__file__).parent / "programs"
 
 
 def printed(name: str, url: str) -> str:
-    done = subprocess.run(
+    done = forking.run(
         [sys.executable, "-m", "meshc", "run", str(PROGRAMS / f"{name}.mpl"), "--", url],
         capture_output=True,
         text=True,

@@ -19,6 +19,7 @@ from meshrt.sql.handle import Handle
 from meshrt.sql.sqlite.session import SqliteSession, connect
 from meshrt.std.sqlite import close
 from meshrt.values import Err, Ok, display
+from tests.support import forking
 
 InProcess = Callable[[Callable[..., Any]], Any]
 
@@ -203,7 +204,7 @@ end
 @pytest.mark.parametrize("status", [130, 143])
 def test_a_program_is_interrupted_while_a_statement_runs(tmp_path: Path, status: int) -> None:
     (tmp_path / "p.mpl").write_text(INTERRUPTED)
-    with subprocess.Popen(
+    with forking.Popen(
         [sys.executable, "-m", "meshc", "run", str(tmp_path / "p.mpl")],
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import meshrt.std
 from meshrt.library import LIBRARY, LibraryFunction
+from tests.support import forking
 
 meshrt.std.load()
 
@@ -70,7 +71,7 @@ def outcomes(text: str, directory: Path) -> tuple[list[str], str]:
     """What the program prints, without what the examples themselves print."""
     path = directory / "examples.mpl"
     path.write_text(text)
-    done = subprocess.run(
+    done = forking.run(
         [sys.executable, "-m", "meshc", "run", "--no-color", str(path)],
         env={**os.environ, "XDG_CACHE_HOME": str(directory / "cache")},
         capture_output=True,

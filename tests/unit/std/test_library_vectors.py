@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import os
-import subprocess
 import sys
 from pathlib import Path
+
+from tests.support import forking
 
 VECTORS = r"""
 String.length("añb👍")                                  | 4
@@ -134,7 +135,7 @@ def test_vectors(tmp_path: Path) -> None:
     body = "".join(f'  println("${{{expression.strip()}}}")\n' for expression, _ in rows)
     path = tmp_path / "vectors.mpl"
     path.write_text(f"{SETTING}\nfn main() do\n{REGEXES}{body}end\n")
-    done = subprocess.run(
+    done = forking.run(
         [sys.executable, "-m", "meshc", "run", "--no-color", str(path)],
         env={**os.environ, "XDG_CACHE_HOME": str(tmp_path / "cache")},
         capture_output=True,

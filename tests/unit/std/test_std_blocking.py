@@ -12,6 +12,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.support import forking
+
 # Seconds after which a program that should have ended is taken to hang.
 HANGS = 60
 
@@ -95,7 +97,7 @@ def running(
     path = directory / "waiting.mpl"
     text = program.replace("CALL", call).replace("FIFO", str(fifo)).replace("END", end)
     path.write_text(text)
-    with subprocess.Popen(
+    with forking.Popen(
         [sys.executable, "-m", "meshc", "run", "--no-color", str(path)],
         env={**os.environ, "XDG_CACHE_HOME": str(directory / "cache")},
         stdin=subprocess.PIPE,

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import subprocess
 import sys
 from pathlib import Path
 
@@ -11,6 +10,7 @@ import pytest
 
 from meshrt.std import command
 from meshrt.values import Err, List, Ok
+from tests.support import forking
 
 CALLS = """
 fn main() do
@@ -30,7 +30,7 @@ end
 def test_calls(processes: str, tmp_path: Path) -> None:
     path = tmp_path / "commands.mpl"
     path.write_text(CALLS.replace("PROCESSES", processes))
-    done = subprocess.run(
+    done = forking.run(
         [sys.executable, "-m", "meshc", "run", "--no-color", str(path)],
         env={**os.environ, "XDG_CACHE_HOME": str(tmp_path / "cache")},
         capture_output=True,
@@ -86,7 +86,7 @@ def test_it_ends_with_the_process_that_runs_it(trap: str, tmp_path: Path) -> Non
     os.mkfifo(fifo)
     path = tmp_path / "killed.mpl"
     path.write_text(KILLED.replace("TRAP", trap).replace("PIPE", str(fifo)))
-    done = subprocess.run(
+    done = forking.run(
         [sys.executable, "-m", "meshc", "run", "--no-color", str(path)],
         env={**os.environ, "XDG_CACHE_HOME": str(tmp_path / "cache")},
         capture_output=True,

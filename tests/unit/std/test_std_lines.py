@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import subprocess
 import sys
 import threading
 from pathlib import Path
@@ -15,6 +14,7 @@ from hypothesis import strategies as st
 from meshrt.std import file
 from meshrt.std.line_reader import NOT_UTF8, LineReader, readable, texts_of
 from meshrt.values import Err, Panic
+from tests.support import forking
 
 PIECES = st.lists(st.sampled_from([b"a", b"\xc3\xa9", b"\xff", b"\r", b"\n", b"\r\n", b"\xc3"]))
 
@@ -134,7 +134,7 @@ def test_one_after_the_other(processes: str, tmp_path: Path) -> None:
     """Each function goes on where the one before it has stopped, among processes and without."""
     path = tmp_path / "reading.mpl"
     path.write_text(PROGRAM.replace("PROCESSES", processes))
-    done = subprocess.run(
+    done = forking.run(
         [sys.executable, "-m", "meshc", "run", "--no-color", str(path)],
         env={**os.environ, "XDG_CACHE_HOME": str(tmp_path / "cache")},
         input=b"a\xff\nb\xff\n\r\nc\r\n\nd\r\ne",
@@ -155,7 +155,7 @@ def test_standard_input_that_cannot_be_read(tmp_path: Path) -> None:
     path = tmp_path / "reading.mpl"
     path.write_text('fn main() do\n  println("${IO.read_all()}")\n  IO.next_line()\nend\n')
     with open(os.devnull, "wb") as for_writing:
-        done = subprocess.run(
+        done = forking.run(
             [sys.executable, "-m", "meshc", "run", "--no-color", str(path)],
             env={**os.environ, "XDG_CACHE_HOME": str(tmp_path / "cache")},
             stdin=for_writing,

@@ -10,6 +10,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.support import forking
+
 PLAIN = """
 fn main() do
   for n in 0..1000000 do
@@ -67,7 +69,7 @@ def environment(directory: Path) -> dict[str, str]:
 @pytest.mark.parametrize("text", [PLAIN, AMONG_PROCESSES], ids=["plain", "among processes"])
 def test_a_reader_that_has_enough_ends_the_program_quietly(text: str, tmp_path: Path) -> None:
     """As `meshc run program.mpl | head -1` does."""
-    with subprocess.Popen(
+    with forking.Popen(
         command(tmp_path, text),
         env=environment(tmp_path),
         stdout=subprocess.PIPE,
@@ -88,7 +90,7 @@ def test_one_call_is_one_write(tmp_path: Path) -> None:
     theirs.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 1 << 20)
     with ours:
         with theirs:
-            process = subprocess.Popen(
+            process = forking.Popen(
                 command(tmp_path, WRITES), env=environment(tmp_path), stdout=theirs.fileno()
             )
         ours.settimeout(60)

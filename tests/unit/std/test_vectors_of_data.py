@@ -4,9 +4,10 @@ inside an interpolation, or of a type that is wanted, and what is printed."""
 from __future__ import annotations
 
 import os
-import subprocess
 import sys
 from pathlib import Path
+
+from tests.support import forking
 
 VECTORS = r"""
 Csv.parse("a,\"b,\"\"c\"\"\"\n1,\n")                      | Ok([[a, b,"c"], [1, ]])
@@ -33,7 +34,7 @@ def test_vectors(tmp_path: Path) -> None:
         outputs.append(output.strip())
     path = tmp_path / "vectors.mpl"
     path.write_text("fn main() do\n  " + "\n  ".join(lines) + "\nend\n")
-    done = subprocess.run(
+    done = forking.run(
         [sys.executable, "-m", "meshc", "run", "--no-color", str(path)],
         env={**os.environ, "XDG_CACHE_HOME": str(tmp_path / "cache")},
         capture_output=True,

@@ -12,7 +12,7 @@ from threading import Event
 
 import pytest
 
-from tests.support.forking import shared
+from tests.support import forking
 from tests.support.scripted_server import (
     Connection,
     Received,
@@ -40,7 +40,7 @@ def run(tmp_path: Path) -> Run:
         path = tmp_path / "program.mpl"
         path.write_text(program.replace("URL", server.url))
         arguments = ["run", "--no-color", str(path)]
-        done = shared().run(arguments, tmp_path, environment(tmp_path), "", 60)
+        done = forking.meshc(arguments, tmp_path, environment(tmp_path))
         assert done.returncode == 0, done.stderr
         assert errors in done.stderr if errors else not done.stderr
         return done.stdout
@@ -297,7 +297,7 @@ def test_an_interrupt_ends_a_program_that_waits(tmp_path: Path) -> None:
     with Server(lambda _request: wait) as server:
         path.write_text(f'fn main() do\n  println("${{HTTP.get("{server.url}")}}")\nend\n')
         command = [sys.executable, "-m", "meshc", "run", str(path)]
-        program = subprocess.Popen(
+        program = forking.Popen(
             command, env=environment(tmp_path), stdout=subprocess.PIPE, stderr=subprocess.STDOUT
         )
         assert asked.wait(60)

@@ -12,8 +12,8 @@ import pytest
 from websockets.exceptions import ConnectionClosed
 from websockets.sync.server import ServerConnection, serve
 
+from tests.support import forking
 from tests.support.certificates import TestAuthority
-from tests.support.forking import shared
 from tests.support.scripted_server import Server, answer, reset
 
 PROGRAM = """
@@ -53,7 +53,7 @@ def run(tmp_path: Path) -> Callable[..., tuple[list[str], str]]:
         path.write_text(PROGRAM.replace("URL", url))
         kept = {name: value for name, value in os.environ.items() if "proxy" not in name.lower()}
         environment = {**kept, "XDG_CACHE_HOME": str(tmp_path / "cache"), **variables}
-        done = shared().run(["run", "--no-color", str(path)], tmp_path, environment, "", 60)
+        done = forking.meshc(["run", "--no-color", str(path)], tmp_path, environment)
         assert done.returncode == 0, done.stderr
         return done.stdout.splitlines(), done.stderr
 
