@@ -1,13 +1,17 @@
-"""What all tests rely on."""
+"""Test tiers, and the settings and fixtures that all tests share."""
 
 from __future__ import annotations
 
+import gc
 import os
 import signal
 from collections.abc import Iterator
 from typing import Any
 
 import pytest
+from hypothesis import HealthCheck, settings
+
+from tests.support import tiers
 
 # A shell ignores SIGINT in what it starts in the background, and so would all that the tests
 # start; several interrupt what they have started.
@@ -19,11 +23,51 @@ if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
 collect_ignore_glob = ["*.test.mpl"]
 
 
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--all", action="store_true", help="also run slow and external tests")
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    tiers.ALL = config.getoption("all")
+    # No result may depend on the speed of the machine.
+    settings.register_profile(
+        "mesh",
+        max_examples=tiers.examples(100),
+        deadline=None,
+        suppress_health_check=[HealthCheck.too_slow],
+    )
+    settings.load_profile("mesh")
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    kept, left_out = [], []
+    for item in items:
+        if "postgres_server" in getattr(item, "fixturenames", ()):
+            item.add_marker(pytest.mark.external)
+        marked = item.get_closest_marker("slow") or item.get_closest_marker("external")
+        (left_out if marked and not tiers.ALL else kept).append(item)
+    config.hook.pytest_deselected(items=left_out)
+    items[:] = kept
+
+
+def pytest_collection_finish() -> None:
+    # Each full collection would otherwise traverse all test items, which takes 0.2 seconds.
+    gc.collect()
+    gc.freeze()
+
+
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
+    if not tiers.ALL:
+        terminalreporter.write_line("Slow and external tests were left out. Add --all to run them.")
+
+
 @pytest.fixture(scope="session")
 def postgres_server(tmp_path_factory: pytest.TempPathFactory) -> tuple[Any, str]:
     """A connection to the one PostgreSQL server of all processes of the test run, and its URL."""
     from tests.postgres.databases import Unavailable, connect, server
 
+    tiers.require_all("PostgreSQL")
     shared, owner = tmp_path_factory.getbasetemp(), os.getpid()
     if "PYTEST_XDIST_WORKER" in os.environ:
         shared, owner = shared.parent, os.getppid()

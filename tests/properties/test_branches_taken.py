@@ -25,9 +25,10 @@ from tests.properties.test_pattern_choices import (
     python_value,
     universe,
 )
+from tests.support.tiers import examples
 
 
-@settings(deadline=None, max_examples=60)
+@settings(max_examples=examples(60))
 @given(choices())
 def test_the_arm_that_is_taken_is_told(chosen: Chosen) -> None:
     source = Source(

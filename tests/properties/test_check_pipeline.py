@@ -19,6 +19,7 @@ from meshc.build.pipeline import CompilationFailed, analyse_program, lower_progr
 from meshc.diagnostics import render, render_json
 from meshc.discovery import InputFile, Inputs, ProjectError
 from meshc.syntax.token_kinds import KEYWORDS, OPERATORS
+from tests.support.tiers import examples
 
 ROOT = Path(__file__).parents[2]
 PROGRAMS = sorted((ROOT / "tests" / "programs").rglob("*.mpl"))
@@ -73,7 +74,7 @@ def words_of_programs() -> tuple[str, ...]:
 
 
 MARKS = ("\n", "\n", "\n", "end\n", "do\n", '"', '"""', "${", "}", "#=", "0x", "1e", "\u00e9", "\t")
-few = settings(max_examples=50, deadline=None, suppress_health_check=list(HealthCheck))
+few = settings(max_examples=examples(50), suppress_health_check=list(HealthCheck))
 
 
 @few
@@ -118,13 +119,13 @@ def mutated(text: str, choose: random.Random) -> str:
     return text
 
 
-@settings(few, max_examples=150)
+@settings(few, max_examples=examples(150))
 @given(st.sampled_from(PROGRAMS), st.randoms(use_true_random=False))
 def test_mutated_programs(path: Path, choose: random.Random) -> None:
     check("mutated", mutated(text_of(path), choose))
 
 
-@settings(few, max_examples=30)
+@settings(few, max_examples=examples(30))
 @given(st.sampled_from(PROGRAMS), st.sampled_from(PROGRAMS), st.randoms(use_true_random=False))
 def test_programs_inside_modules(outer: Path, inner: Path, choose: random.Random) -> None:
     """Whole programs as inline modules, and as blocks of functions, are lifted."""

@@ -15,6 +15,7 @@ from meshrt.std import map as maps
 from meshrt.std import set as sets
 from meshrt.std import string as strings
 from meshrt.values import NONE, List, Map, Queue, Range, Set, Some, wrap
+from tests.support.tiers import examples
 
 ENDED = object()
 
@@ -223,7 +224,7 @@ STEPS = st.one_of(
 )
 
 
-@settings(max_examples=400, deadline=None)
+@settings(max_examples=examples(400))
 @given(SOURCES, st.lists(STEPS, max_size=25))
 def test_pipelines(first: list[int], steps: list[Any]) -> None:
     both = Both()

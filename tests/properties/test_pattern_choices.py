@@ -22,6 +22,7 @@ from meshc.syntax import parse
 from meshc.types import infer
 from meshrt.values import NONE, Some
 from meshrt.values.collections.list import List
+from tests.support.tiers import examples
 
 SHAPE = "type Shape do\n  Dot\n  Line(Bool)\n  Box(Int, Bool)\nend\n"
 TYPES: dict[str, str] = {
@@ -163,7 +164,7 @@ def expected(chosen: Chosen, made: Made, k: int) -> int:
     return -1
 
 
-@settings(deadline=None, max_examples=150)
+@settings(max_examples=examples(150))
 @given(choices())
 def test_the_first_arm_that_matches_runs(chosen: Chosen) -> None:
     body = f"case value do\n{''.join(arms(chosen))}    _ -> 0 - 1\n  end"
@@ -182,7 +183,7 @@ def test_the_first_arm_that_matches_runs(chosen: Chosen) -> None:
             assert names["assigned"](value, k) == want, text
 
 
-@settings(deadline=None, max_examples=150)
+@settings(max_examples=examples(150))
 @given(choices())
 def test_missing_and_redundant_arms_are_reported(chosen: Chosen) -> None:
     text = (

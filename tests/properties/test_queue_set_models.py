@@ -16,10 +16,11 @@ from meshrt.std import range as ranges
 from meshrt.std import set as sets
 from meshrt.values import NONE, List, Map, Queue, Range, Set, Some, display, equal, hash_value
 from tests.properties.nested_values import to_mesh
+from tests.support.tiers import examples
 
 items = st.integers(0, 9)
 at = st.integers(0, 1 << 20)
-MANY = settings(max_examples=60, stateful_step_count=60, deadline=None)
+MANY = settings(max_examples=examples(60), stateful_step_count=60)
 
 
 class QueueVersions(RuleBasedStateMachine):
@@ -166,7 +167,6 @@ def test_ranges(start: int, stop: int, divisor: int) -> None:
 FLOATS = st.sampled_from([0.0, -0.0, 1.0, -1.5, math.nan, -math.nan, math.inf, 5e-324])
 
 
-@settings(deadline=None)
 @given(st.lists(st.tuples(st.booleans(), FLOATS), max_size=30), FLOATS)
 def test_maps_of_floats(changes: list[tuple[bool, float]], asked: float) -> None:
     """As a list of pairs, searched with `==`: NaN is never found, and zeros are one key."""

@@ -16,6 +16,7 @@ from meshrt.regex.pike_vm import PikeVM
 from meshrt.regex.re2_binding import compile_pattern, search
 from meshrt.regex.re_fast_path import for_lines
 from meshrt.regex.syntax import RegexSyntaxError, parse
+from tests.support.tiers import examples
 
 ATOMS = st.sampled_from(
     [
@@ -40,7 +41,7 @@ TEXTS = st.text("aabbcé👍1 \n", max_size=12)
 
 
 @given(PATTERNS, TEXTS)
-@settings(max_examples=300, deadline=None)
+@settings(max_examples=examples(300))
 def test_the_machine_agrees_with_re2(source: str, text: str) -> None:
     pattern = parse(source)
     data = text.encode()
@@ -59,7 +60,7 @@ def test_the_machine_agrees_with_re2(source: str, text: str) -> None:
 
 
 @given(PATTERNS, st.text("aabbcA1 \n", max_size=12), st.sampled_from(["", "i", "s", "m"]))
-@settings(max_examples=500, deadline=None)
+@settings(max_examples=examples(500))
 def test_a_pattern_that_is_used_often_finds_the_same(source: str, text: str, flags: str) -> None:
     def found(regex: Regex) -> list[object]:
         ways = (regex.is_match, regex.captures, regex.find_all, regex.split, regex.parts)
@@ -127,7 +128,7 @@ def repeats_the_empty(source: str) -> bool:
 
 
 @given(PATTERNS, TEXTS)
-@settings(max_examples=300, deadline=None)
+@settings(max_examples=examples(300))
 def test_matches_are_those_of_backtracking(source: str, text: str) -> None:
     """The whole match is the one that Perl would find. Engines differ in when they end the
     repetition of what can be empty, and Python finds no place in an empty text, not even one
@@ -141,7 +142,7 @@ def test_matches_are_those_of_backtracking(source: str, text: str) -> None:
 
 
 @given(PATTERNS, TEXTS)
-@settings(max_examples=200, deadline=None)
+@settings(max_examples=examples(200))
 def test_splitting_loses_nothing(source: str, text: str) -> None:
     regex = Regex(source)
     pieces = regex.split(text)
@@ -154,7 +155,7 @@ def test_splitting_loses_nothing(source: str, text: str) -> None:
 @given(
     st.text("ab(){}[]|*+?^$.\\-,:<>P=!ipL12wdb&~é \n", max_size=25), st.text("im sx", max_size=0)
 )
-@settings(max_examples=500, deadline=None)
+@settings(max_examples=examples(500))
 def test_soup_is_a_pattern_or_an_error_with_a_place(source: str, flags: str) -> None:
     try:
         regex = Regex(source, flags).check()

@@ -26,6 +26,7 @@ from meshc.syntax.lexer import scan
 from meshc.syntax.nesting_limit import TREE_LIMIT, recursion_limit
 from meshc.syntax.token_kinds import KEYWORDS, OPERATORS
 from meshc.syntax.walk import children
+from tests.support.tiers import examples
 
 ROOT = Path(__file__).parents[2]
 PROGRAMS = sorted(
@@ -34,7 +35,7 @@ PROGRAMS = sorted(
 # Generous: the machine may be busy. Quadratic behaviour takes minutes.
 SECONDS = 10.0
 
-few = settings(max_examples=60, deadline=None)
+few = settings(max_examples=examples(60))
 
 
 @cache
@@ -143,7 +144,7 @@ def mutated(text: str, choose: random.Random) -> str:
     return text
 
 
-@settings(max_examples=120, deadline=None)
+@settings(max_examples=examples(120))
 @given(st.sampled_from(PROGRAMS), st.randoms(use_true_random=False))
 def test_mutated_programs(path: Path, choose: random.Random) -> None:
     check(mutated(text_of(path), choose))
@@ -356,7 +357,7 @@ def test_lean_engine_agrees_on_programs(path: Path) -> None:
     check_engines(text_of(path))
 
 
-@settings(max_examples=40, deadline=None)
+@settings(max_examples=examples(40))
 @given(st.sampled_from(PROGRAMS), st.randoms(use_true_random=False))
 def test_lean_engine_agrees_on_mutants(path: Path, choose: random.Random) -> None:
     check_engines(mutated(text_of(path), choose))

@@ -9,6 +9,7 @@ from hypothesis.stateful import RuleBasedStateMachine, invariant, rule, run_stat
 
 from meshrt.values import EMPTY_LIST, List, Map, Set, equal, hash_value, order
 from tests.properties.nested_values import to_mesh
+from tests.support.tiers import examples
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -274,7 +275,7 @@ class MapVersions(RuleBasedStateMachine):
 
 def test_lists_are_persistent() -> None:
     run_state_machine_as_test(
-        ListVersions, settings=settings(max_examples=60, stateful_step_count=40, deadline=None)
+        ListVersions, settings=settings(max_examples=examples(60), stateful_step_count=40)
     )
 
 
@@ -285,7 +286,6 @@ stack_steps = st.lists(
 )
 
 
-@settings(deadline=None)
 @given(stack_steps)
 def test_stacks_share_what_is_below(steps: list[tuple[int, int, list[int], int]]) -> None:
     versions = [(List.from_iterable(range(20)), list(range(20)))]
@@ -308,11 +308,11 @@ def test_stacks_share_what_is_below(steps: list[tuple[int, int, list[int], int]]
 
 def test_maps_are_persistent() -> None:
     run_state_machine_as_test(
-        MapVersions, settings=settings(max_examples=60, stateful_step_count=150, deadline=None)
+        MapVersions, settings=settings(max_examples=examples(60), stateful_step_count=150)
     )
 
 
-@settings(max_examples=30, deadline=None)
+@settings(max_examples=examples(30))
 @given(st.lists(st.tuples(st.booleans(), keys), min_size=100, max_size=600), st.randoms())
 def test_map_versions_over_many_epochs(changes: list[tuple[bool, int]], random: object) -> None:
     entries = Map()

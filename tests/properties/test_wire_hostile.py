@@ -30,6 +30,7 @@ from meshrt.node.wire.messages import (
 )
 from meshrt.node.wire.terms import TermCodec, UnknownType
 from meshrt.values import Atom, List, Map, Set, Some
+from tests.support.tiers import examples
 
 A = PidTriple("a@h:1", 5, 17)
 SEEDS: list[Message] = [
@@ -70,13 +71,11 @@ def feed(data: bytes, step: int) -> None:
                 assert message.__class__ in MESSAGES.values()
 
 
-@settings(deadline=None)
 @given(st.binary(max_size=300), st.integers(1, 300))
 def test_random_streams(data: bytes, step: int) -> None:
     feed(data, step)
 
 
-@settings(deadline=None)
 @given(st.sampled_from([ONE, MANY]), st.binary(max_size=200))
 @example(MANY, b"\x91" * 200)
 @example(ONE, b"\x94\x10\x01\x02" + b"\xdc\x08\x00" * 60)
@@ -84,7 +83,7 @@ def test_random_payloads(kind: int, payload: bytes) -> None:
     feed(struct.pack(">BI", kind, len(payload)) + payload, 10_000)
 
 
-@settings(max_examples=300, deadline=None)
+@settings(max_examples=examples(300))
 @given(
     st.lists(
         st.tuples(st.integers(0, len(STREAM) - 1), st.integers(0, 255)), min_size=1, max_size=6
@@ -98,7 +97,7 @@ def test_mutated_streams(changes: list[tuple[int, int]], end: int) -> None:
     feed(bytes(mutated[:end]), 65_536)
 
 
-@settings(max_examples=300, deadline=None)
+@settings(max_examples=examples(300))
 @given(st.lists(st.tuples(st.integers(0, 400), st.integers(0, 255)), min_size=1, max_size=4))
 def test_mutations_near_the_headers(changes: list[tuple[int, int]]) -> None:
     mutated = bytearray(STREAM)
@@ -133,7 +132,7 @@ def only_mesh(value: Any) -> bool:
     return not isinstance(value, dict | list | msgpack.ExtType | msgpack.Timestamp)
 
 
-@settings(max_examples=400, deadline=None)
+@settings(max_examples=examples(400))
 @given(json_like)
 def test_well_formed_msgpack_of_any_meaning(value: Any) -> None:
     codec = make_codec().terms
@@ -144,14 +143,13 @@ def test_well_formed_msgpack_of_any_meaning(value: Any) -> None:
     assert only_mesh(decoded)
 
 
-@settings(max_examples=400, deadline=None)
+@settings(max_examples=examples(400))
 @given(st.lists(json_like, max_size=9), st.sampled_from(sorted(MESSAGES)))
 def test_messages_with_any_fields(fields: list[Any], tag: int) -> None:
     payload = msgpack.packb([tag, *fields])
     feed(struct.pack(">BI", ONE, len(payload)) + payload, 65_536)
 
 
-@settings(deadline=None)
 @given(st.binary(max_size=64))
 def test_memory_is_bounded_by_what_was_sent(prefix: bytes) -> None:
     tracemalloc.start()
@@ -168,7 +166,6 @@ ALICE = Identity("alice@h:1", 1, "secret")
 BOB = Identity("bob@h:2", 2, "secret")
 
 
-@settings(deadline=None)
 @given(st.binary(max_size=200), st.booleans(), st.integers(0, 3))
 def test_handshakes_with_nonsense(data: bytes, well_framed: bool, tag: int) -> None:
     if well_framed:
@@ -180,7 +177,6 @@ def test_handshakes_with_nonsense(data: bytes, well_framed: bool, tag: int) -> N
             machine.receive(data)
 
 
-@settings(deadline=None)
 @given(st.integers(0, 3), st.integers(0, 200), st.integers(1, 255))
 def test_a_handshake_with_one_bit_of_malice_never_succeeds(turn: int, at: int, flip: int) -> None:
     initiator = Initiator(ALICE, bytes(32), BOB.name)

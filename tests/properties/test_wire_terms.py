@@ -15,6 +15,7 @@ from meshrt.node.wire.terms import TermCodec
 from meshrt.values import NONE, Atom, Err, List, Map, Ok, Range, Set, Some, Struct, Variant
 from meshrt.values.collections.queue import Queue
 from meshrt.values.decimal import decimal_of
+from tests.support.tiers import examples
 
 
 class Pid:
@@ -122,14 +123,12 @@ def same(a: Any, b: Any) -> bool:
     return bool(a == b)
 
 
-@settings(deadline=None)
 @given(values)
 def test_terms_round_trip(value: Any) -> None:
     codec = make_codec()
     assert same(codec.decode(codec.pack(value)), value)
 
 
-@settings(deadline=None)
 @given(values)
 def test_encoding_is_deterministic(value: Any) -> None:
     codec = make_codec()
@@ -160,7 +159,7 @@ def each(received: list[Message]) -> list[Send]:
     return sends
 
 
-@settings(max_examples=60, deadline=None)
+@settings(max_examples=examples(60))
 @given(st.lists(messages, max_size=40), st.lists(st.integers(1, 100_000), min_size=1, max_size=5))
 def test_streams_keep_order_however_they_are_cut(sent: list[Message], cuts: list[int]) -> None:
     codec = MessageCodec(make_codec())

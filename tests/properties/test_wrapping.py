@@ -19,6 +19,7 @@ from meshc.modules.scope import ModuleScope
 from meshc.source import Source
 from meshc.syntax import parse
 from meshc.types import infer
+from tests.support.tiers import examples
 
 INT_MIN, INT_MAX = -(2**63), 2**63 - 1
 Env = dict[str, int]
@@ -119,7 +120,7 @@ def outcome(run: Callable[[], int]) -> object:
         return "division by zero"
 
 
-@settings(deadline=None, max_examples=80)
+@settings(max_examples=examples(80))
 @given(expressions(("a", "b")), st.lists(st.tuples(NUMBERS, NUMBERS), min_size=1, max_size=4))
 def test_expressions(expression: Expr, arguments: list[tuple[int, int]]) -> None:
     text, value = expression
@@ -133,7 +134,7 @@ def test_expressions(expression: Expr, arguments: list[tuple[int, int]]) -> None
         assert outcome(lambda a=a, b=b: names["anything"](a, b)) == want, lines[1]  # type: ignore[misc]
 
 
-@settings(deadline=None, max_examples=80)
+@settings(max_examples=examples(80))
 @given(
     st.data(),
     st.sampled_from([1, 2, 255, -1, -3, 1000]),
@@ -197,7 +198,7 @@ end
         assert got == want, text
 
 
-@settings(deadline=None, max_examples=60)
+@settings(max_examples=examples(60))
 @given(st.data(), st.integers(0, 6), NUMBERS)
 def test_recursion(data: st.DataObject, depth: int, x: int) -> None:
     first = data.draw(expressions(("x", "n"), 1))

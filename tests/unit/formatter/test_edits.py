@@ -7,6 +7,7 @@ from hypothesis import strategies as st
 
 from meshc.source import Source
 from meshc.tools.formatter import Edit, Style, edits, formatted
+from tests.support.tiers import examples
 from tests.unit.formatter.test_all_programs import sources
 
 TEXT = "fn a() do\n  1\nend\n\nfn b()do\n  2\nend\n\nfn c() do\n  3\nend\n"
@@ -39,7 +40,7 @@ def test_a_text_that_does_not_parse() -> None:
 
 
 @given(st.lists(st.sampled_from(["let a=1", "let b = 2", "", "# c", "f( 1 )"]), max_size=12))
-@settings(max_examples=60, deadline=None)
+@settings(max_examples=examples(60))
 def test_edits_lead_to_the_formatted_text(lines: list[str]) -> None:
     for end in ("\n", "\r\n"):
         text = end.join(lines)

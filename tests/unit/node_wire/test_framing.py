@@ -38,6 +38,7 @@ from meshrt.node.wire.messages import (
 )
 from meshrt.node.wire.terms import Unsendable
 from meshrt.values import Some
+from tests.support.tiers import examples
 from tests.unit.node_wire.frames import drain, each, make_codec, never
 
 A = PidTriple("a@h:1", 5, 17)
@@ -285,7 +286,7 @@ def lane_of(message: Message) -> object:
         max_size=25,
     )
 )
-@settings(max_examples=60, deadline=None)
+@settings(max_examples=examples(60))
 def test_no_order_that_is_promised_is_ever_broken(steps: list[tuple[Any, int, int]]) -> None:
     codec = make_codec()
     writer = FrameWriter(codec)

@@ -23,6 +23,7 @@ from meshrt.node.wire.messages import (
 )
 from meshrt.node.wire.outbox import MOST, NO_OUTBOX, SMALL_TERM
 from meshrt.node.wire.terms import MAX_ARRAY, Unsendable
+from tests.support.tiers import examples
 from tests.unit.node_wire.frames import drain, each, make_codec, never
 
 A = PidTriple("a@h:1", 5, 17)
@@ -302,7 +303,7 @@ steps = st.one_of(
 )
 
 
-@settings(max_examples=100, deadline=None)
+@settings(max_examples=examples(100))
 @given(st.lists(steps, max_size=60))
 @example(["row", "mixed row", "row", "write", (9, 1), (8, 1), "row", "link", (9, 996), (9, 996)])
 def test_everything_stays_in_order(plan: list[Any]) -> None:

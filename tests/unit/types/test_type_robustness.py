@@ -16,6 +16,7 @@ from meshc.modules.scope import ModuleScope
 from meshc.source import Source
 from meshc.syntax import parse
 from meshc.types import infer
+from tests.support.tiers import examples
 
 LINKS = 5000
 DEPTH = 190
@@ -135,7 +136,7 @@ def mutated_programs(draw: st.DrawFn) -> str:
     return "".join(tokens)
 
 
-@settings(max_examples=300, deadline=None, suppress_health_check=list(HealthCheck))
+@settings(max_examples=examples(300), suppress_health_check=list(HealthCheck))
 @given(mutated_programs())
 @example('fn main() do\n  let a = ~r/a/fn\n  println("${a}")\nend\n')
 @example('impl(for n"ef")\nt')

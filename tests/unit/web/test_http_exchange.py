@@ -32,6 +32,7 @@ from tests.support.scripted_server import (
     reset,
     silence,
 )
+from tests.support.tiers import examples
 
 
 @pytest.fixture(autouse=True)
@@ -231,7 +232,7 @@ def test_any_answer_gives_a_response_or_an_error() -> None:
         request = Request("GET", server.url)
         request.timeout = 1000
 
-        @settings(max_examples=50, deadline=None)
+        @settings(max_examples=examples(50))
         @for_all(st.sampled_from(beginnings), st.binary())
         def check(beginning: bytes, rest: bytes) -> None:
             nonlocal given

@@ -1,0 +1,34 @@
+"""Test tiers: helpers that scale a test between `./scripts/test` and `./scripts/test --all`.
+
+The default tier leaves out tests marked `slow` or `external`. A test over many similar inputs runs
+a sample of them in the default tier and all of them with `--all`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Any
+
+import pytest
+
+ALL = False
+"""True if `--all` was given. conftest.py sets it before pytest imports any test."""
+
+
+def sampled(cases: Iterable[Any], every: int) -> list[Any]:
+    """Return parameters for `parametrize` with all but one in `every` marked `slow`."""
+    return [
+        pytest.param(case, marks=pytest.mark.slow if index % every else ())
+        for index, case in enumerate(cases)
+    ]
+
+
+def examples(count: int) -> int:
+    """Return the number of random examples to try: `count` with `--all`, otherwise a fifth."""
+    return count if ALL else max(count // 5, 1)
+
+
+def require_all(dependency: str) -> None:
+    """Fail a test of the default tier that needs `dependency`, which only `--all` may use."""
+    if not ALL:
+        pytest.fail(f"this test needs {dependency}: mark it with @pytest.mark.external")
