@@ -16,7 +16,7 @@ from parsimonious.nodes import Node
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.source import Source
 from meshc.syntax import grammar
-from meshc.syntax.builder.items import TreeBuilder
+from meshc.syntax.builder import TreeBuilder, build_statements
 from meshc.syntax.delimiter_stack import Recovery, Tokens
 from meshc.syntax.doc_comments import module_doc
 from meshc.syntax.error_collector import SyntaxErrors, unread
@@ -111,7 +111,7 @@ def _parse_valid(
         node = chunk(tokens.kinds, start, defaultdict(dict), None)
         if node is None or node.end != end:
             return None
-        found = builder.block_of(start, node.children).statements
+        found = build_statements(builder, start, node.children).statements
         statements += found
         if kept is not None and not problems.found:
             kept.put(key, tokens.starts[start], found)

@@ -1,10 +1,29 @@
-"""From parse nodes to the syntax tree, by a class whose methods are named after rules of the
-grammar.
+"""The tree builder: converts parse nodes to the AST.
 
-walker                what all methods use; patterns and types
-blocks, expressions   blocks and what stands in them
-testing               the words of test files
-processes             actors, services and supervisors
-items                 statements and all other definitions; the complete builder
-stray_words           statements that are remains of something else
+Importing this package registers every rule.
+
+context            `TreeBuilder`, which every rule receives, and the `@rule` registry
+patterns           types, patterns and parameters
+blocks             blocks, closures and control flow
+expressions        operators, calls and literals
+testing            the syntax of test files
+processes          actors, services and supervisors
+items              statements and all other definitions
+stray_statements   rejects leftovers that happen to parse as statements
 """
+
+from meshc.syntax.builder import blocks, expressions, items, patterns, processes, testing
+from meshc.syntax.builder.blocks import build_statements
+from meshc.syntax.builder.context import RULES, TreeBuilder
+
+__all__ = [
+    "RULES",
+    "TreeBuilder",
+    "blocks",
+    "build_statements",
+    "expressions",
+    "items",
+    "patterns",
+    "processes",
+    "testing",
+]

@@ -1,4 +1,4 @@
-"""From parse nodes to expressions; those that hold blocks are in `blocks`.
+"""Builder rules for expressions. Expressions that contain blocks are in `blocks`.
 
 Operators arrive as a flat list of operands and operators and are folded by precedence with
 the two stacks of Dijkstra's shunting-yard algorithm; all binary operators but `::` are
@@ -10,7 +10,7 @@ from __future__ import annotations
 from parsimonious.nodes import Node
 
 from meshc.syntax import literals
-from meshc.syntax.builder.blocks import BlockBuilder
+from meshc.syntax.builder.context import RULES, TreeBuilder, rule
 from meshc.syntax.token_kinds import CODE, NAME
 from meshc.syntax.tree import (
     Atom,
@@ -65,296 +65,326 @@ _BREAK, _CONTINUE = CODE["break"], CODE["continue"]
 _Operand = tuple[Expr, int, int]
 
 
-class ExpressionBuilder(BlockBuilder):
-    """Expressions."""
+# ------------------------------------------------------------ operators
 
-    # ------------------------------------------------------------ operators
 
-    def operand(self, index: int) -> Expr:
-        """A one-token expression."""
-        kind = self.kinds[index]
-        start, end = self.starts[index], self.ends[index]
-        span = Span(start, end)
-        if kind == _ID:
-            return Name(span, self.text[start:end])
-        if kind == _INT:
-            return Int(span, self.int_at(index))
-        if kind == _STR:
-            return String(span, self.string_at(index))
-        if kind == _FLOAT:
-            return Float(span, self.float_at(index))
-        if kind == _ATOM:
-            return Atom(span, self.text[start + 1 : end])
-        if kind in (_TRUE, _FALSE):
-            return Bool(span, kind == _TRUE)
-        if kind == _NIL:
-            return Unit(span)
-        if kind == _SELF:
-            return SelfValue(span)
-        if kind == _REGEX:
-            pattern, _, flags = self.text[start + 3 : end].rpartition("/")
-            return Regex(span, pattern, flags)
-        if kind == _BREAK:
-            return Break(span)
-        if kind == _CONTINUE:
-            return Continue(span)
-        return ErrorExpr(span)
+def _operand(cx: TreeBuilder, index: int) -> Expr:
+    """A one-token expression."""
+    kind = cx.kinds[index]
+    start, end = cx.starts[index], cx.ends[index]
+    span = Span(start, end)
+    if kind == _ID:
+        return Name(span, cx.text[start:end])
+    if kind == _INT:
+        return Int(span, cx.int_at(index))
+    if kind == _STR:
+        return String(span, cx.string_at(index))
+    if kind == _FLOAT:
+        return Float(span, cx.float_at(index))
+    if kind == _ATOM:
+        return Atom(span, cx.text[start + 1 : end])
+    if kind in (_TRUE, _FALSE):
+        return Bool(span, kind == _TRUE)
+    if kind == _NIL:
+        return Unit(span)
+    if kind == _SELF:
+        return SelfValue(span)
+    if kind == _REGEX:
+        pattern, _, flags = cx.text[start + 3 : end].rpartition("/")
+        return Regex(span, pattern, flags)
+    if kind == _BREAK:
+        return Break(span)
+    if kind == _CONTINUE:
+        return Continue(span)
+    return ErrorExpr(span)
 
-    def negated(self, minus: int, index: int) -> Expr:
-        """`-` directly before a number that is nothing but a number."""
-        span = Span(self.starts[minus], self.ends[index])
-        if self.kinds[index] == _INT:
-            return Int(span, self.int_at(index, negative=True))
-        return Float(span, self.float_at(index, negative=True))
 
-    def prefixed(self, prefixes: list[int], operand: Expr, end: int) -> Expr:
-        """Apply prefix operators (token indices, outermost first)."""
-        for index in reversed(prefixes):
-            op = "-" if self.kinds[index] == _MINUS else "not"
-            operand = Unary(Span(self.starts[index], end), op, operand)
-        return operand
+def _negated(cx: TreeBuilder, minus: int, index: int) -> Expr:
+    """`-` directly before a number that is nothing but a number."""
+    span = Span(cx.starts[minus], cx.ends[index])
+    if cx.kinds[index] == _INT:
+        return Int(span, cx.int_at(index, negative=True))
+    return Float(span, cx.float_at(index, negative=True))
 
-    def on_simple(self, n: Node) -> Expr:
-        """Plain operands with prefix operators, fields and binary operators."""
-        index, end = n.start, n.end
-        if end - index == 1:
-            return self.operand(index)
-        kinds, starts, ends = self.kinds, self.starts, self.ends
-        operands: list[_Operand] = []
-        operators = []
-        while True:
-            begin = index
-            prefixes = []
-            while kinds[index] in _PREFIXES:
-                prefixes.append(index)
-                index += 1
-            number = kinds[index] in (_INT, _FLOAT)
-            if number and prefixes and kinds[prefixes[-1]] == _MINUS and kinds[index + 1] != _DOT:
-                operand = self.negated(prefixes.pop(), index)
-            else:
-                operand = self.operand(index)
+
+def _prefixed(cx: TreeBuilder, prefixes: list[int], operand: Expr, end: int) -> Expr:
+    """Apply prefix operators (token indices, outermost first)."""
+    for index in reversed(prefixes):
+        op = "-" if cx.kinds[index] == _MINUS else "not"
+        operand = Unary(Span(cx.starts[index], end), op, operand)
+    return operand
+
+
+@rule("simple")
+def _simple(cx: TreeBuilder, n: Node) -> Expr:
+    """Plain operands with prefix operators, fields and binary operators."""
+    index, end = n.start, n.end
+    if end - index == 1:
+        return _operand(cx, index)
+    kinds, starts, ends = cx.kinds, cx.starts, cx.ends
+    operands: list[_Operand] = []
+    operators = []
+    while True:
+        begin = index
+        prefixes = []
+        while kinds[index] in _PREFIXES:
+            prefixes.append(index)
             index += 1
-            while index < end and kinds[index] == _DOT:
-                name_span = self.token_span(index + 1)
-                operand = Field(
-                    Span(operand.span.start, name_span.end),
-                    operand,
-                    self.word(index + 1),
-                    name_span,
-                )
-                index += 2
-            last = ends[index - 1]
-            if prefixes:
-                operand = self.prefixed(prefixes, operand, last)
-            operands.append((operand, starts[begin], last))
-            if index >= end:
-                break
-            operators.append(index)
-            index += 1
-        return self.fold(operands, operators) if operators else operands[0][0]
-
-    def on_full(self, n: Node) -> Expr:
-        first, more = n.children
-        expr: Expr = self.on_unary(first)
-        if not more.children:
-            return expr
-        starts, ends = self.starts, self.ends
-        operands = [(expr, starts[first.start], ends[first.end - 1])]
-        operators = []
-        for part in more.children:
-            operator, operand = part.children
-            operators.append(operator.start)
-            operands.append((self.on_unary(operand), starts[operand.start], ends[operand.end - 1]))
-        return self.fold(operands, operators)
-
-    def fold(self, operands: list[_Operand], operators: list[int]) -> Expr:
-        kinds = self.kinds
-        values = [operands[0]]
-        pending: list[int] = []
-        for operator, operand in zip(operators, operands[1:], strict=True):
-            level = _PRECEDENCE[kinds[operator]]
-            # `a :: b :: c` is `a :: (b :: c)`.
-            least = level + (kinds[operator] == _CONS)
-            while pending and _PRECEDENCE[kinds[pending[-1]]] >= least:
-                self.reduce(values, pending.pop())
-            pending.append(operator)
-            values.append(operand)
-        while pending:
-            self.reduce(values, pending.pop())
-        return values[0][0]
-
-    def reduce(self, values: list[_Operand], operator: int) -> None:
-        right, right_start, end = values.pop()
-        left, start, _ = values.pop()
-        kind = self.kinds[operator]
-        if kind in _PIPES and isinstance(right, Call) and right_start < right.span.start:
-            # A call in parentheses is a value like any other: what it gives is called.
-            right = Call(Span(right_start, end), right, (), (), False)
-        span, op_span = Span(start, end), self.token_span(operator)
-        if kind == _PIPE:
-            expr: Expr = Pipe(span, left, right, 1, op_span)
-        elif kind == _SLOT:
-            # An absurdly long number cannot be an argument position: any big one will do.
-            slot = int(self.word(operator)[1:-1][:9])
-            expr = Pipe(span, left, right, max(slot, 1), op_span)
+        number = kinds[index] in (_INT, _FLOAT)
+        if number and prefixes and kinds[prefixes[-1]] == _MINUS and kinds[index + 1] != _DOT:
+            operand = _negated(cx, prefixes.pop(), index)
         else:
-            expr = Binary(span, _OPERATOR[kind], op_span, left, right)
-        values.append((expr, start, end))
+            operand = _operand(cx, index)
+        index += 1
+        while index < end and kinds[index] == _DOT:
+            name_span = cx.token_span(index + 1)
+            operand = Field(
+                Span(operand.span.start, name_span.end),
+                operand,
+                cx.word(index + 1),
+                name_span,
+            )
+            index += 2
+        last = ends[index - 1]
+        if prefixes:
+            operand = _prefixed(cx, prefixes, operand, last)
+        operands.append((operand, starts[begin], last))
+        if index >= end:
+            break
+        operators.append(index)
+        index += 1
+    return _fold(cx, operands, operators) if operators else operands[0][0]
 
-    def on_unary(self, n: Node) -> Expr:
-        prefix, postfix = n.children
-        if not prefix.children:
-            return self.on_postfix(postfix)
-        prefixes = [p.start for p in prefix.children]
-        at = postfix.start
-        if (
-            postfix.end - at == 1
-            and self.kinds[at] in (_INT, _FLOAT)
-            and self.kinds[prefixes[-1]] == _MINUS
-        ):
-            operand = self.negated(prefixes.pop(), at)
-        else:
-            operand = self.on_postfix(postfix)
-        return self.prefixed(prefixes, operand, self.ends[n.end - 1])
 
-    # ------------------------------------------------------------ postfix forms
-
-    def on_postfix(self, n: Node) -> Expr:
-        primary, suffixes = n.children
-        rules = self.rules
-        expr: Expr = rules[primary.expr.name](self, primary)
-        if not suffixes.children:
-            return expr
-        start = self.starts[n.start]
-        for suffix in suffixes.children:
-            span = Span(start, self.ends[suffix.end - 1])
-            name = suffix.expr.name
-            if name == "call":
-                expr = self.call(span, expr, suffix)
-            elif name == "member_access":
-                at = suffix.start + 1
-                expr = Field(span, expr, self.word(at), self.token_span(at))
-            elif name == "index":
-                expr = Index(span, expr, self.walk(suffix.children[1]))
-            elif name == "try":
-                expr = Try(span, expr)
-            else:
-                expr = StructLiteral(span, expr, self.struct_fields(suffix))
+@rule("full")
+def _full(cx: TreeBuilder, n: Node) -> Expr:
+    first, more = n.children
+    expr: Expr = _unary(cx, first)
+    if not more.children:
         return expr
+    starts, ends = cx.starts, cx.ends
+    operands = [(expr, starts[first.start], ends[first.end - 1])]
+    operators = []
+    for part in more.children:
+        operator, operand = part.children
+        operators.append(operator.start)
+        operands.append((_unary(cx, operand), starts[operand.start], ends[operand.end - 1]))
+    return _fold(cx, operands, operators)
 
-    def call(self, span: Span, callee: Expr, n: Node) -> Expr:
-        args, keywords, trailing = self.arguments(n)
-        if isinstance(callee, SelfValue):
-            if args or keywords:
-                self.problem(n, "`self()` takes no arguments")
-            return SelfPid(span)
-        return Call(span, callee, args, keywords, trailing)
 
-    def arguments(self, n: Node) -> tuple[tuple[Expr, ...], tuple[FieldInit, ...], bool]:
-        """The arguments of a `call` node, and whether the last is a trailing closure."""
-        _, listed, _, trailing = n.children
-        args: list[Expr] = []
-        keywords: list[FieldInit] = []
-        for arg in self.optional_spread(listed):
-            if isinstance(arg, FieldInit):
-                keywords.append(arg)
-            elif keywords:
-                self.problems.report(
-                    "a positional argument cannot follow a keyword argument",
-                    arg.span.start,
-                    arg.span.end,
-                    help="put the keyword arguments last",
-                )
-            else:
-                args.append(arg)
-        if trailing.children:
-            args.append(self.walk(trailing.children[0]))
-        return tuple(args), tuple(keywords), bool(trailing.children)
+def _fold(cx: TreeBuilder, operands: list[_Operand], operators: list[int]) -> Expr:
+    kinds = cx.kinds
+    values = [operands[0]]
+    pending: list[int] = []
+    for operator, operand in zip(operators, operands[1:], strict=True):
+        level = _PRECEDENCE[kinds[operator]]
+        # `a :: b :: c` is `a :: (b :: c)`.
+        least = level + (kinds[operator] == _CONS)
+        while pending and _PRECEDENCE[kinds[pending[-1]]] >= least:
+            _reduce(cx, values, pending.pop())
+        pending.append(operator)
+        values.append(operand)
+    while pending:
+        _reduce(cx, values, pending.pop())
+    return values[0][0]
 
-    def on_actor_call(self, n: Node) -> Expr:
-        args, keywords, _ = self.arguments(n.children[1])
-        if keywords:
-            entries = tuple((String(k.name_span, k.name), k.value) for k in keywords)
-            span = Span(keywords[0].span.start, keywords[-1].span.end)
-            args = (*args, Map(span, entries))
-        kind = self.kinds[n.start]
-        if kind == _SEND:
-            return Send(self.span(n), args)
-        if kind != _SPAWN:
-            return Link(self.span(n), args)
-        if not args:
-            self.problem(n, "`spawn` needs the actor to start", help="spawn(actor, arguments…)")
-            return ErrorExpr(self.span(n))
-        return Spawn(self.span(n), args[0], args[1:])
 
-    def on_field(self, n: Node) -> FieldInit:
-        return FieldInit(
-            self.span(n), self.word(n.start), self.token_span(n.start), self.walk(n.children[2])
-        )
+def _reduce(cx: TreeBuilder, values: list[_Operand], operator: int) -> None:
+    right, right_start, end = values.pop()
+    left, start, _ = values.pop()
+    kind = cx.kinds[operator]
+    if kind in _PIPES and isinstance(right, Call) and right_start < right.span.start:
+        # A call in parentheses is a value like any other: what it gives is called.
+        right = Call(Span(right_start, end), right, (), (), False)
+    span, op_span = Span(start, end), cx.token_span(operator)
+    if kind == _PIPE:
+        expr: Expr = Pipe(span, left, right, 1, op_span)
+    elif kind == _SLOT:
+        # An absurdly long number cannot be an argument position: any big one will do.
+        slot = int(cx.word(operator)[1:-1][:9])
+        expr = Pipe(span, left, right, max(slot, 1), op_span)
+    else:
+        expr = Binary(span, _OPERATOR[kind], op_span, left, right)
+    values.append((expr, start, end))
 
-    def struct_fields(self, n: Node) -> tuple[FieldInit, ...]:
-        """The fields of a `struct_body` node."""
-        return tuple(self.optional_spread(n.children[1]))
 
-    # ------------------------------------------------------------ primary forms
+@rule("unary")
+def _unary(cx: TreeBuilder, n: Node) -> Expr:
+    prefix, postfix = n.children
+    if not prefix.children:
+        return _postfix(cx, postfix)
+    prefixes = [p.start for p in prefix.children]
+    at = postfix.start
+    if (
+        postfix.end - at == 1
+        and cx.kinds[at] in (_INT, _FLOAT)
+        and cx.kinds[prefixes[-1]] == _MINUS
+    ):
+        operand = _negated(cx, prefixes.pop(), at)
+    else:
+        operand = _postfix(cx, postfix)
+    return _prefixed(cx, prefixes, operand, cx.ends[n.end - 1])
 
-    def on_atom(self, n: Node) -> Expr:
-        return self.operand(n.start)
 
-    def on_string(self, n: Node) -> Expr:
-        quote = self.word(n.start)
-        holes: list[Expr] = []
-        raw = [""]
-        for part in n.children[1].children:
-            if part.expr.name == "hole":
-                holes.append(self.walk(part.children[1]))
-                raw.append("")
-            else:
-                raw[-1] += self.word(part.start)
-        if len(quote) == 3:
-            texts = literals.heredoc_segments(raw)
+# ------------------------------------------------------------ postfix forms
+
+
+@rule("postfix")
+def _postfix(cx: TreeBuilder, n: Node) -> Expr:
+    primary, suffixes = n.children
+    expr: Expr = RULES[primary.expr.name](cx, primary)
+    if not suffixes.children:
+        return expr
+    start = cx.starts[n.start]
+    for suffix in suffixes.children:
+        span = Span(start, cx.ends[suffix.end - 1])
+        name = suffix.expr.name
+        if name == "call":
+            expr = _call(cx, span, expr, suffix)
+        elif name == "member_access":
+            at = suffix.start + 1
+            expr = Field(span, expr, cx.word(at), cx.token_span(at))
+        elif name == "index":
+            expr = Index(span, expr, cx.walk(suffix.children[1]))
+        elif name == "try":
+            expr = Try(span, expr)
         else:
-            texts = [literals.unescape(text) for text in raw]
-        if not holes:
-            return String(self.span(n), texts[0])
-        parts: list[str | Expr] = [texts[0]] if texts[0] else []
-        for hole, text in zip(holes, texts[1:], strict=True):
-            parts.append(hole)
-            if text:
-                parts.append(text)
-        return Interpolation(self.span(n), tuple(parts))
+            expr = StructLiteral(span, expr, _struct_fields(cx, suffix))
+    return expr
 
-    def on_paren(self, n: Node) -> Expr:
-        items = tuple(self.optional_spread(n.children[1]))
-        if not items:
-            return Unit(self.span(n))
-        result: Expr = items[0] if len(items) == 1 else Tuple(self.span(n), items)
-        return result
 
-    def on_list(self, n: Node) -> Expr:
-        return List(self.span(n), tuple(self.optional_spread(n.children[1])))
+def _call(cx: TreeBuilder, span: Span, callee: Expr, n: Node) -> Expr:
+    args, keywords, trailing = _arguments(cx, n)
+    if isinstance(callee, SelfValue):
+        if args or keywords:
+            cx.problem(n, "`self()` takes no arguments")
+        return SelfPid(span)
+    return Call(span, callee, args, keywords, trailing)
 
-    def on_map(self, n: Node) -> Expr:
-        body = n.children[1]
-        span = self.span(n)
-        if not body.children:
-            return Map(span, ())
-        first, rest = body.children[0].children
-        expr = self.walk(first)
-        if rest.expr.name == "update":
-            return StructUpdate(span, expr, tuple(self.optional_spread(rest.children[1])))
-        _, value, more, _ = rest.children
-        entries = [(expr, self.walk(value))]
-        for entry in more.children:
-            key, _, value = entry.children[1].children
-            entries.append((self.walk(key), self.walk(value)))
-        return Map(span, tuple(entries))
 
-    def on_json(self, n: Node) -> Expr:
-        return Json(self.span(n), tuple(self.optional_spread(n.children[1].children[1])))
+def _arguments(cx: TreeBuilder, n: Node) -> tuple[tuple[Expr, ...], tuple[FieldInit, ...], bool]:
+    """The arguments of a `call` node, and whether the last is a trailing closure."""
+    _, listed, _, trailing = n.children
+    args: list[Expr] = []
+    keywords: list[FieldInit] = []
+    for arg in cx.optional_spread(listed):
+        if isinstance(arg, FieldInit):
+            keywords.append(arg)
+        elif keywords:
+            cx.problems.report(
+                "a positional argument cannot follow a keyword argument",
+                arg.span.start,
+                arg.span.end,
+                help="put the keyword arguments last",
+            )
+        else:
+            args.append(arg)
+    if trailing.children:
+        args.append(cx.walk(trailing.children[0]))
+    return tuple(args), tuple(keywords), bool(trailing.children)
 
-    def on_json_field(self, n: Node) -> FieldInit:
-        name = self.word(n.start)
-        if name.startswith('"'):
-            name = literals.unescape(name[1:-1])
-        return FieldInit(self.span(n), name, self.token_span(n.start), self.walk(n.children[2]))
+
+@rule("actor_call")
+def _actor_call(cx: TreeBuilder, n: Node) -> Expr:
+    args, keywords, _ = _arguments(cx, n.children[1])
+    if keywords:
+        entries = tuple((String(k.name_span, k.name), k.value) for k in keywords)
+        span = Span(keywords[0].span.start, keywords[-1].span.end)
+        args = (*args, Map(span, entries))
+    kind = cx.kinds[n.start]
+    if kind == _SEND:
+        return Send(cx.span(n), args)
+    if kind != _SPAWN:
+        return Link(cx.span(n), args)
+    if not args:
+        cx.problem(n, "`spawn` needs the actor to start", help="spawn(actor, arguments…)")
+        return ErrorExpr(cx.span(n))
+    return Spawn(cx.span(n), args[0], args[1:])
+
+
+@rule("field")
+def _field(cx: TreeBuilder, n: Node) -> FieldInit:
+    return FieldInit(cx.span(n), cx.word(n.start), cx.token_span(n.start), cx.walk(n.children[2]))
+
+
+def _struct_fields(cx: TreeBuilder, n: Node) -> tuple[FieldInit, ...]:
+    """The fields of a `struct_body` node."""
+    return tuple(cx.optional_spread(n.children[1]))
+
+
+# ------------------------------------------------------------ primary forms
+
+
+@rule("atom")
+def _atom(cx: TreeBuilder, n: Node) -> Expr:
+    return _operand(cx, n.start)
+
+
+@rule("string")
+def _string(cx: TreeBuilder, n: Node) -> Expr:
+    quote = cx.word(n.start)
+    holes: list[Expr] = []
+    raw = [""]
+    for part in n.children[1].children:
+        if part.expr.name == "hole":
+            holes.append(cx.walk(part.children[1]))
+            raw.append("")
+        else:
+            raw[-1] += cx.word(part.start)
+    if len(quote) == 3:
+        texts = literals.heredoc_segments(raw)
+    else:
+        texts = [literals.unescape(text) for text in raw]
+    if not holes:
+        return String(cx.span(n), texts[0])
+    parts: list[str | Expr] = [texts[0]] if texts[0] else []
+    for hole, text in zip(holes, texts[1:], strict=True):
+        parts.append(hole)
+        if text:
+            parts.append(text)
+    return Interpolation(cx.span(n), tuple(parts))
+
+
+@rule("paren")
+def _paren(cx: TreeBuilder, n: Node) -> Expr:
+    items = tuple(cx.optional_spread(n.children[1]))
+    if not items:
+        return Unit(cx.span(n))
+    result: Expr = items[0] if len(items) == 1 else Tuple(cx.span(n), items)
+    return result
+
+
+@rule("list")
+def _list(cx: TreeBuilder, n: Node) -> Expr:
+    return List(cx.span(n), tuple(cx.optional_spread(n.children[1])))
+
+
+@rule("map")
+def _map(cx: TreeBuilder, n: Node) -> Expr:
+    body = n.children[1]
+    span = cx.span(n)
+    if not body.children:
+        return Map(span, ())
+    first, rest = body.children[0].children
+    expr = cx.walk(first)
+    if rest.expr.name == "update":
+        return StructUpdate(span, expr, tuple(cx.optional_spread(rest.children[1])))
+    _, value, more, _ = rest.children
+    entries = [(expr, cx.walk(value))]
+    for entry in more.children:
+        key, _, value = entry.children[1].children
+        entries.append((cx.walk(key), cx.walk(value)))
+    return Map(span, tuple(entries))
+
+
+@rule("json")
+def _json(cx: TreeBuilder, n: Node) -> Expr:
+    return Json(cx.span(n), tuple(cx.optional_spread(n.children[1].children[1])))
+
+
+@rule("json_field")
+def _json_field(cx: TreeBuilder, n: Node) -> FieldInit:
+    name = cx.word(n.start)
+    if name.startswith('"'):
+        name = literals.unescape(name[1:-1])
+    return FieldInit(cx.span(n), name, cx.token_span(n.start), cx.walk(n.children[2]))

@@ -1,10 +1,11 @@
-"""From parse nodes to the forms of test files."""
+"""Builder rules for test blocks, setup blocks and `assert_receive`."""
 
 from __future__ import annotations
 
 from parsimonious.nodes import Node
 
-from meshc.syntax.builder.expressions import ExpressionBuilder
+from meshc.syntax.builder.blocks import build_do_block
+from meshc.syntax.builder.context import TreeBuilder, rule
 from meshc.syntax.soft_keywords import ASSERT_RECEIVE_MS, RECEIVE_MISSED
 from meshc.syntax.tree import (
     Arm,
@@ -28,34 +29,34 @@ from meshc.syntax.tree import (
 _LIMIT = "receive limit"
 
 
-class TestBuilder(ExpressionBuilder):
-    """Test blocks, setups and `assert_receive`."""
+@rule("test_block")
+def _test_block(cx: TreeBuilder, n: Node) -> TestBlock:
+    word, label, body = n.children
+    return TestBlock(cx.span(n), cx.word(word.start), cx.walk(label), build_do_block(cx, body))
 
-    def on_test_block(self, n: Node) -> TestBlock:
-        word, label, body = n.children
-        return TestBlock(
-            self.span(n), self.word(word.start), self.walk(label), self.on_do_block(body)
-        )
 
-    def on_setup_block(self, n: Node) -> SetupBlock:
-        word, _, body = n.children
-        return SetupBlock(self.span(n), self.word(word.start), self.on_do_block(body))
+@rule("setup_block")
+def _setup_block(cx: TreeBuilder, n: Node) -> SetupBlock:
+    word, _, body = n.children
+    return SetupBlock(cx.span(n), cx.word(word.start), build_do_block(cx, body))
 
-    def on_assert_receive(self, n: Node) -> Expr:
-        """`assert_receive pattern, ms` is a `receive` with one arm that does nothing, whose
-        `after` records that the message did not come."""
-        _, pattern, limit = n.children
-        span = self.span(n)
-        shown = self.text[self.starts[pattern.start] : self.ends[pattern.end - 1]]
-        if not limit.children:
-            return _awaited(span, self.walk(pattern), shown, Int(span, ASSERT_RECEIVE_MS))
-        ms = self.walk(limit.children[0].children[1])
-        if isinstance(ms, Int):
-            return _awaited(span, self.walk(pattern), shown, ms)
-        # Its value is needed twice.
-        inner = _awaited(span, self.walk(pattern), shown, Name(ms.span, _LIMIT))
-        arm = Arm(span, PName(ms.span, _LIMIT), None, Block(span, (inner,)))
-        return Case(span, ms, (arm,))
+
+@rule("assert_receive")
+def _assert_receive(cx: TreeBuilder, n: Node) -> Expr:
+    """`assert_receive pattern, ms` is a `receive` with one arm that does nothing, whose
+    `after` records that the message did not come."""
+    _, pattern, limit = n.children
+    span = cx.span(n)
+    shown = cx.text[cx.starts[pattern.start] : cx.ends[pattern.end - 1]]
+    if not limit.children:
+        return _awaited(span, cx.walk(pattern), shown, Int(span, ASSERT_RECEIVE_MS))
+    ms = cx.walk(limit.children[0].children[1])
+    if isinstance(ms, Int):
+        return _awaited(span, cx.walk(pattern), shown, ms)
+    # Its value is needed twice.
+    inner = _awaited(span, cx.walk(pattern), shown, Name(ms.span, _LIMIT))
+    arm = Arm(span, PName(ms.span, _LIMIT), None, Block(span, (inner,)))
+    return Case(span, ms, (arm,))
 
 
 def _awaited(span: Span, pattern: Pattern, shown: str, ms: Int | Name) -> Receive:

@@ -20,7 +20,7 @@ from typing import Any
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.source import Source
 from meshc.syntax import grammar
-from meshc.syntax.builder.items import TreeBuilder
+from meshc.syntax.builder import TreeBuilder, build_statements
 from meshc.syntax.delimiter_stack import Recovery, Tokens
 from meshc.syntax.doc_comments import module_doc
 from meshc.syntax.error_collector import MAX_ERRORS, SyntaxErrors, unread
@@ -298,7 +298,7 @@ class _Recovery:
         else:
             builder = TreeBuilder(self.text, item.kinds, item.starts, item.ends, self.problems)
             known = len(self.problems.found)
-            statements = builder.block_of(0, node.children).statements
+            statements = build_statements(builder, 0, node.children).statements
             self.statements += statements
             if self.kept is not None and is_sound and len(self.problems.found) == known:
                 self.kept.put(key, tokens.starts[start], statements)

@@ -136,8 +136,8 @@ def test_first_uses_at_the_same_time(tmp_path: Path) -> None:
 
 def test_every_rule_has_a_builder() -> None:
     """A rule of which the tree builder knows nothing is read by the rule around it."""
-    from meshc.syntax.builder.items import TreeBuilder
+    from meshc.syntax.builder import RULES
 
     rules = grammar.lean_rules()
-    unknown = sorted(set(TreeBuilder.rules) - set(rules))
+    unknown = sorted(set(RULES) - set(rules))
     assert unknown == []

@@ -1,0 +1,136 @@
+"""The tree builder's context and rule registry.
+
+Each grammar rule that produces an AST node has a function registered with `@rule`. One dictionary
+lookup by rule name replaces parsimonious' `NodeVisitor`. A choice in the grammar has no parse node
+of its own (see `meshc.syntax.peg_engine`), so a rule receives the chosen alternative directly.
+The positions of parse nodes are token indices.
+
+The grammar deliberately accepts some invalid programs. The rules reject them with a more specific
+message.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import Any, TypeVar
+
+from parsimonious.nodes import Node
+
+from meshc.syntax import literals
+from meshc.syntax.error_collector import SyntaxErrors
+from meshc.syntax.tree import (
+    Span,
+)
+
+Rule = Callable[["TreeBuilder", Node], Any]
+R = TypeVar("R", bound=Rule)
+
+RULES: dict[str, Rule] = {}
+"""The function that builds the AST node for each grammar rule, by rule name."""
+
+
+def rule(*names: str) -> Callable[[R], R]:
+    """Register the decorated function as the builder of these grammar rules."""
+
+    def register(function: R) -> R:
+        for name in names:
+            RULES[name] = function
+        return function
+
+    return register
+
+
+class TreeBuilder:
+    """The context of every rule: the tokens of a file and its syntax errors."""
+
+    def __init__(
+        self,
+        text: str,
+        kinds: str,
+        starts: Sequence[int],
+        ends: Sequence[int],
+        problems: SyntaxErrors,
+    ) -> None:
+        self.text = text
+        self.kinds = kinds
+        self.starts = starts
+        self.ends = ends
+        self.problems = problems
+
+    def walk(self, n: Node) -> Any:
+        """The tree node of a parse node."""
+        return RULES[n.expr.name](self, n)
+
+    def optional(self, n: Node) -> Any:
+        """The tree node of `x?`, or None."""
+        children = n.children
+        if not children:
+            return None
+        child = children[0]
+        return RULES[child.expr.name](self, child)
+
+    def word(self, index: int) -> str:
+        """The source text of a token."""
+        return self.text[self.starts[index] : self.ends[index]]
+
+    def token_span(self, index: int) -> Span:
+        return Span(self.starts[index], self.ends[index])
+
+    def span(self, n: Node) -> Span:
+        start, end = n.start, n.end
+        if start == end:
+            return Span(self.starts[start], self.starts[start])
+        return Span(self.starts[start], self.ends[end - 1])
+
+    def spread(self, n: Node) -> list[Any]:
+        """The tree nodes of a rule `x x_more* …`, where `x_more = "," x`."""
+        first, more = n.children[0], n.children[1]
+        result = [RULES[first.expr.name](self, first)]
+        for m in more.children:
+            child = m.children[-1]
+            result.append(RULES[child.expr.name](self, child))
+        return result
+
+    def optional_spread(self, n: Node) -> list[Any]:
+        return self.spread(n.children[0]) if n.children else []
+
+    def words(self, n: Node) -> list[int]:
+        """The token indices of the names in a `names` node."""
+        return [n.start] + [more.children[1].start for more in n.children[1].children]
+
+    def optional_words(self, n: Node) -> list[int]:
+        return self.words(n.children[0]) if n.children else []
+
+    def path(self, n: Node) -> tuple[str, ...]:
+        return tuple(self.word(index) for index in range(n.start, n.end, 2))
+
+    def problem(self, n: Node, message: str, *, label: str = "", help: str | None = None) -> None:
+        """Report an error at a parse node."""
+        span = self.span(n)
+        self.problems.report(message, span.start, span.end, label=label, help=help)
+
+    def problem_at(self, index: int, message: str, *, help: str | None = None) -> None:
+        """Report an error at a token."""
+        start, end = self.starts[index], self.ends[index]
+        self.problems.report(message, start, end, help=help)
+
+    # ------------------------------------------------------------ literals
+
+    def int_at(self, index: int, *, negative: bool = False) -> int:
+        try:
+            return literals.int_value(self.word(index), negative=negative)
+        except literals.LiteralError as error:
+            self.problem_at(index, str(error))
+            return 0
+
+    def float_at(self, index: int, *, negative: bool = False) -> float:
+        try:
+            return literals.float_value(self.word(index), negative=negative)
+        except literals.LiteralError as error:
+            self.problem_at(index, str(error))
+            return 0.0
+
+    def string_at(self, index: int) -> str:
+        """The value of a string token in an expression."""
+        raw, heredoc = literals.unquoted(self.word(index))
+        return literals.heredoc_segments([raw])[0] if heredoc else literals.unescape(raw)

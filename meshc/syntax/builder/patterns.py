@@ -1,0 +1,370 @@
+"""Builder rules for types, patterns and parameters."""
+
+from __future__ import annotations
+
+from parsimonious.nodes import Node
+
+from meshc.syntax import literals
+from meshc.syntax.builder.context import TreeBuilder, rule
+from meshc.syntax.token_kinds import CODE
+from meshc.syntax.tree import (
+    Param,
+    PAs,
+    PAtom,
+    Pattern,
+    PCons,
+    PConstructor,
+    PList,
+    PLiteral,
+    PName,
+    POr,
+    PStruct,
+    PTuple,
+    PWildcard,
+    Span,
+    TypeExpr,
+    TypeFun,
+    TypeName,
+    TypeOption,
+    TypeResult,
+    TypeTuple,
+)
+
+_INT, _FLOAT, _STR, _ATOM = CODE["INT"], CODE["FLOAT"], CODE["STR"], CODE["ATOM"]
+_CONSTANTS: dict[str, bool | None] = {CODE["true"]: True, CODE["false"]: False, CODE["nil"]: None}
+
+
+# ------------------------------------------------------------ types
+
+
+@rule("type_ann", "fun_ann", "plain_ann")
+def _type_ann(cx: TreeBuilder, n: Node) -> TypeExpr:
+    type_: TypeExpr = cx.walk(n.children[1])
+    return type_
+
+
+@rule("type_named")
+def _type_named(cx: TreeBuilder, n: Node) -> TypeExpr:
+    path, args, option, error = n.children
+    end = args.end if args.children else path.end
+    start = cx.starts[n.start]
+    result: TypeExpr = TypeName(
+        Span(start, cx.ends[end - 1]), cx.path(path), build_type_args(cx, args)
+    )
+    return _with_suffixes(cx, result, option, error)
+
+
+def _with_suffixes(cx: TreeBuilder, type_: TypeExpr, option: Node, error: Node) -> TypeExpr:
+    """`T?` and `T!E`."""
+    start = type_.span.start
+    if option.children:
+        type_ = TypeOption(Span(start, cx.ends[option.end - 1]), type_)
+    if error.children:
+        other = cx.walk(error.children[0].children[1])
+        type_ = TypeResult(Span(start, other.span.end), type_, other)
+    return type_
+
+
+def build_type_args(cx: TreeBuilder, n: Node) -> tuple[TypeExpr, ...]:
+    """The types of `type_args?`."""
+    return tuple(cx.optional_spread(n.children[0].children[1])) if n.children else ()
+
+
+@rule("type_paren")
+def _type_paren(cx: TreeBuilder, n: Node) -> TypeExpr:
+    """`(A, B)`, or with an arrow `(A, B) -> R`."""
+    before, arrow = n.children
+    if not arrow.children:
+        type_: TypeExpr = cx.walk(before)
+        return type_
+    _, params, end, option, error = before.children
+    if option.children or error.children:
+        cx.problem_at(end.end, "what stands before `->` in a function type is a list of types")
+    result = cx.walk(arrow.children[0].children[1])
+    return TypeFun(cx.span(n), tuple(cx.optional_spread(params)), result)
+
+
+@rule("fun_paren")
+def _fun_paren(cx: TreeBuilder, n: Node) -> TypeExpr:
+    _, params, _, _, result = n.children
+    return TypeFun(cx.span(n), tuple(cx.optional_spread(params)), cx.walk(result))
+
+
+@rule("type_tuple")
+def _type_tuple(cx: TreeBuilder, n: Node) -> TypeExpr:
+    _, inner, end, option, error = n.children
+    items = tuple(cx.optional_spread(inner))
+    span = Span(cx.starts[n.start], cx.ends[end.end - 1])
+    type_ = items[0] if len(items) == 1 else TypeTuple(span, items)
+    return _with_suffixes(cx, type_, option, error)
+
+
+@rule("type_fun")
+def _type_fun(cx: TreeBuilder, n: Node) -> TypeExpr:
+    name, _, params, _, _, result = n.children
+    if cx.word(name.start) != "Fun":
+        cx.problem(
+            name,
+            f"expected a type, found `{cx.word(name.start)}(`",
+            help="a function type is written Fun(A, B) -> R",
+        )
+    return TypeFun(cx.span(n), tuple(cx.optional_spread(params)), cx.walk(result))
+
+
+# ------------------------------------------------------------ patterns
+
+
+@rule("pattern")
+def _pattern(cx: TreeBuilder, n: Node) -> Pattern:
+    inner, more, as_part = n.children
+    result: Pattern = cx.walk(inner)
+    if more.children:
+        result = _cons(cx, n.start, result, more.children[0])
+    return with_as_name(cx, n, result, as_part)
+
+
+def _cons(cx: TreeBuilder, first: int, head: Pattern, more: Node) -> Pattern:
+    """`head :: more…`, right-associative; `first` is the first token of the head."""
+    parts = [head] + [cx.walk(item.children[1]) for item in more.children]
+    begins = [first] + [item.start + 1 for item in more.children]
+    result: Pattern = parts.pop()
+    end = cx.ends[more.end - 1]
+    while parts:
+        head = parts.pop()
+        result = PCons(Span(cx.starts[begins[len(parts)]], end), head, result)
+    return result
+
+
+def with_as_name(cx: TreeBuilder, n: Node, pattern: Pattern, as_part: Node) -> Pattern:
+    """`pattern as name`."""
+    if not as_part.children:
+        return pattern
+    at = as_part.start
+    if cx.word(at) != "as":
+        cx.problem_at(
+            at,
+            f"unexpected `{cx.word(at)}` after a pattern",
+            help="a pattern is followed by `as name`, `when` or `->`",
+        )
+    start = cx.starts[n.start]
+    name_span = cx.token_span(at + 1)
+    return PAs(Span(start, name_span.end), pattern, cx.word(at + 1), name_span)
+
+
+@rule("pat_or")
+def _pat_or(cx: TreeBuilder, n: Node) -> Pattern:
+    first, more = n.children
+    if not more.children:
+        result: Pattern = cx.walk(first)
+        return result
+    return POr(cx.span(n), tuple(cx.spread(n)))
+
+
+@rule("pat_name")
+def _pat_name(cx: TreeBuilder, n: Node) -> Pattern:
+    path, end = n.children
+    names = cx.path(path)
+    span = cx.span(n)
+    if not end.children:
+        if len(names) == 1:
+            return PWildcard(span) if names[0] == "_" else PName(span, names[0])
+        args: tuple[Pattern, ...] | None = None
+    else:
+        ending = end.children[0]
+        if ending.expr.name == "pat_fields":
+            return _struct_pattern(cx, n, names, ending)
+        args = tuple(cx.optional_spread(ending.children[1]))
+    if len(names) > 2:
+        cx.problem(
+            path,
+            "a constructor in a pattern has at most one qualifier",
+            help=f"write `{names[-2]}.{names[-1]}`",
+        )
+    if args is not None and len(names) == 1 and not names[0][:1].isupper():
+        cx.problem(
+            path,
+            f"`{names[0]}` cannot be a constructor: constructors begin with a capital letter",
+            help="a pattern cannot call a function",
+        )
+    return PConstructor(span, names[-2] if len(names) > 1 else None, names[-1], args)
+
+
+def _struct_pattern(cx: TreeBuilder, n: Node, names: tuple[str, ...], end: Node) -> Pattern:
+    if len(names) > 1:
+        cx.problem_at(n.start, "a struct in a pattern is named without a qualifier")
+    fields = end.children[1]
+    found = []
+    if fields.children:
+        listed = fields.children[0]
+        for field in [
+            listed.children[0],
+            *(m.children[1] for m in listed.children[1].children),
+        ]:
+            found.append((cx.word(field.start), cx.walk(field.children[2])))
+    return PStruct(cx.span(n), names[-1], tuple(found))
+
+
+@rule("pat_literal")
+def _pat_literal(cx: TreeBuilder, n: Node) -> Pattern:
+    index = n.start
+    kind = cx.kinds[index]
+    span = cx.token_span(index)
+    if kind == _INT:
+        return PLiteral(span, cx.int_at(index))
+    if kind == _FLOAT:
+        return PLiteral(span, cx.float_at(index))
+    if kind == _STR:
+        # Margins are never removed in patterns.
+        return PLiteral(span, literals.unescape(literals.unquoted(cx.word(index))[0]))
+    if kind == _ATOM:
+        return PAtom(span, cx.word(index)[1:])
+    return PLiteral(span, _CONSTANTS[kind])
+
+
+@rule("pat_negative")
+def _pat_negative(cx: TreeBuilder, n: Node) -> Pattern:
+    index = n.start + 1
+    read = cx.int_at if cx.kinds[index] == _INT else cx.float_at
+    return PLiteral(cx.span(n), read(index, negative=True))
+
+
+@rule("pat_tuple")
+def _pat_tuple(cx: TreeBuilder, n: Node) -> Pattern:
+    items = tuple(cx.optional_spread(n.children[1]))
+    if not items:
+        return PLiteral(cx.span(n), None)
+    result: Pattern = items[0] if len(items) == 1 else PTuple(cx.span(n), items)
+    return result
+
+
+@rule("pat_list")
+def _pat_list(cx: TreeBuilder, n: Node) -> Pattern:
+    items = cx.optional_spread(n.children[1])
+    if items and isinstance(items[-1], POr):
+        last = items[-1].alternatives[-1]
+        if isinstance(last, PName) and not last.name[:1].isupper():
+            head = cx.text[items[-1].span.start : last.span.start].rstrip(" \t|")
+            cx.problem(
+                n,
+                "a list is not taken apart with `|`",
+                help=f"write `{head} :: {last.name}`",
+            )
+    return PList(cx.span(n), tuple(items))
+
+
+@rule("pat_string")
+def _pat_string(cx: TreeBuilder, n: Node) -> Pattern:
+    cx.problem(
+        n,
+        "string interpolation is not allowed in patterns",
+        help="bind the value to a name and compare in a `when` guard",
+    )
+    return PWildcard(cx.span(n))
+
+
+@rule("pat_error")
+def _pat_error(cx: TreeBuilder, n: Node) -> Pattern:
+    return PWildcard(cx.span(n))
+
+
+# ------------------------------------------------------------ parameters
+
+
+def _params(cx: TreeBuilder, n: Node) -> tuple[Param, ...]:
+    """The parameters of `params?`."""
+    if not n.children:
+        return ()
+    return tuple(cx.optional_spread(n.children[0].children[1]))
+
+
+def build_clause_params(cx: TreeBuilder, n: Node) -> tuple[Param, ...]:
+    """Parameters of a function, where `self` is the receiver."""
+    params = _params(cx, n)
+    for param in params:
+        pattern, annotation = param.pattern, param.annotation
+        if annotation is not None and isinstance(pattern, PName) and pattern.name == "self":
+            cx.problems.report(
+                "`self` takes no type annotation",
+                annotation.span.start,
+                annotation.span.end,
+                label="the `impl` says its type",
+                help="write `self` alone",
+            )
+    return params
+
+
+def build_plain_params(
+    cx: TreeBuilder, n: Node, what: str, *, used: bool = False
+) -> tuple[Param, ...]:
+    """Parameters that must be names. `used`: and not `_`."""
+    params = _params(cx, n)
+    for param in params:
+        if not isinstance(param.pattern, PName if used else PName | PWildcard):
+            cx.problems.report(
+                f"the parameters of {what} are plain names",
+                param.pattern.span.start,
+                param.pattern.span.end,
+                label="expected a name",
+                help=None if used else "take the value apart in the body",
+            )
+    return params
+
+
+@rule("plain_param")
+def _plain_param(cx: TreeBuilder, n: Node) -> Param:
+    span = cx.token_span(n.start)
+    word = cx.word(n.start)
+    pattern = PWildcard(span) if word == "_" else PName(span, word)
+    annotation = n.children[-1]
+    return Param(cx.span(n), pattern, cx.optional(annotation))
+
+
+@rule("colon_param")
+def _colon_param(cx: TreeBuilder, n: Node) -> Param:
+    """`by: Int` in the methods of an interface, where `by :: Int` means the same."""
+    name, _, type_ = n.children
+    return Param(
+        cx.span(n),
+        PName(cx.token_span(name.start), cx.word(name.start)),
+        cx.walk(type_),
+    )
+
+
+@rule("pattern_param")
+def _pattern_param(cx: TreeBuilder, n: Node) -> Param:
+    inner, end, as_part = n.children
+    pattern = cx.walk(inner)
+    annotation: TypeExpr | None = None
+    if end.children:
+        ending = end.children[0]
+        if ending.expr.name == "cons_more":
+            pattern = _cons(cx, n.start, pattern, ending)
+        else:
+            type_ = cx.walk(ending.children[1])
+            tail = _tail_pattern(type_)
+            if tail is None:
+                annotation = type_
+            else:
+                pattern = PCons(cx.span(n), pattern, tail)
+    return Param(cx.span(n), with_as_name(cx, n, pattern, as_part), annotation)
+
+
+@rule("bar_param")
+def _bar_param(cx: TreeBuilder, n: Node) -> Param:
+    pattern, annotation = n.children
+    return Param(cx.span(n), cx.walk(pattern), cx.optional(annotation))
+
+
+def _tail_pattern(type_: TypeExpr) -> Pattern | None:
+    """What follows `::` after a pattern parameter, when it can only be the tail of a list.
+
+    `0 :: rest` is a list, `(a, b) :: (Int, Int)` and `_ :: Int` are annotated: a type
+    begins with a capital letter or a parenthesis, the tail of a list is a lower-case name.
+    """
+    if isinstance(type_, TypeName) and len(type_.path) == 1 and not type_.args:
+        name = type_.path[0]
+        if name == "_":
+            return PWildcard(type_.span)
+        if not name[:1].isupper():
+            return PName(type_.span, name)
+    return None
