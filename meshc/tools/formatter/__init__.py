@@ -1,17 +1,33 @@
-"""The formatter: how Mesh programs are laid out.
+"""The source formatter.
 
-`formatted` gives the text that `meshc fmt` writes, `edits` the lines that change. Files:
+`formatted` returns the text that `meshc fmt` writes, and `edits` returns the changed lines.
+Importing this package registers every layout rule.
 
-* `document`, `printer`: texts with places where lines may end, and their way to a text;
-* `comments`: which token a comment belongs to;
-* `spacing`, `rules`, `lists`, `expressions`, `blocks`, `items`: the documents of the grammar's
-  nodes;
-* `checking`: that the program is the same;
-* `file`: all of it in order.
+document      the document model: text with possible line breaks
+printer       renders a document at a given width
+comments      attaches comments to tokens
+context       `Formatter`, which every rule receives, and the `@rule` registry
+spacing       the table of grammar rules that only need spaces between their parts
+lists         bracketed lists
+expressions   rules for types, patterns, operators and literals
+blocks        rules for blocks, closures, calls and control flow
+items         rules for definitions and whole files
+equivalence   checks that formatting preserves the AST
+file          the entry points
 """
 
 from __future__ import annotations
 
+from meshc.tools.formatter import blocks, expressions, items
 from meshc.tools.formatter.file import Edit, FormattingDefect, Style, edits, formatted
 
-__all__ = ["Edit", "FormattingDefect", "Style", "edits", "formatted"]
+__all__ = [
+    "Edit",
+    "FormattingDefect",
+    "Style",
+    "blocks",
+    "edits",
+    "expressions",
+    "formatted",
+    "items",
+]

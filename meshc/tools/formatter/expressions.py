@@ -5,193 +5,236 @@ from __future__ import annotations
 from parsimonious.nodes import Node
 
 from meshc.syntax.token_kinds import CODE, kind_set
+from meshc.tools.formatter.context import Formatter, rule
 from meshc.tools.formatter.document import SPREAD, Nest, Part, Raw, on_one_line, row
-from meshc.tools.formatter.lists import ARGUMENTS, INLINE, LITERAL, Element, ListRules, Shape
+from meshc.tools.formatter.lists import (
+    ARGUMENTS,
+    INLINE,
+    LITERAL,
+    Element,
+    Shape,
+    format_bracketed,
+    format_list,
+    list_elements,
+)
 
 _PIPE, _RANGE, _DOT, _NOT = CODE["|>"], CODE[".."], CODE["."], CODE["not"]
 _PREFIXES = kind_set("- ! not")
 _STAGES = frozenset((_PIPE, CODE["SLOT"]))
 
 
-class ExpressionRules(ListRules):
-    """Types, patterns, operators, literals and calls."""
+# ------------------------------------------------------------ types
 
-    # ------------------------------------------------------------ types
 
-    def on_type_args(self, n: Node) -> Part:
-        return self.listed(n)
+@rule("type_args")
+def _type_args(cx: Formatter, n: Node) -> Part:
+    return format_list(cx, n)
 
-    def on_type_tuple(self, n: Node) -> Part:
-        """`(A, B)?`, `() ! E`"""
-        *_, option, error = n.children
-        return self.with_blanks(row(self.listed(n), self.part(option)), error)
 
-    def on_type_fun(self, n: Node) -> Part:
-        """`Fun(A) -> B`"""
-        name, *_, arrow, result = n.children
-        return row(
-            self.part(name), self.listed(n, 1), " ", self.part(arrow), " ", self.part(result)
-        )
+@rule("type_tuple")
+def _type_tuple(cx: Formatter, n: Node) -> Part:
+    """`(A, B)?`, `() ! E`"""
+    *_, option, error = n.children
+    return cx.with_blanks(row(format_list(cx, n), cx.part(option)), error)
 
-    def on_fun_paren(self, n: Node) -> Part:
-        """`(A) -> B`"""
-        return row(self.listed(n), " ", self.spaced(n.children[3:], "__"))
 
-    # ------------------------------------------------------------ patterns
+@rule("type_fun")
+def _type_fun(cx: Formatter, n: Node) -> Part:
+    """`Fun(A) -> B`"""
+    name, *_, arrow, result = n.children
+    return row(cx.part(name), format_list(cx, n, 1), " ", cx.part(arrow), " ", cx.part(result))
 
-    def on_pat_name(self, n: Node) -> Part:
-        path, end = n.children
-        blank = " " if end.children and end.children[0].expr.name == "pat_fields" else ""
-        return row(self.part(path), blank, self.part(end))
 
-    def on_pat_tuple(self, n: Node) -> Part:
-        return self.listed(n)
+@rule("fun_paren")
+def _fun_paren(cx: Formatter, n: Node) -> Part:
+    """`(A) -> B`"""
+    return row(format_list(cx, n), " ", cx.spaced(n.children[3:], "__"))
 
-    on_pat_args = on_pat_list = on_pat_tuple
 
-    def on_pat_fields(self, n: Node) -> Part:
-        opening, fields, closing = n.children
-        shape = Shape(pad=" " if fields.children else "")
-        return self.bracketed(opening, self.elements(fields), closing, shape)
+# ------------------------------------------------------------ patterns
 
-    # ------------------------------------------------------------ operators
 
-    def on_simple(self, n: Node) -> Part:
-        """Plain operands with prefix operators, fields and binary operators, which are one
-        match."""
-        index, end, kinds = n.start, n.end, self.kinds
-        if end - index == 1:
-            return self.token(index)
-        operands: list[Part] = []
-        operators: list[int] = []
-        while True:
-            parts: list[Part] = []
-            while kinds[index] in _PREFIXES:
-                parts.append(self.token(index))
-                if kinds[index] == _NOT:
-                    parts.append(" ")
-                index += 1
-            parts.append(self.token(index))
-            index += 1
-            while index < end and kinds[index] == _DOT:
-                parts += [self.token(index), self.token(index + 1)]
-                index += 2
-            operands.append(row(*parts))
-            if index >= end:
-                return self.chain(operands, operators)
-            operators.append(index)
-            index += 1
+@rule("pat_name")
+def _pat_name(cx: Formatter, n: Node) -> Part:
+    path, end = n.children
+    blank = " " if end.children and end.children[0].expr.name == "pat_fields" else ""
+    return row(cx.part(path), blank, cx.part(end))
 
-    def on_full(self, n: Node) -> Part:
-        first, more = n.children
-        operands = [self.part(first)]
-        operators = []
-        for one in more.children:
-            operator, operand = one.children
-            operators.append(operator.start)
-            operands.append(self.part(operand))
-        return self.chain(operands, operators)
 
-    def chain(self, operands: list[Part], operators: list[int]) -> Part:
-        """Operands with binary operators between them. If one of them is `|>`, every stage of the
-        pipe has a line of its own."""
-        kinds = self.kinds
-        piped = any(kinds[operator] == _PIPE for operator in operators)
-        first = [operands[0]]
-        stages = first
-        for operator, operand in zip(operators, operands[1:], strict=True):
-            if kinds[operator] == _RANGE:
-                stages += [self.token(operator), operand]
-                continue
-            if piped and kinds[operator] in _STAGES:
-                if stages is first:
-                    stages = []
-                stages.append(SPREAD)
-            else:
-                stages.append(" ")
-            stages += [self.token(operator), " ", operand]
-        return row(*first) if stages is first else row(*first, Nest(row(*stages)))
+@rule("pat_tuple", "pat_args", "pat_list")
+def _pat_tuple(cx: Formatter, n: Node) -> Part:
+    return format_list(cx, n)
 
-    def on_unary(self, n: Node) -> Part:
-        prefixes, postfix = n.children
+
+@rule("pat_fields")
+def _pat_fields(cx: Formatter, n: Node) -> Part:
+    opening, fields, closing = n.children
+    shape = Shape(pad=" " if fields.children else "")
+    return format_bracketed(cx, opening, list_elements(cx, fields), closing, shape)
+
+
+# ------------------------------------------------------------ operators
+
+
+@rule("simple")
+def _simple(cx: Formatter, n: Node) -> Part:
+    """Plain operands with prefix operators, fields and binary operators, which are one
+    match."""
+    index, end, kinds = n.start, n.end, cx.kinds
+    if end - index == 1:
+        return cx.token(index)
+    operands: list[Part] = []
+    operators: list[int] = []
+    while True:
         parts: list[Part] = []
-        for prefix in prefixes.children:
-            parts.append(self.token(prefix.start))
-            if self.kinds[prefix.start] == _NOT:
+        while kinds[index] in _PREFIXES:
+            parts.append(cx.token(index))
+            if kinds[index] == _NOT:
                 parts.append(" ")
-        return row(*parts, self.part(postfix))
+            index += 1
+        parts.append(cx.token(index))
+        index += 1
+        while index < end and kinds[index] == _DOT:
+            parts += [cx.token(index), cx.token(index + 1)]
+            index += 2
+        operands.append(row(*parts))
+        if index >= end:
+            return _chain(cx, operands, operators)
+        operators.append(index)
+        index += 1
 
-    def on_postfix(self, n: Node) -> Part:
-        primary, suffixes = n.children
-        parts = [self.part(primary)]
-        for suffix in suffixes.children:
-            if suffix.expr.name == "struct_body":
-                parts.append(" ")
-            parts.append(self.part(suffix))
-        return row(*parts)
 
-    # ------------------------------------------------------------ literals
+@rule("full")
+def _full(cx: Formatter, n: Node) -> Part:
+    first, more = n.children
+    operands = [cx.part(first)]
+    operators = []
+    for one in more.children:
+        operator, operand = one.children
+        operators.append(operator.start)
+        operands.append(cx.part(operand))
+    return _chain(cx, operands, operators)
 
-    def on_string(self, n: Node) -> Part:
-        """Text is copied; what stands in holes is on one line if that is possible at all."""
-        opening, inside, closing = n.children
-        parts = [self.part(opening)]
-        for piece in inside.children:
-            if piece.expr.name != "hole":
-                parts.append(Raw(self.word(piece.start)))
-                continue
-            hole = row(*map(self.part, piece.children))
-            text = on_one_line(hole)
-            parts.append(hole if text is None else Raw(text))
-        parts.append(self.part(closing))
-        text = on_one_line(row(*parts))
-        if text is None:
-            return row(*parts)
-        return Raw(text) if "\n" in text or "\r" in text else text
 
-    def on_paren(self, n: Node) -> Part:
-        opening, inside, closing = n.children
-        elements = self.elements(inside)
-        shape = ARGUMENTS if len(elements) > 1 else INLINE
-        return self.bracketed(opening, elements, closing, shape)
-
-    def on_list(self, n: Node) -> Part:
-        opening, inside, closing = n.children
-        return self.bracketed(opening, self.elements(inside), closing, LITERAL)
-
-    def on_map(self, n: Node) -> Part:
-        """`%{"a" => 1}`, `%{base | a: 1}`"""
-        opening, body, closing = n.children
-        if not body.children:
-            return self.bracketed(opening, [], closing)
-        first, rest = body.children[0].children
-        if rest.expr.name == "update":
-            bar, fields = rest.children
-            before = row(self.part(first), " ", self.part(bar))
-            elements = self.elements(fields)
+def _chain(cx: Formatter, operands: list[Part], operators: list[int]) -> Part:
+    """Operands with binary operators between them. If one of them is `|>`, every stage of the
+    pipe has a line of its own."""
+    kinds = cx.kinds
+    piped = any(kinds[operator] == _PIPE for operator in operators)
+    first = [operands[0]]
+    stages = first
+    for operator, operand in zip(operators, operands[1:], strict=True):
+        if kinds[operator] == _RANGE:
+            stages += [cx.token(operator), operand]
+            continue
+        if piped and kinds[operator] in _STAGES:
+            if stages is first:
+                stages = []
+            stages.append(SPREAD)
         else:
-            before = ""
-            arrow, value, more, comma = rest.children
-            commas = [one.start for one in more.children]
-            last = comma.start if comma.start < comma.end else None
-            entries = [(first, arrow, value), *((one.children[1],) for one in more.children)]
-            elements = [Element(*pair) for pair in zip(entries, [*commas, last], strict=True)]
-        return self.bracketed(opening, elements, closing, LITERAL, before=before)
+            stages.append(" ")
+        stages += [cx.token(operator), " ", operand]
+    return row(*first) if stages is first else row(*first, Nest(row(*stages)))
 
-    def on_json_body(self, n: Node) -> Part:
-        opening, fields, closing = n.children
-        shape = LITERAL._replace(pad=" " if fields.children else "")
-        return self.bracketed(opening, self.elements(fields), closing, shape)
 
-    def on_struct_body(self, n: Node) -> Part:
-        """Two or more fields have a line each."""
-        opening, fields, closing = n.children
-        elements = self.elements(fields)
-        shape = Shape(spread=len(elements) > 1, pad=" " if elements else "")
-        return self.bracketed(opening, elements, closing, shape)
+@rule("unary")
+def _unary(cx: Formatter, n: Node) -> Part:
+    prefixes, postfix = n.children
+    parts: list[Part] = []
+    for prefix in prefixes.children:
+        parts.append(cx.token(prefix.start))
+        if cx.kinds[prefix.start] == _NOT:
+            parts.append(" ")
+    return row(*parts, cx.part(postfix))
 
-    def on_bar_params(self, n: Node) -> Part:
-        """`|a, b|`; two bars without a blank between them would be an operator."""
-        opening, names, closing = n.children
-        inside = self.part(names) if names.children else " "
-        return row(self.part(opening), inside, self.part(closing))
+
+@rule("postfix")
+def _postfix(cx: Formatter, n: Node) -> Part:
+    primary, suffixes = n.children
+    parts = [cx.part(primary)]
+    for suffix in suffixes.children:
+        if suffix.expr.name == "struct_body":
+            parts.append(" ")
+        parts.append(cx.part(suffix))
+    return row(*parts)
+
+
+# ------------------------------------------------------------ literals
+
+
+@rule("string")
+def _string(cx: Formatter, n: Node) -> Part:
+    """Text is copied; what stands in holes is on one line if that is possible at all."""
+    opening, inside, closing = n.children
+    parts = [cx.part(opening)]
+    for piece in inside.children:
+        if piece.expr.name != "hole":
+            parts.append(Raw(cx.word(piece.start)))
+            continue
+        hole = row(*map(cx.part, piece.children))
+        text = on_one_line(hole)
+        parts.append(hole if text is None else Raw(text))
+    parts.append(cx.part(closing))
+    text = on_one_line(row(*parts))
+    if text is None:
+        return row(*parts)
+    return Raw(text) if "\n" in text or "\r" in text else text
+
+
+@rule("paren")
+def _paren(cx: Formatter, n: Node) -> Part:
+    opening, inside, closing = n.children
+    elements = list_elements(cx, inside)
+    shape = ARGUMENTS if len(elements) > 1 else INLINE
+    return format_bracketed(cx, opening, elements, closing, shape)
+
+
+@rule("list")
+def _list(cx: Formatter, n: Node) -> Part:
+    opening, inside, closing = n.children
+    return format_bracketed(cx, opening, list_elements(cx, inside), closing, LITERAL)
+
+
+@rule("map")
+def _map(cx: Formatter, n: Node) -> Part:
+    """`%{"a" => 1}`, `%{base | a: 1}`"""
+    opening, body, closing = n.children
+    if not body.children:
+        return format_bracketed(cx, opening, [], closing)
+    first, rest = body.children[0].children
+    if rest.expr.name == "update":
+        bar, fields = rest.children
+        before = row(cx.part(first), " ", cx.part(bar))
+        elements = list_elements(cx, fields)
+    else:
+        before = ""
+        arrow, value, more, comma = rest.children
+        commas = [one.start for one in more.children]
+        last = comma.start if comma.start < comma.end else None
+        entries = [(first, arrow, value), *((one.children[1],) for one in more.children)]
+        elements = [Element(*pair) for pair in zip(entries, [*commas, last], strict=True)]
+    return format_bracketed(cx, opening, elements, closing, LITERAL, before=before)
+
+
+@rule("json_body")
+def _json_body(cx: Formatter, n: Node) -> Part:
+    opening, fields, closing = n.children
+    shape = LITERAL._replace(pad=" " if fields.children else "")
+    return format_bracketed(cx, opening, list_elements(cx, fields), closing, shape)
+
+
+@rule("struct_body")
+def _struct_body(cx: Formatter, n: Node) -> Part:
+    """Two or more fields have a line each."""
+    opening, fields, closing = n.children
+    elements = list_elements(cx, fields)
+    shape = Shape(spread=len(elements) > 1, pad=" " if elements else "")
+    return format_bracketed(cx, opening, elements, closing, shape)
+
+
+@rule("bar_params")
+def _bar_params(cx: Formatter, n: Node) -> Part:
+    """`|a, b|`; two bars without a blank between them would be an operator."""
+    opening, names, closing = n.children
+    inside = cx.part(names) if names.children else " "
+    return row(cx.part(opening), inside, cx.part(closing))

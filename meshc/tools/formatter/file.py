@@ -8,8 +8,9 @@ from typing import NamedTuple
 from meshc.source import Source
 from meshc.syntax.nesting_limit import TREE_LIMIT, recursion_limit
 from meshc.syntax.parser import parse_concrete
+from meshc.tools.formatter.context import Formatter
 from meshc.tools.formatter.equivalence import same
-from meshc.tools.formatter.items import ItemRules
+from meshc.tools.formatter.items import format_file
 from meshc.tools.formatter.printer import printed
 
 # `splitlines` would end lines at further characters, which editors do not.
@@ -38,8 +39,8 @@ def formatted(source: Source, style: Style = Style()) -> str | None:  # noqa: B0
     parsed = parse_concrete(source)
     if parsed is None:
         return None
-    rules = ItemRules(source.text, parsed.tokens)
-    document = rules.file([item for chunk in parsed.chunks for item in chunk.children])
+    cx = Formatter(source.text, parsed.tokens)
+    document = format_file(cx, [item for chunk in parsed.chunks for item in chunk.children])
     text = printed(document, width=style.width, indent=style.indent)
     text = text + "\n" if text else text
     if text != source.text:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from parsimonious.expressions import Quantifier, Sequence
 
 from meshc.syntax import grammar
-from meshc.tools.formatter.items import ItemRules
+from meshc.tools.formatter.context import RULES
 from meshc.tools.formatter.spacing import SPACING
 
 # The rules above these take their nodes apart.
@@ -28,7 +28,7 @@ def test_every_rule_has_a_layout() -> None:
         for name, expression in grammar.lean_rules().items()
         if isinstance(expression, Sequence | Quantifier)
     }
-    layouts = [*ItemRules.by_name, *SPACING, *TAKEN_APART.split(), *ERRORS]
+    layouts = [*RULES, *SPACING, *TAKEN_APART.split(), *ERRORS]
     assert sorted(nodes.keys() - layouts) == [], "say how these are laid out"
     assert sorted(layouts) == sorted(set(layouts)), "laid out in two ways"
     assert sorted(set(layouts) - grammar.lean_rules().keys()) == [], "no longer in the grammar"

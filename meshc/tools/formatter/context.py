@@ -1,14 +1,14 @@
-"""From the grammar's nodes to documents: the common part, and tokens.
+"""The formatter's context and rule registry.
 
-Every rule of the grammar that makes a node has a line in `spacing.SPACING`, or a method `on_RULE`
-here or in a class below this one. The tree would not do: it drops spellings. A choice of the
-grammar has no node of its own, as `meshc.syntax.peg_engine` tells.
+Each grammar rule that produces a parse node has either an entry in `spacing.SPACING` or a function
+registered with `@rule`. The formatter reads parse nodes because the AST drops the original
+spelling. A choice in the grammar has no parse node of its own (see `meshc.syntax.peg_engine`).
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Any, ClassVar, TypeAlias
+from typing import TypeVar
 
 from parsimonious.nodes import Node
 
@@ -22,13 +22,26 @@ _BRACE_MAP = CODE["%{"]
 _OPENING = frozenset("([{")
 
 
-Rule: TypeAlias = "Callable[[Any, Node], Part]"
+Rule = Callable[["Formatter", Node], Part]
+R = TypeVar("R", bound=Rule)
+
+RULES: dict[str, Rule] = {}
+"""The function that builds the document for each grammar rule, by rule name."""
 
 
-class Rules:
-    """The tokens of a file and the walk over the grammar's nodes."""
+def rule(*names: str) -> Callable[[R], R]:
+    """Register the decorated function as the layout of these grammar rules."""
 
-    by_name: ClassVar[dict[str, Rule]] = {}
+    def register(function: R) -> R:
+        for name in names:
+            RULES[name] = function
+        return function
+
+    return register
+
+
+class Formatter:
+    """The context of every rule: the tokens and comments of a file."""
 
     def __init__(self, text: str, tokens: Tokens) -> None:
         self.text = text
@@ -42,9 +55,9 @@ class Rules:
         if n.start == n.end:
             return ""
         name = n.expr.name
-        rule = self.by_name.get(name)
-        if rule is not None:
-            return rule(self, n)
+        function = RULES.get(name)
+        if function is not None:
+            return function(self, n)
         children = n.children
         if not children:
             return self.token(n.start)
