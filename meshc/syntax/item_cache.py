@@ -12,10 +12,10 @@ from typing import TYPE_CHECKING
 
 from meshc.source import Source, Span
 from meshc.syntax import tree
-from meshc.syntax.delimiter_stack import Tokens
 from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import Scan, scan
 from meshc.syntax.soft_keywords import is_test_file
+from meshc.syntax.tokens import Tokens
 from meshc.syntax.walk import children
 
 if TYPE_CHECKING:

@@ -10,9 +10,9 @@ from __future__ import annotations
 from bisect import bisect_left
 from typing import NamedTuple
 
-from meshc.syntax.delimiter_stack import Place, Recovery, Tokens
 from meshc.syntax.incremental_lexer import common
 from meshc.syntax.lexer import Scan
+from meshc.syntax.tokens import Place, Recovery, Tokens
 
 _AHEAD = 3
 """So many tokens behind a line end the pass looks at, at most."""

@@ -17,7 +17,6 @@ from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.source import Source
 from meshc.syntax import grammar
 from meshc.syntax.builder import TreeBuilder, build_statements
-from meshc.syntax.delimiter_stack import Recovery, Tokens
 from meshc.syntax.doc_comments import module_doc
 from meshc.syntax.error_collector import SyntaxErrors, unread
 from meshc.syntax.item_cache import ItemCache, item_key
@@ -25,6 +24,7 @@ from meshc.syntax.layout import TooDeep, layout
 from meshc.syntax.lexer import scan
 from meshc.syntax.nesting_limit import TREE_LIMIT, recursion_limit
 from meshc.syntax.soft_keywords import mark_test_words
+from meshc.syntax.tokens import Recovery, Tokens
 from meshc.syntax.tree import Module, Span
 
 

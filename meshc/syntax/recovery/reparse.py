@@ -21,7 +21,6 @@ from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.source import Source
 from meshc.syntax import grammar
 from meshc.syntax.builder import TreeBuilder, build_statements
-from meshc.syntax.delimiter_stack import Recovery, Tokens
 from meshc.syntax.doc_comments import module_doc
 from meshc.syntax.error_collector import MAX_ERRORS, SyntaxErrors, unread
 from meshc.syntax.grammar import BINARY_OPERATORS
@@ -35,6 +34,7 @@ from meshc.syntax.recovery.keyword_typos import correct_keywords
 from meshc.syntax.recovery.repairs import repairs
 from meshc.syntax.soft_keywords import mark_test_words
 from meshc.syntax.token_kinds import CODE, kind_set, pretty
+from meshc.syntax.tokens import Recovery, Tokens
 from meshc.syntax.tree import Module, Span
 
 # Matching with the stock engine is slow; big items get fewer rounds of it.

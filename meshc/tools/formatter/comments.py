@@ -9,8 +9,8 @@ from __future__ import annotations
 import re
 from typing import NamedTuple
 
-from meshc.syntax.delimiter_stack import Tokens
 from meshc.syntax.token_kinds import CODE
+from meshc.syntax.tokens import Tokens
 
 _SEPARATORS = frozenset((CODE["NL"], CODE[";"]))
 # These join the line before them, if no comment keeps them from it.

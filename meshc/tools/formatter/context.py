@@ -12,8 +12,8 @@ from typing import TypeVar
 
 from parsimonious.nodes import Node
 
-from meshc.syntax.delimiter_stack import Tokens
 from meshc.syntax.token_kinds import CODE
+from meshc.syntax.tokens import Tokens
 from meshc.tools.formatter.comments import Comments
 from meshc.tools.formatter.document import BLANK, COMMENT, HARD, WORD, Comment, Part, Raw, row
 from meshc.tools.formatter.spacing import SPACING

@@ -8,8 +8,8 @@ from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.source import Source
 from meshc.syntax import parse, tree
 from meshc.syntax.error_collector import SyntaxErrors
+from meshc.syntax.layout import NO_NL_BEFORE
 from meshc.syntax.lexer import scan
-from meshc.syntax.newlines import NO_NL_BEFORE
 from meshc.types.declarations.declarations import continues
 
 SHOWN = "<repl>"

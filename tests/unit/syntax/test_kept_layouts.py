@@ -9,12 +9,12 @@ import pytest
 
 from meshc.source import Source
 from meshc.syntax import layout as layouts
-from meshc.syntax.delimiter_stack import Recovery, Tokens
 from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.layout import TooDeep, layout
 from meshc.syntax.layout_cache import KnownLayouts
 from meshc.syntax.lexer import scan
 from meshc.syntax.token_kinds import CODE
+from meshc.syntax.tokens import Recovery, Tokens
 
 PROGRAMS = sorted((Path(__file__).parents[2] / "programs").rglob("*.mpl"))
 PIECES = (
