@@ -1,9 +1,10 @@
-"""Where an Int may leave 64 bits: an interval for each expression of a module.
+"""Range analysis: an interval for each Int expression, used to omit overflow checks.
 
-analysis                      the entry; goes over a module until nothing changes
-rules, calls, conditions      what expressions, calls and tests tell of values
-library                       what functions of the library give
-full_lists                    loops that make an item with each step
-unknowns                      parameters and results, and the equations between them
-values, intervals             what is known of a value, and how it is reckoned with
+analysis           the entry point; iterates over a module to a fixed point
+interpreter        the abstract interpreter for one body of code
+stdlib_summaries   summaries of standard library functions
+trip_counts        bounds a loop's trip count by the list that it builds
+equations          the equations between parameters and results
+domain             abstract values
+intervals          interval arithmetic
 """

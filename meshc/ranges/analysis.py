@@ -11,7 +11,7 @@ others pass and once with what it passes itself, so that even of `pub fn fib(n)`
 that inner calls get no negative number.
 
 The module is cut into *units*, bodies of code that are run one by one
-(`meshc.ranges.transfer`). What they tell each other are the intervals of *unknowns*:
+(`meshc.ranges.interpreter`). What they tell each other are the intervals of *unknowns*:
 parameters and results. `meshc.ranges.equations` solves their equations, and knows how to
 bound counters and sums, for which intervals alone can say nothing. A unit is run again when
 an interval that it has read has changed.
@@ -22,11 +22,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 
-from meshc.ranges.calls import Key, RangeFacts, applied_function, callee_of
 from meshc.ranges.domain import ANYTHING, AbstractValue, Value, contents
 from meshc.ranges.equations import Unknowns
+from meshc.ranges.interpreter import Interpreter, Key, RangeFacts, applied_function, callee_of
 from meshc.ranges.intervals import FULL, Interval
-from meshc.ranges.transfer import Walk
 from meshc.syntax import tree
 from meshc.syntax.walk import children
 from meshc.types.declarations.declarations import pattern_names
@@ -77,9 +76,13 @@ def ranges(module: TypedModule) -> Ranges:
     return _Analysis(module).solved()
 
 
-class _Analysis(Walk):
+class _Analysis:
+    """Runs the interpreter on the units of a module to a fixed point. Implements `Solver`."""
+
     def __init__(self, module: TypedModule) -> None:
-        super().__init__(module)
+        self.module = module
+        self.refs = module.refs
+        self._interpreter = Interpreter(module, self)
         self._unknowns = Unknowns()
         self._clauses = {(f.name, f.arity): f.clauses for f in module.functions}
         self._functions: dict[Key, _Function] = {}
@@ -131,17 +134,18 @@ class _Analysis(Walk):
     def _others(self) -> list[Callable[[], Value]]:
         """Code that is not a function's which is followed."""
         found: list[Callable[[], Value]] = []
+        interpreter = self._interpreter
         for _, block in self._blocks():
-            found.append(lambda block=block: self.value(block, {}))  # type: ignore[misc]
+            found.append(lambda block=block: interpreter.value(block, {}))  # type: ignore[misc]
         for definition in self._definitions():
-            found.append(lambda of=definition.clause: self.inner(of, {}))  # type: ignore[misc]
+            found.append(lambda of=definition.clause: interpreter.inner(of, {}))  # type: ignore[misc]
         for let in self.module.globals:
             found.append(lambda let=let: self._run_let(let))  # type: ignore[misc]
         for service in self.module.services:
             messages = service.definition.messages
             if messages is not None:
                 receive = tree.Receive(messages.span, messages.arms, None, None)
-                found.append(lambda value=receive: self.value(value, {}))  # type: ignore[misc]
+                found.append(lambda value=receive: interpreter.value(value, {}))  # type: ignore[misc]
         return found
 
     def _definitions(self) -> list[tree.FunctionDef]:
@@ -213,7 +217,7 @@ class _Analysis(Walk):
         self._unknowns.pending.discard(unit)
         self._current = unit
         self._bound = {}
-        self.notes = unit.notes = RangeFacts()
+        self._interpreter.notes = unit.notes = RangeFacts()
         unit.run()
         self._unknowns.contribute(unit, self._bound)
 
@@ -225,12 +229,12 @@ class _Analysis(Walk):
             values = [value for value in read if value is not None]
             if len(values) < len(read):
                 return None
-        result = self.clauses(clauses, values)
+        result = self._interpreter.clauses(clauses, values)
         self._bind(unit.result, result)
         return result
 
     def _run_let(self, let: tree.Let) -> Value:
-        value = self.value(let.value, {})
+        value = self._interpreter.value(let.value, {})
         if value is not None:
             for name in pattern_names(let.pattern):
                 self._bind(self._unknowns.number(name), AbstractValue(*value.interval))
@@ -257,7 +261,7 @@ class _Analysis(Walk):
         }
         return Ranges(known, exact - inexact)
 
-    # -- what the walk tells
+    # -- callbacks of the interpreter
 
     def _bind(self, unknown: int, value: Value) -> None:
         if value is not None:

@@ -1,0 +1,835 @@
+"""The abstract interpreter of the range analysis.
+
+It evaluates one body of code at a time on intervals: expressions, patterns, conditions, calls and
+closures. It gets facts about other bodies from a `Solver` (`meshc.ranges.analysis`).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import Any, Protocol
+
+from meshc.ranges.domain import (
+    ANYTHING,
+    NOTHING,
+    AbstractValue,
+    Value,
+    arithmetic,
+    contents,
+    join,
+    negative,
+    number,
+    refined,
+)
+from meshc.ranges.equations import ELEMENTS, EVENTS
+from meshc.ranges.intervals import FULL, SIZE, Interval, compared
+from meshc.ranges.stdlib_summaries import INDEXED, PARTS, RESULTS, SOURCES, TAKES, or_zero
+from meshc.ranges.trip_counts import full_lists
+from meshc.syntax import tree
+from meshc.syntax.walk import children
+from meshc.types.environment.refs import GlobalRef, LibraryRef, MethodRef, Ref, VariantRef
+from meshc.types.terms.term import TCon, TTuple, Type
+from meshc.types.typed import TypedModule
+from meshrt.library_types import LIBRARY_TYPES
+
+Key = tuple[str, int]
+"""A function of the module: name and arity."""
+
+Env = dict[Any, Any]
+"""Known values by Mesh name. Under `("divisors", name)` is the set of literals that are known
+to divide the value."""
+
+_COMPARISONS = frozenset({"<", ">", "<=", ">=", "==", "!="})
+_NEGATED = {"<": ">=", ">": "<=", "<=": ">", ">=": "<", "==": "!=", "!=": "=="}
+_MIRROR = {"<": ">", ">": "<", "<=": ">=", ">=": "<=", "==": "==", "!=": "!="}
+_ARITHMETIC = frozenset("+-*/%")
+
+
+class RangeFacts:
+    """What has been found for expressions: the interval around all values that each has, and
+    whether each division always leaves no remainder."""
+
+    def __init__(self) -> None:
+        self.intervals: dict[tree.Node, Interval] = {}
+        self.exact: dict[tree.Node, bool] = {}
+
+    def note(self, node: tree.Node, low: int, high: int) -> None:
+        """The value of a node can be within these."""
+        before = self.intervals.get(node)
+        if before is not None:
+            low, high = min(low, before[0]), max(high, before[1])
+        self.intervals[node] = FULL if (low, high) == FULL else (low, high)
+
+    def note_division(self, node: tree.Node, is_exact: bool) -> None:
+        """A division is walked."""
+        self.exact[node] = is_exact and self.exact.get(node, True)
+
+
+class Solver(Protocol):
+    """The interprocedural part of the analysis, as the interpreter sees it."""
+
+    def key(self, ref: object) -> Key | None:
+        """The function that a name means, if it is one of this module that is followed."""
+
+    def passed(self, key: Key, site: tree.Node, values: list[AbstractValue]) -> Value:
+        """A call of a function passes `values`: what it returns."""
+
+    def top_level(self, name: str) -> Value:
+        """The value of a top-level `let` of this module."""
+
+    def returned(self, value: Value) -> None:
+        """The current function returns `value` early."""
+
+    def accumulator(self, site: tree.Node, value: Value, inside: object) -> Value:
+        """The accumulator of the reduction `site` is, among others, `value`: what it can be;
+        `inside` is the name for its value of this step."""
+
+
+class Interpreter:
+    """Evaluates code on abstract values and records the interval of each expression in `notes`."""
+
+    def __init__(self, module: TypedModule, solver: Solver) -> None:
+        self.module = module
+        self.refs = module.refs
+        self.solver = solver
+        self.notes = RangeFacts()
+        # The early return values of the enclosing closures, outermost first.
+        self._closures: list[list[Value]] = []
+        self._items: dict[tree.Tuple, list[AbstractValue]] = {}
+        self._full_lists = full_lists(module)
+
+    # -- clauses
+
+    def clauses(self, clauses: Sequence[tree.Clause], params: Sequence[AbstractValue]) -> Value:
+        """The result of the clauses of the current function."""
+        result: Value = None
+        left: list[Value] = list(params)
+        for clause in clauses:
+            if any(value is None for value in left):
+                break
+            env: Env = {}
+            matches = True
+            for param, value in zip(clause.params, left, strict=True):
+                assert value is not None
+                matches = self.bind(param.pattern, value, env) and matches
+            if not matches:
+                continue
+            if clause.guard is not None:
+                self.value(clause.guard, env)
+            inside = dict(env)
+            if clause.guard is None or self.assume(clause.guard, inside, True):
+                result = join(result, self.value(clause.body, inside))
+            self._exclude(clause, left, env)
+        return result
+
+    def _exclude(self, clause: tree.Clause, left: list[Value], env: Env) -> None:
+        """What the parameters can be when a clause has not been chosen."""
+        refutable = [
+            i
+            for i, param in enumerate(clause.params)
+            if not isinstance(param.pattern, tree.PName | tree.PWildcard)
+            or param.pattern in self.refs
+        ]
+        if clause.guard is None and not refutable:
+            left[:] = [None] * len(left)
+        elif clause.guard is None and len(refutable) == 1:
+            (at,) = refutable
+            left[at] = self.without(left[at], clause.params[at].pattern)
+        elif clause.guard is not None and not refutable:
+            possible = self.assume(clause.guard, env, False)
+            for i, param in enumerate(clause.params):
+                if not possible:
+                    left[i] = None
+                elif isinstance(param.pattern, tree.PName):
+                    left[i] = env.get(param.pattern.name, ANYTHING)
+
+    # -- expressions
+
+    def value(self, node: tree.Node, env: Env) -> Value:
+        """Evaluate an expression or block, and record its interval and its calls."""
+        rule = _RULES.get(type(node))
+        if rule is None:
+            result: Value = ANYTHING
+            for child in children(node):
+                if self.value(child, env) is None:
+                    result = None
+        else:
+            result = rule(self, node, env)
+        if result is not None:
+            if result.low > result.high and self.is_int(node):
+                return None
+            self.notes.note(node, result.low, result.high)
+        return result
+
+    def _int(self, node: tree.Int, env: Env) -> Value:
+        return number(node.value)
+
+    def _name(self, node: tree.Name, env: Env) -> Value:
+        known = env.get(node.name)
+        if known is not None:
+            return known  # type: ignore[no-any-return]
+        ref = self.refs.get(node)
+        if isinstance(ref, GlobalRef) and ref.module == self.module.name:
+            return self.solver.top_level(ref.name)
+        return NOTHING if _is_built_in(ref) else ANYTHING
+
+    def _unary(self, node: tree.Unary, env: Env) -> Value:
+        operand = self.value(node.operand, env)
+        if operand is None or node.op != "-" or node in self.refs or not self.is_int(node):
+            return None if operand is None else ANYTHING
+        return negative(operand)
+
+    def _binary(self, node: tree.Binary, env: Env) -> Value:
+        spine: list[tree.Binary] = []
+        at: tree.Expr = node
+        while isinstance(at, tree.Binary):
+            spine.append(at)
+            at = at.left
+        left = self.value(at, env)
+        inside, op = env, ""
+        for link in reversed(spine):
+            if link.op in ("and", "or"):
+                # In a chain of one operator, the environment has the first operands already.
+                before = link.left.right if op == link.op else link.left  # type: ignore[union-attr]
+                if op != link.op:
+                    inside, op = dict(env), link.op
+                if self.assume(before, inside, op == "and"):
+                    self.value(link.right, inside)
+                left = None if left is None else ANYTHING
+                continue
+            right = self.value(link.right, env)
+            if left is None or right is None:
+                left = None
+                continue
+            left = self._operation(link, left, right, env)
+            if left is not None:
+                self.notes.note(link, left.low, left.high)
+        return left
+
+    def _operation(
+        self, link: tree.Binary, left: AbstractValue, right: AbstractValue, env: Env
+    ) -> Value:
+        if link in self.refs:
+            return ANYTHING
+        if link.op == "..":
+            return AbstractValue(min(left.low, right.low), max(left.high, right.high))
+        if link.op in ("<>", "::"):
+            return join(left, right) if self.may_hold_ints(link) else ANYTHING
+        if link.op not in _ARITHMETIC or not self.is_int(link):
+            return ANYTHING
+        if link.op == "/":
+            self.notes.note_division(link, self._is_exact(link, env))
+        if link.op in "/%" and right.interval == (0, 0):
+            return None
+        result = arithmetic(link.op, left, right)
+        return None if result.low > result.high else result
+
+    @staticmethod
+    def _is_exact(node: tree.Binary, env: Env) -> bool:
+        if not isinstance(node.left, tree.Name) or not isinstance(node.right, tree.Int):
+            return False
+        return _is_divisible(env, node.left.name, node.right.value)
+
+    def _list(self, node: tree.List, env: Env) -> Value:
+        parts = [self.part(item, env) for item in node.items]
+        return None if None in parts else join(NOTHING, *parts)
+
+    def _tuple(self, node: tree.Tuple, env: Env) -> Value:
+        values = [self.value(item, env) for item in node.items]
+        items = [value for value in values if value is not None]
+        if len(items) < len(values):
+            return None
+        self._items[node] = items
+        pairs = zip(node.items, items, strict=True)
+        return join(NOTHING, *(contents(v) for item, v in pairs if self.may_hold_ints(item)))
+
+    def _bind_value(
+        self, pattern: tree.Pattern, of: tree.Node, value: AbstractValue, env: Env
+    ) -> bool:
+        """`bind` for the value of an expression; of a tuple that is written out, item by item."""
+        if isinstance(pattern, tree.PTuple) and isinstance(of, tree.Tuple):
+            matches = True
+            for item, part in zip(pattern.items, self._items[of], strict=False):
+                matches = self.bind(item, part, env) and matches
+            return matches
+        return self.bind(pattern, value, env)
+
+    def _map(self, node: tree.Map, env: Env) -> Value:
+        parts = [self.part(item, env) for entry in node.entries for item in entry]
+        return None if None in parts else join(NOTHING, *parts)
+
+    def _index(self, node: tree.Index, env: Env) -> Value:
+        of, index = self.value(node.object, env), self.value(node.index, env)
+        if of is None or index is None:
+            return None
+        type_ = self.module.types.get(node.object)
+        is_list = isinstance(type_, TCon) and type_.name == "List" and type_.module is None
+        if not is_list or node in self.refs:
+            return ANYTHING
+        self.is_position(node.index, env)
+        return contents(of)
+
+    def _field(self, node: tree.Field, env: Env) -> Value:
+        if _is_built_in(self.refs.get(node)):
+            return NOTHING
+        return ANYTHING if self.value(node.object, env) is not None else None
+
+    def _try(self, node: tree.Try, env: Env) -> Value:
+        operand = self.value(node.operand, env)
+        if operand is None:
+            return None
+        inside = contents(operand)
+        self.leave(ANYTHING if node in self.module.conversions else inside)
+        return inside
+
+    # -- constructs
+
+    def _block(self, node: tree.Block, env: Env) -> Value:
+        env = dict(env)
+        result: Value = ANYTHING
+        for statement in node.statements:
+            result = self.value(statement, env)
+            if result is None:
+                return None
+            if isinstance(statement, tree.Let):
+                if not self._bind_value(statement.pattern, statement.value, result, env):
+                    return None
+                result = ANYTHING
+            elif isinstance(statement, tree.FunctionDef):
+                _forget(statement.name, env)
+        return result
+
+    def _let(self, node: tree.Let, env: Env) -> Value:
+        return self.value(node.value, env)
+
+    def _return(self, node: tree.Return, env: Env) -> Value:
+        self.leave(self.value(node.value, env) if node.value is not None else ANYTHING)
+        return None
+
+    def _jump(self, node: tree.Node, env: Env) -> Value:
+        return None
+
+    def _if(self, node: tree.If, env: Env) -> Value:
+        if self.value(node.condition, env) is None:
+            return None
+        outcomes: list[Value] = []
+        for block, holds in ((node.then, True), (node.orelse, False)):
+            inside = dict(env)
+            possible = self.assume(node.condition, inside, holds)
+            outcome: Value = None
+            if possible:
+                outcome = self.value(block, inside) if block is not None else ANYTHING
+            outcomes.append(outcome)
+            if outcome is None:
+                # What follows runs only after the other branch.
+                self.assume(node.condition, env, not holds)
+        return join(*outcomes)
+
+    def _case(self, node: tree.Case, env: Env) -> Value:
+        subject = self.value(node.subject, env)
+        name = node.subject.name if isinstance(node.subject, tree.Name) else None
+        env = dict(env)
+        result: Value = None
+        for arm in node.arms:
+            if subject is None:
+                break
+            inside = dict(env)
+            if not self._bind_value(arm.pattern, node.subject, subject, inside):
+                continue
+            if name is not None and isinstance(arm.pattern, tree.PLiteral):
+                literal = arm.pattern.value
+                if isinstance(literal, int) and not isinstance(literal, bool):
+                    inside[name] = number(literal)
+            plain = isinstance(arm.pattern, tree.PName | tree.PWildcard)
+            chosen = True
+            if arm.guard is not None:
+                self.value(arm.guard, inside)
+                if plain and arm.pattern not in self.refs:
+                    subject = self._failed(arm, name, subject, inside, env)
+                chosen = self.assume(arm.guard, inside, True)
+            else:
+                subject = self.without(subject, arm.pattern)
+                if name is not None and subject is not None:
+                    env[name] = subject
+            if chosen:
+                result = join(result, self.value(arm.body, inside))
+        return result
+
+    def _failed(
+        self, arm: tree.Arm, name: str | None, subject: AbstractValue, inside: Env, env: Env
+    ) -> Value:
+        """Add to `env` that the guard of an arm that takes every value has failed; `inside` is
+        the environment of the arm, `name` what the value is called outside. The value of the
+        subject then."""
+        assert arm.guard is not None
+        failed = dict(inside)
+        if not self.assume(arm.guard, failed, False):
+            return None
+        bound = arm.pattern.name if isinstance(arm.pattern, tree.PName) else None
+        if bound is not None:
+            subject = failed.get(bound, ANYTHING)
+        elif name is not None:
+            subject = failed.get(name, subject)
+        if name is not None:
+            env[name] = subject
+        for key, value in failed.items():
+            if isinstance(key, str) and key not in (bound, name):
+                env[key] = value
+        return subject
+
+    def _receive(self, node: tree.Receive, env: Env) -> Value:
+        result: Value = None
+        for arm in node.arms:
+            inside = dict(env)
+            self.bind(arm.pattern, ANYTHING, inside)
+            if arm.guard is not None:
+                self.value(arm.guard, inside)
+                self.assume(arm.guard, inside, True)
+            result = join(result, self.value(arm.body, inside))
+        if node.timeout is not None:
+            self.value(node.timeout, env)
+        if node.after_body is not None:
+            result = join(result, self.value(node.after_body, env))
+        return result
+
+    def _while(self, node: tree.While, env: Env) -> Value:
+        self.value(node.condition, env)
+        inside = dict(env)
+        if self.assume(node.condition, inside, True):
+            self.value(node.body, inside)
+        return ANYTHING
+
+    def _for(self, node: tree.For, env: Env) -> Value:
+        source = node.iterable
+        of = self.value(source, env)
+        if of is None:
+            return None
+        of = self.items_of(source, of, ELEMENTS if node in self._full_lists else EVENTS)
+        inside = dict(env)
+        result: Value = None
+        for name in node.names:
+            _forget(name, inside)
+            inside[name] = of
+        if node.pattern is not None:
+            self.bind(node.pattern, of, inside)
+            if isinstance(node.pattern, tree.PTuple) and _is_numbered(source, self.refs):
+                self.bind(node.pattern.items[0], AbstractValue(*SIZE), inside)
+        if of.low <= of.high or not self.is_list_of_ints(source):
+            runs = True
+            if node.guard is not None:
+                self.value(node.guard, inside)
+                runs = self.assume(node.guard, inside, True)
+            if runs:
+                result = self.value(node.body, inside)
+        if result is None or not self.may_hold_ints(node):
+            return NOTHING
+        return contents(result)
+
+    def is_list_of_ints(self, node: tree.Node) -> bool:
+        """Whether the items of an expression are Ints, so that one without Ints has no items."""
+        type_ = self.module.types.get(node)
+        if not isinstance(type_, TCon) or type_.module is not None:
+            return False
+        of = type_.args[0] if len(type_.args) == 1 else None
+        return type_.name == "Range" or (isinstance(of, TCon) and of.name == "Int")
+
+    # -- closures
+
+    def _closure(self, node: tree.Closure, env: Env) -> Value:
+        for clause in node.clauses:
+            self.inner(clause, env)
+        return ANYTHING
+
+    def _nested(self, node: tree.FunctionDef, env: Env) -> Value:
+        inside = dict(env)
+        _forget(node.name, inside)
+        self.inner(node.clause, inside)
+        return ANYTHING
+
+    # -- types and recorded intervals
+
+    def interval_of(self, node: tree.Node) -> Interval:
+        """Return the interval of an expression that has been evaluated."""
+        if isinstance(node, tree.Int):
+            return node.value, node.value
+        return self.notes.intervals.get(node, ANYTHING.interval)
+
+    def is_int(self, node: tree.Node) -> bool:
+        """Whether a node is an Int."""
+        type_ = self.module.types.get(node)
+        return isinstance(type_, TCon) and type_.name == "Int"
+
+    def may_hold_ints(self, node: tree.Node) -> bool:
+        """Whether there can be Ints in the values of a node."""
+        type_ = self.module.types.get(node)
+        return type_ is None or _may_hold_ints(type_)
+
+    # -- patterns
+
+    def bind(self, pattern: tree.Pattern, value: AbstractValue, env: Env) -> bool:
+        """Give the names of a pattern what they are when a value matches; False where none
+        can."""
+        if isinstance(pattern, tree.PName):
+            if pattern not in self.refs:
+                _forget(pattern.name, env)
+                env[pattern.name] = value
+            return True
+        if isinstance(pattern, tree.PLiteral):
+            literal = pattern.value
+            if isinstance(literal, int) and not isinstance(literal, bool):
+                return value.low <= literal <= value.high
+            return True
+        stack: list[tree.Node] = [pattern]
+        inside = contents(value)
+        while stack:
+            at = stack.pop()
+            if isinstance(at, tree.PAs) or (isinstance(at, tree.PName) and at not in self.refs):
+                _forget(at.name, env)
+                env[at.name] = inside
+            stack.extend(children(at))
+        return True
+
+    def without(self, value: Value, pattern: tree.Pattern) -> Value:
+        """What a value can be that a pattern does not match."""
+        if value is None:
+            return None
+        if isinstance(pattern, tree.PWildcard):
+            return None
+        if isinstance(pattern, tree.PName):
+            return value if pattern in self.refs else None
+        if not isinstance(pattern, tree.PLiteral):
+            return value
+        literal = pattern.value
+        if not isinstance(literal, int) or isinstance(literal, bool):
+            return value
+        left = compared("!=", value.interval, (literal, literal))
+        return None if left is None else refined(value, left)
+
+    # -- conditions
+
+    def assume(self, condition: tree.Expr, env: Env, holds: bool) -> bool:
+        """Add to `env` what `condition` being true (or false) tells about names; False where it
+        cannot be."""
+        possible = True
+        stack: list[tuple[tree.Expr, bool]] = [(condition, holds)]
+        while stack:
+            node, truth = stack.pop()
+            if isinstance(node, tree.Bool):
+                possible = possible and node.value == truth
+            elif isinstance(node, tree.Unary) and node.op == "not":
+                stack.append((node.operand, not truth))
+            elif isinstance(node, tree.Binary):
+                if node.op == ("and" if truth else "or"):
+                    stack += [(node.left, truth), (node.right, truth)]
+                elif node.op in _COMPARISONS and self.is_int(node.left):
+                    op = node.op if truth else _NEGATED[node.op]
+                    left, right = self._now(node.left, env), self._now(node.right, env)
+                    possible = self._compare(node.left, op, left, right, env) and possible
+                    op = _MIRROR[op]
+                    possible = self._compare(node.right, op, right, left, env) and possible
+        return possible
+
+    def _now(self, node: tree.Expr, env: Env) -> Interval:
+        """What is known of an operand: of a name, by now."""
+        if isinstance(node, tree.Name):
+            known = env.get(node.name)
+            if known is not None:
+                return known.interval  # type: ignore[no-any-return]
+        return self.interval_of(node)
+
+    @staticmethod
+    def _compare(node: tree.Expr, op: str, of: Interval, other: Interval, env: Env) -> bool:
+        found = compared(op, of, other)
+        if found is None:
+            return False
+        if isinstance(node, tree.Name):
+            known = env.get(node.name)
+            env[node.name] = AbstractValue(*found) if known is None else refined(known, found)
+        elif op == "==" and other == (0, 0) and isinstance(node, tree.Binary):
+            of_name = node.op == "%" and isinstance(node.left, tree.Name)
+            if of_name and isinstance(node.right, tree.Int):
+                key = ("divisors", node.left.name)  # type: ignore[union-attr]
+                env[key] = env.get(key, frozenset()) | {node.right.value}
+        return True
+
+    # -- calls and closures
+
+    def items_of(self, source: tree.Node, value: AbstractValue, most: int) -> AbstractValue:
+        """What a loop goes through that takes `value` item by item; there are at most so many of
+        them."""
+        if isinstance(source, tree.Binary) and source.op == ".." and source not in self.refs:
+            low, high = self.interval_of(source.left), self.interval_of(source.right)
+            first, last = low[0], min(high[1] - 1, low[1] + most)
+            return AbstractValue(first, last) if first <= last else NOTHING
+        return contents(value)
+
+    def part(self, node: tree.Node, env: Env) -> Value:
+        """What something is inside a container."""
+        value = self.value(node, env)
+        if value is None:
+            return None
+        return contents(value) if self.may_hold_ints(node) else NOTHING
+
+    def called(self, node: tree.Call | tree.Pipe, env: Env) -> Value:
+        """What a call gives."""
+        ref, args = _application(node, self.refs)
+        if ref is None:
+            self.value(callee_of(node), env)
+        if isinstance(ref, LibraryRef):
+            return self._library(node, ref.function.name, args, env)
+        if _is_built_in(ref):
+            parts = [self.part(arg, env) for arg in args]
+            return None if None in parts else join(NOTHING, *parts)
+        values = [self.value(arg, env) for arg in args]
+        known = [value for value in values if value is not None]
+        if len(known) < len(values):
+            return None
+        key = self.solver.key(ref)
+        if key is not None:
+            return self.solver.passed(key, node, known)
+        return ANYTHING
+
+    def _library(self, node: tree.Node, name: str, args: list[tree.Expr], env: Env) -> Value:
+        if name in TAKES and len(args) == TAKES[name].arity:
+            closure = args[-1]
+            if (
+                isinstance(closure, tree.Closure)
+                or self.solver.key(self.refs.get(closure)) is not None
+            ):
+                return self._with_function(node, name, args[:-1], closure, env)
+        values = [self.value(arg, env) for arg in args]
+        if None in values:
+            return None
+        if name in RESULTS:
+            return RESULTS[name]
+        is_range = name == "Range.to_list" or (name == "List.collect" and _is_span(args[0]))
+        if is_range and values[0] is not None:
+            return self.items_of(args[0], values[0], ELEMENTS)
+        if name in INDEXED:
+            self.is_position(args[1], env)
+        if name in PARTS:
+            return PARTS[name](
+                [
+                    value if self.may_hold_ints(arg) else NOTHING
+                    for arg, value in zip(args, values, strict=True)
+                    if value is not None
+                ]
+            )
+        at = SOURCES.get(name)
+        if at is None or len(values) <= max(at, default=-1):
+            return ANYTHING
+        parts = [
+            contents(value) if self.may_hold_ints(args[i]) else NOTHING
+            for i, value in enumerate(values)
+            if i in at and value is not None
+        ]
+        return or_zero(name, join(NOTHING, *parts))
+
+    def _with_function(
+        self,
+        node: tree.Node,
+        name: str,
+        args: list[tree.Expr],
+        function: tree.Expr,
+        env: Env,
+    ) -> Value:
+        """A library function that calls a closure which is written out, or a function."""
+        values = [self.value(arg, env) for arg in args]
+        if None in values:
+            return None
+        takes = TAKES[name]
+        # The results of `map` are as many as the items.
+        most = ELEMENTS if name.rpartition(".")[2] == "map" else EVENTS
+        items = self.items_of(args[0], values[0], most) if values[0] is not None else ANYTHING
+        if takes.gives == "accumulator":
+            start = contents(values[1]) if values[1] is not None else ANYTHING
+            step = self.solver.accumulator(node, start, function)
+            if step is not None:
+                self.solver.accumulator(
+                    node, self._applied(node, function, [step, items], env), function
+                )
+            return self.solver.accumulator(node, None, node)
+        result = self._applied(node, function, [items] * takes.items, env)
+        if takes.gives == "items":
+            return items
+        results = join(NOTHING, None if result is None else contents(result))
+        if takes.gives == "results":
+            return results
+        if takes.gives == "both":
+            return join(items, results)
+        return ANYTHING
+
+    def _applied(
+        self, node: tree.Node, function: tree.Expr, values: list[AbstractValue], env: Env
+    ) -> Value:
+        """What a library function that is called by `node` gets from one of its calls."""
+        if isinstance(function, tree.Closure):
+            return self._closure_of(function, values, env)
+        key = self.solver.key(self.refs.get(function))
+        assert key is not None and key[1] == len(values)
+        self.notes.note(function, *FULL)
+        # Results of two calls by the library would have the same site.
+        result = self.solver.passed(key, node, values)
+        return None if result is None else contents(result)
+
+    def is_position(self, node: tree.Expr, env: Env) -> None:
+        """A list has had an element at this index, or what follows does not run."""
+        if isinstance(node, tree.Name):
+            known = env.get(node.name, ANYTHING)
+            low, high = max(known.low, 0), min(known.high, SIZE[1])
+            if low <= high:
+                env[node.name] = refined(known, (low, high))
+
+    def leave(self, value: Value) -> None:
+        """What is around the code returns a value: a closure, or the current function."""
+        if self._closures:
+            self._closures[-1].append(value)
+        else:
+            self.solver.returned(value)
+
+    def _closure_of(self, closure: tree.Closure, values: list[AbstractValue], env: Env) -> Value:
+        """What a closure gives that is called with `values`, while the code around it runs."""
+        self.notes.note(closure, *ANYTHING.interval)
+        env = _map_known(env, contents)
+        returned: list[Value] = []
+        self._closures.append(returned)
+        for clause in closure.clauses:
+            inside = dict(env)
+            matches = True
+            if len(clause.params) == len(values):
+                for param, value in zip(clause.params, values, strict=True):
+                    matches = self.bind(param.pattern, value, inside) and matches
+            else:
+                for param in clause.params:
+                    self.bind(param.pattern, ANYTHING, inside)
+            if not matches:
+                continue
+            if clause.guard is not None:
+                self.value(clause.guard, inside)
+                if not self.assume(clause.guard, inside, True):
+                    continue
+            returned.append(self.value(clause.body, inside))
+        self._closures.pop()
+        return join(*returned)
+
+    def inner(self, clause: tree.Clause, env: Env) -> None:
+        """A closure's clause: called with anything, perhaps when the function has ended."""
+        self._closures.append([])
+        inside = _map_known(env, contents)
+        for param in clause.params:
+            self.bind(param.pattern, ANYTHING, inside)
+        possible = True
+        if clause.guard is not None:
+            self.value(clause.guard, inside)
+            possible = self.assume(clause.guard, inside, True)
+        if possible:
+            self.value(clause.body, inside)
+        self._closures.pop()
+
+
+def _is_divisible(env: Env, name: str, divisor: int) -> bool:
+    """Whether a condition on the path says that `divisor` divides what `name` is."""
+    return divisor in env.get(("divisors", name), ())
+
+
+def _forget(name: str, env: Env) -> None:
+    """A new meaning of `name`: nothing is known of it."""
+    env.pop(name, None)
+    env.pop(("divisors", name), None)
+
+
+def _map_known(env: Env, change: Callable[[AbstractValue], AbstractValue]) -> Env:
+    """An environment with all values changed."""
+    return {k: change(v) if isinstance(v, AbstractValue) else v for k, v in env.items()}
+
+
+def _may_hold_ints(type_: Type) -> bool:
+    if isinstance(type_, TCon):
+        if type_.module is not None:
+            return True
+        known = LIBRARY_TYPES[type_.name]
+        if known.is_scalar:
+            return known.classes == LIBRARY_TYPES["Int"].classes
+        return not type_.args or any(_may_hold_ints(arg) for arg in type_.args)
+    if isinstance(type_, TTuple):
+        return any(_may_hold_ints(item) for item in type_.items)
+    return True
+
+
+def callee_of(node: tree.Call | tree.Pipe) -> tree.Expr:
+    """What a call or pipe calls, as it is written."""
+    if isinstance(node, tree.Call):
+        return node.callee
+    return node.right.callee if isinstance(node.right, tree.Call) else node.right
+
+
+def _application(
+    node: tree.Call | tree.Pipe, refs: dict[tree.Node, Ref]
+) -> tuple[Ref | None, list[tree.Expr]]:
+    """What a call or pipe calls, and with which arguments, one for each parameter: a method's
+    receiver is the first, the map of all keyword arguments the last."""
+    call = node if isinstance(node, tree.Call) else node.right
+    args = list(call.args) if isinstance(call, tree.Call) else []
+    if isinstance(node, tree.Pipe):
+        args.insert(min(node.slot - 1, len(args)), node.left)
+    if isinstance(call, tree.Call) and call.keywords:
+        entries = tuple((tree.String(k.name_span, k.name), k.value) for k in call.keywords)
+        args.append(tree.Map(call.span, entries))
+    callee = callee_of(node)
+    ref = refs.get(callee)
+    if isinstance(ref, MethodRef):
+        assert isinstance(callee, tree.Field)
+        return ref.target, [callee.object, *args]
+    return ref, args
+
+
+def applied_function(node: tree.Call | tree.Pipe, refs: dict[tree.Node, Ref]) -> tree.Expr | None:
+    """The argument that is called, where `node` calls a library function known to do that."""
+    ref, args = _application(node, refs)
+    if isinstance(ref, LibraryRef) and ref.function.name in TAKES:
+        return args[-1] if len(args) == TAKES[ref.function.name].arity else None
+    return None
+
+
+def _is_span(node: tree.Expr) -> bool:
+    return isinstance(node, tree.Binary) and node.op == ".."
+
+
+def _is_numbered(node: tree.Expr, refs: dict[tree.Node, Ref]) -> bool:
+    """Whether it is a list of pairs that begin with their places."""
+    ref = _application(node, refs)[0] if isinstance(node, tree.Call | tree.Pipe) else None
+    return isinstance(ref, LibraryRef) and ref.function.name == "List.enumerate"
+
+
+def _is_built_in(ref: object) -> bool:
+    """Whether a name means a variant of the language, such as `Some`."""
+    return isinstance(ref, VariantRef) and ref.module is None
+
+
+_Rule = Callable[[Interpreter, Any, Env], Value]
+_RULES: dict[type, _Rule] = {
+    tree.Int: Interpreter._int,
+    tree.Name: Interpreter._name,
+    tree.Unary: Interpreter._unary,
+    tree.Binary: Interpreter._binary,
+    tree.Tuple: Interpreter._tuple,
+    tree.List: Interpreter._list,
+    tree.Map: Interpreter._map,
+    tree.Index: Interpreter._index,
+    tree.Field: Interpreter._field,
+    tree.Try: Interpreter._try,
+    tree.Call: Interpreter.called,
+    tree.Pipe: Interpreter.called,
+    tree.Block: Interpreter._block,
+    tree.Let: Interpreter._let,
+    tree.Return: Interpreter._return,
+    tree.Break: Interpreter._jump,
+    tree.Continue: Interpreter._jump,
+    tree.If: Interpreter._if,
+    tree.Case: Interpreter._case,
+    tree.Receive: Interpreter._receive,
+    tree.While: Interpreter._while,
+    tree.For: Interpreter._for,
+    tree.Closure: Interpreter._closure,
+    tree.FunctionDef: Interpreter._nested,
+}
