@@ -1,17 +1,26 @@
-"""The table of all names of a module: where each stands, and what it means.
+"""The name table of a module: the position and meaning of every name.
 
-Definitions, references, renaming, highlighting, tokens and unused names all read this table.
+Go-to-definition, references, renaming, highlighting, semantic tokens and the unused-name lint read
+this table. The type checker has already resolved top-level names and methods. This module resolves
+local names by following the same scopes.
 """
 
 from __future__ import annotations
 
 from bisect import bisect_right
+from collections.abc import Sequence
 from dataclasses import dataclass
+from typing import Any
 
 from meshc.source import Span
 from meshc.syntax import tree
+from meshc.syntax.walk import children
+from meshc.tools.ide.symbol_resolver import SymbolResolver
 from meshc.tools.ide.symbols import Occurrence, Symbol
 from meshc.tools.ide.token_index import TokenIndex
+from meshc.types.declarations.services import client_name
+from meshc.types.environment.refs import LocalRef
+from meshc.types.typed import TypedModule
 
 Scope = dict[str, Symbol]
 
@@ -63,3 +72,444 @@ class Names:
             ):
                 return symbol
         return None
+
+
+def names_of(
+    module: tree.Module,
+    typed: TypedModule,
+    meanings: SymbolResolver,
+    paths: dict[str, str],
+    words: TokenIndex,
+) -> Names:
+    """Every name of a module, whose tokens are `words`. `paths` are the names of the project's
+    modules by the names that imports use."""
+    walk = _Walk(typed, meanings, paths, words)
+    for item in module.items:
+        if isinstance(item, tree.Let):
+            walk.top_let(item)
+        else:
+            walk.visit(item, {})
+    # Tests have copies of the setups around them.
+    unique = {(name.span, name.role): name for name in reversed(walk.found)}
+    walk.scopes.sort(key=lambda scope: (scope[0].start, -scope[0].end))
+    occurrences = sorted(unique.values(), key=lambda name: name.span)
+    return Names(occurrences, walk.scopes, words, walk.closures)
+
+
+class _Walk:
+    """`found` collects the names; scopes are dictionaries that are copied where one begins."""
+
+    rules: dict[type, Any]
+
+    def __init__(
+        self, typed: TypedModule, meanings: SymbolResolver, paths: dict[str, str], words: TokenIndex
+    ) -> None:
+        self.typed = typed
+        self.meanings = meanings
+        self.paths = paths
+        self.name = meanings.scope.name
+        self.words = words
+        self.closures: set[tree.Node] = set()
+        self.found: list[Occurrence] = []
+        self.scopes: list[tuple[Span, Scope]] = []
+
+    def add(
+        self,
+        span: Span | None,
+        symbol: Symbol | None,
+        role: str = USE,
+        node: tree.Node | None = None,
+    ) -> None:
+        if span is not None and symbol is not None and span.end > span.start:
+            self.found.append(Occurrence(span, symbol, role, node))
+
+    def visit(self, node: tree.Node | None, scope: Scope) -> None:
+        """Note the names below a node. What it binds is added to `scope`."""
+        if node is None:
+            return
+        rule = self.rules.get(node.__class__)
+        if rule is not None:
+            rule(self, node, scope)
+        else:
+            for child in children(node):
+                self.visit(child, scope)
+
+    def each(self, nodes: Sequence[tree.Node], scope: Scope) -> None:
+        for node in nodes:
+            self.visit(node, scope)
+
+    def global_(self, kind: str, name: str, owner: str = "") -> Symbol:
+        return Symbol(kind, self.name, name, owner)
+
+    # ------------------------------------------------------------ imports
+
+    def import_(self, node: tree.Import, scope: Scope) -> None:
+        dotted = ".".join(node.path)
+        module = self.paths.get(dotted)
+        library = module is None
+        self.add(node.path_span, Symbol("module", module or "", module or dotted), IMPORT)
+        for name, span in node.names or ():
+            symbol = Symbol("function", "", f"{dotted}.{name}")
+            if not library:
+                symbol = self.meanings.imported(module or "", name) or Symbol("unknown", "", name)
+            self.add(span, symbol, IMPORT)
+
+    # ------------------------------------------------------------ definitions
+
+    def header(self, node: Any, kind: str) -> None:
+        """The name of a definition, its type parameters, and what it derives."""
+        self.add(node.name_span, self.global_(kind, node.name), DEFINITION, node)
+
+    def type_parameters(self, node: Any, scope: Scope) -> None:
+        if getattr(node, "type_params", ()):
+            spans = self.words.listed(node.name_span.end, node.span.end, ">")
+            for name, span in zip(node.type_params, spans, strict=False):
+                scope[f"<{name}>"] = Symbol("parameter_type", self.name, name, place=span.start)
+                self.add(span, scope[f"<{name}>"], DEFINITION)
+
+    def deriving(self, node: Any) -> None:
+        clause = self.words.find("deriving", node.name_span.end, node.span.end)
+        if node.deriving and clause is not None:
+            for span in self.words.listed(clause.end, node.span.end, ")"):
+                self.add(span, Symbol("interface", "", self.words.text[span.start : span.end]))
+
+    def struct(self, node: tree.StructDef, scope: Scope) -> None:
+        self.header(node, "struct")
+        inner = dict(scope)
+        self.type_parameters(node, inner)
+        for field in node.fields:
+            span = Span(field.span.start, field.span.start + len(field.name))
+            self.add(span, self.global_("field", field.name, node.name), DEFINITION, field)
+            self.visit(field.annotation, inner)
+        self.deriving(node)
+
+    def sum(self, node: tree.SumDef, scope: Scope) -> None:
+        self.header(node, "sum")
+        inner = dict(scope)
+        self.type_parameters(node, inner)
+        for variant in node.variants:
+            symbol = self.global_("variant", variant.name, node.name)
+            self.add(variant.name_span, symbol, DEFINITION, variant)
+            for _, type_ in variant.fields:
+                self.visit(type_, inner)
+        self.deriving(node)
+
+    def alias(self, node: tree.AliasDef, scope: Scope) -> None:
+        self.header(node, "alias")
+        inner = dict(scope)
+        self.type_parameters(node, inner)
+        self.visit(node.target, inner)
+
+    def interface(self, node: tree.InterfaceDef, scope: Scope) -> None:
+        self.header(node, "interface")
+        inner = dict(scope)
+        self.type_parameters(node, inner)
+        trait = self.meanings.modules[self.name].traits.get(node.name)
+        key = trait.key if trait is not None else node.name
+        for method in node.methods:
+            self.add(method.name_span, self.global_("method", method.name, key), DEFINITION, method)
+            within = dict(inner)
+            self.each(method.params, within)
+            self.visit(method.result, within)
+            self.visit(method.body, within)
+
+    def impl(self, node: tree.ImplDef, scope: Scope) -> None:
+        trait = self.type_path(node.span.start + len("impl"), node.trait)
+        self.each(node.trait_args, scope)
+        for_ = self.words.find("for", node.span.start, node.span.end)
+        if for_ is not None:
+            self.type_path(for_.end, node.target)
+        self.each(node.bounds, scope)
+        for _, type_ in node.associated:
+            self.visit(type_, scope)
+        owner = None
+        if trait is not None and trait.module:
+            owner = self.meanings.modules[trait.module].traits.get(trait.name)
+        key = owner.key if owner is not None else node.trait[-1]
+        module = trait.module if trait is not None else ""
+        for method in node.methods:
+            symbol = Symbol("method", module, method.name, key)
+            self.add(method.name_span, symbol, "implementation", method)
+            self.function_parts(method, dict(scope))
+
+    def function(self, node: tree.FunctionDef, scope: Scope) -> None:
+        self.header(node, "function")
+        self.function_parts(node, dict(scope))
+
+    def function_parts(self, node: tree.FunctionDef, scope: Scope) -> None:
+        self.scopes.append((node.span, scope))
+        self.type_parameters(node, scope)
+        self.each(node.clause.params, scope)
+        self.visit(node.result, scope)
+        self.each(node.bounds, scope)
+        self.visit(node.clause.guard, scope)
+        self.visit(node.clause.body, scope)
+
+    def bound(self, node: tree.Bound, scope: Scope) -> None:
+        path = self.words.path(node.span.start)
+        if path:
+            self.add(path[0], scope.get(f"<{node.variable}>"))
+            self.type_path(path[0].end + 1, node.trait)
+
+    def actor(self, node: tree.ActorDef, scope: Scope) -> None:
+        self.header(node, "actor")
+        inner = dict(scope)
+        self.each(node.params, inner)
+        self.visit(node.body, inner)
+        self.visit(node.terminate, inner)
+
+    def service(self, node: tree.ServiceDef, scope: Scope) -> None:
+        self.header(node, "service")
+        for function in node.functions:
+            symbol = self.global_("client", "start", node.name)
+            self.add(function.name_span, symbol, "implementation", function)
+            self.function_parts(function, dict(scope))
+        for handler in node.handlers:
+            symbol = self.global_("client", client_name(handler.name), node.name)
+            self.add(handler.name_span, symbol, DEFINITION, handler)
+            inner = dict(scope)
+            self.each(handler.params, inner)
+            self.visit(handler.result, inner)
+            self.state(handler, inner)
+            self.scopes.append((handler.span, inner))
+            self.visit(handler.body, inner)
+        if node.messages is not None:
+            inner = dict(scope)
+            self.state(node.messages, inner)
+            self.each(node.messages.arms, inner)
+
+    def state(self, node: tree.Handler | tree.Messages, scope: Scope) -> None:
+        if node.state is not None and node.state_span is not None:
+            self.bind(node.state, node.state_span, scope, "parameter", node)
+
+    def supervisor(self, node: tree.SupervisorDef, scope: Scope) -> None:
+        self.header(node, "supervisor")
+        for child in node.children:
+            self.visit(child.start, dict(scope))
+
+    def top_let(self, node: tree.Let) -> None:
+        """What a `let` of the module binds is known everywhere."""
+        self.visit(node.value, {})
+        self.visit(node.annotation, {})
+        bound: Scope = {}
+        before = len(self.found)
+        self.visit(node.pattern, bound)
+        self.found[before:] = [
+            name._replace(symbol=self.global_("global", name.symbol.name))
+            if name.symbol.is_local
+            else name
+            for name in self.found[before:]
+        ]
+
+    def let(self, node: tree.Let, scope: Scope) -> None:
+        self.visit(node.value, scope)
+        self.visit(node.annotation, scope)
+        self.visit(node.pattern, scope)
+
+    # ------------------------------------------------------------ types
+
+    def type_path(self, offset: int, path: tuple[str, ...]) -> Symbol | None:
+        """A written type or interface name, with what stands before its dots."""
+        spans = self.words.path(offset)
+        symbol = self.meanings.type_named(path)
+        if spans:
+            self.qualifiers(spans[:-1])
+            self.add(spans[-1], symbol)
+        return symbol
+
+    def qualifiers(self, spans: Sequence[Span]) -> None:
+        for span in spans:
+            word = self.words.text[span.start : span.end]
+            module = self.meanings.scope.qualifiers.get(word)
+            if module is not None:
+                self.add(span, Symbol("module", module, module))
+
+    def type_name(self, node: tree.TypeName, scope: Scope) -> None:
+        parameter = scope.get(f"<{node.path[-1]}>") if len(node.path) == 1 else None
+        if parameter is not None:
+            self.add(Span(node.span.start, node.span.start + len(node.path[0])), parameter)
+        else:
+            self.type_path(node.span.start, node.path)
+        self.each(node.args, scope)
+
+    # ------------------------------------------------------------ patterns
+
+    def bind(
+        self, name: str, span: Span, scope: Scope, kind: str = "variable", node: Any = None
+    ) -> None:
+        """Enter a local name. The alternatives of a pattern bind one name together."""
+        if span.end == span.start:
+            return
+        earlier = scope.get(f"|{name}")
+        symbol = earlier or Symbol(kind, self.name, name, place=span.start)
+        scope[name] = symbol
+        self.add(span, symbol, DEFINITION, node)
+
+    def parameter(self, node: tree.Param, scope: Scope) -> None:
+        if isinstance(node.pattern, tree.PName) and node.pattern not in self.typed.refs:
+            pattern = node.pattern
+            kind = "keyword" if pattern.name == "self" else "parameter"
+            self.bind(pattern.name, pattern.span, scope, kind, pattern)
+        else:
+            self.visit(node.pattern, scope)
+        self.visit(node.annotation, scope)
+
+    def pattern_name(self, node: tree.PName, scope: Scope) -> None:
+        symbol = self.meanings.of_ref(self.typed.refs.get(node))
+        if symbol is not None:
+            self.add(node.span, symbol, "pattern", node)
+        else:
+            self.bind(node.name, node.span, scope, "variable", node)
+
+    def pattern_as(self, node: tree.PAs, scope: Scope) -> None:
+        self.visit(node.pattern, scope)
+        self.bind(node.name, node.name_span, scope, "variable", node)
+
+    def alternatives(self, node: tree.POr, scope: Scope) -> None:
+        self.visit(node.alternatives[0], scope)
+        shared = {f"|{name}": symbol for name, symbol in scope.items() if symbol.is_local}
+        for alternative in node.alternatives[1:]:
+            self.visit(alternative, {**scope, **shared})
+
+    def constructor(self, node: tree.PConstructor, scope: Scope) -> None:
+        spans = self.words.path(node.span.start)
+        symbol = self.meanings.of_ref(self.typed.refs.get(node))
+        if spans:
+            if len(spans) > 1 and symbol is not None:
+                self.add(spans[-2], Symbol("sum", symbol.module, symbol.owner))
+            self.add(spans[-1], symbol, "pattern", node)
+        self.each(node.args or (), scope)
+
+    def pattern_struct(self, node: tree.PStruct, scope: Scope) -> None:
+        symbol = self.type_path(node.span.start, (node.name,))
+        for name, pattern in node.fields:
+            at = self.words.before(pattern.span.start, 2)
+            if symbol is not None and self.words.word(at) == name:
+                field = Symbol("field", symbol.module, name, symbol.name)
+                self.add(self.words.span(at), field)
+            self.visit(pattern, scope)
+
+    # ------------------------------------------------------------ expressions
+
+    def block(self, node: tree.Block, scope: Scope) -> None:
+        inner = dict(scope)
+        self.scopes.append((node.span, inner))
+        for statement in node.statements:
+            if isinstance(statement, tree.FunctionDef) and statement.name not in inner:
+                place = statement.name_span.start
+                inner[statement.name] = Symbol("function", self.name, statement.name, place=place)
+        for statement in node.statements:
+            if isinstance(statement, tree.FunctionDef):
+                self.add(statement.name_span, inner[statement.name], DEFINITION, statement)
+                self.function_parts(statement, dict(inner))
+            else:
+                self.visit(statement, inner)
+
+    def scoped(self, node: tree.Node, scope: Scope) -> None:
+        """A node whose bindings end with it."""
+        inner = dict(scope)
+        self.scopes.append((node.span, inner))
+        for child in children(node):
+            self.visit(child, inner)
+
+    def closure(self, node: tree.Closure, scope: Scope) -> None:
+        for clause in node.clauses:
+            self.closures.update(param.pattern for param in clause.params)
+            self.scoped(clause, scope)
+
+    def for_(self, node: tree.For, scope: Scope) -> None:
+        self.visit(node.iterable, scope)
+        inner = dict(scope)
+        spans = self.words.listed(node.span.start + len("for"), node.iterable.span.start, "in")
+        for name, span in zip(node.names, spans, strict=False):
+            self.bind(name, span, inner, "variable", node)
+        self.visit(node.pattern, inner)
+        self.visit(node.guard, inner)
+        self.visit(node.body, inner)
+
+    def expression_name(self, node: tree.Name, scope: Scope) -> None:
+        ref = self.typed.refs.get(node)
+        span = node.span
+        if isinstance(ref, LocalRef):
+            self.add(span, scope.get(ref.name.partition("/")[0]), USE, node)
+            return
+        if "." in self.words.text[span.start : span.end]:
+            # `Shapes.area` of an inline module is one name for the checker.
+            spans = self.words.path(span.start)
+            if len(spans) > 1 and spans[-1].end == span.end:
+                span = spans[-1]
+        symbol = self.meanings.of_ref(ref) or self.unreferred(node.name)
+        if symbol is None and node.name in scope:
+            symbol = scope[node.name]
+        self.add(span, symbol, USE, node)
+
+    def unreferred(self, name: str) -> Symbol | None:
+        """What the checker makes no note of: names before a dot."""
+        module = self.meanings.scope.qualifiers.get(name)
+        if module is not None:
+            return Symbol("module", module, module)
+        return self.meanings.service(name) or (
+            self.meanings.type_named((name,)) if name[:1].isupper() else None
+        )
+
+    def field(self, node: tree.Field, scope: Scope) -> None:
+        symbol = self.meanings.of_ref(self.typed.refs.get(node))
+        if symbol is None:
+            symbol = self.meanings.field(self.typed.types.get(node.object), node.name)
+        if symbol is not None and symbol.is_of_library and isinstance(node.object, tree.Name):
+            module = symbol.name.rpartition(".")[0]
+            if module == node.object.name and node.object not in self.typed.refs:
+                self.add(node.object.span, Symbol("module", "", module), USE, node.object)
+                self.add(node.name_span, symbol, USE, node)
+                return
+        self.visit(node.object, scope)
+        self.add(node.name_span, symbol, USE, node)
+
+    def literal(self, node: tree.StructLiteral, scope: Scope) -> None:
+        symbol = None
+        if isinstance(node.name, tree.Name):
+            symbol = self.type_path(node.name.span.start, (node.name.name,))
+        for field in node.fields:
+            if symbol is not None:
+                owned = Symbol("field", symbol.module, field.name, symbol.name)
+                self.add(field.name_span, owned, USE, field.value)
+            self.visit(field.value, scope)
+
+    def update(self, node: tree.StructUpdate, scope: Scope) -> None:
+        self.visit(node.base, scope)
+        for field in node.fields:
+            symbol = self.meanings.field(self.typed.types.get(node.base), field.name)
+            self.add(field.name_span, symbol, USE, field.value)
+            self.visit(field.value, scope)
+
+
+_Walk.rules = {
+    tree.Import: _Walk.import_,
+    tree.StructDef: _Walk.struct,
+    tree.SumDef: _Walk.sum,
+    tree.AliasDef: _Walk.alias,
+    tree.InterfaceDef: _Walk.interface,
+    tree.ImplDef: _Walk.impl,
+    tree.FunctionDef: _Walk.function,
+    tree.Bound: _Walk.bound,
+    tree.ActorDef: _Walk.actor,
+    tree.ServiceDef: _Walk.service,
+    tree.SupervisorDef: _Walk.supervisor,
+    tree.Let: _Walk.let,
+    tree.TypeName: _Walk.type_name,
+    tree.Param: _Walk.parameter,
+    tree.PName: _Walk.pattern_name,
+    tree.PAs: _Walk.pattern_as,
+    tree.POr: _Walk.alternatives,
+    tree.PConstructor: _Walk.constructor,
+    tree.PStruct: _Walk.pattern_struct,
+    tree.Block: _Walk.block,
+    tree.Clause: _Walk.scoped,
+    tree.Closure: _Walk.closure,
+    tree.Arm: _Walk.scoped,
+    tree.For: _Walk.for_,
+    tree.Name: _Walk.expression_name,
+    tree.Field: _Walk.field,
+    tree.StructLiteral: _Walk.literal,
+    tree.StructUpdate: _Walk.update,
+}

@@ -31,8 +31,7 @@ from meshc.syntax.nesting_limit import TREE_LIMIT, deepest, recursion_limit
 from meshc.syntax.recovery.cascading_errors import without_consequences
 from meshc.syntax.soft_keywords import is_test_file
 from meshc.tools.ide.module_interface import ModuleInterface, interface_of
-from meshc.tools.ide.name_collector import names_of
-from meshc.tools.ide.name_table import Names
+from meshc.tools.ide.name_table import Names, names_of
 from meshc.tools.ide.symbol_resolver import SymbolResolver
 from meshc.tools.ide.symbols import Occurrence, Symbol
 from meshc.tools.ide.token_index import TokenIndex
