@@ -1,154 +1,17 @@
-"""Reporting what is wrong with types.
-
-Rules say themselves what the labels point at. After a report, the type of the faulty expression
-is `ERROR`, which agrees with everything, so that one mistake is reported once.
-"""
+"""Labels and suggestions for type errors. `solver.Context` reports the errors."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from typing import NamedTuple
 
-from meshc.diagnostics.diagnostic import Diagnostic, Fix, Label
+from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import change
 from meshc.source import Source
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.origins import Origins
-from meshc.types.terms.print import show, show_inside, show_pair
+from meshc.types.terms.print import show
 from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, prune
-from meshc.types.terms.unify import Failure
-
-_LOADED = TCon("Any")
-"""The type of what is in a row that `Repo.preload` gives."""
-
-
-class Reports:
-    """The diagnostics of one module. On `garbled_lines` a keyword is misspelt, which has been
-    reported: the names there mean nothing."""
-
-    def __init__(self, source: Source, origins: Origins) -> None:
-        self.source = source
-        self.origins = origins
-        self.diagnostics: list[Diagnostic] = []
-        self.errors = 0
-        self.garbled_lines: set[int] = set()
-        self._reported: set[tuple[str, str, Span | None]] = set()
-
-    def error(
-        self,
-        code: str,
-        message: str,
-        span: Span,
-        *,
-        label: str = "",
-        labels: Iterable[Label] = (),
-        helps: Iterable[str] = (),
-        notes: Iterable[str] = (),
-        fix: str | None = None,
-        fixes: Iterable[Fix] = (),
-        warning: bool = False,
-        everywhere: bool = False,
-    ) -> None:
-        """Report something once: at each place, or in the whole module if it is the same
-        mistake `everywhere`."""
-        key = (code, message, None if everywhere else span)
-        if key in self._reported:
-            self.errors += everywhere
-            return
-        self._reported.add(key)
-        if not warning:
-            self.errors += 1
-        self.diagnostics.append(
-            Diagnostic(
-                code,
-                message,
-                self.source,
-                span,
-                label,
-                list(labels),
-                list(notes),
-                list(helps),
-                "warning" if warning else "error",
-                fix,
-                list(fixes),
-            )
-        )
-
-    def mismatch(
-        self,
-        failure: Failure,
-        expected: Type,
-        found: Type,
-        span: Span,
-        label: str = "",
-        labels: Iterable[Label] = (),
-        helps: Iterable[str] | None = None,
-    ) -> None:
-        """Report why `expected` and `found` do not unify: E0001, E0002 or E0003. In `label`,
-        `{expected}` and `{found}` stand for the printed types. `helps` is the advice for a
-        mismatch where turning one type into the other is not what helps."""
-        wanted, got = show_pair(expected, found)
-        if failure.kind != "infinite":
-            labels = self.origins.labels(failure, found, span, list(labels))
-        if failure.kind == "infinite":
-            part, whole = show_inside(failure.left, failure.right)
-            self.error(
-                "E0002",
-                f"infinite type: {part} occurs in {whole}",
-                span,
-                label="recursive type here",
-                labels=labels,
-                helps=["a value's type cannot contain itself"],
-                fix="a value's type cannot contain itself",
-            )
-            return
-        text = label.format(expected=wanted, found=got) if label else f"this has type {got}"
-        if failure.kind == "arity":
-            left, right = prune(failure.left), prune(failure.right)
-            assert isinstance(left, TFun) and isinstance(right, TFun)
-            help_ = _arity_advice(self.source, left, self.origins.expression(span))
-            help_ = help_ or f"a function of type {wanted} is needed here"
-            self.error(
-                "E0003",
-                f"expected {count(len(left.params), 'argument')}, found {len(right.params)}",
-                span,
-                label=text,
-                labels=labels,
-                helps=[help_],
-                fix=help_,
-            )
-            return
-        advice = list(helps) if helps is not None else self.advice(expected, found, span)
-        if _LOADED in (prune(failure.left), prune(failure.right)):
-            advice = [
-                "a row with others loaded inside has values of several types: where it is a parameter, "
-                "write `row :: Map<String, Any>`"
-            ]
-        self.error(
-            "E0001",
-            f"expected {wanted}, found {got}",
-            span,
-            label=text,
-            labels=labels,
-            helps=advice,
-            fix=advice[0] if advice else None,
-        )
-
-    def advice(self, expected: Type, found: Type, span: Span) -> list[str]:
-        """What may turn the value at `span` into an `expected` one."""
-        written = self.source.text[span.start : span.end]
-        return number_advice(expected, written) or _conversion_advice(expected, found)
-
-    def unavailable(self, what: str, span: Span, instead: str = "") -> None:
-        """P0002: a construct that this version does not compile."""
-        self.error(
-            "P0002",
-            f"{what} are not part of this version of meshc",
-            span,
-            label="not supported",
-            helps=[instead] if instead else [],
-        )
 
 
 class Origin(NamedTuple):
@@ -173,7 +36,7 @@ def count(number: int, noun: str) -> str:
     return f"{number} {noun}" if number == 1 else f"{number} {noun}s"
 
 
-def _arity_advice(source: Source, expected: TFun, found: tree.Node | None) -> str | None:
+def arity_advice(source: Source, expected: TFun, found: tree.Node | None) -> str | None:
     """What helps when a function takes the parts of a tuple where it is given the tuple, or the
     other way round."""
     tuple_ = prune(expected.params[0]) if len(expected.params) == 1 else None
@@ -217,7 +80,7 @@ TAKE_OUT = change("take the value out with `case`, with `?`, or with `unwrap_or(
 """Advice where an Option or a Result is in the place of the value in it."""
 
 
-def _conversion_advice(expected: Type, found: Type) -> list[str]:
+def conversion_advice(expected: Type, found: Type) -> list[str]:
     """What may turn a `found` value into an `expected` one."""
     expected, found = prune(expected), prune(found)
     if isinstance(expected, TTuple) and not expected.items:

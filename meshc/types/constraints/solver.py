@@ -7,19 +7,20 @@ decision; such a bound has a default for when the enclosing top-level function i
 nothing has decided.
 
 Rules call `unify(expected, found, span)`; on failure they report with `mismatch`, which
-picks the code by the kind of failure and words the headline.
+picks the code by the kind of failure and words the headline. After a report, the faulty expression
+has the type `ERROR`, which unifies with everything, so that each error is reported once.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 
-from meshc.diagnostics.diagnostic import Label
+from meshc.diagnostics.diagnostic import Diagnostic, Fix, Label
 from meshc.modules.scope import ModuleScope
 from meshc.source import Source
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.errors import Reports
+from meshc.types.constraints.errors import arity_advice, conversion_advice, count, number_advice
 from meshc.types.constraints.origins import Origins
 from meshc.types.constraints.to_string_hints import advice_on_text
 from meshc.types.environment.declarations import ActorInfo, GlobalInfo, ServiceInfo, Value
@@ -28,13 +29,17 @@ from meshc.types.environment.global_env import GlobalEnv
 from meshc.types.environment.refs import Ref
 from meshc.types.environment.traits import ImplInfo
 from meshc.types.terms import unify as unification
+from meshc.types.terms.print import show_inside, show_pair
 from meshc.types.terms.schemes import generalise, instantiate
-from meshc.types.terms.term import Bound, Scheme, TVar, Type, prune
+from meshc.types.terms.term import Bound, Scheme, TCon, TFun, TVar, Type, prune
 from meshc.types.terms.unify import Failure, Woken, lower_level
 from meshc.types.typed import TypedModule
 
+_LOADED = TCon("Any")
+"""The type of what is in a row that `Repo.preload` gives."""
 
-class Context(Reports):
+
+class Context:
     """`level` is the current `let` depth. `values` are the module-level names in scope
     without the library's prelude, `services` the services in scope. `open` lists the work that
     waits for a type to become known, `deferred` what is done when all types of the module are.
@@ -44,10 +49,18 @@ class Context(Reports):
     (`meshc.types.dictionaries.passing`); `relating` the implied associated types that are being
     looked up; `local_runs` the functions that stand one after another in a block, each with its
     clauses, by the first clause of all; `defining` the names that the `let`s around the current
-    place will bind to closures."""
+    place will bind to closures.
+
+    `garbled_lines` contain a misspelt keyword that was already reported, so their names mean
+    nothing."""
 
     def __init__(self, scope: ModuleScope, typed: TypedModule, world: GlobalEnv) -> None:
-        super().__init__(scope.source, Origins(scope.tree, typed.types, typed.refs, world))
+        self.source = scope.source
+        self.origins = Origins(scope.tree, typed.types, typed.refs, world)
+        self.diagnostics: list[Diagnostic] = []
+        self.errors = 0
+        self.garbled_lines: set[int] = set()
+        self._reported: set[tuple[str, str, Span | None]] = set()
         self.scope = scope
         self.world = world
         self.typed = typed
@@ -68,10 +81,125 @@ class Context(Reports):
         ] = []
         self.local_runs: dict[tree.FunctionDef, list[tuple[tree.FunctionDef, ...]]] = {}
 
+    # ------------------------------------------------------------ diagnostics
+
+    def error(
+        self,
+        code: str,
+        message: str,
+        span: Span,
+        *,
+        label: str = "",
+        labels: Iterable[Label] = (),
+        helps: Iterable[str] = (),
+        notes: Iterable[str] = (),
+        fix: str | None = None,
+        fixes: Iterable[Fix] = (),
+        warning: bool = False,
+        everywhere: bool = False,
+    ) -> None:
+        """Report something once: at each place, or in the whole module if it is the same
+        mistake `everywhere`."""
+        key = (code, message, None if everywhere else span)
+        if key in self._reported:
+            self.errors += everywhere
+            return
+        self._reported.add(key)
+        if not warning:
+            self.errors += 1
+        self.diagnostics.append(
+            Diagnostic(
+                code,
+                message,
+                self.source,
+                span,
+                label,
+                list(labels),
+                list(notes),
+                list(helps),
+                "warning" if warning else "error",
+                fix,
+                list(fixes),
+            )
+        )
+
+    def mismatch(
+        self,
+        failure: Failure,
+        expected: Type,
+        found: Type,
+        span: Span,
+        label: str = "",
+        labels: Iterable[Label] = (),
+        helps: Iterable[str] | None = None,
+    ) -> None:
+        """Report why `expected` and `found` do not unify: E0001, E0002 or E0003. In `label`,
+        `{expected}` and `{found}` stand for the printed types. `helps` is the advice for a
+        mismatch where turning one type into the other is not what helps."""
+        wanted, got = show_pair(expected, found)
+        if failure.kind != "infinite":
+            labels = self.origins.labels(failure, found, span, list(labels))
+        if failure.kind == "infinite":
+            part, whole = show_inside(failure.left, failure.right)
+            self.error(
+                "E0002",
+                f"infinite type: {part} occurs in {whole}",
+                span,
+                label="recursive type here",
+                labels=labels,
+                helps=["a value's type cannot contain itself"],
+                fix="a value's type cannot contain itself",
+            )
+            return
+        text = label.format(expected=wanted, found=got) if label else f"this has type {got}"
+        if failure.kind == "arity":
+            left, right = prune(failure.left), prune(failure.right)
+            assert isinstance(left, TFun) and isinstance(right, TFun)
+            help_ = arity_advice(self.source, left, self.origins.expression(span))
+            help_ = help_ or f"a function of type {wanted} is needed here"
+            self.error(
+                "E0003",
+                f"expected {count(len(left.params), 'argument')}, found {len(right.params)}",
+                span,
+                label=text,
+                labels=labels,
+                helps=[help_],
+                fix=help_,
+            )
+            return
+        advice = list(helps) if helps is not None else self.advice(expected, found, span)
+        if _LOADED in (prune(failure.left), prune(failure.right)):
+            advice = [
+                "a row with others loaded inside has values of several types: where it is a parameter, "
+                "write `row :: Map<String, Any>`"
+            ]
+        self.error(
+            "E0001",
+            f"expected {wanted}, found {got}",
+            span,
+            label=text,
+            labels=labels,
+            helps=advice,
+            fix=advice[0] if advice else None,
+        )
+
     def advice(self, expected: Type, found: Type, span: Span) -> list[str]:
+        """What may turn the value at `span` into an `expected` one."""
         written = self.source.text[span.start : span.end]
-        return advice_on_text(self.world, expected, found, written) or super().advice(
-            expected, found, span
+        return (
+            advice_on_text(self.world, expected, found, written)
+            or number_advice(expected, written)
+            or conversion_advice(expected, found)
+        )
+
+    def unavailable(self, what: str, span: Span, instead: str = "") -> None:
+        """P0002: a construct that this version does not compile."""
+        self.error(
+            "P0002",
+            f"{what} are not part of this version of meshc",
+            span,
+            label="not supported",
+            helps=[instead] if instead else [],
         )
 
     # ------------------------------------------------------------ types
