@@ -1,14 +1,16 @@
-"""Mesh modules as Python packages: what Python code imports.
+"""Python bindings: Mesh modules as importable Python packages.
 
     pub fn total(order :: Order) -> Int         def total(order: Order) -> int
 
-Functions and classes take and give Python's own values, and check what they get: they stand for
-those of the modules that programs consist of, which take what they are given.
+The generated functions and classes wrap those of the compiled modules. They accept and return
+native Python values and, unlike the compiled modules, validate their arguments.
 
-names          what things are called in Python
-hints          Mesh types as type hints
-conversions    values that cross, and the modules from which emitted code takes what it needs
-definitions    functions, structs, variants, services and actors as Python source
-modules        whole modules, and the package of a project
-stubs          their `.pyi` files
+names              the Python names of Mesh definitions
+type_hints         Mesh types as Python annotations
+context            the lowering context of a wrapper module
+conversions        conversions of arguments and results
+function_builder   builds one wrapper function
+definitions        functions, structs, variants, services and actors as Python source
+modules            whole modules, and the package of a project
+stubs              `.pyi` files
 """

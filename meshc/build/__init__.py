@@ -1,6 +1,10 @@
-"""From the files of a project to a program that runs.
+"""The build driver: compiles the files of a project to a runnable program.
 
-`pipeline` is the compiler in one function, `program` what it makes, `cache` keeps that
-between runs, `artifact` writes it to files. Importing this package loads none of them: a
-warm start needs `program` and `cache` alone.
+pipeline       runs all compiler stages
+program        the compiled program
+cache          caches programs between runs
+module_cache   reuses modules between the test programs of one project
+artifact       writes a program to files
+
+Importing this package loads none of these modules. A warm start needs only `program` and `cache`.
 """

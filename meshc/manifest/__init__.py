@@ -1,3 +1,9 @@
-"""`mesh.toml` and what it names: `places` (where keys stand), `schema` (what it may say),
-`requirements` (packages of Python), `lock` (`mesh.lock`), `graph` (dependencies of dependencies),
-`installed` (the packages that are there)."""
+"""The project manifest, `mesh.toml`, and its dependencies.
+
+schema                parses and validates the manifest
+toml_spans            source spans of TOML keys and values
+python_requirements   checks `[python] requires`
+lock                  the lock file, `mesh.lock`
+graph                 transitive dependencies
+installed             the installed packages
+"""

@@ -1,4 +1,4 @@
-"""Projects: discovery, the module graph, imports and visibility."""
+"""The module graph, imports and visibility."""
 
 from meshc.modules.project import Project, ProjectModule, load
 from meshc.modules.resolve import resolve

@@ -1,7 +1,7 @@
-"""The pytest plugin: tests in `*.test.mpl` files, and processes and nodes for tests in Python.
+"""The pytest plugin: runs `*.test.mpl` files, and provides processes and nodes to Python tests.
 
-hooks        what pytest finds; nothing else is loaded where there are no such files
-collection   files and their tests as items
-cluster      the fixture `mesh_cluster`
-member       the program that its nodes run
+hooks        the pytest hooks; loads nothing else unless there are Mesh test files
+collection   test files and their tests as pytest items
+cluster      the `mesh_cluster` fixture
+node_main    the entry point of a test cluster's node
 """

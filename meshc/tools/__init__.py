@@ -1,1 +1,11 @@
-"""To be described."""
+"""Developer tools. A build needs none of them.
+
+ide                 incremental queries over a workspace
+lsp                 the language server
+formatter           the source formatter
+highlighting        syntax highlighting for editors and websites
+repl                the REPL
+docsite             the HTML documentation generator
+python_signatures   checks and generates `@python` declarations
+packages            git dependencies and the package registry
+"""

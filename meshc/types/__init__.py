@@ -1,7 +1,8 @@
 """Type inference.
 
-`infer(scope, typed_before)` checks one module; the modules it imports come first. `kept_groups` has
-what is taken over when it is checked again, `entry` whether it can be started.
+`infer(scope, typed_before)` checks one module. The modules that it imports must be checked first.
+`inference_cache` and `invalidation` reuse results when a module is checked again. `main_check`
+checks that a program has a `main` function.
 """
 
 from meshc.types.infer import infer

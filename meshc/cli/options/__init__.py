@@ -1,2 +1,4 @@
-"""The commands of meshc, a module for each: what it takes, and the way to what it does.
-`meshc.cli.arguments` lists them and says what such a module has."""
+"""The argparse definitions of the `meshc` commands, one module per command.
+
+`meshc.cli.arguments` lists these modules and describes their interface.
+"""

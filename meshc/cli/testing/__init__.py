@@ -1,4 +1,15 @@
-"""`meshc test`: `targets` says which files are meant, `command` has them run, by `runner` or,
-several at a time, by `pool`; `results` is what comes of them. `saying` writes it for people,
-`events` for programs, `junit` for services. `failed` remembers what has failed, `watch` knows what
-depends on a change, `measuring` and `covered_files` report what was reached."""
+"""The `meshc test` command.
+
+command           selects and orders the test files, and prints the summary
+targets           finds test files and builds a program for each
+runner            runs one test file in its own OS process
+pool              runs several test files in parallel
+results           result types
+console           unbuffered writes to standard output
+events            `--json` output
+junit             JUnit XML reports
+last_failed       the cache of failed tests
+watch             finds the tests that depend on changed files
+coverage_run      collects and reports coverage
+coverage_plugin   the file reporter plug-in for coverage.py
+"""

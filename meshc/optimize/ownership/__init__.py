@@ -1,22 +1,21 @@
-"""Values that have one owner are changed in place, also where they are handed from function to
-function.
+"""Ownership analysis: updates uniquely owned values in place, also across function calls.
 
-    fn chain(n, memo) do                                def chain(n, memo):
-      …                                                     …
-      let (steps, memo) = chain(next(n), memo)              steps, memo_2 = chain(next_(n), memo)
-      (steps + 1, memo.put(n, steps + 1))                   memo_2.entries[n] = steps + 1
-    end                                                     return (steps + 1, memo_2)
+    fn chain(n, memo) do                            def chain(n, memo):
+      …                                                 …
+      let (steps, memo) = chain(next(n), memo)          steps, memo_2 = chain(next_(n), memo)
+      (steps + 1, memo.put(n, steps + 1))               memo_2.entries[n] = steps + 1
+    end                                                 return (steps + 1, memo_2)
 
-This is the aggregate update problem (Hudak and Bloss, 1985), solved as Rust checks moves, but for
-that nothing is ever an error: a value that is read for the last time is moved, any other is shared
-from then on, and what is shared is copied as ever. It is done on the emitted functions of a module;
-whatever is not understood there shares all that it touches.
+This is the aggregate update problem (Hudak and Bloss, 1985). The analysis resembles Rust's move
+checking, but it never reports an error. The last read of a value moves it. Any other read makes
+the value shared, and updates of a shared value stay persistent. The analysis runs on the generated
+functions of a module. Unsupported code shares every value that it touches.
 
-    steps           the few things that can happen to a value
-    vocabulary      what the names and forms of emitted code mean
-    flow, graph     a function as a graph of steps
-    loans           where a value that has been taken out of its place goes back
-    liveness        backwards: what will be read again, here or by a caller
-    sharing         forwards: what others have too
-    in_place        the statements that change what nobody else has
+ops                the instructions of the analysis's IR
+known_calls        the ownership semantics of known runtime calls
+cfg, cfg_builder   the control-flow graph of a function
+borrows            borrow inference
+liveness           backward analysis of the values that a function or its callers read again
+sharing            forward analysis of the values that are shared
+rewrite            rewrites updates of uniquely owned values
 """

@@ -1,27 +1,27 @@
-"""Lists, queues, maps and sets that need no versions are Python's own lists, deques and dicts, in
-whichever private functions, tuples, structs and other collections of a module they get:
+"""Unboxing: replaces persistent collections with native lists, deques and dicts.
 
-    fn transpose(board) do                              def transpose(board):
-      for x in 0..4 do                                      return [[row[x] if x < len(row) else
-                                                            item_of(row, x)
-        board.map(fn row -> row.get(x) end)                          for row in board] for x in range(4)]
-      end
-    end
+The pass follows collections through the private functions, tuples, structs and other collections
+of a module:
 
-A `List`, `Map` or `Set` of the runtime is a *box* around one of Python's. It is what lets versions
-share their items, and it is what the library, other modules and other processes know. But it takes
-an object to make one, and a call for most that is done with it.
+    fn transpose(board) do                      def transpose(board):
+      for x in 0..4 do                              return [
+        board.map(fn row -> row.get(x) end)             [row[x] if x < len(row) else item_of(row, x)
+      end                                                for row in board]
+    end                                                 for x in range(4)]
 
-So this is a representation analysis (Leroy, 1992) by unification (Steensgaard, 1996), of the
-emitted functions: all places between which a value can move have one *shape*, and either all
-collections of a shape are boxed, or none. They are boxed if one of them gets another version while
-the old one may live on, or is handed to code that is not known here. Whatever is not understood
-counts as such code.
+A runtime `List`, `Map` or `Set` is a *box* around a native collection. The box lets versions share
+their items, and the standard library, other modules and other processes expect it. But each box
+costs an allocation, and most operations on it cost a call.
 
-    shapes          what is known of the values of some places, and when two shapes are one
-    inference       the shapes in the statements and expressions of Python
-    operations      in calls of the methods and functions that emitted code has for collections
-    signatures      in calls of the library
-    writer          the code without boxes, of which
-    lists, tables   these have the rules
+The pass is a representation analysis (Leroy, 1992) by unification (Steensgaard, 1996) of the
+generated functions. All locations between which a value can move have one *shape*, and either all
+collections of a shape are boxed or none is. They are boxed if one of them is updated while the old
+version may be live, or if one escapes to unknown code. Unsupported code counts as unknown code.
+
+shapes             shapes and their unification
+inference          infers the shapes of Python statements and expressions
+operations         the shapes of collection operations
+stdlib_summaries   the shapes of standard library calls
+rewrite            applies the result
+lists, maps        the rewrite rules for lists, and for maps and sets
 """

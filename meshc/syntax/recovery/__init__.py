@@ -1,7 +1,10 @@
-"""What is wrong with a text that does not parse, in the words of its author.
+"""Syntax error recovery and diagnosis.
 
-recovery       reads the file again with more care; `expectations` tells what was expected
-repairs        small changes that let an item match, so that little of it is lost
-consequences   what later passes report because of a syntax error
-hints, misnomers, misspellings   what was probably meant
+reparse            the error-tolerant second parse
+expected_tokens    the tokens that were expected at the furthest failure
+repairs            small edits that let an item parse, so that little of it is lost
+cascading_errors   suppresses follow-on errors of later passes
+hints              suggestions for common errors
+keyword_as_name    keywords that are used as identifiers
+keyword_typos      misspelt keywords
 """

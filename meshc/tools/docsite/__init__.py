@@ -1,13 +1,12 @@
-"""A website of the guide, the library and a project, for `meshc doc --html`.
+"""The HTML documentation generator behind `meshc doc --html`.
 
-    documents    the project's own documents, as they are installed
-    library      pages of the library's modules
-    project      pages of the modules of a program, with its `##` comments
-    highlight    Mesh code in colours
-    markdown     texts to HTML
-    page         what stands around the content of each page; the search index
-    writing      all of it into a directory
+guide_sources   finds the installed Markdown files of the guide
+library         pages for the standard library's modules
+project         pages for a project's modules, from their `##` comments
+highlight       syntax highlighting of Mesh code
+markdown        converts Markdown to HTML
+page            the page template and the search index
+generate        writes the site to a directory
 
-The pages work from files, without a server: links are relative, and the index of the search is a
-script.
+The site works without a server: links are relative, and the search index is a script.
 """

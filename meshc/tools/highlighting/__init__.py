@@ -1,6 +1,11 @@
-"""Colours of programs for editors and websites, all from the lexer's tables: `words` (what each
-word counts as), `textmate` (VS Code and others), `vim` (Vim and Neovim), `treesitter` (Helix and
-others), `highlighter` (Pygments).
+"""Syntax highlighting for editors and websites, generated from the lexer's tables.
 
-The files below `editors` that are made here are written by
-`MESH_UPDATE_REPORTS=1 ./scripts/test tests/editors/test_grammars.py`."""
+token_classes    the highlighting class of each keyword
+textmate         the TextMate grammar, for VS Code and others
+vim              the syntax file for Vim and Neovim
+treesitter       Tree-sitter support, for Helix and others
+pygments_lexer   the Pygments lexer
+
+To regenerate the files in `editors`, run
+`MESH_UPDATE_REPORTS=1 ./scripts/test tests/editors/test_grammars.py`.
+"""

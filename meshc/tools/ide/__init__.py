@@ -1,17 +1,16 @@
-"""The analysis service: what tools ask about programs.
+"""Incremental queries over a workspace, for the language server and other tools.
 
-workspace     texts in, facts out; kept while texts change
-faces         what other modules can see of a module
-symbols       what names mean, as keys
-words         the tokens of a text, by their places
-meanings      from what the checker knows to symbols
-name_table    the table of all names of a module
-names         how it is made
-descriptions  what is said of a symbol
-documented    definitions of a module for its readers
-members       what can stand behind a dot
-hints         names that nothing uses
-mailboxes     who sends a message, and who takes it
-waiting       services that wait for one another
-supervision   the tree of supervisors
+workspace          the entry point; caches results while files change
+module_interface   a fingerprint of a module's exports, for early cut-off
+symbols            symbols and their occurrences
+token_index        token lookup by offset
+symbol_resolver    maps the type checker's references to symbols
+name_table         the position and meaning of every name in a module
+symbol_info        the signature and documentation of a symbol
+doc_items          the documented definitions of a module
+members            the names that can follow a dot
+unused_names       the unused-name lint
+message_flow       matches each `send` with the `receive` that handles it
+call_deadlocks     detects cycles of synchronous service calls
+supervision        the supervision tree
 """

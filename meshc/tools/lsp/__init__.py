@@ -1,12 +1,12 @@
-"""`meshc lsp`: the language server, which answers an editor (docs/command-line.md).
+"""The language server, `meshc lsp` (see docs/command-line.md).
 
-transport     messages in and out
-protocol      what the server says about itself; errors
-positions     lines and columns of the protocol
-projects      open texts and their projects
-life          what lives on a running node
-features      what an editor can ask for, a file for each
-actions       changes that an editor can make on request
-requests      from methods of the protocol to features
-session       the loop
+transport        reads and writes messages
+protocol         server capabilities and errors
+positions        converts between offsets and LSP positions
+projects         open documents and their projects
+live_node_info   process statistics from a running node
+features         the request handlers
+actions          code actions
+dispatch         maps LSP methods to handlers
+session          the main loop
 """

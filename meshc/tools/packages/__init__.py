@@ -1,1 +1,5 @@
-"""To be described."""
+"""Package sources.
+
+git        git dependencies
+registry   the package registry client and publisher
+"""

@@ -1,6 +1,9 @@
-"""What Python says of the functions that a program declares.
+"""Checks and generates `@python` declarations from the signatures of Python functions.
 
-To import a package runs its code, so another process does that (`inspecting`), when it is asked
-for: `checking` compares the declarations of a program with what it finds, `proposing` writes a
-declaration to start from.
+Importing a package runs its code, so a subprocess inspects packages, and only on request.
+
+inspector          the subprocess
+inspector_client   the client of the subprocess
+checking           compares a program's declarations with the signatures
+generate           generates a declaration
 """

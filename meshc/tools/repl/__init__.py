@@ -1,10 +1,10 @@
-"""`meshc repl`: inputs that are compiled and run one after the other.
+"""The REPL, `meshc repl`: compiles and runs one input at a time.
 
-text            which inputs are complete, and what they consist of
-session         the names that a session knows, and inputs as modules of a program
-documentation   what is said of names
-completion      what a word that is being typed could become
-lines           where inputs come from: a terminal, or a pipe
-shell           reads, runs, and shows
-commands        inputs that begin with a colon
+input_parsing   decides whether an input is complete, and splits it into statements
+session         tracks the defined names, and compiles each input as a module
+documentation   documentation of names
+completion      tab completion
+input           reads input from a terminal or a pipe
+shell           the read-eval-print loop
+commands        commands that begin with a colon
 """

@@ -1,14 +1,16 @@
-"""What must hold of types that are not known yet, and what is known of each type.
+"""Type constraints and their solver.
 
-solver                        the state of checking a module; bounds, and what settles them
-rule_table                    the rule of each kind of expression, by the class of its node
-reports, origins              errors about types, and where the types of a clash come from
-text_advice                   what gives the text of a value that interpolation refuses
-traits, json                  which types have which trait
-impl_lookup                   traits by name, impls by type
-fields, iteration, tuples     what a value has inside
-columns                       what `Map.get` finds in rows with rows inside
-callbacks                     functions that the library calls with more or fewer arguments
-methods_by_class              methods of several types, where the type is a parameter
-library, data                 the types of library functions; those that take Strings or Bytes
+solver                      the checker's context: bounds, their resolution and error reporting
+rule_table                  the `@rule` registry of typing rules, by node class
+errors                      labels and suggestions for type errors
+origins                     labels that show where the types of a mismatch come from
+to_string_hints             suggestions for values that cannot be interpolated
+traits, json                the types that have each built-in trait
+impl_lookup                 finds traits by name and impls by type
+fields, iteration, tuples   the types of fields, items and tuple components
+preload_columns             the column types of `Repo.preload` rows
+callback_arity              callbacks of variable arity
+dynamic_dispatch            methods that are dispatched on the run-time class
+stdlib_signatures           the types of standard library functions
+bytes_like                  the "String or Bytes" constraint
 """

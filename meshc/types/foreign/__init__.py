@@ -1,6 +1,6 @@
-"""Declarations of Python code, `@python("…") fn …` and `@python("…") type …`: what may stand in
-them.
+"""Checks of `@python("…") fn …` and `@python("…") type …` declarations.
 
-`expressions` reads their texts, `crossing` knows which types have values on both sides,
-`declarations` holds the rules.
+declarations   the rules for declarations
+expressions    parses their Python expressions
+marshalling    the types that can be converted to and from Python
 """

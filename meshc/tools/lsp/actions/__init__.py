@@ -1,11 +1,11 @@
-"""Changes that an editor offers at a place. Each is offered only where its result compiles.
+"""Code actions. The server offers an action only if its result compiles.
 
-nodes        finding nodes
-offer        what a change is, and the proof of it
-mending      quick fixes of diagnostics
-rewriting    other ways to write what is written
-services     actors that become services
-states       a further field for the state of a service
+nodes              finds AST nodes
+code_action        the code action type and its trial compilation
+quick_fixes        fixes for diagnostics
+refactorings       general refactorings
+actor_to_service   converts an actor to a service
+state_field        adds a field to the state of a service
 """
 
 from __future__ import annotations

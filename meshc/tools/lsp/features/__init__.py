@@ -1,14 +1,16 @@
-"""What an editor can ask for, a file for each kind of question.
+"""Language server features, one module per kind of request.
 
-findings      diagnostics
-hover         type and documentation of a name
-navigation    definitions, references, highlights, symbols of a project
-renaming      new names in all files
-completion    what may stand at a place
-signatures    the function that is being called
-outline       the symbols of a file, and what can be folded
-tokens        colours that need to know what names mean
-indenting     where the `end` belongs that has been typed
-inlays        types that nobody wrote
-lenses        who sends, and who takes
+diagnostics          published diagnostics
+hover                the type and documentation of a name
+navigation           definitions, references, highlights and workspace symbols
+renaming             renames a symbol in all files
+completion           completion
+auto_import          the position of an added import
+signature_help       the signature of the function being called
+outline              document symbols and folding ranges
+semantic_tokens      semantic highlighting
+formatting           document formatting
+on_type_formatting   indents an `end` or `else` as the user types it
+inlay_hints          inferred types
+code_lens            the senders and receivers of messages
 """
