@@ -12,7 +12,7 @@
 A `for` around tests stays around them, so that each case is a test of its own.
 
 Every test has a copy of the setup and teardown of the groups around it, outer setups first, inner
-teardowns first (`teardowns`). Closures of `main` may use `self()` and `receive`.
+teardowns first (`desugar_teardown`). Closures of `main` may use `self()` and `receive`.
 """
 
 from __future__ import annotations

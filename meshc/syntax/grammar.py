@@ -4,7 +4,7 @@
 text over kind characters. Two grammars come from it:
 
 * the lean one (`lean_rules`), in which one regular expression swallows a whole expression
-  of plain operands, run by the engine of `engine.py`;
+  of plain operands, run by `peg_engine`;
 * the detailed one (`detailed_rules`), run by parsimonious itself, whose packrat cache
   tells what was expected where a text stopped matching.
 

@@ -26,7 +26,7 @@ Key = tuple[str, str]
 
 
 def item_key(text: str, tokens: Tokens, start: int, end: int) -> tuple[str, str]:
-    """What tells whether the item of the tokens `start:end` is as it was (`kept_items`)."""
+    """What tells whether the item of the tokens `start:end` is as it was (`ItemCache`)."""
     before = tokens.ends[start - 1] if start else 0
     return text[before : tokens.ends[end - 1]], tokens.kinds[start:end]
 

@@ -1,7 +1,7 @@
 """`List.map`, `filter`, `flat_map` and `reduce`, also of a range, of a closure that is written out,
 as the loops that one would write by hand: no call for each element, and an accumulator that nobody
 else sees, so that texts and collections grow in place (`meshc.lower.loops.parallel_assignment`,
-`own_tables`).
+`transient_maps`).
 
 The closure's parameters become locals of the enclosing function, and its body the loop's. That
 is possible where the body cannot leave it early and does not wait.
@@ -132,7 +132,7 @@ def _rounds(
     in_list: bool,
 ) -> tuple[Source, Scope, str, Statements]:
     """What a loop goes through, the names of an element there, and a variable with the statements
-    that give it the value of the function. `in_list`: see `sources.source`."""
+    that give it the value of the function. `in_list`: see `pipeline_fusion.source`."""
     source = source_of(f, items, function.patterns[-1], out, in_list=in_list)
     scope = Scope(f, function, source)
     name = f.temporary(hint)

@@ -1,5 +1,5 @@
-"""What is common to lists that a loop changes in place, at the front (`stacks`) or at both ends
-(`queues`): following what its variables have of them.
+"""What is common to lists that a loop changes in place, at the front (`list_as_stack`) or at both
+ends (`list_as_deque`): following what its variables have of them.
 
 In a round there are variables for what remains without the first items, and for items. All of them
 look at the list as it is, until it changes.

@@ -1,5 +1,5 @@
-"""Lists and queues that only a loop has are changed in place: which way suits the loop (`stacks`,
-`queues`)."""
+"""Lists and queues that only a loop has are changed in place: which way suits the loop
+(`list_as_stack`, `list_as_deque`)."""
 
 from __future__ import annotations
 

@@ -109,7 +109,7 @@ def _operands(node: ast.AST) -> Iterable[ast.AST]:
 
 
 def measured(value: ast.AST) -> ast.expr | None:
-    """The Int whose bits a value counts (`Python.fits`)."""
+    """The Int whose bits a value counts (`AstBuilder.fits`)."""
     match value:
         case ast.Call(ast.Attribute(number, "bit_length") as method) if (
             type(method) is ast.Attribute

@@ -2,7 +2,7 @@
 
 Where a token is missing, one without text is put in: `x.` gets an empty name, `let n =` a value
 that is an error. Where something is too much, the rest of its statement or argument is left out.
-Only when neither helps the whole statement is given up (`recovery`).
+Only when neither helps the whole statement is given up (`reparse`).
 """
 
 from __future__ import annotations

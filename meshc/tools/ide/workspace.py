@@ -2,9 +2,9 @@
 
 Texts go in, facts come out: what is wrong, what each name means and has for a type. A change costs
 what it touches. Items that are as they were keep their trees (`meshc.syntax.item_cache`); a module
-is checked again when its text has changed, or the face of one that it may see (`faces`). Modules
-are checked one by one, so that whoever asks for a file need not wait for those that import it. What
-comes out is what a fresh workspace says of the same texts.
+is checked again when its text has changed, or the interface of one that it may see
+(`module_interface`). Modules are checked one by one, so that whoever asks for a file need not wait
+for those that import it. What comes out is what a fresh workspace says of the same texts.
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ for there is no value yet. So `make` has a dictionary parameter (P. Wadler and S
 make ad-hoc polymorphism less ad hoc", POPL 1989): the function that `default` means for T. Each
 use passes it: the function of an impl where the type is known, the caller's own dictionary
 parameter where it is a type parameter of the caller. What is passed may have such parameters of
-its own (`PartialRef`). Behind those for methods stand those of `by_type`.
+its own (`PartialRef`). Behind those for methods stand those of `type_evidence`.
 
 Top-level functions, methods, actors and functions in blocks have dictionary parameters, and what a
 `let` binds to a closure or to the name of a function. Uses inside the group of functions that are
@@ -421,8 +421,8 @@ def settle_group(cx: Context, group: frozenset[Generic]) -> list[Use]:
 
 
 def settle_types(cx: Context, uses: list[Use]) -> None:
-    """What uses inside of a group pass for the parameters of `by_type`, which are known when the
-    group has been generalised."""
+    """What uses inside of a group pass for the parameters of `type_evidence`, which are known when
+    the group has been generalised."""
     for node, subject, _ in uses:
         told = evidence_parameters(subject.type)
         if told:
