@@ -76,7 +76,8 @@ class InboundConversions(Conversions):
             return self._apart(type_, self.to_python(type_, value))
         ok, error = (self._apart(part, self.to_python(part, f"{value}._0")) for part in type_.args)
         is_ok = f"{value}.__class__ is {self.f.runtime('meshrt.values', 'Ok')}"
-        return f"({ok} if {is_ok} else {self.runtime('rejected', 'meshrt.python.exception_mapping')}({error}))"
+        rejected = self.runtime("rejected", "meshrt.python.exception_mapping")
+        return f"({ok} if {is_ok} else {rejected}({error}))"
 
     def _apart(self, type_: Type, value: str) -> str:
         """Threads share no collections, which have parts that change: structs may hold some."""

@@ -181,7 +181,8 @@ def _module_not_found(source: Source, span: tree.Span, name: str, world: _World)
         helps = ["the file of `main` cannot be imported: move what others use into another one"]
     elif not helps and len(world.modules) == 1:
         helps = [
-            "a file sees others of its project, below a directory with a `main.mpl` or a `mesh.toml`"
+            "a file sees others of its project, below a directory with a `main.mpl` or a "
+            "`mesh.toml`"
         ]
     return Diagnostic(
         "E0031",

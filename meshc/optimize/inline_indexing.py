@@ -1,6 +1,6 @@
 """Lists that are asked for an item without a call, which would take longer than all else:
 
-    List_head(coins)            coins.items[coins.start] if coins.start != coins.stop else List_head(coins)
+    List_head(coins)     coins.items[coins.start] if coins.start != coins.stop else List_head(coins)
 
 `List.get` is written out only in loops and the functions that these call, where it pays to read
 more.

@@ -16,36 +16,39 @@ from meshc.types.constraints.stdlib_signatures import library
 from meshc.types.terms.term import TCon
 
 # Emitted code calls them only with what they take.
-_FUNCTIONS = frozenset(
-    {"abs", "bool", "chr", "float", "format", "int", "len", "ord", "range", "str", "Map", "Range", "Set", "ZeroDivisor", "view"}
-    | {"float_text", "parsed_float", "parsed_int", "split_at_blanks", "split_at_lines", "truncate", "wrap"}
-    | {"math_ceil", "math_cos", "math_floor", "math_log", "math_sin", "no_logarithm", "sqrt"}
-)  # fmt: skip
-# fmt: skip
+_FUNCTIONS = frozenset({
+    "abs", "bool", "chr", "float", "format", "int", "len", "ord", "range", "str", "Map", "Range",
+    "Set", "ZeroDivisor", "view", "float_text", "parsed_float", "parsed_int", "split_at_blanks",
+    "split_at_lines", "truncate", "wrap", "math_ceil", "math_cos", "math_floor", "math_log",
+    "math_sin", "no_logarithm", "sqrt",
+})  # fmt: skip
+
 _GOING_THROUGH = frozenset(
     {"enumerate", "list", "listed", "max", "min", "reversed", "sorted", "sum", "zip"}
 )
 
-_METHODS = frozenset(
-    {"adopt", "append", "between", "closed", "concat", "drop", "extend", "keys", "pairs", "prepend", "take"}
-    | {"to_python", "values", "count", "endswith", "find", "isalpha", "isascii", "isdigit", "join", "ljust"}
-    | {"lower", "lstrip", "partition", "removeprefix", "removesuffix", "replace", "rjust", "rstrip", "split"}
-    | {"startswith", "strip", "upper", "captures", "find_all", "is_match"}
-)  # fmt: skip
+_METHODS = frozenset({
+    "adopt", "append", "between", "closed", "concat", "drop", "extend", "keys", "pairs", "prepend",
+    "take", "to_python", "values", "count", "endswith", "find", "isalpha", "isascii", "isdigit",
+    "join", "ljust", "lower", "lstrip", "partition", "removeprefix", "removesuffix", "replace",
+    "rjust", "rstrip", "split", "startswith", "strip", "upper", "captures", "find_all", "is_match",
+})  # fmt: skip
 
 # These are silent unless the program has its own impls of `_ASKED`.
 _ASKING_METHODS = frozenset({"add", "delete", "get", "pop", "put", "remove"})
 _ASKING_FUNCTIONS = frozenset({"compare", "display", "equal", "less"})
 _ASKED = ("Display", "Debug", "Eq", "Hash", "Ord")
 
-_VERSIONS = frozenset(
-    {"add", "append", "concat", "delete", "merge", "prepend", "push", "put", "remove", "replaced", "union"}
-)  # fmt: skip
+_VERSIONS = frozenset({
+    "add", "append", "concat", "delete", "merge", "prepend", "push", "put", "remove", "replaced",
+    "union",
+})  # fmt: skip
 
 _HARMLESS = _GOING_THROUGH | _ASKING_FUNCTIONS | {"divide", "panic", "println", "remainder"}
 
 _FORMS = (
-    *(ast.Name, ast.Constant, ast.Attribute, ast.Subscript, ast.Slice, ast.Tuple, ast.List, ast.Dict),
+    *(ast.Name, ast.Constant, ast.Attribute, ast.Subscript, ast.Slice),
+    *(ast.Tuple, ast.List, ast.Dict),
     *(ast.BinOp, ast.BoolOp, ast.UnaryOp, ast.Compare, ast.IfExp, ast.NamedExpr, ast.ListComp),
     *(ast.JoinedStr, ast.FormattedValue, ast.operator, ast.boolop, ast.unaryop, ast.cmpop),
     *(ast.Assign, ast.AugAssign, ast.Expr, ast.If, ast.While, ast.Pass, ast.Break, ast.Continue),

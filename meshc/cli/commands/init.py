@@ -74,8 +74,8 @@ def _unfit(own: str, folders: list[str]) -> str | None:
     inside = {path.name for folder in folders for path in (TEMPLATES / folder).iterdir()}
     if own in {MANIFEST, "target", *inside}:
         return (
-            f"a project cannot be called '{own}': `meshc build` writes the program to a file of its name, "
-            "and there is something else there"
+            f"a project cannot be called '{own}': `meshc build` writes the program to a file of "
+            "its name, and there is something else there"
         )
     return None
 
@@ -87,7 +87,10 @@ def _copy(folders: list[str], directory: str) -> None:
     name = root.resolve().name
     root.mkdir(parents=True)
     # A text in JSON is one in TOML.
-    manifest = f'[package]\nname = {dumps(name, ensure_ascii=False)}\nversion = "0.1.0"\n\n[dependencies]\n'
+    manifest = (
+        f"[package]\nname = {dumps(name, ensure_ascii=False)}\n"
+        'version = "0.1.0"\n\n[dependencies]\n'
+    )
     (root / MANIFEST).write_text(manifest, encoding="utf-8")
     for folder in folders:
         for source in sorted((TEMPLATES / folder).rglob("*")):

@@ -22,7 +22,8 @@ def add_options(parser: Parser) -> None:
     parser.add_argument(
         "--python",
         action="store_true",
-        help="also compare declarations of Python code with the packages, which are imported for it",
+        help="also compare declarations of Python code with the packages, which are imported for "
+        "it",
     )
     parser.add_argument(
         "--watch", action="store_true", help="check again whenever files change, until Ctrl-C"

@@ -17,7 +17,8 @@ def add_options(parser: Parser) -> None:
         "action",
         metavar="status|continuity|diagnostics",
         choices=["status", "continuity", "diagnostics"],
-        help="what to ask: how it is, what it knows of clustered work, what has happened to that of late",
+        help="what to ask: how it is, what it knows of clustered work, what has happened to that "
+        "of late",
     )
     parser.add_argument("target", metavar="NODE", help="name@host:port")
     parser.add_argument(

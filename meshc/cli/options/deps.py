@@ -8,8 +8,8 @@ from meshc.cli.parser import Parser
 
 HELP = "fetch the packages that a project depends on"
 DESCRIPTION = (
-    "Fetch what mesh.toml lists: packages of Mesh, which mesh.lock then holds at one version, and with pip, into the "
-    "environment of meshc, those of Python."
+    "Fetch what mesh.toml lists: packages of Mesh, which mesh.lock then holds at one version, and "
+    "with pip, into the environment of meshc, those of Python."
 )
 
 

@@ -8,9 +8,9 @@ from meshc.cli.parser import Parser, UsageError
 
 HELP = "change the tables of a database, step by step"
 DESCRIPTION = (
-    "Apply the migrations below DIR/migrations that the database has not seen (up, "
-    "unless told otherwise), undo the last one (down), list them (status), or begin a new one (generate). The database is "
-    "that of $DATABASE_URL; DIR is the current directory unless given."
+    "Apply the migrations below DIR/migrations that the database has not seen (up, unless told "
+    "otherwise), undo the last one (down), list them (status), or begin a new one (generate). The "
+    "database is that of $DATABASE_URL; DIR is the current directory unless given."
 )
 
 

@@ -8,8 +8,8 @@ from meshc.cli.parser import Parser, add_cookie, add_timeout, whole_number
 
 HELP = "watch the processes of a running node"
 DESCRIPTION = (
-    "Show the processes of a running node and the tree of its supervisors, or the last messages of one process. "
-    "On a terminal it shows them anew every second, until Ctrl-C."
+    "Show the processes of a running node and the tree of its supervisors, or the last messages "
+    "of one process. On a terminal it shows them anew every second, until Ctrl-C."
 )
 
 
@@ -20,13 +20,15 @@ def add_options(parser: Parser) -> None:
         "process",
         metavar="PROCESS",
         nargs="?",
-        help="show this one, by its name or pid, with its last messages; the node has to be started with MESH_REPL=allow",
+        help="show this one, by its name or pid, with its last messages; the node has to be "
+        "started with MESH_REPL=allow",
     )
     parser.add_argument(
         "--by",
         choices=["mailbox", "time", "restarts"],
         default="mailbox",
-        help="which processes come first: with the longest mailbox (default), most time, most restarts",
+        help="which processes come first: with the longest mailbox (default), most time, most "
+        "restarts",
     )
     parser.add_argument(
         "--limit",

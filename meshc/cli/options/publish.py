@@ -11,8 +11,8 @@ from meshc.discovery import ProjectError
 
 HELP = "offer a project to others as a package"
 DESCRIPTION = (
-    "Put the modules of a project, at the version that mesh.toml says, into a directory of packages. "
-    "Any web server can offer that directory; `meshc deps` installs from it."
+    "Put the modules of a project, at the version that mesh.toml says, into a directory of "
+    "packages. Any web server can offer that directory; `meshc deps` installs from it."
 )
 
 

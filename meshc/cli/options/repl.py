@@ -8,9 +8,9 @@ from meshc.cli.parser import Parser, add_cookie
 
 HELP = "evaluate what you type"
 DESCRIPTION = (
-    "The Mesh REPL: it evaluates what you type, and shows values with their types. Inputs may use the "
-    "modules of the project around the current directory, or of PATH. From a pipe it reads inputs "
-    "without prompts, and gives 1 if one of them failed."
+    "The Mesh REPL: it evaluates what you type, and shows values with their types. Inputs may use "
+    "the modules of the project around the current directory, or of PATH. From a pipe it reads "
+    "inputs without prompts, and gives 1 if one of them failed."
 )
 
 

@@ -16,7 +16,10 @@ DESCRIPTION = (
 
 
 def add_options(parser: Parser) -> None:
-    parser.usage = "meshc run [--halt] [--pdb | --debug [PORT] | --profile FILE] [--json] [--no-color] PATH [-- ARGS...]"
+    parser.usage = (
+        "meshc run [--halt] [--pdb | --debug [PORT] | --profile FILE] [--json] [--no-color] PATH "
+        "[-- ARGS...]"
+    )
     parser.epilog = "Arguments after -- go to the program."
     add_diagnostics(parser)
     parser.add_argument(

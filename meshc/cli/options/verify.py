@@ -8,8 +8,8 @@ from meshc.cli.parser import Parser, add_jobs
 
 HELP = "check, look at the form, and test: for continuous integration"
 DESCRIPTION = (
-    "Do in one go what `meshc check`, `meshc fmt --check` and `meshc test` do, and fail if one of them does. "
-    "Where GITHUB_ACTIONS is set, findings are shown at the lines of the change."
+    "Do in one go what `meshc check`, `meshc fmt --check` and `meshc test` do, and fail if one of "
+    "them does. Where GITHUB_ACTIONS is set, findings are shown at the lines of the change."
 )
 
 

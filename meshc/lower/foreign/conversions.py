@@ -148,10 +148,12 @@ class Conversions:
                 slow = self.runtime(f"to_{cls}")
                 return f"({value} if {value}.__class__ is {cls} else {slow}({value}))"
             case "Option":
-                some = f"{self.f.runtime('meshrt.values', 'Some')}({self.from_python(type_.args[0], value)})"
+                cls = self.f.runtime("meshrt.values", "Some")
+                some = f"{cls}({self.from_python(type_.args[0], value)})"
                 return f"({self.f.runtime('meshrt.values', 'NONE')} if {value} is None else {some})"
             case "List":
-                return f"{self.f.runtime('meshrt.values.collections.list', 'List')}.adopt({self._items(type_, value)})"
+                cls = self.f.runtime("meshrt.values.collections.list", "List")
+                return f"{cls}.adopt({self._items(type_, value)})"
             case "Map":
                 return self._map(type_, value)
             case "Set":

@@ -1,7 +1,11 @@
 """Library functions that first ask a function for the key of each element get the keys from a loop:
 
-    people.sort_by(fn one -> one.age end)       items = people.to_python()
-                                                List.adopt(by_plain_keys(items, [one.age for one in items]))
+    people.sort_by(fn one -> one.age end)
+
+becomes
+
+    items = people.to_python()
+    List.adopt(by_plain_keys(items, [one.age for one in items]))
 
 That saves a call for each element, and the types tell whether C code can compare the keys, which
 the library would have to find out each time.

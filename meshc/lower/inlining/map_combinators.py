@@ -1,8 +1,12 @@
 """Functions of `Map` that make a value of the one that is there, without a call of a closure:
 
-totals.merge_with(more, fn a, b -> a + b end)       for key, b in more.pairs():
-                                                        a = totals.get(key, ABSENT)
-                                                        totals = totals.put_owned(key, b if a is ABSENT else a + b)
+    totals.merge_with(more, fn a, b -> a + b end)
+
+becomes
+
+    for key, b in more.pairs():
+        a = totals.get(key, ABSENT)
+        totals = totals.put_owned(key, b if a is ABSENT else a + b)
 """
 
 from __future__ import annotations

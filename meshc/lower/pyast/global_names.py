@@ -25,10 +25,9 @@ service, name)`."""
 
 RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
     "meshrt.values": (
-        "ABSENT", "Atom", "EMPTY_LIST", "EQUAL", "Err", "GREATER", "LESS", "NONE", "Ok", "Panic", "Some",
-        "Struct", "Variant", "compare", "display", "divide", "equal",
-        "float_remainder", "float_text", "implement", "less", "not_equal_float", "remainder",
-        "truncate", "wrap",
+        "ABSENT", "Atom", "EMPTY_LIST", "EQUAL", "Err", "GREATER", "LESS", "NONE", "Ok", "Panic",
+        "Some", "Struct", "Variant", "compare", "display", "divide", "equal", "float_remainder",
+        "float_text", "implement", "less", "not_equal_float", "remainder", "truncate", "wrap",
     ),
     "meshrt.values.generic_operators": (
         "generic_add", "generic_at_least", "generic_at_most", "generic_concatenate",
@@ -37,9 +36,10 @@ RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
     ),
     "meshrt.values.collections.list": ("List", "view"),
     "meshrt.values.collections.unboxed": (
-        "first_items",
-        "entries_merged", "entry_deleted", "entry_put", "float_sum", "front_dropped", "groups_of", "item_appended", "item_of",
-        "item_set", "items_appended", "item_prepended", "items_behind", "without_head", "items_between", "keys_in", "keys_not_in", "new_deque", "no_item", "with_item",
+        "first_items", "entries_merged", "entry_deleted", "entry_put", "float_sum", "front_dropped",
+        "groups_of", "item_appended", "item_of", "item_set", "items_appended", "item_prepended",
+        "items_behind", "without_head", "items_between", "keys_in", "keys_not_in", "new_deque",
+        "no_item", "with_item",
     ),
     "meshrt.values.builtin": ("as_option", "as_result"),
     "meshrt.values.number": ("ZeroDivisor",),
@@ -47,16 +47,23 @@ RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
     "meshrt.values.collections.range": ("Range",),
     "meshrt.values.collections.set": ("Set",),
     "meshrt.std.list_groups": ("frequencies_of", "grouped", "unique"),
-    "meshrt.std.string": ("parsed_float", "parsed_int", "split_at_blanks", "split_at_lines", "text_of_codes"),
+    "meshrt.std.string": (
+        "parsed_float", "parsed_int", "split_at_blanks", "split_at_lines", "text_of_codes",
+    ),
     "meshrt.std.int": ("parsed_in_base",),
     "meshrt.std.list_search": ("place_in",),
     "meshrt.std.range": ("stepped",),
-    "meshrt.std.string_lazy_split": ("each_behind", "each_but_first", "each_line", "each_piece", "each_word"),
+    "meshrt.std.string_lazy_split": (
+        "each_behind", "each_but_first", "each_line", "each_piece", "each_word",
+    ),
     "meshrt.values.to_string": ("WHITE_SPACE",),
     "meshrt.std.prelude": ("panic",),
     "meshrt.values.collections.chunked": ("listed",),
     "meshrt.values.collections.sorting": ("ascending", "by_keys", "by_plain_keys", "place_of"),
-    "meshrt.std.math": ("math_ceil", "math_cos", "math_floor", "math_log", "math_sin", "nan", "no_logarithm", "sqrt"),
+    "meshrt.std.math": (
+        "math_ceil", "math_cos", "math_floor", "math_log", "math_sin", "nan", "no_logarithm",
+        "sqrt",
+    ),
     "meshrt.json.encode": (
         "json_array", "json_float", "json_object", "json_string", "json_value",
     ),

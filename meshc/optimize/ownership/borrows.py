@@ -3,7 +3,8 @@ place is read again:
 
     let cart = carts.get_or(user, %{})
     if cart.size() < 10 do
-      carts.put(user, cart.put(item, 1))        the entry is replaced: `cart` need not go back, and changes in place
+      carts.put(user, cart.put(item, 1))        the entry is replaced: `cart` need not go back,
+                                                and changes in place
     else
       carts                                     it goes back as it was, and still has one owner
     end

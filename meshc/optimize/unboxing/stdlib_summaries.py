@@ -31,9 +31,10 @@ RESULT = "result"
 _COPYING = frozenset(
     {
         *(f"List.{name}" for name in (
-            "all", "any", "chunk", "count", "dedup", "enumerate", "filter", "filter_map", "find", "find_index",
-            "find_map", "flat_map", "flatten", "frequencies", "group_by", "index_of", "map", "max", "max_by", "min",
-            "min_by", "partition", "reduce", "sort", "sort_by", "sum", "uniq_by", "unzip", "windows", "zip",
+            "all", "any", "chunk", "count", "dedup", "enumerate", "filter", "filter_map", "find",
+            "find_index", "find_map", "flat_map", "flatten", "frequencies", "group_by", "index_of",
+            "map", "max", "max_by", "min", "min_by", "partition", "reduce", "sort", "sort_by",
+            "sum", "uniq_by", "unzip", "windows", "zip",
         )),
         *("Range.step", "Regex.find_all", "Regex.split", "Result.all", "Set.is_subset"),
         *("String.chars", "String.codes", "String.from_codes", "String.split"),
@@ -46,11 +47,13 @@ that fills its buffer, so that the box may be dropped."""
 _MOVING = frozenset(
     {
         *(f"List.{name}" for name in (
-            "all", "any", "chunk", "count", "drop_while", "enumerate", "filter", "filter_map", "find", "find_index",
-            "find_map", "flat_map", "flatten", "map", "partition", "reduce", "take_while", "unzip", "windows", "zip",
+            "all", "any", "chunk", "count", "drop_while", "enumerate", "filter", "filter_map",
+            "find", "find_index", "find_map", "flat_map", "flatten", "map", "partition", "reduce",
+            "take_while", "unzip", "windows", "zip",
         )),
-        *("Option.and_then", "Option.map", "Option.ok_or", "Option.unwrap_or", "Result.all", "Result.and_then"),
-        *("Result.map", "Result.map_err", "Result.ok", "Result.unwrap_or"),
+        *("Option.and_then", "Option.map", "Option.ok_or", "Option.unwrap_or"),
+        *("Result.all", "Result.and_then", "Result.map", "Result.map_err"),
+        *("Result.ok", "Result.unwrap_or"),
     }
 )  # fmt: skip
 """Functions that look into no value of a type parameter. The others hash, compare or show them."""

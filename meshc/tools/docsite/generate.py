@@ -32,8 +32,8 @@ _MORE: Final = (
 )
 
 _LEAD: Final = (
-    "A small, statically typed language with actors, on Python. Types are inferred; processes cost two "
-    "kilobytes, and talk to one another on one machine or many."
+    "A small, statically typed language with actors, on Python. Types are inferred; processes "
+    "cost two kilobytes, and talk to one another on one machine or many."
 )
 
 GUIDE: Final = "Guide"

@@ -78,7 +78,8 @@ def written_page(page: Page, sections: Sequence[Section], site: str) -> str:
             for other in section.pages
         )
         navigation.append(
-            f"<details{' open' * here}><summary>{escape(section.title)}</summary><ul>{items}</ul></details>"
+            f"<details{' open' * here}><summary>{escape(section.title)}</summary>"
+            f"<ul>{items}</ul></details>"
         )
     return _PAGE.format(
         title=escape(page.title if page.title == site else f"{page.title} – {site}"),

@@ -25,7 +25,8 @@ def _page(module: TypedModule) -> Page | None:
     for name, header, doc in documented(module):
         page.entries.append(Entry(f"{module.name}.{name}", doc.partition("\n")[0], name))
         parts.append(
-            f'<section id="{escape(name)}">\n<h2><a href="#{escape(name)}">{escape(name)}</a></h2>\n'
+            f'<section id="{escape(name)}">\n'
+            f'<h2><a href="#{escape(name)}">{escape(name)}</a></h2>\n'
             f"{framed(header)}{_rendered(doc) if doc else ''}</section>\n"
         )
     if not parts:

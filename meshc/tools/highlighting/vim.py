@@ -72,7 +72,8 @@ def syntax() -> str:
         "syntax region meshBlockComment start=+#=+ end=+=#+ contains=meshBlockComment",
         "syntax region meshBraces start=+{+ end=+}+ transparent contains=TOP",
         r"syntax match meshEscape +\\.+ contained",
-        "syntax region meshHole matchgroup=meshHoleEdge start=+[#$]{+ end=+}+ contained contains=TOP",
+        "syntax region meshHole matchgroup=meshHoleEdge start=+[#$]{+ end=+}+ contained "
+        "contains=TOP",
         'syntax region meshString start=+"+ end=+"+ contains=meshEscape,meshHole',
         'syntax region meshText start=+"""+ end=+"""+ contains=meshEscape,meshHole',
         "syntax sync fromstart",

@@ -15,7 +15,10 @@ from meshc.types.terms.term import ANYTHING, STRING, TCon, TVar, Type, list_of, 
 
 ANY = TCon("Any")
 
-_WORDS = "a column is a String, a row is a Map<String, String> or, with loaded rows inside, a Map<String, Any>"
+_WORDS = (
+    "a column is a String, a row is a Map<String, String> or, with loaded rows inside, a "
+    "Map<String, Any>"
+)
 
 
 def column_type(cx: Context, declared: Type, span: Span) -> Type:

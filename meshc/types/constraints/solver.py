@@ -170,8 +170,8 @@ class Context:
         advice = list(helps) if helps is not None else self.advice(expected, found, span)
         if _LOADED in (prune(failure.left), prune(failure.right)):
             advice = [
-                "a row with others loaded inside has values of several types: where it is a parameter, "
-                "write `row :: Map<String, Any>`"
+                "a row with others loaded inside has values of several types: where it is a "
+                "parameter, write `row :: Map<String, Any>`"
             ]
         self.error(
             "E0001",

@@ -234,8 +234,8 @@ def _report_unknown(
         helps = [private]
     elif find_trait(cx, expr.path) is not None:
         helps = [
-            f"an interface is no type: write `<T>` behind the function's name and `where T: {name}` behind "
-            "its result; what may be of several types is a sum type"
+            "an interface is no type: write `<T>` behind the function's name and "
+            f"`where T: {name}` behind its result; what may be of several types is a sum type"
         ]
     elif exported_elsewhere(cx, name):
         helps = exported_elsewhere(cx, name)
@@ -246,7 +246,8 @@ def _report_unknown(
         helps = [
             f"did you mean `{same[0]}`?"
             if same
-            else "`::` is followed by a type here; a list pattern stands in parentheses: `(x :: xs)`"
+            else "`::` is followed by a type here; a list pattern stands in parentheses: "
+            "`(x :: xs)`"
         ]
     elif near is not None:
         helps = [suggestion_for(near)]

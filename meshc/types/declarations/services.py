@@ -63,7 +63,8 @@ def _declare(cx: Context, item: tree.ServiceDef) -> ServiceInfo:
 def _report_reserved(cx: Context, item: tree.ServiceDef, handler: tree.Handler, name: str) -> None:
     cx.error(
         "P0001",
-        f"`{handler.name}` would be called by `{item.name}.{name}`, and `{name}` is a reserved word",
+        f"`{handler.name}` would be called by `{item.name}.{name}`, "
+        f"and `{name}` is a reserved word",
         handler.name_span,
         label="reserved word",
         helps=["rename the handler"],

@@ -414,7 +414,10 @@ def settle_group(cx: Context, group: frozenset[Generic]) -> list[Use]:
                     passed.append(_parameter_of(decider, variable, wanted.trait, wanted.method))
                 else:
                     of = f"{show(variable)}, which only a function can take"
-                    advice = "annotate the result, or call it from a function that takes part in no cycle"
+                    advice = (
+                        "annotate the result, or call it from a function that takes part in no "
+                        "cycle"
+                    )
                     _report(cx, node, f"it needs the `{wanted.method}` of {of}", advice)
                     passed.append(None)
     return uses

@@ -13,10 +13,11 @@ _FIRST: dict[str, str] = {
     "Base64": "encode encode_url decode decode_url",
     "Changeset": "cast cast_with_types validate_required validate_length validate_format "
     "validate_inclusion validate_number valid errors changes get_error get_change",
-    "Continuity": "submit submit_declared_work status authority_status mark_completed acknowledge_replica",
+    "Continuity": "submit submit_declared_work status authority_status mark_completed "
+    "acknowledge_replica",
     "Crypto": "sha256 sha512 hmac_sha256 hmac_sha512 secure_compare uuid4",
-    "DateTime": "utc_now from_iso8601 to_iso8601 from_unix_ms from_unix_secs to_unix_ms to_unix_secs add "
-    "diff is_before is_after",
+    "DateTime": "utc_now from_iso8601 to_iso8601 from_unix_ms from_unix_secs to_unix_ms "
+    "to_unix_secs add diff is_before is_after",
     "Debug": "inspect",
     "Display": "to_string",
     "Div": "div",
@@ -39,16 +40,18 @@ _FIRST: dict[str, str] = {
     "Iter": "from map filter take skip enumerate zip count sum any all find reduce collect",
     "Iterable": "iter",
     "Iterator": "next",
-    "JSON": "parse encode encode_string encode_int encode_bool encode_map encode_list get get_nested",
+    "JSON": "parse encode encode_string encode_int encode_bool encode_map encode_list get "
+    "get_nested",
     "Job": "async await await_timeout map",
-    "Json": "parse encode encode_string encode_int encode_bool encode_map encode_list get get_nested",
-    "List": "new length append concat head tail last get nth reverse map filter reduce sort sort_by "
-    "find any all contains zip enumerate flat_map flatten take drop collect join",
-    "Map": "new put get get_or find has_key contains delete size keys values to_list from_list merge "
-    "collect",
+    "Json": "parse encode encode_string encode_int encode_bool encode_map encode_list get "
+    "get_nested",
+    "List": "new length append concat head tail last get nth reverse map filter reduce sort "
+    "sort_by find any all contains zip enumerate flat_map flatten take drop collect join",
+    "Map": "new put get get_or find has_key contains delete size keys values to_list from_list "
+    "merge collect",
     "Math": "pi abs min max pow sqrt floor ceil round",
-    "Migration": "create_table drop_table add_column drop_column rename_column create_index drop_index "
-    "execute",
+    "Migration": "create_table drop_table add_column drop_column rename_column create_index "
+    "drop_index execute",
     "Mod": "mod",
     "Mul": "mul",
     "Neg": "neg",
@@ -63,8 +66,8 @@ _FIRST: dict[str, str] = {
     "create_gin_index create_daily_partitions_ahead list_daily_partitions_before "
     "drop_partition",
     "Pool": "open close checkout checkin execute query query_as",
-    "Process": "self register whereis unregister monitor demonitor link spawn_link unlink exit trap_exit "
-    "alive info list",
+    "Process": "self register whereis unregister monitor demonitor link spawn_link unlink exit "
+    "trap_exit alive info list",
     "Query": "from where where_op where_in where_not_in where_null where_not_null where_between "
     "where_or where_expr where_raw where_sub select select_raw select_expr select_exprs "
     "select_count select_count_field select_sum select_avg select_min select_max join join_as "
@@ -80,11 +83,12 @@ _FIRST: dict[str, str] = {
     "Set": "new add insert remove contains size union intersection difference to_list from_list "
     "collect",
     "Sqlite": "open close execute query begin commit rollback",
-    "String": "length slice contains starts_with ends_with trim trim_start trim_end to_upper to_lower "
-    "replace split join to_int to_float from collect",
+    "String": "length slice contains starts_with ends_with trim trim_start trim_end to_upper "
+    "to_lower replace split join to_int to_float from collect",
     "Sub": "sub",
     "Supervisor": "count child start_child stop_child",
-    "Test": "assert assert_shown assert_eq assert_ne assert_raises missed mock_actor attempt tearing run finish",
+    "Test": "assert assert_shown assert_eq assert_ne assert_raises missed mock_actor attempt "
+    "tearing run finish",
     "Timer": "sleep send_after",
     "Tuple": "first second nth size",
     "Ws": "serve serve_tls send send_binary close join leave broadcast broadcast_except connect",

@@ -165,7 +165,10 @@ _MIXED = {
 
 def _advice(frame: Frame, kind: str) -> str:
     if frame.kind == "closure":
-        return f"end this `fn` with `{SUCCESS[kind]}(…)`; or use `for`, whose `?` ends the function around"
+        return (
+            f"end this `fn` with `{SUCCESS[kind]}(…)`; or use `for`, whose `?` ends the function "
+            "around"
+        )
     return f"wrap the last value in `{SUCCESS[kind]}(…)`, or handle what the `?` is for with `case`"
 
 

@@ -41,8 +41,8 @@ def note_sent(cx: Context, span: Span, type_: Type, node: tree.Send | None = Non
                     span,
                     label=f"there is a {show(found)} in this value",
                     helps=[
-                        "send what is in it; or, if several processes may use such an object, declare "
-                        'its type with `:shared`: `@python("…", :shared) type …`'
+                        "send what is in it; or, if several processes may use such an object, "
+                        'declare its type with `:shared`: `@python("…", :shared) type …`'
                     ],
                 )
                 return

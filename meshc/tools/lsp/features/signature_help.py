@@ -34,7 +34,8 @@ def signature_help(view: View, offset: int) -> dict[str, Any] | None:
     return {
         "signatures": [
             {
-                "label": f"{one.name}({', '.join(f'{n}: {t}' for n, t in one.parameters)}) -> {one.result}",
+                "label": f"{one.name}({', '.join(f'{n}: {t}' for n, t in one.parameters)})"
+                f" -> {one.result}",
                 "parameters": [{"label": f"{n}: {t}"} for n, t in one.parameters],
                 **({"documentation": {"kind": "markdown", "value": one.doc}} if one.doc else {}),
             }
