@@ -38,7 +38,9 @@ def emitted_module(text: str) -> ast.Module:
 @pytest.mark.parametrize("program", sorted(EMITTED.glob("*.mpl")), ids=lambda p: p.stem)
 def test_emitted_code(program: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     # One shows what CPython 3.11 gets, the others what later versions do.
-    monkeypatch.setattr(inline_comprehensions, "ARE_CALLED", program.stem == "unfolded")
+    monkeypatch.setattr(
+        inline_comprehensions, "ARE_CALLED", program.stem == "inline_comprehensions"
+    )
     tree = emitted_module(program.read_text())
     compile(tree, str(program), "exec")
     text = ast.unparse(ast.fix_missing_locations(tree)) + "\n"

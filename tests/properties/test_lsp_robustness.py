@@ -76,7 +76,7 @@ def test_anything_can_be_asked_anywhere(program: str, tmp_path: Path) -> None:
 
 
 if __name__ == "__main__":
-    # python -m tests.properties.test_server_anywhere SEED COUNT: many more.
+    # python -m tests.properties.test_lsp_robustness SEED COUNT: many more.
     from tempfile import mkdtemp
 
     for each in PROGRAMS:
