@@ -9,16 +9,16 @@ from meshrt.sql.constraint_errors import OTHER, refusal
 from meshrt.sql.fragment import ByDialect, Text, parameter
 from meshrt.sql.handle import message
 from meshrt.sql.row_decoding import BOOLS
-from meshrt.std.decimal import from_text
-from meshrt.std.string import to_float, to_int
 from meshrt.system.stdio import write_error
 from meshrt.values import Map, display
+from meshrt.values.decimal import parsed_decimal
+from meshrt.values.number import parsed_float, parsed_int
 
 # What is written for a text; None if it is no value of the type.
 _PARSERS: dict[str, Callable[[str], Any]] = {
-    "BIGINT": lambda text: getattr(to_int(text), "_0", None),
-    "DOUBLE PRECISION": lambda text: getattr(to_float(text), "_0", None),
-    "NUMERIC": lambda text: getattr(from_text(text), "_0", None),
+    "BIGINT": parsed_int,
+    "DOUBLE PRECISION": parsed_float,
+    "NUMERIC": parsed_decimal,
     "BOOLEAN": lambda text: BOOLS.get(text.lower()),
 }
 

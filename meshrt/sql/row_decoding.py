@@ -6,8 +6,8 @@ Row, a function from a row to the struct that is made of the functions here.
 
 from __future__ import annotations
 
-from meshrt.std.string import parsed_float, parsed_int
 from meshrt.values import NONE, Err, List, Map, Ok, Panic, Some, Variant
+from meshrt.values.number import parsed_float, parsed_int
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -39,9 +39,7 @@ def decode_row(row: Map, decode: Callable[[Map], Any]) -> Variant:
 def loaded_column(row: Map, name: str, shape: tuple[str, ...]) -> Any:
     """A column of a row that `Repo.preload` gave. `shape` has the names of the type that it must
     have, from the outside in: `("List", "Map", "String")`."""
-    from meshrt.std.map import get
-
-    value = get(row, name)
+    value = row[name]
     if not _has_shape(value, shape):
         raise Panic(f"Map.get: {name} is no {_shown(shape)}")
     return value
@@ -95,12 +93,12 @@ def row_float(text: str) -> float:
 
 
 def row_decimal(text: str) -> Any:
-    from meshrt.std.decimal import from_text
+    from meshrt.values.decimal import parsed_decimal
 
-    found = from_text(text)
-    if not isinstance(found, Some):
+    number = parsed_decimal(text)
+    if number is None:
         raise _unparsed(text, "Decimal")
-    return found._0
+    return number
 
 
 def row_bool(text: str) -> bool:

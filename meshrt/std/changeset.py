@@ -6,7 +6,7 @@ from __future__ import annotations
 from meshrt.library import mesh
 from meshrt.sql import changeset
 from meshrt.sql.changeset import Changeset
-from meshrt.std.string import parse_int
+from meshrt.values.number import parse_int
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:

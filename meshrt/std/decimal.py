@@ -5,8 +5,7 @@ from __future__ import annotations
 
 from meshrt.library import mesh
 from meshrt.values import INT_MAX, INT_MIN, NONE, Some, Variant
-from meshrt.values.decimal import Decimal, decimal_of, is_decimal
-from meshrt.values.to_string import WHITE_SPACE
+from meshrt.values.decimal import Decimal, decimal_of, parsed_decimal
 
 __mesh_preemptible__ = True
 
@@ -21,8 +20,8 @@ def from_text(text: str) -> Variant:
 
     Example: String.to_decimal("0.10").map(fn d -> "${d}" end) == Some("0.10")
     """
-    trimmed = text.strip(WHITE_SPACE)
-    return Some(decimal_of(trimmed)) if is_decimal(trimmed) else NONE
+    number = parsed_decimal(text)
+    return NONE if number is None else Some(number)
 
 
 @mesh("Decimal.from", "(Int) -> Decimal")

@@ -9,8 +9,8 @@ import os
 import sys
 
 from meshrt.library import mesh
-from meshrt.std.string import parse_int
 from meshrt.values import NONE, Err, List, Ok, Some, Variant
+from meshrt.values.number import parse_int
 
 __mesh_preemptible__ = True
 

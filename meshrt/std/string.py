@@ -7,8 +7,9 @@ characters as blanks, underscores and foreign digits in numbers), hence the chec
 from __future__ import annotations
 
 from meshrt.library import mesh
-from meshrt.values import INT_MAX, INT_MIN, NONE, List, Panic, Some, Variant, display
+from meshrt.values import NONE, List, Panic, Some, Variant, display
 from meshrt.values.collections.iter import cursor_of
+from meshrt.values.number import parsed_float, parsed_int
 from meshrt.values.to_string import WHITE_SPACE
 
 TYPE_CHECKING = False
@@ -18,11 +19,6 @@ if TYPE_CHECKING:
 __mesh_preemptible__ = True
 
 _BLANKS = dict.fromkeys(map(ord, WHITE_SPACE), " ")
-# More digits than any Int has, without leading zeros.
-_INT_DIGITS = 19
-# Those of up to four digits that have been read, 11,110 at most: to find one takes half as long as
-# to read it.
-_SHORT_NUMBERS: dict[str, int] = {}
 
 
 @mesh("String.length", "(String) -> Int")
@@ -167,35 +163,6 @@ def to_int(text: str) -> Variant:
     return NONE if (number := parsed_int(text)) is None else Some(number)
 
 
-def parsed_int(text: str) -> int | None:
-    """`parse_int` with white space around it allowed."""
-    if len(text) < 5:
-        if text in _SHORT_NUMBERS:
-            return _SHORT_NUMBERS[text]
-        if text.isascii() and text.isdigit():
-            return _SHORT_NUMBERS.setdefault(text, int(text))
-    elif len(text) < 19 and text.isascii() and text.isdigit():
-        return int(text)
-    # Most texts that are no numbers begin with a letter.
-    return None if ":" <= text < "\x85" else parse_int(text.strip(WHITE_SPACE))
-
-
-def parse_int(text: str) -> int | None:
-    """The Int that is all of `text`: an optional sign and ASCII digits."""
-    if len(text) < _INT_DIGITS and text.isdigit() and text.isascii():
-        return int(text)
-    unsigned = text[1:] if text[:1] in ("+", "-") else text
-    if not (unsigned.isascii() and unsigned.isdigit()):
-        return None
-    digits = text.lstrip("+-0")
-    if len(digits) > _INT_DIGITS:
-        return None
-    number = int(digits or "0")
-    if text[0] == "-":
-        number = -number
-    return number if INT_MIN <= number <= INT_MAX else None
-
-
 @mesh("String.to_float", "(String) -> Option<Float>")
 def to_float(text: str) -> Variant:
     """The Float written in the text, with white space around it allowed; otherwise None.
@@ -203,19 +170,6 @@ def to_float(text: str) -> Variant:
     Example: String.to_float("-.5e1") == Some(-5.0)
     """
     return NONE if (number := parsed_float(text)) is None else Some(number)
-
-
-def parsed_float(text: str) -> float | None:
-    """As `to_float`, without the Option."""
-    # `float` takes more than Mesh: foreign digits, underscores, and control characters as blanks.
-    if not (text.isascii() and text.isprintable()):
-        text = text.strip(WHITE_SPACE)
-        if not (text.isascii() and text.isprintable()):
-            return None
-    try:
-        return None if "_" in text else float(text)
-    except ValueError:
-        return None
 
 
 @mesh("String.from", "(T) -> String where T: Display")

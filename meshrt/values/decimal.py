@@ -7,6 +7,8 @@ hence a class with operators of its own. It takes 10 ms to import: the first num
 
 from __future__ import annotations
 
+from meshrt.values.to_string import WHITE_SPACE
+
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     import decimal
@@ -47,6 +49,12 @@ def _loaded() -> _Exact:
 def decimal_of(digits: str | int) -> Decimal:
     """The number that is written in plain digits, perhaps with a sign and a point."""
     return Decimal((_exact or _loaded()).number(digits))
+
+
+def parsed_decimal(text: str) -> Decimal | None:
+    """Parse a Decimal, with surrounding whitespace allowed. Return None if `text` is invalid."""
+    trimmed = text.strip(WHITE_SPACE)
+    return decimal_of(trimmed) if is_decimal(trimmed) else None
 
 
 def is_decimal(text: str) -> bool:

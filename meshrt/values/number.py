@@ -1,4 +1,4 @@
-"""Arithmetic where Mesh and Python differ.
+"""Arithmetic and number parsing, where Mesh and Python differ.
 
 An Int is a Python int within 64 bits, two's complement: results outside are wrapped. A
 Float is a Python float whose operations never fail. Emitted code calls these only where
@@ -9,12 +9,20 @@ from __future__ import annotations
 
 import math
 
+from meshrt.values.to_string import WHITE_SPACE
+
 __mesh_preemptible__ = True
 
 INT_MIN = -(1 << 63)
 INT_MAX = (1 << 63) - 1
 _TWO_63 = 1 << 63
 _MASK_64 = (1 << 64) - 1
+
+# The number of digits of the largest Int.
+_INT_DIGITS = 19
+# Cache of parsed numbers with up to four digits (at most 11,110 entries). A lookup takes half as
+# long as parsing.
+_SHORT_NUMBERS: dict[str, int] = {}
 
 
 def wrap(number: int) -> int:
@@ -85,3 +93,45 @@ def truncate(number: float) -> int:
     if number <= -9223372036854775808.0:
         return INT_MIN
     return int(number)
+
+
+def parsed_int(text: str) -> int | None:
+    """Parse an Int as `parse_int` does, but allow surrounding whitespace."""
+    if len(text) < 5:
+        if text in _SHORT_NUMBERS:
+            return _SHORT_NUMBERS[text]
+        if text.isascii() and text.isdigit():
+            return _SHORT_NUMBERS.setdefault(text, int(text))
+    elif len(text) < 19 and text.isascii() and text.isdigit():
+        return int(text)
+    # Most texts that are no numbers begin with a letter.
+    return None if ":" <= text < "\x85" else parse_int(text.strip(WHITE_SPACE))
+
+
+def parse_int(text: str) -> int | None:
+    """Parse an optional sign and ASCII digits. Return None if `text` is not a 64-bit Int."""
+    if len(text) < _INT_DIGITS and text.isdigit() and text.isascii():
+        return int(text)
+    unsigned = text[1:] if text[:1] in ("+", "-") else text
+    if not (unsigned.isascii() and unsigned.isdigit()):
+        return None
+    digits = text.lstrip("+-0")
+    if len(digits) > _INT_DIGITS:
+        return None
+    number = int(digits or "0")
+    if text[0] == "-":
+        number = -number
+    return number if INT_MIN <= number <= INT_MAX else None
+
+
+def parsed_float(text: str) -> float | None:
+    """Parse a Float, with surrounding whitespace allowed. Return None if `text` is invalid."""
+    # `float` takes more than Mesh: foreign digits, underscores, and control characters as blanks.
+    if not (text.isascii() and text.isprintable()):
+        text = text.strip(WHITE_SPACE)
+        if not (text.isascii() and text.isprintable()):
+            return None
+    try:
+        return None if "_" in text else float(text)
+    except ValueError:
+        return None
