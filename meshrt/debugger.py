@@ -16,10 +16,10 @@ from types import FrameType, FunctionType, TracebackType
 from typing import Any, Final
 
 from meshrt.library import PARKS, parks
+from meshrt.line_reader import STANDARD_INPUT, readable
 from meshrt.process.core.process import FAST_SEND
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
-from meshrt.std.line_reader import STANDARD_INPUT, readable
 from meshrt.system.offload import OFFLOAD
 
 RUNTIME: Final = ("meshrt", "meshrt.*", "trio.*", "outcome.*", "greenlet.*", "_frozen_importlib*")

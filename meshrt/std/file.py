@@ -84,7 +84,7 @@ def lines(path: str) -> Variant:
 
 
 def _open(path: str) -> Iter:
-    from meshrt.std.line_reader import LineReader, texts_of
+    from meshrt.line_reader import LineReader, texts_of
 
     file = open(path, "rb", buffering=0)  # noqa: SIM115 - the reader closes it
     return Iter(texts_of(LineReader(file.read, file.close), "File.lines"))

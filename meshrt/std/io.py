@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from meshrt.crash_report import system_text
 from meshrt.library import mesh
+from meshrt.line_reader import NOT_UTF8, STANDARD_INPUT, readable, texts_of
 from meshrt.std.blocking_calls import attempt
-from meshrt.std.line_reader import NOT_UTF8, STANDARD_INPUT, readable, texts_of
 from meshrt.system.stdio import write_error, write_out
 from meshrt.values import NONE, Err, Ok, Panic, Some, Variant, inspect
 from meshrt.values.collections.iter import Iter

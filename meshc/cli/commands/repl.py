@@ -28,6 +28,7 @@ from meshc.tools.repl.input.pipe import Pipe
 from meshc.tools.repl.input.terminal_lock import FOREGROUND
 from meshc.tools.repl.session import Session
 from meshc.tools.repl.shell import BANNER, Backend, Shell
+from meshrt.line_reader import STANDARD_INPUT
 from meshrt.loader import install
 from meshrt.node.admin_client import AdminRequestError
 from meshrt.node.wire.cookies import NoCookie
@@ -37,7 +38,6 @@ from meshrt.repl.evaluation import Evaluator, Job, Outcome
 from meshrt.repl.process_queries import answer
 from meshrt.repl.tracing import Tracer
 from meshrt.std import load as load_library
-from meshrt.std.line_reader import STANDARD_INPUT
 from meshrt.system.stdio import OUTPUT, write_out
 
 

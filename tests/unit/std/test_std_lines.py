@@ -11,8 +11,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from meshrt.line_reader import NOT_UTF8, LineReader, readable, texts_of
 from meshrt.std import file
-from meshrt.std.line_reader import NOT_UTF8, LineReader, readable, texts_of
 from meshrt.values import Err, Panic
 from tests.support import forking
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from meshc.tools.repl.input_parsing import goes_on, is_complete
-from meshrt.std.line_reader import STANDARD_INPUT, readable
+from meshrt.line_reader import STANDARD_INPUT, readable
 
 
 class Pipe:
