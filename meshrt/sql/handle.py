@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Sequence
 
     from meshrt.process import Process
-    from meshrt.sql.database import Dialect
+    from meshrt.sql.database import Connection, Dialect
 
 
 class Session(Protocol):
@@ -182,16 +182,12 @@ class Handle:
     def checkout(self, _me: Process) -> Generator[Any, Any, Variant]:
         """As `Pool.checkout`: this connection, on which transactions are parts of the one that is
         open."""
-        from meshrt.sql.savepoints import Nested
-
         session = Nested(self.session) if self.session.in_transaction else self.session
         return Ok(Handle(session, self._name))
         yield
 
     def checkin(self, me: Process, connection: Handle) -> Generator[Any, Any, None]:
         """As `Pool.checkin`."""
-        from meshrt.sql.savepoints import give_back
-
         yield from give_back(me, connection)
 
     def close(self) -> None:
@@ -232,3 +228,53 @@ def _commit(me: Process, session: Session) -> Generator[Any, Any, Err | None]:
 def message(error: str) -> str:
     """The message of an error that may have the five fields of a PostgreSQL server's."""
     return error.split("\t", 4)[-1]
+
+
+class Nested:
+    """A session whose transactions are savepoints of the one that is open."""
+
+    _STATEMENTS = {  # noqa: RUF012
+        "BEGIN": "SAVEPOINT nested",
+        "COMMIT": "RELEASE SAVEPOINT nested",
+        "ROLLBACK": "ROLLBACK TO SAVEPOINT nested",
+    }
+
+    def __init__(self, session: Session) -> None:
+        self._session = session
+        self.in_transaction = False
+        self.dialect: Dialect = session.dialect
+        self.query = session.query
+        self.test = session.test
+        self.reset = session.reset
+
+    @property
+    def usable(self) -> bool:
+        return self._session.usable
+
+    @property
+    def aborted(self) -> bool:
+        return self._session.aborted
+
+    def execute(
+        self, me: Process, sql: str, parameters: Sequence[str]
+    ) -> Generator[Any, Any, Variant]:
+        if sql in self._STATEMENTS:
+            self.in_transaction = sql == "BEGIN"
+        result = yield from self._session.execute(me, self._STATEMENTS.get(sql, sql), parameters)
+        if sql == "ROLLBACK":
+            # The savepoint is still there, and would be taken for that of the transaction around
+            # it.
+            yield from self._session.execute(me, self._STATEMENTS["COMMIT"], ())
+        return result
+
+    def end(self) -> None:
+        """The connection stays open."""
+
+    close = end
+
+
+def give_back(me: Process, connection: Connection) -> Generator[Any, Any, None]:
+    """Take the session of a nested transaction away, and undo what is open of it."""
+    session = connection.detach() if isinstance(connection, Handle) else None
+    if session is not None and session.in_transaction:
+        yield from session.execute(me, "ROLLBACK", ())

@@ -13,9 +13,8 @@ from meshrt.process import Suspending
 from meshrt.process import run as run_process
 from meshrt.sql import execute as running
 from meshrt.sql.fragment import parameter
-from meshrt.sql.handle import Handle, message
+from meshrt.sql.handle import Handle, Nested, give_back, message
 from meshrt.sql.pool import open_pool
-from meshrt.sql.savepoints import Nested, give_back
 from meshrt.values import Err, Ok
 
 if TYPE_CHECKING:
