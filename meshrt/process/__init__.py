@@ -36,12 +36,12 @@ from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import (
     NULL_PID,
     PROCESSES,
+    TIMEOUT,
     Process,
     current,
     local,
 )
 from meshrt.process.core.reason import ExitSignal, Reason
-from meshrt.process.core.receiver import TIMEOUT
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import (
     FUNCTIONS,

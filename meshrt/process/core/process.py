@@ -1,4 +1,7 @@
-"""A local process: its links and monitors, and how it waits and is interrupted.
+"""Local processes: messages, waiting, exit signals, links and monitors.
+
+The compiler emits `receive` inline (see docs/architecture.md). A message for a process that waits
+in `receive` becomes the value of its `yield` and never enters the mailbox.
 
 A process is always in one of these states, and an exit signal finds it in any of them:
 
@@ -17,7 +20,9 @@ its own (pre-empted, or plain code that blocks), at the point where the greenlet
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator
+from collections import deque
+from collections.abc import Callable, Generator, Sequence
+from functools import partial
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
@@ -30,7 +35,6 @@ from meshrt.process.core.mailbox import CLOSED, DOWN, EMPTY, EXIT, flush_down
 from meshrt.process.core.monitors import Monitors
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.reason import NOPROC, ExitSignal, Reason
-from meshrt.process.core.receiver import LONGEST, Receiver
 from meshrt.process.core.registry import NAMES
 from meshrt.process.core.scheduler import BLOCKED, BUDGET, Posted, ready, scheduler
 from meshrt.process.core.timers import Timer
@@ -58,6 +62,22 @@ _CALLED_IN_PLACE: Final = (
 )
 
 
+# A longer wait than this many milliseconds (300 years) is as good as for ever.
+_LONGEST: Final = 10**13
+
+
+class _Timeout:
+    """The type of `TIMEOUT`."""
+
+    __slots__ = ()
+
+    def __repr__(self) -> str:
+        return "TIMEOUT"
+
+
+TIMEOUT: Final = _Timeout()
+
+
 class Role(Protocol):
     """What a process is for its library module: one of a service, a job."""
 
@@ -65,7 +85,7 @@ class Role(Protocol):
         """The message that an exit signal becomes when the process traps exits."""
 
 
-class Process(Receiver):
+class Process(Pid):
     """A process of this node; also the pid by which others know it, and a dead one's pid.
 
     Emitted code and library functions call the methods of the process that is running. Made
@@ -77,12 +97,17 @@ class Process(Receiver):
         "_greenlet",
         "_links",
         "_monitors",
+        "_timer",
         "awaiting",
+        "budget",
         "exit_reason",
+        "mailbox",
         "nested",
         "number",
         "on_terminate",
         "operation",
+        "out",
+        "passed",
         "pending",
         "request",
         "role",
@@ -90,8 +115,15 @@ class Process(Receiver):
         "start",
         "step",
         "trap_exit",
+        "waiting",
     )
 
+    # The messages that the current selective `receive` has skipped.
+    passed: Sequence[object]
+    waiting: bool
+    budget: int
+    # The value of the `yield` at which the process resumes.
+    out: Any
     seat: Carrier
     step: Callable[[Any], Any]
     start: tuple[Callable[..., Any], tuple[Any, ...]] | None
@@ -100,6 +132,7 @@ class Process(Receiver):
     pending: Reason | None
     on_terminate: Callable[[], Any] | None
     role: Role | None
+    _timer: Timer | None
     _greenlet: greenlet | None
     _links: set[Pid] | None
     _monitors: Monitors | None
@@ -151,6 +184,95 @@ class Process(Receiver):
     def maybe_alive(self) -> bool:
         return self.mailbox is not CLOSED
 
+    # Messages.
+
+    def send(self, message: object) -> None:
+        if self.waiting:
+            self.waiting = False
+            self.out = message
+            ready(self)
+        else:
+            try:
+                self.mailbox.append(message)
+            except AttributeError:
+                self.mailbox = deque((message,))
+
+    def send_all(self, messages: tuple[Any, ...]) -> None:
+        """`send` each of them."""
+        if self.waiting and messages:
+            self.send(messages[0])
+            messages = messages[1:]
+        try:
+            self.mailbox.extend(messages)
+        except AttributeError:
+            if messages:
+                self.mailbox = deque(messages)
+
+    def yield_turn(self) -> bool:
+        """`yield` the result to let all others go on first: the budget is used up."""
+        self.budget = BUDGET
+        return True
+
+    def skip(self, message: object) -> list[object]:
+        """The first message that a selective `receive` does not want: the list for those that
+        follow."""
+        self.passed = passed = [message]
+        return passed
+
+    def restore_skipped(self, passed: list[object]) -> None:
+        """That `receive` is over: the messages wait again, before those that came since."""
+        self.passed = ()
+        if self.mailbox is EMPTY:
+            self.mailbox = deque(passed)
+        else:
+            self.mailbox.extendleft(reversed(passed))
+
+    @property
+    def unread(self) -> int:
+        """How many messages wait."""
+        return len(self.mailbox) + len(self.passed)
+
+    def start_timer(self, ms: int) -> None:
+        """Let the `receive` that is under way end with `TIMEOUT` after `ms` milliseconds; 0:
+        after everything that is runnable now; negative: never. The first call counts."""
+        if self._timer is not None or ms < 0:
+            return
+        if ms:
+            due = monotonic() + min(ms, _LONGEST) / 1000
+            self._timer = scheduler.timers.start(due, self._expire, awaited=True)
+        else:
+            self._timer = Timer(0.0, None)
+            ready(Posted(partial(self._expire, self._timer)))
+
+    def stop_timer(self) -> None:
+        """The `receive` is over."""
+        if self._timer is not None:
+            scheduler.timers.cancel(self._timer)
+            self._timer = None
+
+    def _expire(self, timer: Timer) -> None:
+        if self._timer is not timer:
+            return
+        if self.waiting:
+            self.waiting = False
+            self._timer = None
+            self.out = TIMEOUT
+            ready(self)
+        else:
+            # It has a message to look at first; if that does not match, it waits again.
+            ready(Posted(partial(self._expire, timer)))
+
+    def receive(self) -> Generator[Any, Any, Any]:
+        """The next message, for a process of the runtime."""
+        if not self.mailbox:
+            self.waiting = True
+            return (yield)
+        if self.budget:
+            self.budget -= 1
+        else:
+            yield self.yield_turn()
+        return self.mailbox.popleft()
+
     # Ways to wait for something else than a message.
 
     def answer(self, token: object, value: object) -> None:
@@ -166,7 +288,7 @@ class Process(Receiver):
     def sleep(self, ms: int) -> Generator[Any, Any, None]:
         """Wait `ms` milliseconds, at least; the mailbox is left alone."""
         timers = scheduler.timers
-        due = monotonic() + min(ms, LONGEST) / 1000
+        due = monotonic() + min(ms, _LONGEST) / 1000
         timer = self.awaiting = timers.start(due, self._awake, awaited=True)
         try:
             yield

@@ -86,7 +86,7 @@ def test_a_selective_receive_takes_messages_from_the_ends(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     methods = dict.fromkeys(("__getitem__", "__delitem__", "insert", "remove", "index"), _forbidden)
-    monkeypatch.setattr("meshrt.process.core.receiver.deque", type("Ends", (deque,), methods))
+    monkeypatch.setattr("meshrt.process.core.process.deque", type("Ends", (deque,), methods))
     monkeypatch.setattr("meshrt.process.core.process.flush_down", _forbidden)
     ran = program("""
 def main(me):
