@@ -26,6 +26,7 @@ from meshrt.crash_report import report
 from meshrt.process.core.carrier import TERMINATE_SECONDS, assign_carrier
 from meshrt.process.core.process import PROCESSES
 from meshrt.process.core.reason import KILLED, PROGRAM_END, Reason
+from meshrt.process.core.run_state import clear_run_state
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import restart_numbers, spawn
 from meshrt.process.scheduling import async_stdio, preemption, thread_offload
@@ -179,8 +180,7 @@ def run(main: Callable[..., Any], *, halt: bool = False) -> int:
         from meshrt.process.observe import mailbox_watch
 
         mailbox_watch.install()
-    scheduler.reset()
-    restart_numbers()
+    _reset()
     collector = set_collector()
     depth = sys.getrecursionlimit()
     allow_recursion(_DEPTH)
@@ -196,11 +196,18 @@ def run(main: Callable[..., Any], *, halt: bool = False) -> int:
         async_stdio.remove()
         sys.setrecursionlimit(depth)
         gc.set_threshold(*collector)
-        scheduler.reset()
-        restart_numbers()
+        _reset()
         if watched:
             mailbox_watch.remove()
     return status if _flush_output() else status or _CLOSED_OUTPUT
+
+
+def _reset() -> None:
+    """Discard the state of the last run."""
+    clear_run_state()
+    restart_numbers()
+    # Last, because another thread may start the next run as soon as the token is gone.
+    scheduler.reset()
 
 
 def _status_of(failure: BaseException) -> int:

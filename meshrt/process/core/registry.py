@@ -9,6 +9,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
+from meshrt.process.core.run_state import per_run
+
 if TYPE_CHECKING:
     from meshrt.process.core.process import Process
 
@@ -60,4 +62,4 @@ class Names:
         self.held.clear()
 
 
-NAMES = Names()
+NAMES = per_run(Names())

@@ -16,6 +16,7 @@ from collections import OrderedDict, deque
 from collections.abc import Awaitable, Callable
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
+from meshrt.process.core.run_state import per_run
 from meshrt.process.core.timers import Timers
 
 if TYPE_CHECKING:
@@ -26,7 +27,7 @@ if TYPE_CHECKING:
     from meshrt.process.core.carrier import Carrier
     from meshrt.process.core.process import Process
 
-QUEUE: Final[deque[Any]] = deque()
+QUEUE: Final[deque[Any]] = per_run(deque())
 ready: Final = QUEUE.append
 
 # How many messages that had to wait an actor takes before it gives up the processor.
@@ -137,7 +138,6 @@ class Scheduler:
 
     def reset(self) -> None:
         """Forget the program that ran."""
-        QUEUE.clear()
         self.timers.clear()
         self.background.clear()
         self.pool.clear()

@@ -9,7 +9,7 @@ from typing import Any, Final
 
 from meshrt.process.core.process import PROCESSES, Process, current
 from meshrt.process.core.reason import PROGRAM_END
-from meshrt.process.core.registry import NAMES
+from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import ready, scheduler
 from meshrt.process.core.suspending import Suspending
 
@@ -19,7 +19,7 @@ FUNCTIONS: Final[dict[tuple[str, int], tuple[Callable[..., Any], str, str]]] = {
 
 # What the start function of a supervisor's child has started so far, by the supervisor: nobody
 # else knows of these processes until it has returned.
-STARTED: Final[dict[Process, list[Process]]] = {}
+STARTED: Final[dict[Process, list[Process]]] = per_run({})
 
 
 _numbers = count(1)
@@ -30,8 +30,6 @@ _initialise = Process.__init__
 def restart_numbers() -> None:
     """Number from 1 again, for a new program."""
     global _numbers
-    PROCESSES.clear()
-    NAMES.clear()
     _numbers = count(1)
 
 
