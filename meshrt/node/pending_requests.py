@@ -18,7 +18,7 @@ import trio
 
 from meshrt.node.state.calls import TIMEOUT
 from meshrt.node.wire.messages import CallReply
-from meshrt.process.behaviours.call_timeout import timeout_message
+from meshrt.process.behaviours.service import timeout_message
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Panic

@@ -76,14 +76,14 @@ class Clock:
 
 def tickers(ticks: int) -> list[int]:
     """Tickers, for hours and days of a mock clock: the blocks of memory in use, at intervals."""
-    from meshrt.process.behaviours import call_timeout, job, service, supervisor
+    from meshrt.process.behaviours import job, service, supervisor
     from meshrt.process.core import carrier, process
     from meshrt.process.scheduling import dispatcher
     from meshrt.std import timer
 
     clock = Clock()
     # All that start timers: a time of another clock would be due at once, or never.
-    clock.govern(dispatcher, job, call_timeout, process, carrier, service, supervisor, timer)
+    clock.govern(dispatcher, job, process, carrier, service, supervisor, timer)
     _program("tickers", str(ticks))
     flat(clock.blocks)
     return clock.blocks

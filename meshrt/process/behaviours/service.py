@@ -19,7 +19,11 @@ is that of the service. No other handler is run so, not even one that seldom wai
 pre-empted, or wait in plain code, and then its stack and that of the caller would be one stack,
 of which neither process could end without the other.
 
-A call that takes too long fails; see `patience`. The service goes on, and nobody gets its answer.
+A call times out after 5 seconds by default. The service continues, and its reply is dropped. An
+ordinary call reads no clock and starts no timer. Instead, a sweep checks all pending calls twice a
+second and fails those that it has seen ten times before. A call can therefore take up to a second
+longer to time out. Time does not count while the whole program is stalled or a process is at a
+breakpoint. A service without pending calls leaves the sweep until its next call.
 
 Between nodes requests are messages of their own kind, which the node gives to `accept`: a process
 that is no such service never sees one.
@@ -29,18 +33,27 @@ from __future__ import annotations
 
 from collections.abc import Callable, Generator
 from time import monotonic
-from typing import Any, ClassVar, Protocol
+from typing import Any, ClassVar, Final, Protocol
 
-from meshrt.process.behaviours.call_timeout import LIMIT, shown, timeout_message, watch
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import FAST_SEND, Process
 from meshrt.process.core.reason import NOPROC, Reason
+from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import ready, scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.timers import Timer
 from meshrt.values import display
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
+
+CALL_TIMEOUT: Final = 5000
+"""The default timeout of a call, in milliseconds."""
+
+_SWEEP_INTERVAL: Final = 0.5
+_SWEEPS: Final = 1 + int(CALL_TIMEOUT / 1000 / _SWEEP_INTERVAL)
+
+# The servers that the next sweep checks.
+_watched: Final[list[Server]] = per_run([])
 
 
 class Request:
@@ -113,7 +126,7 @@ class _RequestOfNode(Request):
 class Server:
     """What makes a process one of a service: its state, and the calls not answered so far. One of
     these that found the service idle is `handed`, which costs less than a place among the
-    `requests`. `is_unwatched`: a call has to tell `patience`."""
+    `requests`. `is_unwatched`: the next call must add the server to the timeout sweep."""
 
     __slots__ = ("handed", "is_unwatched", "requests", "service", "state")
 
@@ -203,7 +216,7 @@ class Handler:
 def requester(handler: Handler, brief: bool) -> Callable[..., Generator[Any, Any, Any]]:
     """The client function of a call: the reply. Panics if there is none."""
     service, function = handler.service, handler.function
-    limit = LIMIT if service.limited else None
+    limit = CALL_TIMEOUT if service.limited else None
 
     def request_at_once(me: Process, pid: Pid, *arguments: Any) -> Generator[Any, Any, Any]:
         if pid.__class__ is not Process:
@@ -458,7 +471,76 @@ def _failed(reason: str) -> Panic:
 
 def _not_served(process: Process, service: str) -> str:
     """Why that process does not answer for the service of that name."""
-    return f"the process is no {shown(service)}" if process.alive else NOPROC.text
+    return f"the process is no {_shown(service)}" if process.alive else NOPROC.text
+
+
+def _shown(service: str) -> str:
+    """Return the name of a service as it is written in the program."""
+    return service.removeprefix("Main.")
+
+
+# ---------------------------------------------------------------- call timeouts
+
+
+def watch(server: Server) -> None:
+    """Add a server to the timeout sweep."""
+    server.is_unwatched = False
+    if not _watched:
+        _schedule_sweep()
+    _watched.append(server)
+
+
+class _Aged(tuple[Any, ...]):
+    """The arguments of a call, with the number of sweeps that have seen it. A process reuses its
+    request for the next call, so the count is kept on the arguments."""
+
+    times = 1
+
+
+def _schedule_sweep() -> None:
+    scheduler.timers.start(monotonic() + _SWEEP_INTERVAL, _sweep)
+
+
+def _sweep(_timer: Timer) -> None:
+    if scheduler.at_breakpoint:
+        _schedule_sweep()
+        return
+    servers = _watched.copy()
+    _watched.clear()
+    for server in servers:
+        for request in [one for one in server.unanswered if one.limited and _is_late(one)]:
+            server.forget(request)
+            request.fail(timeout_message(request.handler.full_name, CALL_TIMEOUT))
+        if server.unanswered:
+            _watched.append(server)
+        else:
+            server.is_unwatched = True
+    if _watched:
+        _schedule_sweep()
+
+
+def _is_late(request: Request) -> bool:
+    arguments = request.arguments
+    if arguments.__class__ is not _Aged:
+        request.arguments = _Aged(arguments)
+        return False
+    assert isinstance(arguments, _Aged)
+    arguments.times += 1
+    return arguments.times >= _SWEEPS
+
+
+def _has_timed_calls() -> bool:
+    """Return whether a caller waits for a reply with the default timeout."""
+    return any(server.is_awaited for server in _watched)
+
+
+scheduler.add_wait_check(_has_timed_calls)
+
+
+def timeout_message(handler: tuple[str, str, str], ms: int) -> str:
+    """Return the error of a call that timed out. `handler` is a `Handler.full_name`."""
+    service, name, _ = handler
+    return f"{_shown(service)}.{name} has not answered in {ms} ms"
 
 
 # ---------------------------------------------------------------- other nodes

@@ -23,7 +23,6 @@ if TYPE_CHECKING:
     import trio
     from greenlet import greenlet
 
-    from meshrt.process.behaviours.service import Server
     from meshrt.process.core.carrier import Carrier
     from meshrt.process.core.process import Process
 
@@ -77,8 +76,7 @@ class Scheduler:
     tasks take for it by `in_turn(action, …)`. `worker` is the greenlet that steps processes, `idle`
     are greenlets that can take over, `main_greenlet` is the greenlet of Trio's loop. `starting`
     counts processes whose Trio task has yet to begin, `operations` the Trio operations of
-    processes. `watched_services` are the services whose calls are looked at from time to time (see
-    `patience`), and `at_breakpoint` how many processes stand at a breakpoint. `stop` ends the
+    processes. `at_breakpoint` is the number of processes at a breakpoint. `stop` ends the
     program, for a `SystemExit` that reached the end of a process; `end(status)` does it in order,
     as after `main`. `thread` is the one in which all of that happens, and `token` stands for Trio's
     loop there, while it runs.
@@ -88,6 +86,7 @@ class Scheduler:
         "_holds",
         "_last_hooks",
         "_shutdown_hooks",
+        "_wait_checks",
         "admit",
         "at_breakpoint",
         "background",
@@ -113,7 +112,6 @@ class Scheduler:
         "turn",
         "wake_deadline",
         "wake_task",
-        "watched_services",
         "worker",
     )
 
@@ -127,6 +125,7 @@ class Scheduler:
         self.background: OrderedDict[Process | Posted, None] = OrderedDict()
         self.pool: list[Carrier] = []
         self.idle: list[greenlet] = []
+        self._wait_checks: list[Callable[[], bool]] = []
         # The parts that use Trio put themselves here when a program starts.
         self.admit: Callable[[Process], Any] = _no_program
         self.wake_task: Callable[[Any], None] = _no_program
@@ -154,7 +153,6 @@ class Scheduler:
         self.starting = 0
         self.at_breakpoint = 0
         self.operations = 0
-        self.watched_services: list[Server] = []
         self.ending = False
         self._holds: dict[str, int] = {}
         self._last_hooks: list[Callable[[], Awaitable[object]]] = []
@@ -212,17 +210,21 @@ class Scheduler:
         """Whether a process may be waiting for something that a turn of Trio's loop brings."""
         return bool(self.starting or self.operations or self._holds or self.sockets or self.ending)
 
+    def add_wait_check(self, check: Callable[[], bool]) -> None:
+        """Register a test for timed waits that have no timer of their own. The program is not
+        quiescent while `check()` is true. The registration holds for all runs."""
+        self._wait_checks.append(check)
+
     def is_quiescent(self) -> bool:
         """Whether all processes are in a `receive` that only a message from another process
-        could end: nothing is runnable, sleeping, in a timed wait, or in a Trio operation. The call
-        of a service is a timed wait."""
+        could end: nothing is runnable, sleeping, in a timed wait, or in a Trio operation."""
         return not (
             QUEUE
             or self.background
             or self.starting
             or self.operations
             or self.timers.keep_alive()
-            or any(server.is_awaited for server in self.watched_services)
+            or any(check() for check in self._wait_checks)
         )
 
 

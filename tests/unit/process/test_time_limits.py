@@ -7,12 +7,12 @@ from typing import Any
 
 import pytest
 
-from meshrt.process.behaviours import call_timeout
+from meshrt.process.behaviours import service
 
 Program = Callable[..., Any]
 
 STORE = """
-from meshrt.process.behaviours import call_timeout as patience
+from meshrt.process.behaviours import service
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.behaviours.service import Service, call_within
 
@@ -38,9 +38,9 @@ LATE = "service call failed: Store.slow has not answered in 5000 ms"
 
 @pytest.fixture
 def store(program: Program, monkeypatch: pytest.MonkeyPatch) -> Program:
-    monkeypatch.setattr(call_timeout, "_PAUSE", 0.002)
+    monkeypatch.setattr(service, "_SWEEP_INTERVAL", 0.002)
     # Programs of the tests replace it.
-    monkeypatch.setattr(call_timeout, "_look", call_timeout._look)
+    monkeypatch.setattr(service, "_sweep", service._sweep)
     return lambda source: program(STORE + source)
 
 
@@ -58,14 +58,14 @@ def main(me):
 def test_many_short_calls_in_a_row_are_not_one_long_call(store: Program) -> None:
     ran = store("""
 looks = []
-look = patience._look
-patience._look = lambda timer: (looks.append(timer), look(timer))
+look = service._sweep
+service._sweep = lambda timer: (looks.append(timer), look(timer))
 
 def main(me):
     pid = Store.start(0)
-    while len(looks) < 3 * patience._LOOKS:
+    while len(looks) < 3 * service._SWEEPS:
         last = yield from slow(me, pid, 1)
-    log.append(last > patience._LOOKS)
+    log.append(last > service._SWEEPS)
 """)
     assert (ran.log, ran.error) == ([True], "")
 
@@ -77,8 +77,8 @@ def main(me):
     for _ in range(2):
         for pid in pids:
             yield from slow(me, pid, 0)
-        log.append(len(scheduler.watched_services))
-        while scheduler.watched_services:
+        log.append(len(service._watched))
+        while service._watched:
             yield from me.sleep(1)
         log.append(len(scheduler.timers))
 """)
@@ -147,7 +147,7 @@ def main(me):
     pid = Store.start(0)
     yield from slow(me, pid, 0)
     if pid.role.is_unwatched:
-        patience.watch(pid.role)
+        service.watch(pid.role)
     scheduler.post(lambda: log.append(pid.role.handed is not None))
     yield from attempt(me, slow, pid, 300)
     yield from attempt(me, call_within, None, slow, pid, 0)
@@ -174,7 +174,7 @@ def main(me):
     pid = Store.start(0)
     yield from slow(me, pid, 0)
     if pid.role.is_unwatched:
-        patience.watch(pid.role)
+        service.watch(pid.role)
     spawn(both, pid)
     yield from attempt(me, slow, pid, 60_000)
 """
