@@ -107,15 +107,18 @@ class RemotePid(Pid):
         self.router.cast(self, handler, arguments)
 
     def call(
-        self, me: Process, handler: tuple[str, str, str], arguments: tuple[Any, ...], ms: int | None
+        self, me: Pid, handler: tuple[str, str, str], arguments: tuple[Any, ...], ms: int | None
     ) -> Generator[Any, Any, tuple[Any, str | None]]:
+        assert isinstance(me, Process)
         return self.router.ask(me, self, handler, arguments, ms)
 
-    def link(self, other: Process) -> None:
+    def link(self, other: Pid) -> None:
+        assert isinstance(other, Process)
         self.router.cluster.links.link(other.number, self.triple)
         self.router.flush()
 
-    def unlink(self, other: Process) -> None:
+    def unlink(self, other: Pid) -> None:
+        assert isinstance(other, Process)
         self.router.cluster.links.unlink(other.number, self.triple)
         self.router.flush()
 

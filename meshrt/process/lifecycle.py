@@ -24,7 +24,7 @@ from trio.lowlevel import TrioToken, current_trio_token, reschedule
 
 from meshrt.crash_report import report
 from meshrt.process.core.carrier import TERMINATE_SECONDS, assign_carrier
-from meshrt.process.core.process import PROCESSES
+from meshrt.process.core.process import PROCESSES, Process
 from meshrt.process.core.reason import KILLED, PROGRAM_END, Reason
 from meshrt.process.core.run_state import clear_run_state
 from meshrt.process.core.scheduler import scheduler
@@ -56,6 +56,7 @@ class _Program:
 
     def __init__(self, main: Callable[..., Any], halt: bool) -> None:
         self.main = main
+        self.process: Process | None = None
         self.halt = halt
         self.status = 0
         self.ended = trio.Event()
@@ -76,7 +77,7 @@ class _Program:
             async with trio.open_nursery() as around:
                 around.start_soon(dispatch)
                 async with trio.open_nursery() as scheduler.nursery:
-                    scheduler.main = spawn(self.main)
+                    scheduler.main = self.process = spawn(self.main)
                     await self.ended.wait()
                     await _call_all(scheduler.last_hooks, _FINISHING_SECONDS)
                     await self.end_processes()
@@ -91,7 +92,7 @@ class _Program:
             if not PROCESSES and not scheduler.background:
                 self.empty.set()
             return
-        main = scheduler.main
+        main = self.process
         if main is None or main.exit_reason is None or main.alive:
             return
         if main.exit_reason.crashing:

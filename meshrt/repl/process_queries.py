@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from meshrt.process.core.entry_points import code_of
 from meshrt.process.core.process import PROCESSES, Process
 from meshrt.process.core.reason import KILLED
-from meshrt.process.core.spawning import code_of
 from meshrt.process.observe.process_info import information
 from meshrt.repl.pretty import shown
 from meshrt.repl.tracing import Tracer

@@ -12,9 +12,8 @@ from typing import Any, Final
 import trio
 
 from meshrt.process.behaviours.service import Request
-from meshrt.process.core.process import Process
+from meshrt.process.core.process import NAMES, Process
 from meshrt.process.core.reason import KILLED
-from meshrt.process.core.registry import NAMES
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.observe.message_trace import RECORDS, forget, keep

@@ -59,8 +59,7 @@ def whereis(name: str) -> Pid:
 
     Example: Process.alive(Process.whereis("nobody")) == false
     """
-    from meshrt.process.core.process import NULL_PID
-    from meshrt.process.core.registry import NAMES
+    from meshrt.process.core.process import NAMES, NULL_PID
 
     return NAMES.find(name) or NULL_PID
 
@@ -71,7 +70,7 @@ def unregister(name: str) -> int:
 
     Example: Process.unregister("nobody") == 1
     """
-    from meshrt.process.core.registry import NAMES
+    from meshrt.process.core.process import NAMES
 
     return 0 if NAMES.unregister(name) else 1
 

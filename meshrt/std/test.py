@@ -207,7 +207,7 @@ def attempt(function: Callable[[], Any]) -> None:
     try:
         result = function()
         if result is not None:
-            from meshrt.process.core.spawning import code_of
+            from meshrt.process.core.entry_points import code_of
 
             check_end(result, code_of(function, ()), of_main=False)
         return

@@ -71,7 +71,7 @@ def _run(
     name = record.name
     if SETTINGS.only not in name or (SETTINGS.fail_fast and _failed):
         return
-    from meshrt.process.core.spawning import code_of
+    from meshrt.process.core.entry_points import code_of
 
     code = code_of(function, ())
     line = 0 if code is None else code.co_firstlineno

@@ -32,9 +32,10 @@ import trio
 from trio.lowlevel import Abort, current_task, reschedule, wait_task_rescheduled
 
 from meshrt.crash_report import check_end, report
+from meshrt.process.core.entry_points import code_of
 from meshrt.process.core.reason import KILLED, NORMAL, PROGRAM_END, ExitSignal, error
+from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import ready, scheduler
-from meshrt.process.core.spawning import code_of
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 if TYPE_CHECKING:
@@ -43,7 +44,8 @@ if TYPE_CHECKING:
 GENERATOR: Final = types.GeneratorType
 
 # How many tasks without a process are kept.
-_POOL: Final = 1000
+_POOL_SIZE: Final = 1000
+_pool: Final[list[Carrier]] = per_run([])
 
 # How long, in seconds, a terminate clause may run.
 TERMINATE_SECONDS: Final = 5.0
@@ -71,7 +73,7 @@ class Carrier:
         self.cancelled = True
         process = self.process
         if process is None:
-            scheduler.pool.remove(self)
+            _pool.remove(self)
             return Abort.SUCCEEDED
         # A process runs nowhere but in the dispatcher, so that is where it has to end.
         scheduler.post(lambda: process.interrupt(PROGRAM_END))
@@ -141,10 +143,10 @@ class Carrier:
             if process.on_terminate is not None and reason is not KILLED:
                 yield from terminate(process)
             process.close()
-            if self.cancelled or len(scheduler.pool) >= _POOL:
+            if self.cancelled or len(_pool) >= _POOL_SIZE:
                 break
             self.process = process = None
-            scheduler.pool.append(self)
+            _pool.append(self)
             resumed = yield
             if resumed is not None and resumed.__class__ is outcome.Error:
                 # Cancelled while it was in the pool, so it is Trio that resumes it.
@@ -200,8 +202,8 @@ def park(seat: Carrier) -> Any:
 def assign_carrier(process: Process) -> Any:
     """The first step of a process: it gets a task. Not before, or a burst of short processes would
     need one each, where one does for all of them."""
-    if scheduler.pool:
-        seat = process.seat = scheduler.pool.pop()
+    if _pool:
+        seat = process.seat = _pool.pop()
         seat.process = process
         step: Any = seat.step
         process.step = step

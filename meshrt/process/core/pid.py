@@ -12,7 +12,6 @@ if TYPE_CHECKING:
     from collections.abc import Generator
     from typing import Any
 
-    from meshrt.process.core.process import Process
     from meshrt.process.core.reason import Reason
 
 
@@ -32,14 +31,14 @@ class Pid:
     def check(self, message: object) -> None:
         """Raise `Panic` if `message`, which is to be sent later, cannot be."""
 
-    def link(self, other: Process) -> None:
+    def link(self, other: Pid) -> None:
         """Make this end of a link with the local process `other`, which has made its own.
 
         If there is no such process, `other` gets a linked exit signal with reason `noproc`.
         """
         raise TypeError(f"{type(self).__name__} cannot be linked to")
 
-    def unlink(self, other: Process) -> None:
+    def unlink(self, other: Pid) -> None:
         """Take away this end of the link with `other`."""
         raise TypeError(f"{type(self).__name__} cannot be unlinked from")
 
@@ -66,7 +65,7 @@ class Pid:
         raise TypeError(f"{type(self).__name__} is no service")
 
     def call(
-        self, me: Process, handler: tuple[str, str, str], arguments: tuple[Any, ...], ms: int | None
+        self, me: Pid, handler: tuple[str, str, str], arguments: tuple[Any, ...], ms: int | None
     ) -> Generator[Any, Any, tuple[Any, str | None]]:
         """A call of a service process of another node, by the running process `me`, which waits for
         `ms` milliseconds at most: the reply; or None and why there is none."""

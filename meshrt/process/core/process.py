@@ -35,7 +35,7 @@ from meshrt.process.core.mailbox import CLOSED, DOWN, EMPTY, EXIT, flush_down
 from meshrt.process.core.monitors import Monitors
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.reason import NOPROC, ExitSignal, Reason
-from meshrt.process.core.registry import NAMES
+from meshrt.process.core.registry import Names
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import BLOCKED, BUDGET, Posted, ready, scheduler
 from meshrt.process.core.timers import Timer
@@ -51,6 +51,7 @@ if TYPE_CHECKING:
     from meshrt.process.core.carrier import Carrier
 
 PROCESSES: Final[dict[int, Process]] = per_run({})
+NAMES: Final[Names[Process]] = per_run(Names())
 
 FAST_SEND: Final[list[None]] = [None]
 """Has an item as long as a process may be given a message without `send`."""

@@ -8,10 +8,7 @@ see a reason as text; of a `linked` one, the text of the crash that began it.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, Literal
-
-if TYPE_CHECKING:
-    from meshrt.process.core.pid import Pid
+from typing import Final, Literal
 
 Kind = Literal["normal", "error", "killed", "linked", "shutdown", "custom", "noconnection"]
 
@@ -19,15 +16,15 @@ KINDS: Final = ("normal", "error", "killed", "linked", "shutdown", "custom", "no
 
 
 class Reason:
-    """An exit reason. `pid` is the process that crashed, of a `linked` reason only."""
+    """An exit reason. For a `linked` reason, `pid` is the Pid of the process that crashed."""
 
     __slots__ = ("kind", "pid", "text")
 
     kind: Kind
     text: str
-    pid: Pid | None
+    pid: object
 
-    def __init__(self, kind: Kind, text: str, pid: Pid | None = None) -> None:
+    def __init__(self, kind: Kind, text: str, pid: object = None) -> None:
         self.kind = kind
         self.text = text
         self.pid = pid
@@ -66,7 +63,7 @@ def error(text: str) -> Reason:
     return Reason("error", text)
 
 
-def linked(pid: Pid, reason: Reason) -> Reason:
+def linked(pid: object, reason: Reason) -> Reason:
     """The reason of a process that ends because the linked process `pid` ended with `reason`.
 
     A crash that goes through many links keeps only its origin's text, not one level a link:

@@ -7,28 +7,25 @@ process that holds it. Names go with their process.
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING
+from typing import Generic, TypeVar
 
-from meshrt.process.core.run_state import per_run
-
-if TYPE_CHECKING:
-    from meshrt.process.core.process import Process
+P = TypeVar("P")
 
 
-class Names:
+class Names(Generic[P]):
     """A registry of processes by name. `held` has the names of each that has any."""
 
     __slots__ = ("_by_name", "find", "held")
 
-    find: Callable[[str], Process | None]
+    find: Callable[[str], P | None]
 
     def __init__(self) -> None:
-        self._by_name: dict[str, Process] = {}
-        self.held: dict[Process, dict[str, None]] = {}
+        self._by_name: dict[str, P] = {}
+        self.held: dict[P, dict[str, None]] = {}
         # The process of a name. C code, so that one who asks all the time can be interrupted.
         self.find = self._by_name.get
 
-    def register(self, name: str, process: Process) -> bool:
+    def register(self, name: str, process: P) -> bool:
         """Give the living `process` the name; False if it is empty or taken."""
         if not name or name in self._by_name:
             return False
@@ -47,11 +44,11 @@ class Names:
             del self.held[process]
         return True
 
-    def of(self, process: Process) -> list[str]:
+    def of(self, process: P) -> list[str]:
         """The names of `process`, the oldest first."""
         return list(self.held.get(process, ()))
 
-    def release(self, process: Process) -> None:
+    def release(self, process: P) -> None:
         """Free all names of `process`, which has ended."""
         for name in self.held.pop(process, ()):
             del self._by_name[name]
@@ -60,6 +57,3 @@ class Names:
         """Forget everything."""
         self._by_name.clear()
         self.held.clear()
-
-
-NAMES = per_run(Names())

@@ -23,8 +23,7 @@ if TYPE_CHECKING:
     import trio
     from greenlet import greenlet
 
-    from meshrt.process.core.carrier import Carrier
-    from meshrt.process.core.process import Process
+    from meshrt.process.core.pid import Pid
 
 QUEUE: Final[deque[Any]] = per_run(deque())
 ready: Final = QUEUE.append
@@ -35,6 +34,16 @@ BUDGET: Final = 128
 # Why a greenlet went back to the dispatcher with a process in it.
 PREEMPTED: Final = "pre-empted"
 BLOCKED: Final = "blocked"
+
+
+class Runnable(Protocol):
+    """An entry of the run queue: a process or a `Posted` callback."""
+
+    out: Any
+
+    @property
+    def step(self) -> Callable[[Any], Any]:
+        """The function that the dispatcher calls with `out`."""
 
 
 class Posted:
@@ -100,7 +109,6 @@ class Scheduler:
         "nursery",
         "operations",
         "parked",
-        "pool",
         "resumed",
         "running",
         "sockets",
@@ -118,16 +126,15 @@ class Scheduler:
     nursery: trio.Nursery
     main_greenlet: greenlet
     worker: greenlet
-    main: Process | None
+    main: Pid | None
 
     def __init__(self) -> None:
         self.timers = Timers()
-        self.background: OrderedDict[Process | Posted, None] = OrderedDict()
-        self.pool: list[Carrier] = []
+        self.background: OrderedDict[Runnable, None] = OrderedDict()
         self.idle: list[greenlet] = []
         self._wait_checks: list[Callable[[], bool]] = []
         # The parts that use Trio put themselves here when a program starts.
-        self.admit: Callable[[Process], Any] = _no_program
+        self.admit: Callable[[Any], Any] = _no_program
         self.wake_task: Callable[[Any], None] = _no_program
         self.in_turn: Callable[..., None] = _no_program
         self.stop: Callable[[BaseException], None] = _no_program
@@ -139,7 +146,6 @@ class Scheduler:
         """Forget the program that ran."""
         self.timers.clear()
         self.background.clear()
-        self.pool.clear()
         self.idle.clear()
         self.running: Any = None
         self.resumed: Any = None

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from itertools import count
-from types import CodeType
 from typing import Any, Final
 
+from meshrt.process.core.entry_points import call_plain
 from meshrt.process.core.process import PROCESSES, Process, current
 from meshrt.process.core.reason import PROGRAM_END
 from meshrt.process.core.run_state import per_run
@@ -88,20 +88,3 @@ def spawn_value_link(function: Callable[..., Any], *arguments: Any) -> Process:
     process = spawn_value(function, *arguments)
     current().link(process)
     return process
-
-
-def call_plain(_process: Process, function: Callable[..., Any], *arguments: Any) -> Any:
-    """The entry of a process that runs a function which does not take the process."""
-    return function(*arguments)
-
-
-def code_of(entry: Callable[..., Any], arguments: tuple[Any, ...]) -> CodeType | None:
-    """The code of the program that a process runs which was started with these; None if that is a
-    function of the library."""
-    if entry is call_plain:
-        entry = arguments[0]
-    if entry.__class__ is Suspending:
-        entry = entry.generator
-    if "__mesh__" not in getattr(entry, "__globals__", ()):
-        return None
-    return entry.__code__

@@ -17,8 +17,7 @@ from trio.lowlevel import checkpoint
 from meshrt.process.behaviours.restart_policy import Child
 from meshrt.process.behaviours.supervisor import SupervisorState, supervisor_state
 from meshrt.process.core.pid import Pid
-from meshrt.process.core.process import PROCESSES, Process
-from meshrt.process.core.registry import NAMES
+from meshrt.process.core.process import NAMES, PROCESSES, Process
 from meshrt.process.core.scheduler import QUEUE, scheduler
 from meshrt.process.observe.cpu_sampler import shares
 from meshrt.process.observe.process_info import definition, position, status

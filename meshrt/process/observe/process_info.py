@@ -9,11 +9,10 @@ from typing import Any, Final
 
 from meshrt.crash_report import is_part, title
 from meshrt.process.behaviours.service import Server
+from meshrt.process.core.entry_points import code_of
 from meshrt.process.core.pid import Pid
-from meshrt.process.core.process import Process
-from meshrt.process.core.registry import NAMES
+from meshrt.process.core.process import NAMES, Process
 from meshrt.process.core.scheduler import scheduler
-from meshrt.process.core.spawning import code_of
 
 
 def information(pid: Pid) -> list[tuple[str, str]]:

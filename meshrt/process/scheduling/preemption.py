@@ -30,11 +30,11 @@ from types import CodeType, FrameType
 from greenlet import getcurrent
 
 from meshrt.process.core.carrier import Carrier, terminate
+from meshrt.process.core.entry_points import call_plain
 from meshrt.process.core.greenlet_guard import may_switch
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import ExitSignal
 from meshrt.process.core.scheduler import PREEMPTED, QUEUE, Posted, Sockets, scheduler
-from meshrt.process.core.spawning import call_plain
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.scheduling.stall_detector import note_python_code, note_signal
 from meshrt.values.preemption_marks import FOREIGN, INTERRUPTIBLE, PASSING, TRANSPARENT

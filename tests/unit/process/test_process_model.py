@@ -14,7 +14,7 @@ from tests.unit.process.reference_model import Model
 Program = Callable[..., Any]
 
 ACTORS = """
-from meshrt.process.core.registry import NAMES
+from meshrt.process.core.process import NAMES
 
 def actor(me, seen):
     while True:
