@@ -17,9 +17,9 @@ from typing import Any, Final
 
 from meshrt.library import PARKS, parks
 from meshrt.line_reader import STANDARD_INPUT, readable
-from meshrt.process.core.process import FAST_SEND
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
+from meshrt.process.observe.interception import disable_fast_send
 from meshrt.system.offload import OFFLOAD
 
 RUNTIME: Final = ("meshrt", "meshrt.*", "trio.*", "outcome.*", "greenlet.*", "_frozen_importlib*")
@@ -60,8 +60,7 @@ class Debugger(pdb.Pdb):
         self.prompt = "(pdb) "
         # From Python 3.15 on it would read from a terminal by other means than `input`.
         self.pyrepl_input = None
-        # A handler that is run in the turn of its caller could not be left.
-        FAST_SEND.clear()
+        disable_fast_send()
 
     # The loop calls `input`, and offers no other way to say where lines come from.
     cmdloop = FunctionType(
@@ -124,7 +123,7 @@ def go_on_under_debugpy() -> None:
     debugger = pydevd.get_global_debugger()
     if debugger is None:
         return
-    FAST_SEND.clear()
+    disable_fast_send()
     PARKS.add(pydevd.PyDB.do_wait_suspend.__code__)
     set_inputhook(_let_others_go_on)
     debugger.gui_in_use = True

@@ -176,12 +176,11 @@ def run(main: Callable[..., Any], *, halt: bool = False) -> int:
     0; 1 if `main` failed; 130 and 143 after SIGINT and SIGTERM. `halt`: what holds the program
     alive when `main` has returned is ignored."""
     program = _Program(main, halt)
-    watched = _WATCHING & os.environ.keys()
-    if watched:
+    _reset()
+    if _WATCHING & os.environ.keys():
         from meshrt.process.observe import mailbox_watch
 
         mailbox_watch.install()
-    _reset()
     collector = set_collector()
     depth = sys.getrecursionlimit()
     allow_recursion(_DEPTH)
@@ -198,8 +197,6 @@ def run(main: Callable[..., Any], *, halt: bool = False) -> int:
         sys.setrecursionlimit(depth)
         gc.set_threshold(*collector)
         _reset()
-        if watched:
-            mailbox_watch.remove()
     return status if _flush_output() else status or _CLOSED_OUTPUT
 
 

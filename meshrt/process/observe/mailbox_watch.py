@@ -15,13 +15,15 @@ from collections import deque
 from typing import Any, Final
 
 from meshrt.process.core.mailbox import CLOSED, EMPTY
-from meshrt.process.core.process import FAST_SEND, Process
+from meshrt.process.core.process import Process
+from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import ready
+from meshrt.process.observe.interception import replace_delivery
 from meshrt.process.observe.process_info import position
 from meshrt.system.stdio import write_error
 
-_plain_send: Final = Process.send
-_most: int | None = None
+# The mailbox length at which to warn.
+_limit: Final[RunLocal[int]] = RunLocal()
 
 
 class WatchedMailbox(deque[Any]):
@@ -52,7 +54,8 @@ def _send(self: Process, message: object) -> None:
         ready(self)
         return
     mailbox.append(message)
-    if _most is not None and self.unread >= _most and not mailbox.warned:
+    limit = _limit.value
+    if limit is not None and self.unread >= limit and not mailbox.warned:
         mailbox.warned = True
         _warn(self)
 
@@ -65,16 +68,8 @@ def _warn(process: Process) -> None:
 
 
 def install() -> None:
-    """Use what the environment asks for."""
-    global _most
+    """Enable the instruments that the environment asks for, until the run ends."""
     limit = os.environ.get("MESH_MAILBOX_WARN", "")
-    _most = int(limit) if limit.isdecimal() and int(limit) > 0 else None
-    if _most is not None or os.environ.get("MESH_CRASH") == "full":
-        Process.send = _send  # type: ignore[assignment, method-assign]
-        FAST_SEND.clear()
-
-
-def remove() -> None:
-    """As if `install` had not been called."""
-    Process.send = _plain_send  # type: ignore[method-assign]
-    FAST_SEND[:] = [None]
+    _limit.value = int(limit) if limit.isdecimal() and int(limit) > 0 else None
+    if _limit.value is not None or os.environ.get("MESH_CRASH") == "full":
+        replace_delivery(_send)

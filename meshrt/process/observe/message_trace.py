@@ -9,31 +9,29 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Callable
 from itertools import chain, islice
-from typing import Any, Final
+from typing import Final
 
 from meshrt.process.behaviours.service import Request
 from meshrt.process.core.mailbox import CLOSED
-from meshrt.process.core.process import FAST_SEND, Process
+from meshrt.process.core.process import Process
+from meshrt.process.core.run_state import per_run
+from meshrt.process.observe.interception import set_tap
 
 MOST: Final = 20
 """How many messages are kept of a process."""
 
-RECORDS: Final[dict[Process, deque[object]]] = {}
+RECORDS: Final[dict[Process, deque[object]]] = per_run({})
 """By process, the oldest first."""
 
-_keepers: Final[dict[Process, Callable[[object], object]]] = {}
+_keepers: Final[dict[Process, Callable[[object], object]]] = per_run({})
 
-_listeners: Final[dict[Process, list[Callable[[object], object]]]] = {}
-_plain: Final[dict[str, Any]] = {}
+_listeners: Final[dict[Process, list[Callable[[object], object]]]] = per_run({})
 
 
 def listen(process: Process, hear: Callable[[object], object]) -> None:
     """From now on, call `hear` with each message that `process` is sent, before it gets it."""
     if not _listeners:
-        _plain.update(send=Process.send, send_all=Process.send_all, direct=list(FAST_SEND))
-        Process.send = _send  # type: ignore[assignment, method-assign]
-        Process.send_all = _send_all  # type: ignore[assignment, method-assign]
-        FAST_SEND.clear()
+        set_tap(_notify)
     _listeners.setdefault(process, []).append(hear)
 
 
@@ -44,21 +42,13 @@ def leave(process: Process, hear: Callable[[object], object]) -> None:
     if not heard:
         del _listeners[process]
     if not _listeners:
-        Process.send = _plain["send"]  # type: ignore[method-assign]
-        Process.send_all = _plain["send_all"]  # type: ignore[method-assign]
-        FAST_SEND[:] = _plain["direct"]
+        set_tap(None)
 
 
-def _send(self: Process, message: object) -> None:
-    if self in _listeners and self.mailbox is not CLOSED:
-        for hear in [*_listeners[self]]:
+def _notify(process: Process, message: object) -> None:
+    if process in _listeners and process.mailbox is not CLOSED:
+        for hear in [*_listeners[process]]:
             hear(message)
-    _plain["send"](self, message)
-
-
-def _send_all(self: Process, messages: tuple[Any, ...]) -> None:
-    for message in messages:
-        self.send(message)
 
 
 def keep(process: Process) -> None:

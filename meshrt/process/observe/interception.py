@@ -1,0 +1,82 @@
+"""Send interception: the only place that replaces `Process.send` or switches `FAST_SEND`.
+
+Sending pays nothing for observation until a tool asks for it. `mailbox_watch` replaces the delivery
+of messages and `message_trace` sees them before delivery. Either one turns off the fast paths that
+bypass `Process.send`, and both are removed when the run ends.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any, Final
+
+from meshrt.process.core.process import FAST_SEND, Process
+from meshrt.process.core.run_state import per_run
+
+Send = Callable[[Process, object], None]
+
+_PLAIN_SEND: Final[Send] = Process.send
+_PLAIN_SEND_ALL: Final = Process.send_all
+
+
+class _Interceptors:
+    """The functions that intercept `send` in this run."""
+
+    __slots__ = ("deliver", "tap")
+
+    def __init__(self) -> None:
+        self.deliver: Send = _PLAIN_SEND
+        self.tap: Send | None = None
+
+    def clear(self) -> None:
+        """Restore the plain `send`."""
+        self.deliver, self.tap = _PLAIN_SEND, None
+        _apply()
+
+
+_interceptors: Final = per_run(_Interceptors())
+
+# Not per run: a debugger may attach before the program starts.
+_debugging = False
+
+
+def replace_delivery(deliver: Send) -> None:
+    """Deliver messages with `deliver(process, message)` until the run ends."""
+    _interceptors.deliver = deliver
+    _apply()
+
+
+def set_tap(tap: Send | None) -> None:
+    """Call `tap(process, message)` before each delivery. None removes the tap."""
+    _interceptors.tap = tap
+    _apply()
+
+
+def disable_fast_send() -> None:
+    """Turn off the fast paths for the rest of this OS process.
+
+    A debugger cannot park a handler that runs on the stack of its caller."""
+    global _debugging
+    _debugging = True
+    _apply()
+
+
+def _apply() -> None:
+    tapped = _interceptors.tap is not None
+    send: Any = _tapped_send if tapped else _interceptors.deliver
+    send_all: Any = _send_each if tapped else _PLAIN_SEND_ALL
+    Process.send = send  # type: ignore[method-assign]
+    Process.send_all = send_all  # type: ignore[method-assign]
+    FAST_SEND[:] = [None] if send is _PLAIN_SEND and not _debugging else []
+
+
+def _tapped_send(process: Process, message: object) -> None:
+    # A caller may have kept this function as a bound method after the tap was removed.
+    if _interceptors.tap is not None:
+        _interceptors.tap(process, message)
+    _interceptors.deliver(process, message)
+
+
+def _send_each(process: Process, messages: tuple[Any, ...]) -> None:
+    for message in messages:
+        process.send(message)
