@@ -130,7 +130,7 @@ class Cores:
                 origin.end()
         if self.pool.waiting:
             self._hire()
-            scheduler.in_turn(self.look)
+            scheduler.hooks.in_turn(self.look)
 
     def _fail(self) -> None:
         """Do without workers if they fail again and again."""
@@ -230,11 +230,11 @@ class Cores:
         if reply[1] is None:
             self._do_here(piece, reply)
         else:
-            scheduler.in_turn(piece.deliver, reply)
+            scheduler.hooks.in_turn(piece.deliver, reply)
 
     def _do_here(self, piece: Batch, reply: object = None) -> None:
         self.pool.here += 1
-        scheduler.in_turn(piece.deliver, reply)
+        scheduler.hooks.in_turn(piece.deliver, reply)
 
 
 _cores: Cores | None = None

@@ -315,7 +315,7 @@ class Node:
 
     def messages_received(self, connection: Connection, messages: list[Message]) -> None:
         """From a connection's reader."""
-        scheduler.in_turn(receive, self, connection, messages)
+        scheduler.hooks.in_turn(receive, self, connection, messages)
 
     def serve(self, connection: Connection, request: Request) -> None:
         """A call or a cast has come for a service."""

@@ -27,10 +27,10 @@ from meshrt.process.core.carrier import TERMINATE_SECONDS, assign_carrier
 from meshrt.process.core.process import PROCESSES, Process
 from meshrt.process.core.reason import KILLED, PROGRAM_END, Reason
 from meshrt.process.core.run_state import clear_run_state
-from meshrt.process.core.scheduler import scheduler
+from meshrt.process.core.scheduler import Hooks, scheduler
 from meshrt.process.core.spawning import restart_numbers, spawn
 from meshrt.process.scheduling import async_stdio, preemption, thread_offload
-from meshrt.process.scheduling.dispatcher import dispatch
+from meshrt.process.scheduling.dispatcher import dispatch, in_turn
 from meshrt.system.gc_tuning import set_collector
 from meshrt.system.recursion_limit import allow_recursion
 from meshrt.system.stdio import write_error
@@ -68,11 +68,14 @@ class _Program:
     async def root(self) -> None:
         """The root task of Trio."""
         self.token = scheduler.token = current_trio_token()
-        scheduler.admit = assign_carrier
-        scheduler.wake_task = reschedule
-        scheduler.check_lifetime = self.check
-        scheduler.stop = self.on_request
-        scheduler.end = self.stop
+        scheduler.hooks = Hooks(
+            admit=assign_carrier,
+            wake_task=reschedule,
+            in_turn=in_turn,
+            stop=self.on_request,
+            end=self.stop,
+            check_lifetime=self.check,
+        )
         with _signals(self.on_signal), preemption.possible():
             async with trio.open_nursery() as around:
                 around.start_soon(dispatch)

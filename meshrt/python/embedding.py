@@ -96,7 +96,7 @@ def _end() -> None:
     first."""
     if scheduler.token is not None:
         with suppress(trio.RunFinishedError):
-            scheduler.token.run_sync_soon(scheduler.post, lambda: scheduler.end(0))
+            scheduler.token.run_sync_soon(scheduler.post, lambda: scheduler.hooks.end(0))
 
 
 @contextmanager

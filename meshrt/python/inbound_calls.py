@@ -37,7 +37,7 @@ def submit(convert: Callable[[Any], R], function: Callable[..., Any], *arguments
     future: Future[R] = Future()
     token = ensure()
     with suppress(trio.RunFinishedError):
-        token.run_sync_soon(scheduler.in_turn, _begin, future, convert, function, arguments)
+        token.run_sync_soon(scheduler.hooks.in_turn, _begin, future, convert, function, arguments)
         return future
     return submit(convert, function, *arguments)
 

@@ -33,7 +33,7 @@ class PidHandle:
         process has ended."""
         own = self._convert(message)
         if threading.get_ident() == scheduler.thread:
-            scheduler.in_turn(self.pid.send, own)
+            scheduler.hooks.in_turn(self.pid.send, own)
             return
         if self._token is None:
             return

@@ -162,7 +162,7 @@ class _Epoll:
                     polling.slept(now - began)
                     due = now + _WAIT
                     continue
-            scheduler.in_turn(serve, events)
+            scheduler.hooks.in_turn(serve, events)
             if scheduler.parked is None or monotonic() > due:
                 await trio.lowlevel.checkpoint()
                 due = monotonic() + _WAIT
@@ -213,7 +213,7 @@ class _Tasks:
                     return
                 if scope.cancel_called:
                     return
-                scheduler.in_turn(self._hub.serve, ((descriptor, event),))
+                scheduler.hooks.in_turn(self._hub.serve, ((descriptor, event),))
 
 
 _hub: trio.lowlevel.RunVar[Reactor] = trio.lowlevel.RunVar("sockets")

@@ -88,7 +88,7 @@ def _run(
     test.begin(record)
     begun = monotonic()
     process = spawn(_attempted, record, function)
-    stop = scheduler.stop
+    stop = scheduler.hooks.stop
 
     def leave(request: BaseException) -> None:
         if not isinstance(request, SystemExit):
@@ -97,7 +97,7 @@ def _run(
         test.record_exit(request)
         process.interrupt(KILLED)
 
-    scheduler.stop = leave
+    scheduler.hooks.stop = leave
     if not (yield from _wait(me, [process], SETTINGS.timeout)):
         record.is_cut_short = True
         record.failures.append(f"timed out after {SETTINGS.timeout}ms")
@@ -113,7 +113,7 @@ def _run(
             other.interrupt(KILLED)
         yield from _wait(me, left, 0)
         left = [other for other in list(PROCESSES.values()) if other not in before]
-    scheduler.stop = stop
+    scheduler.hooks.stop = stop
     test.begin(None)
     SETTINGS.tested(name, monotonic() - begun, record.failures, number, line)
     start = "\r  " if SETTINGS.terminal else "  "

@@ -127,7 +127,7 @@ def repl(options: argparse.Namespace) -> int:
                 await there.open()
             except AdminRequestError as error:
                 status = reporter.failure(str(error))
-                scheduler.end(status)
+                scheduler.hooks.end(status)
                 return
         if lines.interactive:
             write_out(BANNER.format(version()))
@@ -137,7 +137,7 @@ def repl(options: argparse.Namespace) -> int:
             await load(shell, path)
         status = await shell.run()
         await shell.close()
-        scheduler.end(status)
+        scheduler.hooks.end(status)
 
     def start(me: Process) -> Generator[Any, Any, None]:
         scheduler.nursery.start_soon(console)

@@ -123,12 +123,12 @@ class Carrier:
                 self.cancelled = True
                 reason = PROGRAM_END
             except (SystemExit, KeyboardInterrupt) as request:
-                scheduler.stop(request)
+                scheduler.hooks.stop(request)
                 reason = PROGRAM_END
             except Exception as failure:
                 if failure.__class__.__name__ == "BdbQuit":
                     # Somebody has left the debugger in this process.
-                    scheduler.stop(SystemExit(1))
+                    scheduler.hooks.stop(SystemExit(1))
                     reason = PROGRAM_END
                 else:
                     reason = error(_reported(failure, process))
@@ -185,7 +185,7 @@ def terminate(process: Process) -> Generator[Any, Any, None]:
         if result.__class__ is GENERATOR:
             yield from result
     except (SystemExit, KeyboardInterrupt) as request:
-        scheduler.stop(request)
+        scheduler.hooks.stop(request)
     except (Exception, ExitSignal, trio.Cancelled):
         # The clause is cleanup: its failure changes nothing, and is not reported.
         pass

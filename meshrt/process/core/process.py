@@ -553,7 +553,7 @@ class Process(Pid):
             self._links = self._monitors = None
             send_exit_signals(self, reason, links, monitors)
         if scheduler.main is self or scheduler.ending:
-            scheduler.check_lifetime()
+            scheduler.hooks.check_lifetime()
 
 
 def dead(number: int) -> Process:

@@ -76,19 +76,57 @@ class Sockets(Protocol):
         """Make those runnable that wait for those that are ready."""
 
 
+class Hooks:
+    """Operations of the scheduler that need Trio or the running program. `lifecycle` provides them.
+
+    Attributes:
+        admit: Take the first step of a new process, which is its argument.
+        wake_task: Reschedule the dispatcher's Trio task.
+        in_turn: Call `action(*arguments)` from a Trio task, and step the processes that this makes
+            runnable.
+        stop: Stop the program at once, because `SystemExit` or `KeyboardInterrupt` left a process.
+        end: Stop the program with an exit status, as if `main` had returned.
+        check_lifetime: Stop the program if it has nothing left to do.
+    """
+
+    __slots__ = ("admit", "check_lifetime", "end", "in_turn", "stop", "wake_task")
+
+    def __init__(
+        self,
+        *,
+        admit: Callable[[Any], Any],
+        wake_task: Callable[[trio.lowlevel.Task], None],
+        in_turn: Callable[..., None],
+        stop: Callable[[BaseException], None],
+        end: Callable[[int], None],
+        check_lifetime: Callable[[], None],
+    ) -> None:
+        self.admit = admit
+        self.wake_task = wake_task
+        self.in_turn = in_turn
+        self.stop = stop
+        self.end = end
+        self.check_lifetime = check_lifetime
+
+
 class Scheduler:
     """The one scheduler of this operating-system process.
 
-    `running` is the process that is being stepped, `resumed` the last that went on after it had
-    been pre-empted. `parked` is the dispatcher's Trio task while it sleeps, `wake_deadline` until
-    when at most (monotonic; None: for ever). `turn` counts its turns, also those that other Trio
-    tasks take for it by `in_turn(action, …)`. `worker` is the greenlet that steps processes, `idle`
-    are greenlets that can take over, `main_greenlet` is the greenlet of Trio's loop. `starting`
-    counts processes whose Trio task has yet to begin, `operations` the Trio operations of
-    processes. `at_breakpoint` is the number of processes at a breakpoint. `stop` ends the
-    program, for a `SystemExit` that reached the end of a process; `end(status)` does it in order,
-    as after `main`. `thread` is the one in which all of that happens, and `token` stands for Trio's
-    loop there, while it runs.
+    Attributes:
+        running: The process that is being stepped.
+        resumed: The last process that continued after it was preempted.
+        parked: The dispatcher's Trio task while it sleeps.
+        wake_deadline: The monotonic time at which the dispatcher wakes up, or None.
+        turn: The number of turns of the dispatcher, including those of `hooks.in_turn`.
+        worker: The greenlet that steps processes.
+        idle: Greenlets that can replace the worker.
+        main_greenlet: The greenlet of Trio's loop.
+        starting: The number of processes whose Trio task has not started yet.
+        operations: The number of pending Trio operations of processes.
+        at_breakpoint: The number of processes at a breakpoint.
+        thread: The identifier of the thread that runs processes.
+        token: The token of Trio's loop while it runs.
+        hooks: The operations that `lifecycle` provides.
     """
 
     __slots__ = (
@@ -96,14 +134,11 @@ class Scheduler:
         "_last_hooks",
         "_shutdown_hooks",
         "_wait_checks",
-        "admit",
         "at_breakpoint",
         "background",
-        "check_lifetime",
-        "end",
         "ending",
+        "hooks",
         "idle",
-        "in_turn",
         "main",
         "main_greenlet",
         "nursery",
@@ -113,13 +148,11 @@ class Scheduler:
         "running",
         "sockets",
         "starting",
-        "stop",
         "thread",
         "timers",
         "token",
         "turn",
         "wake_deadline",
-        "wake_task",
         "worker",
     )
 
@@ -133,13 +166,7 @@ class Scheduler:
         self.background: OrderedDict[Runnable, None] = OrderedDict()
         self.idle: list[greenlet] = []
         self._wait_checks: list[Callable[[], bool]] = []
-        # The parts that use Trio put themselves here when a program starts.
-        self.admit: Callable[[Any], Any] = _no_program
-        self.wake_task: Callable[[Any], None] = _no_program
-        self.in_turn: Callable[..., None] = _no_program
-        self.stop: Callable[[BaseException], None] = _no_program
-        self.end: Callable[[int], None] = _no_program
-        self.check_lifetime: Callable[[], None] = _nothing
+        self.hooks = _NO_PROGRAM
         self.reset()
 
     def reset(self) -> None:
@@ -169,7 +196,7 @@ class Scheduler:
         task = self.parked
         if task is not None:
             self.parked = None
-            self.wake_task(task)
+            self.hooks.wake_task(task)
 
     def post(self, callback: Callable[[], object]) -> None:
         """Call `callback()` in the dispatcher's turn, after everything that is runnable now."""
@@ -238,8 +265,13 @@ def _no_program(*_what: object) -> None:
     raise RuntimeError("no Mesh program is running")
 
 
-def _nothing() -> None:
-    """No program, no lifetime."""
-
+_NO_PROGRAM: Final = Hooks(
+    admit=_no_program,
+    wake_task=_no_program,
+    in_turn=_no_program,
+    stop=_no_program,
+    end=_no_program,
+    check_lifetime=lambda: None,
+)
 
 scheduler: Final = Scheduler()

@@ -61,7 +61,7 @@ def spawn(entry: Callable[..., Any], *arguments: Any) -> Process:
         STARTED[scheduler.running].append(process)
     if scheduler.ending:
         process.pending = PROGRAM_END
-    process.step = scheduler.admit
+    process.step = scheduler.hooks.admit
     process.out = process
     ready(process)
     if scheduler.parked is not None:

@@ -133,7 +133,7 @@ def in_turn(action: Callable[..., object], *arguments: Any) -> None:
         if done:
             scheduler.parked = task
         else:
-            scheduler.wake_task(task)
+            scheduler.hooks.wake_task(task)
 
 
 def _nothing_left() -> bool:
@@ -147,7 +147,7 @@ def _nothing_left() -> bool:
             _work_in_greenlets()
         if QUEUE or scheduler.background:
             return False
-        scheduler.check_lifetime()
+        scheduler.hooks.check_lifetime()
     except Exception as failure:
         _end_with(failure)
     due = timers.next_due()
@@ -160,7 +160,6 @@ async def _dispatch() -> None:
     background = scheduler.background
     scheduler.main_greenlet = getcurrent()
     scheduler.worker = greenlet(_worker)
-    scheduler.in_turn = in_turn
     computed = looked = monotonic()
     computing = False
     while True:
@@ -191,7 +190,7 @@ async def _dispatch() -> None:
                 looked = now
             continue
         scheduler.resumed = None
-        scheduler.check_lifetime()
+        scheduler.hooks.check_lifetime()
         scheduler.wake_deadline = due
         scheduler.parked = task
         if due is None:

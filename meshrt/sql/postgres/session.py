@@ -272,7 +272,7 @@ class PostgresSession:
         with suppress(OperationalError), trio.move_on_after(_TELLING) as scope:
             scope.shield = True
             await trio.to_thread.run_sync(cancel.cancel, abandon_on_cancel=True)
-        scheduler.in_turn(self._stopped)
+        scheduler.hooks.in_turn(self._stopped)
 
     def _stopped(self) -> None:
         self._stopping = False

@@ -124,7 +124,7 @@ class _Worker:
             with self._lock:
                 self._running = None
             try:
-                self._token.run_sync_soon(scheduler.in_turn, self._answer, request, result)
+                self._token.run_sync_soon(scheduler.hooks.in_turn, self._answer, request, result)
             except trio.RunFinishedError:
                 break
             # Or the last rows would live on until the next request.

@@ -50,7 +50,7 @@ def log(monkeypatch: pytest.MonkeyPatch) -> list[object]:
         action(*arguments)
         log.append("processes step")
 
-    monkeypatch.setattr(scheduler, "in_turn", in_turn)
+    monkeypatch.setattr(scheduler.hooks, "in_turn", in_turn)
     return log
 
 

@@ -145,7 +145,7 @@ def main(me):
         ran = program("""
 async def outside(to):
     await trio.sleep(0.005)
-    scheduler.in_turn(to.send, "outside")
+    scheduler.hooks.in_turn(to.send, "outside")
 
 def main(me):
     scheduler.nursery.start_soon(outside, me)

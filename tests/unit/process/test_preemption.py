@@ -547,7 +547,7 @@ async def look(to):
     # The dispatcher sleeps: one signal finds that, and is the last.
     while timer_of()[1]:
         await trio.sleep(0.001)
-    scheduler.in_turn(to.send, "no timer")
+    scheduler.hooks.in_turn(to.send, "no timer")
 
 def main(me):
     while timer_of()[1] == 0:

@@ -352,7 +352,7 @@ def test_messages_from_a_trio_task(program: Program) -> None:
     ran = program("""
 async def outside(pid):
     await trio.sleep(0.002)
-    scheduler.in_turn(pid.send, "delivered")
+    scheduler.hooks.in_turn(pid.send, "delivered")
     await trio.sleep(0.002)
     scheduler.post(lambda: pid.send("posted"))
     await trio.sleep(0.002)

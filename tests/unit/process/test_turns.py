@@ -1,4 +1,4 @@
-"""Turns that another Trio task takes for the dispatcher, which sleeps: `scheduler.in_turn`; and who
+"""Turns that another Trio task takes for the dispatcher, which sleeps: `hooks.in_turn`; and who
 else has one."""
 
 from __future__ import annotations
@@ -28,11 +28,11 @@ def outside(body):
     scheduler.nursery.start_soon(task)
 
 def count_waking():
-    wake_task = scheduler.wake_task
+    wake_task = scheduler.hooks.wake_task
     def counted(task):
         log.append("woken")
         wake_task(task)
-    scheduler.wake_task = counted
+    scheduler.hooks.wake_task = counted
 
 import trio.testing
 
@@ -56,7 +56,7 @@ def main(me):
     async def body():
         count_waking()
         turn = scheduler.turn
-        scheduler.in_turn(first.send, 1)
+        scheduler.hooks.in_turn(first.send, 1)
         log.append(scheduler.turn - turn)
     outside(body)
     yield from Timer_.sleep(me, 0)
@@ -74,7 +74,7 @@ def main(me):
     async def body():
         other.send("first")
         scheduler.wake()
-        scheduler.in_turn(other.send, "second")
+        scheduler.hooks.in_turn(other.send, "second")
         log.append("not yet")
         await trio.testing.wait_all_tasks_blocked()
         log.append("done")
@@ -95,7 +95,7 @@ def main(me):
     other = spawn(patient)
 
     async def body():
-        scheduler.in_turn(other.send, "wait")
+        scheduler.hooks.in_turn(other.send, "wait")
         log.append("begun")
         await trio.testing.wait_all_tasks_blocked()
     outside(body)
@@ -119,7 +119,7 @@ def main(me):
     async def body():
         count_waking()
         for _ in range(3):
-            scheduler.in_turn(other.send, "wait")
+            scheduler.hooks.in_turn(other.send, "wait")
         log.append("over")
         other.exit(me, SHUTDOWN, linked=False)
     outside(body)
@@ -143,7 +143,7 @@ def main(me):
     other = spawn(begin)
 
     async def body():
-        scheduler.in_turn(other.send, 5000)
+        scheduler.hooks.in_turn(other.send, 5000)
         log.append("left")
         await trio.testing.wait_all_tasks_blocked()
     outside(body)
@@ -164,11 +164,11 @@ def main(me):
     other = spawn(worker)
 
     async def body():
-        scheduler.in_turn(other.send, "begin")
+        scheduler.hooks.in_turn(other.send, "begin")
         log.append("begun")
         while len(log) < 2:
             await trio.lowlevel.checkpoint()
-        scheduler.in_turn(other.send, "again")
+        scheduler.hooks.in_turn(other.send, "again")
         await trio.testing.wait_all_tasks_blocked()
     outside(body)
     yield from Timer_.sleep(me, 0)
@@ -187,8 +187,8 @@ def main(me):
     other, heard = spawn(compute), spawn(listener)
 
     async def body():
-        scheduler.in_turn(other.send, "compute")
-        scheduler.in_turn(heard.send, "beside it")
+        scheduler.hooks.in_turn(other.send, "compute")
+        scheduler.hooks.in_turn(heard.send, "beside it")
         while not log:
             await trio.lowlevel.checkpoint()
         other.exit(me, KILLED, linked=False)
@@ -211,7 +211,7 @@ def main(me):
 
     async def body():
         try:
-            scheduler.in_turn(fail)
+            scheduler.hooks.in_turn(fail)
         except ValueError as failure:
             log.append(str(failure))
         await trio.testing.wait_all_tasks_blocked()
@@ -227,7 +227,7 @@ def main(me):
             + """
 def main(me):
     async def body():
-        scheduler.in_turn(me.send, "now")
+        scheduler.hooks.in_turn(me.send, "now")
         await trio.sleep_forever()
     outside(body)
     yield from receive(me)
@@ -250,9 +250,9 @@ def main(me):
     async def body():
         preemption._armed = False
         signal.setitimer(signal.ITIMER_REAL, 0)
-        scheduler.in_turn(lambda: None)
+        scheduler.hooks.in_turn(lambda: None)
         log.append(signal.getitimer(signal.ITIMER_REAL)[1] > 0)
-        scheduler.in_turn(idler.send, "work")
+        scheduler.hooks.in_turn(idler.send, "work")
         log.append(signal.getitimer(signal.ITIMER_REAL)[1] > 0)
     outside(body)
     yield from Timer_.sleep(me, 0)
