@@ -26,6 +26,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from time import monotonic
 from types import CodeType, FrameType
+from typing import Final
 
 from greenlet import getcurrent
 
@@ -67,39 +68,73 @@ TRANSPARENT.update(
     }
 )
 
-_step: CodeType | None = None
-_available = False
-_armed = False
-_armed_at = 0.0
-_left_at = 0.0
-_looks = 0
-_seen: object = None
-_spared = 0
-_met: Process | None = None
+
+class _State:
+    """The state of the preemption timer.
+
+    Attributes:
+        step: The code of the function that steps processes.
+        available: Whether the signal handler is installed.
+        armed: Whether the timer runs.
+        armed_at: The time at which the timer was last started.
+        left_at: The time at which a process was last preempted.
+        seen: The process that the last signal found, in a program with sockets.
+        looks: The number of signals that have found `seen` since it was last preempted.
+        spared: The number of processes that were not preempted because their turn had just begun.
+        met: The process that a signal last found outside of a safepoint.
+    """
+
+    __slots__ = (
+        "armed",
+        "armed_at",
+        "available",
+        "left_at",
+        "looks",
+        "met",
+        "seen",
+        "spared",
+        "step",
+    )
+
+    def __init__(self) -> None:
+        self.step: CodeType | None = None
+        self.reset()
+
+    def reset(self) -> None:
+        """Return to the state without a timer."""
+        self.available = False
+        self.armed = False
+        self.armed_at = 0.0
+        self.left_at = 0.0
+        self.seen: Process | None = None
+        self.looks = 0
+        self.spared = 0
+        self.met: Process | None = None
+
+
+_state: Final = _State()
 
 
 def set_step(code: CodeType) -> None:
     """`code` is the function that steps processes: what is below it is not looked at."""
-    global _step
-    _step = code
+    _state.step = code
 
 
 @contextmanager
 def possible() -> Iterator[None]:
     """Make use of the timer signal, if there is one. To be left before Trio's loop is: Python
     tells Trio of signals through a file descriptor that Trio closes when it ends."""
-    global _available, _armed
     if not hasattr(signal, "setitimer") or (
         threading.current_thread() is not threading.main_thread()
     ):
         yield
         return
     previous = signal.signal(signal.SIGALRM, _on_tick)
-    _available = True
+    _state.available = True
     try:
         yield
     finally:
-        _available = _armed = False
+        _state.reset()
         signal.setitimer(signal.ITIMER_REAL, 0)
         # The last one may be on its way to another thread, and would end a program that does not
         # handle it.
@@ -112,22 +147,20 @@ def arm() -> None:
 
     In a program with sockets it is put off while nobody computes: a signal wakes Trio, too, and
     takes as long as two requests."""
-    global _armed, _armed_at
     computing = scheduler.background or scheduler.resumed is not None
-    if not _available or (_armed and (computing or scheduler.sockets is None)):
+    if not _state.available or (_state.armed and (computing or scheduler.sockets is None)):
         return
     now = monotonic()
-    if not _armed or now - _armed_at > LOOK / 2:
-        _armed = True
-        _armed_at = now
+    if not _state.armed or now - _state.armed_at > LOOK / 2:
+        _state.armed = True
+        _state.armed_at = now
         signal.setitimer(signal.ITIMER_REAL, _interval(), _interval())
 
 
 def watch_sockets(sockets: Sockets | None) -> None:
     """From now on, see to it that those who wait for sockets are not late."""
-    global _armed
     scheduler.sockets = sockets
-    _armed = False
+    _state.armed = False
     arm()
 
 
@@ -138,7 +171,7 @@ def _interval() -> float:
 def record_preemption() -> None:
     """A process was pre-empted, and the dispatcher goes on. Leaving a greenlet and coming back
     copies its C stack; where that is deep, ticks become rarer, to leave time to compute."""
-    cost = monotonic() - _left_at
+    cost = monotonic() - _state.left_at
     if cost > TICK / 10:
         signal.setitimer(signal.ITIMER_REAL, TICK + _REST * cost, _interval())
 
@@ -153,17 +186,16 @@ _PAUSE = Posted(_pause)
 
 
 def _on_tick(_number: int, frame: FrameType | None) -> None:
-    global _armed, _left_at, _looks, _met, _seen, _spared
-    if not _available:
+    if not _state.available:
         return
     if FOREIGN:
         note_signal()
     process = scheduler.running
     if process is None:
         if scheduler.parked is not None:
-            _armed = False
+            _state.armed = False
             signal.setitimer(signal.ITIMER_REAL, 0)
-        _met = _seen = None
+        _state.met = _state.seen = None
         if FOREIGN:
             note_python_code(None, 0.0)
         return
@@ -177,36 +209,36 @@ def _on_tick(_number: int, frame: FrameType | None) -> None:
         return
     sockets = scheduler.sockets
     if sockets is not None:
-        if process is not _seen:
-            _seen = process
-            _looks = 0
+        if process is not _state.seen:
+            _state.seen = process
+            _state.looks = 0
             if QUEUE and process is not scheduler.resumed:
                 # Its turn has just begun, and most are over before the next signal. Others wait as
                 # well: left now, it would be late, and nobody much earlier.
-                _spared += 1
-                if _spared * LOOK >= TICK:
-                    _spared = 0
+                _state.spared += 1
+                if _state.spared * LOOK >= TICK:
+                    _state.spared = 0
                     QUEUE.appendleft(_PAUSE)
                 return
-        _looks += 1
-        if _looks * LOOK < TICK and not sockets.pending():
+        _state.looks += 1
+        if _state.looks * LOOK < TICK and not sockets.pending():
             return
     leaves = is_safepoint(frame) and may_switch()
-    if FOREIGN and note_python_code(None if leaves else frame, _armed_at):
+    if FOREIGN and note_python_code(None if leaves else frame, _state.armed_at):
         return
     if not leaves:
         # One that was pre-empted without a budget has had its chance in an earlier turn.
-        if not process.budget and (process is _met or process is scheduler.resumed):
+        if not process.budget and (process is _state.met or process is scheduler.resumed):
             signal.setitimer(signal.ITIMER_REAL, _RETRY, _interval())
             return
         # It may come to a place where it lets others go on by itself: that gives it a new budget.
-        _met = process
+        _state.met = process
         process.budget = 0
         QUEUE.appendleft(_PAUSE)
         return
-    _looks = 0
+    _state.looks = 0
     scheduler.background[process] = None
-    _left_at = monotonic()
+    _state.left_at = monotonic()
     process.switch_out(PREEMPTED)
     if process.pending is not None:
         raise ExitSignal(process.pending)
@@ -227,7 +259,7 @@ def is_safepoint(frame: FrameType | None) -> bool:
         elif frame.f_code in TRANSPARENT:
             passed = True
         elif not passed or frame.f_code not in PASSING:
-            return frame.f_code is _step
+            return frame.f_code is _state.step
         frame = frame.f_back
     return True
 

@@ -576,7 +576,7 @@ def main(me):
     preemption.watch_sockets(object())
     for computes in (None, me):
         # As if most of the time had passed.
-        preemption._armed_at -= 90
+        preemption._state.armed_at -= 90
         signal.setitimer(signal.ITIMER_REAL, 10, 100)
         scheduler.resumed = computes
         preemption.arm()

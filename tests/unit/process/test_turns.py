@@ -248,7 +248,7 @@ def main(me):
     idler = spawn(listener)
 
     async def body():
-        preemption._armed = False
+        preemption._state.armed = False
         signal.setitimer(signal.ITIMER_REAL, 0)
         scheduler.hooks.in_turn(lambda: None)
         log.append(signal.getitimer(signal.ITIMER_REAL)[1] > 0)
