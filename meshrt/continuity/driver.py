@@ -20,6 +20,7 @@ from meshrt.node.admin_server import INQUIRIES
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import SHUTDOWN
+from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.timers import Timer
@@ -173,20 +174,21 @@ def _talk(me: Process, member: ContinuityDriver) -> Generator[Any, Any, None]:
         member.hear((yield from me.receive()))
 
 
-_member: ContinuityDriver | None = None
+_member: RunLocal[ContinuityDriver] = RunLocal()
 
 
 def current_member() -> ContinuityDriver | None:
     """This program's part in clustered work; None if it is no node. It takes part from the first
     call on."""
-    global _member
     node = sys.modules.get("meshrt.node.api")
     cluster = None if node is None else node.program_node().cluster
     creation = 0 if cluster is None else cluster.creation
-    member = _member
+    member = _member.value
     if member is not None and member.creation == creation and member.process.alive:
         return member
     if member is not None and member.process.alive:
         member.process.interrupt(SHUTDOWN)
-    _member = None if cluster is None or not creation else ContinuityDriver(cluster.name, creation)
-    return _member
+    _member.value = (
+        None if cluster is None or not creation else ContinuityDriver(cluster.name, creation)
+    )
+    return _member.value

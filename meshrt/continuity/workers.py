@@ -10,6 +10,7 @@ import trio
 
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.process import Process
+from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import FUNCTIONS, spawn
 from meshrt.values import Err
@@ -42,7 +43,7 @@ def start_work(host: Host, record: Record) -> None:
 
 
 # The processes of clustered routes.
-_answering: Final[set[Process]] = set()
+_answering: Final[set[Process]] = per_run(set())
 
 
 async def _finish_requests() -> None:

@@ -17,6 +17,7 @@ import trio
 
 from meshrt.multicore.pool import Batch, Pool
 from meshrt.multicore.protocol import WorkerExited
+from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
 
 if TYPE_CHECKING:
@@ -237,15 +238,14 @@ class Cores:
         scheduler.hooks.in_turn(piece.deliver, reply)
 
 
-_cores: Cores | None = None
+_cores: RunLocal[Cores] = RunLocal()
 
 
 def program_cores() -> Cores:
     """The workers of the program that runs."""
-    global _cores
-    if _cores is None or _cores.nursery is not scheduler.nursery:
-        _cores = Cores(available())
-    return _cores
+    if _cores.value is None:
+        _cores.value = Cores(available())
+    return _cores.value
 
 
 def available() -> int:

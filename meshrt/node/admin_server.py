@@ -21,6 +21,7 @@ from meshrt.node.wire.messages import (
     StatusRequest,
 )
 from meshrt.process.core.process import PROCESSES
+from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import QUEUE, scheduler
 
 if TYPE_CHECKING:
@@ -36,7 +37,7 @@ MOST_NAMES: Final = 1000
 _MOST_SESSIONS: Final = 1024
 
 
-INQUIRIES: Final[dict[str, Callable[[str, int], str]]] = {}
+INQUIRIES: Final[dict[str, Callable[[str, int], str]]] = per_run({})
 """What other parts of the runtime tell of themselves, as JSON: asked by one of the names in
 `SUBJECTS`, for a key (empty: for all) and a number of entries."""
 

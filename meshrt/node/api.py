@@ -23,6 +23,7 @@ from meshrt.node.wire import names
 from meshrt.node.wire.messages import CallReply, PidTriple
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process, current
+from meshrt.process.core.run_state import RunLocal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn as spawn_here
 from meshrt.values import Err, Ok
@@ -30,20 +31,19 @@ from meshrt.values.structs.bootstrap_status import BootstrapStatus
 
 IntLater = Generator[Any, Any, int]
 
-_node: Node | None = None
+_node: RunLocal[Node] = RunLocal()
 
 
 def program_node() -> Node:
     """The node of the program that runs."""
-    global _node
-    if _node is None or _node.nursery is not scheduler.nursery:
-        node = _node = Node(scheduler.nursery)
+    if _node.value is None:
+        node = _node.value = Node(scheduler.nursery)
 
         async def leave() -> None:
             await node.stop("the program ends")
 
         scheduler.at_shutdown(leave)
-    return _node
+    return _node.value
 
 
 # ------------------------------------------------------------------------------- Node

@@ -14,6 +14,7 @@ import trio
 from meshrt.process.behaviours.service import Request
 from meshrt.process.core.process import NAMES, Process
 from meshrt.process.core.reason import KILLED
+from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.observe.message_trace import RECORDS, forget, keep
@@ -27,7 +28,7 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 _PATIENCE: Final = 10.0  # Seconds after the last question for which messages are kept.
 _MOST_TEXT: Final = 1000
 
-_asked: dict[Process, float] = {}
+_asked: dict[Process, float] = per_run({})
 
 
 async def messages(_tool: str, arguments: tuple[Any, ...]) -> str:

@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Any, Final
 import trio
 
 from meshrt.node import admin_server
+from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.repl.evaluation import Evaluator, Job, Outcome
@@ -88,7 +89,7 @@ class _Session:
         return printed, self.outcome.kind, self.outcome.text
 
 
-_sessions: dict[str, _Session] = {}
+_sessions: dict[str, _Session] = per_run({})
 
 
 def allow() -> None:

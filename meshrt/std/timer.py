@@ -91,7 +91,10 @@ def send_every(pid: Pid, ms: int, message: object) -> int:
 
     scheduler.timers.start(monotonic() + seconds, tick, pid=pid, number=number)
     if pid.__class__ is not Process:
-        _watchers[number] = spawn(_end_with, pid, number)
+        from meshrt.process.core.run_state import per_run
+
+        # Registered here, so that a program without processes does not import them.
+        per_run(_watchers)[number] = spawn(_end_with, pid, number)
     scheduler.wake()
     return number
 

@@ -17,6 +17,7 @@ import trio
 
 from meshrt.process import Process, Suspending, scheduler, spawn
 from meshrt.process.core.reason import KILLED
+from meshrt.process.core.run_state import per_run
 from meshrt.system.stdio import write_error
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -29,7 +30,7 @@ from meshrt.web.client.requests import NUMBERS, Request
 # was cut in two, a piece is made of 8192 at most.
 _PIECE: Final = 8192 - 3
 
-_STREAMS: Final[dict[int, Stream]] = {}
+_STREAMS: Final[dict[int, Stream]] = per_run({})
 
 
 async def _open(request: Request) -> Variant:

@@ -5,6 +5,8 @@ from __future__ import annotations
 
 from itertools import count
 
+from meshrt.process.core.run_state import per_run
+
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from meshrt.web.websocket.backpressure import Peer
@@ -12,7 +14,7 @@ if TYPE_CHECKING:
 AHEAD = 1 << 20
 """How many bytes may wait to be read before whoever says more has to wait."""
 
-PEERS: dict[int, Peer] = {}
+PEERS: dict[int, Peer] = per_run({})
 """The connections that are open."""
 
 _numbers = count(1)

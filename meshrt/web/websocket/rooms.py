@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any, Final
 from meshrt.process.core.pid import Pid
 from meshrt.process.core.process import NULL_PID, Process
 from meshrt.process.core.reason import SHUTDOWN
+from meshrt.process.core.run_state import per_run
 from meshrt.process.core.spawning import spawn
 from meshrt.web.websocket.backpressure import Backlog, catching_up, wait_for_all
 from meshrt.web.websocket.connection_ids import AHEAD, PEERS
@@ -38,21 +39,34 @@ class _Question:
         self.backlog.clear()
 
 
-_rooms: Final[dict[str, dict[int, None]]] = {}
-_rooms_of: Final[dict[int, set[str]]] = {}
+class _Relay:
+    """The state of forwarding between this node and the others.
+
+    Attributes:
+        listener: The process that receives broadcasts from other nodes.
+        known_as: The name of this node when the listener was started.
+        said: The number of characters sent to other nodes since the last backpressure request.
+        waiting: The processes that wait until the listener is registered, or None once it is.
+    """
+
+    def __init__(self) -> None:
+        self.clear()
+
+    def clear(self) -> None:
+        """Return to the state of a program that is not a node."""
+        self.listener: Process | None = None
+        self.known_as = ""
+        self.said = 0
+        self.waiting: list[Process] | None = None
 
 
-# The process that hears other nodes, and the name that this node had when it was started.
-_listener: Process | None = None
-_known_as = ""
+_relay: Final = per_run(_Relay())
+_rooms: Final[dict[str, dict[int, None]]] = per_run({})
+_rooms_of: Final[dict[int, set[str]]] = per_run({})
 
-# How much was said to other nodes since they were last asked, and the questions that are open.
-_said = 0
-_questions: Final[dict[int, _Question]] = {}
+# The backpressure requests that other nodes have not answered yet.
+_questions: Final[dict[int, _Question]] = per_run({})
 _numbers: Final = count()
-
-# Who waits until the other nodes know that process; None when they do.
-_waiting: list[Process] | None = None
 
 
 def join(me: Process, number: int, room: str) -> Generator[Any, Any, int]:
@@ -63,9 +77,9 @@ def join(me: Process, number: int, room: str) -> Generator[Any, Any, int]:
     _rooms.setdefault(room, {})[number] = None
     _rooms_of.setdefault(number, set()).add(room)
     _listen()
-    if _waiting is not None:
-        _waiting.append(me)
-        me.awaiting = _waiting
+    if _relay.waiting is not None:
+        _relay.waiting.append(me)
+        me.awaiting = _relay.waiting
         yield
     return 0
 
@@ -96,15 +110,14 @@ def _take_out(number: int, room: str) -> None:
 def broadcast(room: str, text: str, *, but: int = 0) -> int:
     """Send a message to all in a room, on all nodes, but one: how many of this node did not get
     it."""
-    global _said
     _listen()
-    if _known_as:
+    if _relay.known_as:
         api = sys.modules["meshrt.node.api"]
         for node in api.nodes():
             api.whereis(_name_at(node)).send((room, text))
-        _said += len(text)
-        if _said > AHEAD:
-            _said = 0
+        _relay.said += len(text)
+        if _relay.said > AHEAD:
+            _relay.said = 0
             _wait_for_others(room)
     return _broadcast_here(room, text, but)
 
@@ -118,7 +131,7 @@ def _wait_for_others(room: str) -> None:
         if listener is not NULL_PID:
             number = next(_numbers)
             asked[number] = _questions[number] = _Question()
-            listener.send((room, _listener, number))
+            listener.send((room, _relay.listener, number))
     try:
         wait_for_all([*asked.values()])
     finally:
@@ -153,25 +166,25 @@ def _name_at(node: str) -> str:
 
 def _listen() -> None:
     """Hear the others, if this program is a node by now."""
-    global _listener, _known_as, _waiting
     api = sys.modules.get("meshrt.node.api")
     name = "" if api is None else api.self_name()
-    if name == _known_as and (not name or (_listener is not None and _listener.alive)):
+    if name == _relay.known_as and (
+        not name or (_relay.listener is not None and _relay.listener.alive)
+    ):
         return
-    if _listener is not None and _listener.alive:
-        _listener.interrupt(SHUTDOWN)
+    if _relay.listener is not None and _relay.listener.alive:
+        _relay.listener.interrupt(SHUTDOWN)
     _go_on()
-    _known_as = name
-    _listener = None
+    _relay.known_as = name
+    _relay.listener = None
     if name:
-        _waiting = []
-        _listener = spawn(_hear, name)
+        _relay.waiting = []
+        _relay.listener = spawn(_hear, name)
 
 
 def _go_on() -> None:
     """Nobody has to wait any more."""
-    global _waiting
-    waiting, _waiting = _waiting, None
+    waiting, _relay.waiting = _relay.waiting, None
     for process in waiting or ():
         process.answer(waiting, None)
 

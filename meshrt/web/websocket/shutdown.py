@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 import trio
 
+from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import scheduler
 from meshrt.web.websocket.frames import CloseFrame
 
@@ -26,20 +27,18 @@ if TYPE_CHECKING:
 AWAY: Final = 1001
 """The code of an end because one side goes away."""
 
-_conversations: Final[set[Any]] = set()
-_ended: trio.Event | None = None
+_conversations: Final[set[Any]] = per_run(set())
+# Exists once the shutdown has begun, and is set when the last connection has closed.
+_ended: Final[RunLocal[trio.Event]] = RunLocal()
 
 
 def begin(conversation: Conversation) -> None:
     """A process runs callbacks for a connection, until `over`."""
-    global _ended
     if _finish not in scheduler.last_hooks:
         # The first of this program.
-        _conversations.clear()
-        _ended = None
         scheduler.before_shutdown(_finish)
     _conversations.add(conversation)
-    if _ended is not None:
+    if _ended.value is not None:
         # Its handshake was under way.
         conversation.depart()
 
@@ -47,8 +46,8 @@ def begin(conversation: Conversation) -> None:
 def over(conversation: Conversation) -> None:
     """It does no longer."""
     _conversations.discard(conversation)
-    if _ended is not None and not _conversations:
-        _ended.set()
+    if _ended.value is not None and not _conversations:
+        _ended.value.set()
 
 
 def last(inbox: list[str | CloseFrame]) -> list[str | CloseFrame]:
@@ -59,9 +58,8 @@ def last(inbox: list[str | CloseFrame]) -> list[str | CloseFrame]:
 
 
 async def _finish() -> None:
-    global _ended
-    _ended = trio.Event()
+    _ended.value = trio.Event()
     for conversation in list(_conversations):
         conversation.depart()
     if _conversations:
-        await _ended.wait()
+        await _ended.value.wait()

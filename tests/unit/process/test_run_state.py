@@ -1,0 +1,116 @@
+"""Per-run state is empty after a run, and all other module-level state is listed here."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Callable, Iterator, Sized
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+import meshrt
+from meshrt.process.core.process import FAST_SEND, Process
+from meshrt.process.core.run_state import REGISTERED
+
+Program = Callable[..., Any]
+
+ROOT = Path(meshrt.__file__).parent
+
+# The packages above the process core. The others cannot import `run_state`.
+PACKAGES = ("process", "node", "continuity", "multicore", "sockets", "web", "sql", "python", "repl")
+
+PROCESS_WIDE = {
+    # Caches, and tables that are filled on import.
+    "multicore.cost_model": {"_experiences"},
+    "multicore.portable_functions": {"_known"},
+    "multicore.serialization": {"_read", "_written"},
+    "node.wire.messages": {"MESSAGES"},
+    "process.observe.process_info": {"_NAMES"},
+    "web.http.request_parser": {"_names"},
+    "web.http.response_writer": {"_starts"},
+    "web.http.routes": {"_NO_PARAMETERS"},
+    # `restart_numbers` resets the counter.
+    "process.core.spawning": {"FUNCTIONS", "_numbers"},
+    "process.core.run_state": {"REGISTERED"},
+    # Python code may create a client before the run that uses it.
+    "web.client.pool": {"POOLS", "_contexts"},
+    # The state of threads, signal handlers, standard streams and debuggers.
+    "process.observe.cpu_sampler": {"_asked", "_begun", "_samples", "_spent"},
+    "process.observe.interception": {"_debugging"},
+    "process.scheduling.async_stdio": {"_outlets"},
+    "process.scheduling.stall_detector": {"_before", "_held", "_last", "_told"},
+    "python.asyncio": {"_loop"},
+    "python.embedding": {"_forked", "_thread"},
+    "python.thread": {"_free", "_long_calls", "_starting", "_usual_interval"},
+    "sql.sqlite.session": {"_workers"},
+}
+
+UNTIDY = """
+from meshrt.node import api
+from meshrt.process.behaviours.service import Service
+from meshrt.process.core.process import NAMES
+from meshrt.process.observe import message_trace
+from meshrt.web.websocket import connection_ids, rooms
+
+Store = Service("Main.Store")
+get = Store.call("get", lambda me, state: (state, state))
+
+def main(me):
+    log.extend([me.number, NAMES.find("store"), api.self_name(), len(connection_ids.PEERS)])
+    store = Store.start(7)
+    store.register("store")
+    message_trace.keep(store)
+    log.append((yield from get(me, store)))
+    log.append((yield from api.start(me, "untidy@127.0.0.1:0", "a cookie that is long enough")))
+    log.append((yield from rooms.join(me, connection_ids.enter(object()), "lobby")))
+"""
+
+
+def fields(container: object) -> dict[str, object]:
+    """Return the data attributes of an object."""
+    names = getattr(container, "__slots__", None) or vars(container)
+    return {name: getattr(container, name) for name in names}
+
+
+def is_initial(container: object) -> bool:
+    if isinstance(container, Sized):
+        return len(container) == 0
+    if hasattr(container, "held"):
+        return not container.held
+    # Without `__init__`, which may register the new object.
+    fresh: Any = object.__new__(type(container))
+    fresh.clear()
+    return fields(container) == fields(fresh)
+
+
+def test_a_run_leaves_no_state_behind(program: Program, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("MESH_MAILBOX_WARN", "1000")
+    before = Process.send, Process.send_all, list(FAST_SEND)
+    for _ in range(2):
+        ran = program(UNTIDY, halt=True)
+        assert (ran.status, ran.log) == (0, [1, None, "", 0, 7, 0, 0]), ran.error
+        assert (Process.send, Process.send_all, FAST_SEND) == before
+        assert [one for one in REGISTERED.values() if not is_initial(one)] == []
+
+
+def unregistered_state(module: ast.Module) -> Iterator[str]:
+    """Yield the names that `global` rebinds, and those of empty module-level containers."""
+    for node in ast.walk(module):
+        if isinstance(node, ast.Global):
+            yield from node.names
+    for statement in module.body:
+        match statement:
+            case ast.AnnAssign(ast.Name(name), _, value) | ast.Assign([ast.Name(name)], value):
+                if value is not None and ast.unparse(value) in ("[]", "{}", "set()", "deque()"):
+                    yield name
+
+
+def test_module_level_state_is_per_run_or_listed_as_process_wide() -> None:
+    found = {}
+    for package in PACKAGES:
+        for path in (ROOT / package).rglob("*.py"):
+            names = set(unregistered_state(ast.parse(path.read_text(encoding="utf-8"))))
+            if names:
+                found[".".join(path.relative_to(ROOT).with_suffix("").parts)] = names
+    assert found == PROCESS_WIDE
