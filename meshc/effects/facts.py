@@ -28,7 +28,7 @@ from meshc.types.environment.refs import (
 from meshc.types.terms.term import TCon, prune
 from meshc.types.typed import Service, TypedModule
 from meshrt.library_types import LIBRARY_TYPES
-from meshrt.multicore.portable_stdlib import can_travel
+from meshrt.multicore.portable_stdlib import is_portable_stdlib_function
 
 Unit = (
     tuple[str, str, int]
@@ -358,7 +358,7 @@ class Collector:
             else:
                 facts.suspends_among_others = True
             facts.lengthy |= ref.function.process or ref.function.parks
-            facts.stays |= not can_travel(ref.function)
+            facts.stays |= not is_portable_stdlib_function(ref.function)
             self.program.shares_work |= ref.function.name.startswith("Job.")
             # Its arguments are not looked at: it may be in the middle of a pipe.
             facts.open = True
@@ -422,7 +422,7 @@ class Collector:
             if ref.function.process:
                 self.needs_processes(facts)
             program.shares_work |= ref.function.name.startswith("Job.")
-            facts.stays |= not can_travel(ref.function)
+            facts.stays |= not is_portable_stdlib_function(ref.function)
             facts.lengthy |= not ref.function.value
             if ref.function.suspends:
                 program.library_values.append(ref)

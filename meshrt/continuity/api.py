@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Generator
 from typing import TYPE_CHECKING, Any, Final
 
-from meshrt.continuity.driver import ContinuityDriver, current_member
+from meshrt.continuity.driver import ContinuityDriver, current_driver
 from meshrt.continuity.state_machine import Deliver
 from meshrt.continuity.status import authority_of, record_of
 from meshrt.process.cluster_functions import DECLARED
@@ -23,18 +23,20 @@ _COPIES: Final = 2
 
 def submit(me: Process, key: str, digest: str, work: str, payload: str) -> Later:
     """`Ok(ContinuitySubmitDecision)`, or `Err` if nobody can do it or answers."""
-    member = current_member()
-    if member is None:
+    driver = current_driver()
+    if driver is None:
         return _NO_NODE
     _, copies = DECLARED.works.get(work, (0, _COPIES))
     if work:
         digest = _digest(work, payload)
-    answer = yield from member.outcome(me, member.ledger.submit(key, digest, work, payload, copies))
+    answer = yield from driver.outcome(
+        me, driver.work_state.submit(key, digest, work, payload, copies)
+    )
     if answer is None or answer.record is None:
         return Err("timeout")
     if answer.outcome == "rejected":
         return Err(answer.record.error)
-    return Ok(ContinuitySubmitDecision(answer.outcome, record_of(member.ledger, answer.record)))
+    return Ok(ContinuitySubmitDecision(answer.outcome, record_of(driver.work_state, answer.record)))
 
 
 def _digest(work: str, payload: str) -> str:
@@ -45,18 +47,18 @@ def _digest(work: str, payload: str) -> str:
 
 def status(me: Process, key: str) -> Later:
     """`Ok(ContinuityRecord)`, or `Err`."""
-    member = current_member()
-    if member is None:
+    driver = current_driver()
+    if driver is None:
         return _NO_NODE
-    return _told(member, (yield from member.outcome(me, member.ledger.status(key))))
+    return _told(driver, (yield from driver.outcome(me, driver.work_state.status(key))))
 
 
 def mark_completed(me: Process, key: str, attempt: str) -> Later:
     """`Ok(ContinuityRecord)`, or `Err`."""
-    member = current_member()
-    if member is None:
+    driver = current_driver()
+    if driver is None:
         return _NO_NODE
-    return _told(member, (yield from member.outcome(me, member.ledger.complete(key, attempt))))
+    return _told(driver, (yield from driver.outcome(me, driver.work_state.complete(key, attempt))))
 
 
 def acknowledge_replica(me: Process, key: str, attempt: str) -> Later:
@@ -71,15 +73,15 @@ def acknowledge_replica(me: Process, key: str, attempt: str) -> Later:
 
 def authority_status() -> Any:
     """`Ok(ContinuityAuthorityStatus)`, or `Err`."""
-    member = current_member()
-    return _NO_NODE if member is None else Ok(authority_of(member.ledger))
+    driver = current_driver()
+    return _NO_NODE if driver is None else Ok(authority_of(driver.work_state))
 
 
-def _told(member: ContinuityDriver, answer: Deliver | None) -> Any:
+def _told(driver: ContinuityDriver, answer: Deliver | None) -> Any:
     if answer is None:
         return Err("timeout")
     if answer.record is None:
         return Err("unknown key")
     if answer.outcome == "stale":
         return Err("stale attempt")
-    return Ok(record_of(member.ledger, answer.record))
+    return Ok(record_of(driver.work_state, answer.record))

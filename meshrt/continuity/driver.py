@@ -14,7 +14,7 @@ from time import monotonic
 from typing import Any, Final
 
 from meshrt.continuity.state_machine import Deliver, Effects, Run, SendToNode, WorkState
-from meshrt.continuity.status import journal_as_json, records_as_json
+from meshrt.continuity.status import events_as_json, records_as_json
 from meshrt.continuity.workers import start_work
 from meshrt.node.admin_server import INQUIRIES
 from meshrt.process.cluster_functions import DECLARED
@@ -58,25 +58,25 @@ class ContinuityDriver:
         works = {*DECLARED.works, *DECLARED.routes}
         self.node = node
         self.creation = creation
-        self.ledger = WorkState(f"{node}#{creation}", works)
+        self.work_state = WorkState(f"{node}#{creation}", works)
         self.api: Any = sys.modules["meshrt.node.api"]
         self._limit = _limit(os.environ.get("MESH_CLUSTER_ANSWER_MS", "")) / 1000
         self._waiters: dict[str, _Waiter] = {}
         self._review: Timer | None = None
         self.listening = False
         self.process = spawn(_talk, self)
-        INQUIRIES["continuity"] = partial(records_as_json, self.ledger)
-        INQUIRIES["diagnostics"] = partial(journal_as_json, self.ledger)
+        INQUIRIES["continuity"] = partial(records_as_json, self.work_state)
+        INQUIRIES["diagnostics"] = partial(events_as_json, self.work_state)
 
     @property
     def alone(self) -> bool:
         """Whether no other node takes part."""
-        return len(self.ledger.nodes) == 1
+        return len(self.work_state.nodes) == 1
 
     @property
     def acquainted(self) -> bool:
         """Whether the nodes that are connected have said what they know."""
-        return self.listening and len(self.ledger.told) == len(self.ledger.nodes)
+        return self.listening and len(self.work_state.told) == len(self.work_state.nodes)
 
     def carry_out(self, effects: Effects) -> None:
         """Do what the ledger wants done. The running process may have to wait for room in a
@@ -115,7 +115,7 @@ class ContinuityDriver:
                 finally:
                     scheduler.timers.cancel(timer)
                 if waiter.answer is None:
-                    self.carry_out(self.ledger.again(ticket))
+                    self.carry_out(self.work_state.again(ticket))
             return waiter.answer
         finally:
             scheduler.operations -= 1
@@ -128,22 +128,22 @@ class ContinuityDriver:
     def meet(self, node: str) -> None:
         """A node is connected; it may take part or not."""
         if self.api.whereis(_name_at(node)).maybe_alive:
-            self.carry_out(self.ledger.joined(node))
+            self.carry_out(self.work_state.joined(node))
 
     def hear(self, message: Any) -> None:
         """A message for the process."""
-        before = len(self.ledger.nodes)
+        before = len(self.work_state.nodes)
         match message:
             case (Atom() as kind, str(node)):
                 if kind is _UP:
                     self.meet(node)
                 elif kind is _DOWN:
-                    self.carry_out(self.ledger.left(node))
+                    self.carry_out(self.work_state.left(node))
             case Atom():
-                self.carry_out(self.ledger.review())
+                self.carry_out(self.work_state.review())
             case _:
-                self.carry_out(self.ledger.received(message))
-        if len(self.ledger.nodes) != before:
+                self.carry_out(self.work_state.received(message))
+        if len(self.work_state.nodes) != before:
             if self._review is not None:
                 scheduler.timers.cancel(self._review)
             due = monotonic() + _SETTLED
@@ -160,35 +160,35 @@ def _name_at(node: str) -> str:
     return f"Continuity {node}"
 
 
-def _talk(me: Process, member: ContinuityDriver) -> Generator[Any, Any, None]:
+def _talk(me: Process, driver: ContinuityDriver) -> Generator[Any, Any, None]:
     """What the process does."""
-    api = member.api
-    while (yield from api.register(me, _name_at(member.node), me)):
+    api = driver.api
+    while (yield from api.register(me, _name_at(driver.node), me)):
         # Undecided, or the process of the node's last start still has the name.
         yield from me.sleep(_PAUSE)
     api.monitor_all()
     for node in api.nodes():
-        member.meet(node)
-    member.listening = True
+        driver.meet(node)
+    driver.listening = True
     while True:
-        member.hear((yield from me.receive()))
+        driver.hear((yield from me.receive()))
 
 
-_member: RunLocal[ContinuityDriver] = RunLocal()
+_driver: RunLocal[ContinuityDriver] = RunLocal()
 
 
-def current_member() -> ContinuityDriver | None:
+def current_driver() -> ContinuityDriver | None:
     """This program's part in clustered work; None if it is no node. It takes part from the first
     call on."""
     node = sys.modules.get("meshrt.node.api")
     cluster = None if node is None else node.program_node().cluster
     creation = 0 if cluster is None else cluster.creation
-    member = _member.value
-    if member is not None and member.creation == creation and member.process.alive:
-        return member
-    if member is not None and member.process.alive:
-        member.process.interrupt(SHUTDOWN)
-    _member.value = (
+    driver = _driver.value
+    if driver is not None and driver.creation == creation and driver.process.alive:
+        return driver
+    if driver is not None and driver.process.alive:
+        driver.process.interrupt(SHUTDOWN)
+    _driver.value = (
         None if cluster is None or not creation else ContinuityDriver(cluster.name, creation)
     )
-    return _member.value
+    return _driver.value

@@ -17,7 +17,7 @@ class Entry(NamedTuple):
     metadata: tuple[tuple[str, str], ...]
 
 
-class Journal:
+class EventLog:
     """The last events; `total` is how many there have been."""
 
     def __init__(self) -> None:

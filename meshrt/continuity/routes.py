@@ -9,7 +9,7 @@ from collections.abc import Callable, Generator
 from itertools import count as numbers
 from typing import TYPE_CHECKING, Any, Final
 
-from meshrt.continuity.driver import ContinuityDriver, current_member
+from meshrt.continuity.driver import ContinuityDriver, current_driver
 from meshrt.continuity.http_codec import named, request_to_wire, response_of
 from meshrt.continuity.record import COMPLETED
 from meshrt.process.core.suspending import Suspending, call
@@ -29,26 +29,26 @@ def clustered(name: str, count: int, handler: Callable[..., Any]) -> Callable[..
 
     @preemptible_in_callback
     def answer(me: Process, request: Request) -> Generator[Any, Any, Any]:
-        member = current_member()
-        if member is not None and not member.alone:
-            return (yield from _ask(me, member, name, count, request))
+        driver = current_driver()
+        if driver is not None and not driver.alone:
+            return (yield from _ask(me, driver, name, count, request))
         return (yield from call(me, handler, request))
 
     return Suspending(answer)
 
 
 def _ask(
-    me: Process, member: ContinuityDriver, name: str, count: int, request: Request
+    me: Process, driver: ContinuityDriver, name: str, count: int, request: Request
 ) -> Generator[Any, Any, Response]:
     """The answer of the node that the request falls to."""
-    ledger = member.ledger
+    work_state = driver.work_state
     key = f"http-route::{name}::{next(_numbers)}"
-    asked = ledger.request(key, name, request_to_wire(request), count)
+    asked = work_state.request(key, name, request_to_wire(request), count)
     reason = "timeout"
     try:
-        answer = yield from member.outcome(me, asked)
+        answer = yield from driver.outcome(me, asked)
     finally:
-        ledger.give_up(asked[0], key)
+        work_state.give_up(asked[0], key)
     if answer is not None and answer.record is not None:
         if answer.record.phase == COMPLETED:
             return response_of(answer.result, key)

@@ -27,14 +27,14 @@ _LISTENING: Final = Atom("listening")
 _PATIENCE, _PAUSE = 5000, 20
 
 
-def await_main(member: ContinuityDriver) -> None:
+def await_main(driver: ContinuityDriver) -> None:
     """Let the work begin when it is time."""
     if any(not arity for arity, _ in DECLARED.works.values()):
-        process = spawn(_begin, member)
+        process = spawn(_begin, driver)
         DECLARED.begin = lambda: process.send(_LISTENING)
 
 
-def _begin(me: Process, member: ContinuityDriver) -> Generator[Any, Any, None]:
+def _begin(me: Process, driver: ContinuityDriver) -> Generator[Any, Any, None]:
     """Wait for the end of `main` or for a server, and hand the work in."""
     if scheduler.main is not None:
         me.watch(scheduler.main)
@@ -43,11 +43,11 @@ def _begin(me: Process, member: ContinuityDriver) -> Generator[Any, Any, None]:
         yield
     yield from me.sleep(round(discovery_interval(os.environ) * 1000))
     for _ in range(_PATIENCE // _PAUSE):
-        if member.acquainted:
+        if driver.acquainted:
             break
         yield from me.sleep(_PAUSE)
     for name, (arity, count) in DECLARED.works.items():
         if not arity:
-            asked = member.ledger.submit(ALWAYS + name, "", name, "", count)
-            if (yield from member.outcome(me, asked)) is None:
+            asked = driver.work_state.submit(ALWAYS + name, "", name, "", count)
+            if (yield from driver.outcome(me, asked)) is None:
                 program_node().report(f"{name} was not started: no answer")

@@ -24,7 +24,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from typing import Any, Final
 
-from meshrt.continuity.event_log import Journal
+from meshrt.continuity.event_log import EventLog
 from meshrt.continuity.placement import ranked
 from meshrt.continuity.record import (
     COMPLETED,
@@ -91,7 +91,7 @@ class WorkState:
         self.member = member
         self.node = node_of(member)
         self.works = frozenset(works)
-        self.journal = Journal()
+        self.event_log = EventLog()
         self.records: dict[tuple[str, str], Record] = {}
         self.takeovers = 0
         # All nodes that take part, this one among them: their members and what they can do, once
@@ -432,7 +432,7 @@ class WorkState:
         if record.phase != LOST or self._holders(record)[0] != self.node:
             return []
         self.takeovers += 1
-        self.journal.note("owner_lost", record.key, owner=node_of(record.executor))
+        self.event_log.note("owner_lost", record.key, owner=node_of(record.executor))
         if not record.left or not record.work:
             return self._learn(replace(record, phase=REJECTED, error=NO_CONNECTION, payload=()), ())
         return self._assign(replace(record, attempt=record.attempt + 1, left=record.left - 1))
@@ -488,7 +488,7 @@ class WorkState:
         self.records.pop(record.id, None)
         self.records[record.id] = record
         names = ("submitted", "lost", "rejected", "completed")
-        self.journal.note(names[record.phase], record.key, attempt_id=record.attempt_id)
+        self.event_log.note(names[record.phase], record.key, attempt_id=record.attempt_id)
         if not record.finished or record.key.startswith(ALWAYS):
             return
         own = bool(record.home)

@@ -23,13 +23,13 @@ _PHASES = {
 }
 
 
-def record_of(ledger: WorkState, record: Record) -> ContinuityRecord:
+def record_of(work_state: WorkState, record: Record) -> ContinuityRecord:
     """A record in the words of programs and operators."""
     executor = node_of(record.executor)
     if record.home:
         owner, others = executor, [record.home] if record.home != executor else []
     else:
-        owner, *others = ranked(record.key, ledger.nodes)[: record.copies]
+        owner, *others = ranked(record.key, work_state.nodes)[: record.copies]
     if record.phase == REJECTED:
         replicas = "rejected"
     elif record.phase == LOST:
@@ -41,17 +41,17 @@ def record_of(ledger: WorkState, record: Record) -> ContinuityRecord:
     return ContinuityRecord(
         *(record.key, record.digest, record.attempt_id, *_PHASES[record.phase]),
         *(record.ingress, owner, others[0] if others else "", record.copies, replicas),
-        *("primary" if owner == ledger.node else "standby", record.attempt - 1),
+        *("primary" if owner == work_state.node else "standby", record.attempt - 1),
         *("healthy" if others else "local_only" if record.copies == 1 else "degraded", executor),
         *(record.work, executor not in ("", record.ingress)),
         *(record.attempt > 1 and executor == record.ingress, record.error),
     )
 
 
-def authority_of(ledger: WorkState) -> ContinuityAuthorityStatus:
+def authority_of(work_state: WorkState) -> ContinuityAuthorityStatus:
     """How this node stands: it is the primary of the work that falls to it, as each node is."""
-    health = "healthy" if len(ledger.nodes) > 1 else "local_only"
-    return ContinuityAuthorityStatus("primary", ledger.takeovers, health)
+    health = "healthy" if len(work_state.nodes) > 1 else "local_only"
+    return ContinuityAuthorityStatus("primary", work_state.takeovers, health)
 
 
 def fields_of(record: ContinuityRecord) -> dict[str, Any]:
@@ -59,24 +59,24 @@ def fields_of(record: ContinuityRecord) -> dict[str, Any]:
     return {name: getattr(record, name) for name in record.__slots__}
 
 
-def records_as_json(ledger: WorkState, key: str, limit: int) -> str:
+def records_as_json(work_state: WorkState, key: str, limit: int) -> str:
     """The records that this node keeps, the latest first; with a `key` the one of that."""
     if key:
-        found = ledger.records.get(("", key)) or ledger.records.get((ledger.node, key))
+        found = work_state.records.get(("", key)) or work_state.records.get((work_state.node, key))
         return json.dumps(
-            {"record": None if found is None else fields_of(record_of(ledger, found))}
+            {"record": None if found is None else fields_of(record_of(work_state, found))}
         )
-    latest = islice(reversed(ledger.records.values()), max(limit, 0))
-    records = [fields_of(record_of(ledger, record)) for record in latest]
-    total = len(ledger.records)
+    latest = islice(reversed(work_state.records.values()), max(limit, 0))
+    records = [fields_of(record_of(work_state, record)) for record in latest]
+    total = len(work_state.records)
     return json.dumps(
         {"total_records": total, "truncated": total > len(records), "records": records}
     )
 
 
-def journal_as_json(ledger: WorkState, _key: str, limit: int) -> str:
+def events_as_json(work_state: WorkState, _key: str, limit: int) -> str:
     """What has happened of late, the latest first."""
-    journal = ledger.journal
+    event_log = work_state.event_log
     entries = [
         {
             "number": entry.number,
@@ -84,14 +84,14 @@ def journal_as_json(ledger: WorkState, _key: str, limit: int) -> str:
             "request_key": entry.key,
             "metadata": [{"key": name, "value": value} for name, value in entry.metadata],
         }
-        for entry in islice(reversed(journal.entries), max(limit, 0))
+        for entry in islice(reversed(event_log.entries), max(limit, 0))
     ]
     return json.dumps(
         {
-            "total_entries": journal.total,
-            "dropped_entries": journal.total - len(journal.entries),
+            "total_entries": event_log.total,
+            "dropped_entries": event_log.total - len(event_log.entries),
             "buffer_capacity": CAPACITY,
-            "truncated": len(journal.entries) > len(entries),
+            "truncated": len(event_log.entries) > len(entries),
             "entries": entries,
         }
     )

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 class Host(Protocol):
     """This program's part in clustered work, as far as work needs it."""
 
-    ledger: WorkState
+    work_state: WorkState
 
     def carry_out(self, effects: Effects, /) -> None:
         """Do what the ledger wants done."""
@@ -84,7 +84,7 @@ class _Task:
             from meshrt.continuity.http_codec import response_to_wire
 
             result = response_to_wire(value)
-        self.host.carry_out(self.host.ledger.finished(self.record, "", result))
+        self.host.carry_out(self.host.work_state.finished(self.record, "", result))
         self._over = True
 
     def ended(self, process: Process) -> None:
@@ -93,7 +93,7 @@ class _Task:
         reason = process.exit_reason
         if not self._over and reason is not None and not scheduler.ending:
             error = f"{'panic' if reason.kind == 'error' else 'exit'}: {reason.text}"
-            self.host.carry_out(self.host.ledger.finished(self.record, error))
+            self.host.carry_out(self.host.work_state.finished(self.record, error))
 
 
 @preemptible_in_callback

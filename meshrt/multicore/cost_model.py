@@ -83,15 +83,15 @@ class CostEstimate:
 
 
 # By the identity of the code, which is faster to find than an equal one.
-_experiences: dict[int, CostEstimate] = {}
+_estimates: dict[int, CostEstimate] = {}
 
 
-def experience_of(function: Callable[..., Any]) -> CostEstimate:
+def cost_estimate_of(function: Callable[..., Any]) -> CostEstimate:
     """What is known of a function value, kept for all that have the same code."""
     if function.__class__ is Suspending:
         function = function.generator
     code: CodeType = function.__code__
-    found = _experiences.get(id(code))
+    found = _estimates.get(id(code))
     if found is None:
-        found = _experiences[id(code)] = CostEstimate(code)
+        found = _estimates[id(code)] = CostEstimate(code)
     return found

@@ -70,19 +70,19 @@ class Cores:
         self._is_probed = True
         return True
 
-    def submit(self, piece: Batch) -> None:
+    def submit(self, batch: Batch) -> None:
         """Have a piece done; `piece.deliver` may be called before this returns."""
-        self.pool.submit(piece, monotonic())
+        self.pool.submit(batch, monotonic())
         if self._idle:
             self._idle.unpark()
         else:
             self._hire()
         self.look()
 
-    def withdraw(self, piece: Batch) -> None:
+    def withdraw(self, batch: Batch) -> None:
         """Nobody wants the piece any more."""
-        if not self.pool.withdraw(piece) and piece in self._asked:
-            self._asked[piece].deadline = trio.current_time() + _GRACE
+        if not self.pool.withdraw(batch) and batch in self._asked:
+            self._asked[batch].deadline = trio.current_time() + _GRACE
 
     def done_here(self) -> None:
         """What `deliver(None)` has asked for is done."""
@@ -92,8 +92,8 @@ class Cores:
     def look(self) -> None:
         """Let this process do what is to be done here."""
         now = monotonic()
-        while (piece := self.pool.take_here(now)) is not None:
-            piece.deliver(None)
+        while (batch := self.pool.take_here(now)) is not None:
+            batch.deliver(None)
         if self._timer is not None:
             scheduler.timers.cancel(self._timer)
             self._timer = None
@@ -115,20 +115,20 @@ class Cores:
         # Most programs have no work for workers.
         from meshrt.multicore.fork_server import ForkServer
 
-        origin = None
+        fork_server = None
         try:
-            origin = ForkServer()
-            await origin.load()
+            fork_server = ForkServer()
+            await fork_server.load()
             self.pool.starting = False
             async with trio.open_nursery() as nursery:
                 for _ in range(self.count):
-                    nursery.start_soon(self._employ, origin, nursery, name="worker")
+                    nursery.start_soon(self._employ, fork_server, nursery, name="worker")
         except (WorkerExited, OSError):
             self._fail()
         finally:
             self._serving = self.pool.starting = False
-            if origin is not None:
-                origin.end()
+            if fork_server is not None:
+                fork_server.end()
         if self.pool.waiting:
             self._hire()
             scheduler.hooks.in_turn(self.look)
@@ -139,20 +139,20 @@ class Cores:
         if self._failures >= _MOST_FAILURES:
             self.count = 0
 
-    async def _employ(self, origin: ForkServer, nursery: trio.Nursery) -> None:
+    async def _employ(self, fork_server: ForkServer, nursery: trio.Nursery) -> None:
         """The task of one worker, which comes into being when there is a piece for it, and of those
         that take its place."""
         self.pool.workers += 1
         try:
-            while self.count and (piece := await self._next()) is not None:
+            while self.count and (batch := await self._next()) is not None:
                 try:
-                    worker = origin.divide()
+                    worker = fork_server.divide()
                 except WorkerExited:
                     self._fail()
-                    self._do_here(piece)
+                    self._do_here(batch)
                     break
                 try:
-                    await self._supply(worker, piece)
+                    await self._supply(worker, batch)
                 except WorkerExited as loss:
                     if not loss.wanted:
                         self._fail()
@@ -172,70 +172,70 @@ class Cores:
             await worker.ask(first)
             while True:
                 if not asked:
-                    piece = await self._next()
-                    if piece is None:
+                    batch = await self._next()
+                    if batch is None:
                         return
-                    asked.append(piece)
-                    await worker.ask(piece)
+                    asked.append(batch)
+                    await worker.ask(batch)
                 await self._ask_ahead(worker, asked)
                 reply = await self._reply(worker, asked[0])
-                piece = asked.popleft()
+                batch = asked.popleft()
                 self.pool.heard(monotonic())
                 self._failures = 0
                 try:
                     # First, or it would have to wait for what is made of the reply.
                     await self._ask_ahead(worker, asked)
                 finally:
-                    if not piece.abandoned:
-                        self._deliver(piece, reply)
+                    if not batch.abandoned:
+                        self._deliver(batch, reply)
         finally:
             if asked:
-                piece = asked.popleft()
+                batch = asked.popleft()
                 self.pool.restore_skipped(asked)
-                if not piece.abandoned:
-                    self._do_here(piece)
+                if not batch.abandoned:
+                    self._do_here(batch)
 
     async def _ask_ahead(self, worker: Worker, asked: deque[Batch]) -> None:
         """Send the next piece, if there is one for this worker. It gets a second one when the first
         is soon done and there are enough for all: it need not wait then when this process is
         busy."""
         if not asked or (len(asked) == 1 and asked[0].brief and self.pool.has_plenty):
-            piece = self.pool.take(monotonic())
-            if piece is not None:
-                asked.append(piece)
-                await worker.ask(piece)
+            batch = self.pool.take(monotonic())
+            if batch is not None:
+                asked.append(batch)
+                await worker.ask(batch)
 
     async def _next(self) -> Batch | None:
         """The next piece for a worker that is free; None if nobody has had one for long."""
-        while (piece := self.pool.take(monotonic())) is None:
+        while (batch := self.pool.take(monotonic())) is None:
             with trio.move_on_after(_IDLE) as scope:
                 await self._idle.park()
             if scope.cancelled_caught and not self._asked:
                 return None
-        return piece
+        return batch
 
-    async def _reply(self, worker: Worker, piece: Batch) -> Any:
+    async def _reply(self, worker: Worker, batch: Batch) -> Any:
         """What a worker replies to a piece. Raises `WorkerExited`, also when nobody wants the piece
         any more."""
         with trio.CancelScope() as scope:
-            self._asked[piece] = scope
-            if piece.abandoned:
+            self._asked[batch] = scope
+            if batch.abandoned:
                 scope.deadline = trio.current_time() + _GRACE
             try:
                 return await worker.reply()
             finally:
-                del self._asked[piece]
+                del self._asked[batch]
         raise WorkerExited(wanted=True)
 
-    def _deliver(self, piece: Batch, reply: Any) -> None:
+    def _deliver(self, batch: Batch, reply: Any) -> None:
         if reply[1] is None:
-            self._do_here(piece, reply)
+            self._do_here(batch, reply)
         else:
-            scheduler.hooks.in_turn(piece.deliver, reply)
+            scheduler.hooks.in_turn(batch.deliver, reply)
 
-    def _do_here(self, piece: Batch, reply: object = None) -> None:
+    def _do_here(self, batch: Batch, reply: object = None) -> None:
         self.pool.here += 1
-        scheduler.hooks.in_turn(piece.deliver, reply)
+        scheduler.hooks.in_turn(batch.deliver, reply)
 
 
 _cores: RunLocal[Cores] = RunLocal()

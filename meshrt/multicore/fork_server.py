@@ -139,13 +139,13 @@ class Worker:
         self.connection = Connection()
         self.functions: list[int] = []
 
-    async def ask(self, piece: Batch) -> None:
+    async def ask(self, batch: Batch) -> None:
         """Send a piece. Raises `WorkerExited`."""
         function = None
-        if piece.key not in self.functions:
-            function = piece.function
-            self.functions = [*self.functions, piece.key][-FUNCTIONS_KEPT:]
-        await self.connection.send((piece.key, function, piece.calls))
+        if batch.key not in self.functions:
+            function = batch.function
+            self.functions = [*self.functions, batch.key][-FUNCTIONS_KEPT:]
+        await self.connection.send((batch.key, function, batch.calls))
 
     async def reply(self) -> Any:
         """What it has to say to the piece. Raises `WorkerExited`."""

@@ -11,7 +11,7 @@ from time import thread_time
 from typing import Any, Final
 
 from meshrt.crash_report import WorkerPanic
-from meshrt.multicore.cost_model import BRIEF, LEAST, CostEstimate, experience_of
+from meshrt.multicore.cost_model import BRIEF, LEAST, CostEstimate, cost_estimate_of
 from meshrt.multicore.driver import Cores, program_cores
 from meshrt.multicore.pool import Batch, new_key
 from meshrt.multicore.portable_functions import is_portable
@@ -25,7 +25,7 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 
 def start(owner: Process, function: Callable[..., Any]) -> Process:
     """Start a job of `owner` that calls a function value: its pid."""
-    if not is_portable(function) or experience_of(function).is_brief():
+    if not is_portable(function) or cost_estimate_of(function).is_brief():
         return job.start(owner, function)
     cores = program_cores()
     if not cores.count:
@@ -39,7 +39,7 @@ def start(owner: Process, function: Callable[..., Any]) -> Process:
 @preemptible_in_callback
 def _run(me: Process, cores: Cores, function: Callable[..., Any]) -> Generator[Any, Any, Any]:
     """What a job does whose function travels."""
-    known = experience_of(function)
+    known = cost_estimate_of(function)
     if known.is_brief():
         # That has turned out since the job was started.
         return (yield from call(me, function))
@@ -103,7 +103,7 @@ def _ask(
     reply = _Reply(me, known)
     try:
         written = encode(function), encode([()])
-        piece = Batch(new_key(), *written, reply.deliver, brief=known.seconds < BRIEF)
+        batch = Batch(new_key(), *written, reply.deliver, brief=known.seconds < BRIEF)
     except NotPortable:
         known.stays = True
         cores.pool.here += 1
@@ -111,13 +111,13 @@ def _ask(
     sending = thread_time() - began
     scheduler.operations += 1
     try:
-        cores.submit(piece)
+        cores.submit(batch)
         while not reply.has_come:
             me.awaiting = reply
             yield
     except ExitSignal:
         if not reply.has_come:
-            cores.withdraw(piece)
+            cores.withdraw(batch)
         elif not reply.is_outcome:
             cores.done_here()
         raise

@@ -11,7 +11,7 @@ from time import monotonic, thread_time
 from typing import Any, Final
 
 from meshrt.crash_report import WorkerPanic, report
-from meshrt.multicore.cost_model import BRIEF, LEAST, experience_of
+from meshrt.multicore.cost_model import BRIEF, LEAST, cost_estimate_of
 from meshrt.multicore.driver import program_cores
 from meshrt.multicore.pool import Batch, new_key
 from meshrt.multicore.portable_functions import is_portable
@@ -23,8 +23,8 @@ from meshrt.values import Err, Ok
 from meshrt.values.collections.list import List
 
 # Seconds that a piece with many calls should take, and what it should take at least.
-_PIECE: Final = 0.02
-_LEAST_PIECE: Final = 0.003
+_BATCH: Final = 0.02
+_LEAST_BATCH: Final = 0.003
 
 # Seconds for which this process may be busy with one piece.
 _SENDING: Final = 0.005
@@ -60,19 +60,19 @@ def map_chunks(me: Process, items: List, function: Callable[..., Any]) -> Genera
 
 
 class _Mapping:
-    """One `Job.map`. The items before `next` are done or under way: `pieces` of them are done by
+    """One `Job.map`. The items before `next` are done or under way: `batches` of them are done by
     workers, or by jobs here in their place; `late` are jobs that take long, with their places."""
 
     def __init__(self, me: Process, items: list[Any], function: Callable[..., Any]) -> None:
         self.me = me
         self.items = items
         self.function = function
-        self.known = experience_of(function)
+        self.known = cost_estimate_of(function)
         self.cores = program_cores()
         self.outcomes: list[Any] = [None] * len(items)
         self.next = 0
         self.late: list[tuple[int, Process]] = []
-        self.pieces: set[Batch] = set()
+        self.batches: set[Batch] = set()
         self.key = new_key()
 
     def run(self) -> Generator[Any, Any, List]:
@@ -93,10 +93,10 @@ class _Mapping:
     def do_some(self) -> Generator[Any, Any, None]:
         """Do the next items here, as many as should take no longer than a piece."""
         known = self.known
-        size = min(int(_PIECE / known.here), job.MOST_AT_ONCE) if known.here else 1
+        size = min(int(_BATCH / known.here), job.MOST_AT_ONCE) if known.here else 1
         first = self.next
         last = self.next = min(first + max(1, size), len(self.items))
-        began, due = thread_time(), monotonic() + _PIECE
+        began, due = thread_time(), monotonic() + _BATCH
         jobs = [job.start(self.me, self.function, item) for item in self.items[first:last]]
         for at, pid in enumerate(jobs, first):
             outcome = yield from job.wait(self.me, pid, int((due - monotonic()) * 1000))
@@ -123,21 +123,21 @@ class _Mapping:
         try:
             while True:
                 while (
-                    len(self.pieces) <= 3 * self.cores.count
+                    len(self.batches) <= 3 * self.cores.count
                     and self.next < len(self.items)
                     and self.is_worth_sharing()
                 ):
                     self.submit(function)
                     # It may take a while to write down so many calls.
                     yield self.me.yield_turn()
-                if not self.pieces:
+                if not self.batches:
                     return
                 self.me.awaiting = self
                 yield
         finally:
             scheduler.operations -= 1
-            for piece in self.pieces:
-                self.cores.withdraw(piece)
+            for batch in self.batches:
+                self.cores.withdraw(batch)
 
     def submit(self, function: bytes) -> None:
         """Hand out the next piece."""
@@ -146,9 +146,9 @@ class _Mapping:
         first, left = self.next, len(self.items) - self.next
         seconds = self.known.seconds
         # Towards the end pieces become smaller, so that all workers are done at the same time.
-        size = max(left // (2 * self.cores.count or 1), int(_LEAST_PIECE / seconds), 1)
+        size = max(left // (2 * self.cores.count or 1), int(_LEAST_BATCH / seconds), 1)
         most = int(_SENDING / self.known.sending) if self.known.sending else _FIRST_CALLS
-        last = first + min(size, max(1, int(_PIECE / seconds)), max(1, most), left)
+        last = first + min(size, max(1, int(_BATCH / seconds)), max(1, most), left)
         began = thread_time()
         try:
             calls = encode([(item,) for item in self.items[first:last]])
@@ -158,19 +158,19 @@ class _Mapping:
         sending = thread_time() - began
 
         def deliver(reply: Any) -> None:
-            self.take(piece, first, last, sending, reply)
+            self.take(batch, first, last, sending, reply)
 
         brief = seconds * (last - first) < BRIEF
-        piece = Batch(self.key, function, calls, deliver, brief=brief)
+        batch = Batch(self.key, function, calls, deliver, brief=brief)
         self.next = last
-        self.pieces.add(piece)
-        self.cores.submit(piece)
+        self.batches.add(batch)
+        self.cores.submit(batch)
 
-    def take(self, piece: Batch, first: int, last: int, sending: float, reply: Any) -> None:
+    def take(self, batch: Batch, first: int, last: int, sending: float, reply: Any) -> None:
         """What a worker says to the items from `first` to `last`."""
         if reply is None or reply[1] is None:
             self.known.stays |= reply is not None
-            self.do_here(piece, first, last)
+            self.do_here(batch, first, last)
             return
         from meshrt.multicore.serialization import decode
 
@@ -179,9 +179,9 @@ class _Mapping:
         self.outcomes[first:last] = [_result(outcome) for outcome in decode(outcomes)]
         calls = last - first
         self.known.learn(seconds / calls, (sending + thread_time() - began) / calls)
-        self.finish(piece)
+        self.finish(batch)
 
-    def do_here(self, piece: Batch, first: int, last: int) -> None:
+    def do_here(self, batch: Batch, first: int, last: int) -> None:
         """Let jobs here do what a worker was to do."""
         process = job.start(self.me, _HERE, self.items[first:last], self.function)
         group = process.role
@@ -194,13 +194,13 @@ class _Mapping:
             else:
                 self.outcomes[first:last] = [result] * (last - first)
             self.cores.done_here()
-            self.finish(piece)
+            self.finish(batch)
 
         process.at_exit(ended)
 
-    def finish(self, piece: Batch) -> None:
+    def finish(self, batch: Batch) -> None:
         """A piece is done."""
-        self.pieces.discard(piece)
+        self.batches.discard(batch)
         self.me.answer(self, None)
 
 

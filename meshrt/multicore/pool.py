@@ -62,11 +62,11 @@ class Pool:
         self.here = 0
         self._heard = 0.0
 
-    def submit(self, piece: Batch, now: float) -> None:
+    def submit(self, batch: Batch, now: float) -> None:
         """Add a piece to the waiting ones."""
         if not self.waiting:
             self._heard = now
-        self.waiting.append(piece)
+        self.waiting.append(batch)
 
     def take(self, now: float) -> Batch | None:
         """The next piece, for a worker that is free."""
@@ -77,20 +77,20 @@ class Pool:
         """A worker has finished a piece."""
         self._heard = now
 
-    def restore_skipped(self, pieces: Iterable[Batch]) -> None:
+    def restore_skipped(self, batches: Iterable[Batch]) -> None:
         """A worker that had these has ended before it has begun them."""
-        self.waiting.extendleft(piece for piece in pieces if not piece.abandoned)
+        self.waiting.extendleft(batch for batch in batches if not batch.abandoned)
 
     @property
     def has_plenty(self) -> bool:
         """Whether there is something for every worker that may be free next."""
         return len(self.waiting) >= self.workers
 
-    def withdraw(self, piece: Batch) -> bool:
+    def withdraw(self, batch: Batch) -> bool:
         """Nobody wants the piece any more: whether it was still waiting."""
-        piece.abandoned = True
+        batch.abandoned = True
         try:
-            self.waiting.remove(piece)
+            self.waiting.remove(batch)
         except ValueError:
             return False
         return True

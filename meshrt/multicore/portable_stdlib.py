@@ -8,7 +8,7 @@ if TYPE_CHECKING:
 
 # The Mesh modules that compute, or look at files, the environment, the time and chance.
 # `Random.seed` is among them because it holds for the calling Mesh process only.
-TRAVELLING = frozenset(
+PORTABLE_MODULES = frozenset(
     {
         *("Add", "Base64", "Bytes", "Changeset", "Crypto", "Csv", "DateTime", "Debug", "Decimal"),
         *("Display", "Div", "Env", "Eq", "File", "Float", "Hash", "Hex", "Int", "Iter", "Iterable"),
@@ -19,7 +19,7 @@ TRAVELLING = frozenset(
 )
 
 # Those that belong to this process: it prints, waits, has connections, or ends.
-STAYING = frozenset(
+LOCAL_MODULES = frozenset(
     {
         *(
             "Command",
@@ -53,7 +53,7 @@ STAYING = frozenset(
 _PRELUDE = frozenset({"panic", "compare", "map", "filter", "reduce", "head", "tail"})
 
 
-def can_travel(function: LibraryFunction) -> bool:
+def is_portable_stdlib_function(function: LibraryFunction) -> bool:
     """Whether a call gives and does the same in another process, and no harm if it is made
     twice."""
     if function.suspends or function.process or (function.parks and not function.reads):
@@ -61,4 +61,4 @@ def can_travel(function: LibraryFunction) -> bool:
     module, _, name = function.name.rpartition(".")
     if not module:
         return name in _PRELUDE
-    return module in TRAVELLING
+    return module in PORTABLE_MODULES

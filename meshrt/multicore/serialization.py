@@ -19,7 +19,7 @@ from typing import Any, Final
 
 from meshrt.library import LIBRARY
 from meshrt.multicore.portable_functions import is_portable
-from meshrt.multicore.portable_stdlib import can_travel
+from meshrt.multicore.portable_stdlib import is_portable_stdlib_function
 from meshrt.process.core.suspending import Suspending
 from meshrt.values import Struct, Variant
 from meshrt.values.collections.list import List
@@ -105,7 +105,7 @@ def _function(function: FunctionType) -> Any:
         if "__mesh__" in function.__globals__:
             if not is_portable(function):
                 raise NotPortable(f"the function {function.__name__}")
-        elif not _library_travels(function):
+        elif not _is_portable_stdlib(function):
             raise NotPortable(f"{module}.{function.__name__}")
         return _global_function, (module, function.__name__)
     if not is_portable(function):
@@ -122,11 +122,14 @@ def _function(function: FunctionType) -> Any:
     return _new_function, made, state, None, None, _complete
 
 
-def _library_travels(function: FunctionType) -> bool:
+def _is_portable_stdlib(function: FunctionType) -> bool:
     """Whether a function of the runtime does: of the library, or a writer or reader of values."""
     if function.__module__.startswith(("meshrt.json.", "meshrt.values.")):
         return True
-    return any(known.function is function and can_travel(known) for known in LIBRARY.values())
+    return any(
+        known.function is function and is_portable_stdlib_function(known)
+        for known in LIBRARY.values()
+    )
 
 
 # By the identity of the code, since equal code may be of different files.

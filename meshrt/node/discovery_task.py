@@ -135,7 +135,7 @@ class DiscoveryTask:
         self._host.arrived(connection)
 
 
-def finder_from(
+def discovery_task_from(
     environment: Mapping[str, str], host: Host, wire: TransportConfig
 ) -> DiscoveryTask | None:
     """What looks for members, if the environment names a seed."""

@@ -22,7 +22,7 @@ from typing import TYPE_CHECKING, Any
 import trio
 
 from meshrt.node.admin_server import AdminServer
-from meshrt.node.discovery_task import finder_from, outcome_of
+from meshrt.node.discovery_task import discovery_task_from, outcome_of
 from meshrt.node.pending_requests import Requests
 from meshrt.node.receiving import receive
 from meshrt.node.remote_pid import (
@@ -84,7 +84,7 @@ class Node:
         self._told: set[Connection] = set()
         self._all_closed = trio.Event()
         self._sender = Sender(self)
-        self._desk = AdminServer(self)
+        self._admin_server = AdminServer(self)
         self.send = self._sender.send
         self.check = self._sender.check
         self.cast = self._sender.cast
@@ -108,7 +108,7 @@ class Node:
             do.StartProcess: lambda e: start_process(self, e),
             do.StartCall: lambda e: start_call(self, e),
             do.Resolve: self._requests.resolve,
-            do.TellStatus: lambda e: self._desk.tell(e.connection, e.request),
+            do.TellStatus: lambda e: self._admin_server.tell(e.connection, e.request),
             do.Report: lambda e: self.report(e.text),
         }
 
@@ -189,7 +189,7 @@ class Node:
             return False
         self._wire = None
         self._serving.cancel()
-        self._desk.close()
+        self._admin_server.close()
         if self._listener is not None:
             self._listener.close()
         self.cluster.stop(reason, self.now)
@@ -209,11 +209,11 @@ class Node:
     async def _serve(
         self, wire: TransportConfig, listener: Listener, scope: trio.CancelScope
     ) -> None:
-        finder = finder_from(os.environ, self, wire)
+        discovery = discovery_task_from(os.environ, self, wire)
         with scope:
             async with trio.open_nursery() as nursery:
-                if finder is not None:
-                    nursery.start_soon(finder.run)
+                if discovery is not None:
+                    nursery.start_soon(discovery.run)
                 await listener.serve(wire, self._decide, self._welcome, self._confirm)
 
     async def _keep_time(self) -> None:
@@ -296,7 +296,7 @@ class Node:
 
     async def _welcome(self, connection: TlsConnection) -> None:
         if connection.peer.is_tool:
-            self.nursery.start_soon(self._desk.serve, connection)
+            self.nursery.start_soon(self._admin_server.serve, connection)
         else:
             self.arrived(connection)
 

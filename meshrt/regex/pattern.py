@@ -77,7 +77,7 @@ class Regex:
         try:
             forms = self._compiled()
             if forms.pattern.unicode_boundary:
-                forms.machine()
+                forms.pike_vm()
             else:
                 forms.for_unicode()
         except (EngineError, TooLarge):
@@ -95,7 +95,7 @@ class Regex:
         if text.isascii():
             return AsciiSubject(forms, text)
         if forms.pattern.unicode_boundary:
-            return TextSubject(forms.machine(), text)
+            return TextSubject(forms.pike_vm(), text)
         return BytesSubject(forms, text)
 
     @parks
@@ -253,19 +253,19 @@ class _Forms:
     """The compiled forms of a pattern: one for texts of ASCII, and for other texts, made when
     there is one, one of RE2 or a machine."""
 
-    __slots__ = ("_large", "_machine", "_unicode", "for_ascii", "numbers", "pattern", "positions")
+    __slots__ = ("_large", "_pike_vm", "_unicode", "for_ascii", "numbers", "pattern", "positions")
 
     def __init__(self, pattern: Pattern) -> None:
         self.pattern = pattern
-        weight = estimate_size(pattern)
-        self.positions = weight.positions
-        if weight.positions > _MOST_POSITIONS:
+        estimate = estimate_size(pattern)
+        self.positions = estimate.positions
+        if estimate.positions > _MOST_POSITIONS:
             raise TooLarge
-        self._large = weight.instructions > _QUICKLY_COMPILED
+        self._large = estimate.instructions > _QUICKLY_COMPILED
         self.for_ascii = self._form(unicode=False)
         self.numbers = numbering(pattern)
         self._unicode: Compiled | None = None
-        self._machine: PikeVM | None = None
+        self._pike_vm: PikeVM | None = None
 
     def for_unicode(self) -> Compiled:
         if self._unicode is None:
@@ -279,12 +279,12 @@ class _Forms:
         )
         return form
 
-    def machine(self) -> PikeVM:
-        if self._machine is None:
+    def pike_vm(self) -> PikeVM:
+        if self._pike_vm is None:
             from meshrt.regex.pike_vm import PikeVM
 
-            self._machine = PikeVM(self.pattern)
-        return self._machine
+            self._pike_vm = PikeVM(self.pattern)
+        return self._pike_vm
 
 
 # ---------------------------------------------------------------- texts being searched
@@ -342,15 +342,15 @@ class BytesSubject:
 class TextSubject:
     """A text whose positions count characters, searched by a machine."""
 
-    __slots__ = ("_machine", "_text", "size")
+    __slots__ = ("_pike_vm", "_text", "size")
 
-    def __init__(self, machine: PikeVM, text: str) -> None:
-        self._machine = machine
+    def __init__(self, pike_vm: PikeVM, text: str) -> None:
+        self._pike_vm = pike_vm
         self._text = text
         self.size = len(text)
 
     def search(self, start: int) -> list[Span] | None:
-        return self._machine.search(self._text, start)
+        return self._pike_vm.search(self._text, start)
 
     def slice(self, start: int, stop: int) -> str:
         return self._text[start:stop]

@@ -59,8 +59,8 @@ def _running(modules: list[str]) -> int:
     """How many processes run functions of these Python modules."""
     count = 0
     for process in PROCESSES.values():
-        seat = getattr(process, "seat", None)
-        frame = getattr(getattr(seat, "step", None), "__self__", None)
+        carrier = getattr(process, "carrier", None)
+        frame = getattr(getattr(carrier, "step", None), "__self__", None)
         names = getattr(getattr(frame, "gi_frame", None), "f_globals", {})
         if process.start is not None and code_of(*process.start) is not None:
             names = getattr(process.start[0], "__globals__", {})

@@ -41,8 +41,8 @@ class Connection:
     __slots__ = (
         "_discard",
         "_events",
-        "_hub",
         "_number",
+        "_reactor",
         "buffer",
         "due",
         "ended",
@@ -59,7 +59,7 @@ class Connection:
     transmit: Callable[[Any], int]
     unsent: bytearray
 
-    def __init__(self, hub: Reactor, stream: Any, seconds: float) -> None:
+    def __init__(self, reactor: Reactor, stream: Any, seconds: float) -> None:
         self.socket = stream
         self.receive = stream.recv
         self.transmit = stream.send
@@ -68,10 +68,10 @@ class Connection:
         self.ended = False
         self.due = monotonic() + seconds
         self._discard = 0
-        self._hub = hub
+        self._reactor = reactor
         self._number = number = stream.fileno()
         self._events = READ
-        hub.add(number, self, READ)
+        reactor.add(number, self, READ)
 
     # What a kind of connection says.
 
@@ -137,7 +137,7 @@ class Connection:
         events = (READ if reading and not self.ended else 0) | (WRITE if self.unsent else 0)
         if events != self._events >= 0:
             self._events = events
-            self._hub.change(self._number, events)
+            self._reactor.change(self._number, events)
 
     @property
     def reading(self) -> bool:
@@ -229,14 +229,14 @@ class Connection:
     def detach(self) -> Any:
         """Give the socket away: it is open, and nobody watches it any more."""
         self._events = -1
-        self._hub.remove(self._number)
+        self._reactor.remove(self._number)
         return self.socket
 
     def close(self) -> None:
         """Close the socket at once."""
         if self._events >= 0:
             self._events = -1
-            self._hub.remove(self._number)
+            self._reactor.remove(self._number)
             self.socket.close()
             self.buffer = b""
             self.unsent = _NOTHING

@@ -45,7 +45,7 @@ def listen(port: int, address: str = "") -> socket.socket:
 def announce(
     kind: str,
     address: str,
-    hub: Reactor,
+    reactor: Reactor,
     port: int,
     connected: Callable[[Any], object],
     tls: ssl.SSLContext | None = None,
@@ -63,7 +63,7 @@ def announce(
         write_error(text, report=True)
         return None
     port = stream.getsockname()[1]
-    listener = Listener(hub, stream, connected, tls)
+    listener = Listener(reactor, stream, connected, tls)
     write_error(f"[mesh-rt] {kind} server listening on {address}:{port}\n", report=True)
     return listener
 
@@ -74,13 +74,13 @@ class Listener:
 
     def __init__(
         self,
-        hub: Reactor,
+        reactor: Reactor,
         stream: socket.socket,
         connected: Callable[[Any], object],
         tls: ssl.SSLContext | None = None,
     ) -> None:
         self.due = NEVER
-        self._hub = hub
+        self._reactor = reactor
         self._stream = stream
         self._connected = connected
         self._tls = tls
@@ -90,7 +90,7 @@ class Listener:
         stream.setblocking(False)
         # Inherited by the connections: an answer does not wait for more to be said.
         stream.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        hub.add(stream.fileno(), self, READ)
+        reactor.add(stream.fileno(), self, READ)
 
     def ready(self, _events: int) -> None:
         """Somebody has connected."""
@@ -102,7 +102,7 @@ class Listener:
             except OSError as failure:
                 if failure.errno in _EXHAUSTED:
                     # Or it would be called again and again.
-                    self._hub.change(self._stream.fileno(), 0)
+                    self._reactor.change(self._stream.fileno(), 0)
                     self.due = monotonic()
                     return
                 # That client has gone again.
@@ -121,15 +121,15 @@ class Listener:
             # It has gone again.
             stream.close()
         else:
-            Handshake(self._hub, wrapped, self._connected)
+            Handshake(self._reactor, wrapped, self._connected)
 
     def overdue(self, _now: float) -> None:
         """There may be descriptors again."""
         self.due = NEVER
-        self._hub.change(self._stream.fileno(), READ)
+        self._reactor.change(self._stream.fileno(), READ)
 
     def close(self) -> None:
         """Accept no more. Those who wait to be accepted are refused."""
         if self._stream.fileno() >= 0:
-            self._hub.remove(self._stream.fileno())
+            self._reactor.remove(self._stream.fileno())
             self._stream.close()

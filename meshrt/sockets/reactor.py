@@ -121,8 +121,8 @@ def _fail(who: Handler, failure: Exception) -> None:
 class _Epoll:
     """Waits for all sockets at once."""
 
-    def __init__(self, hub: Reactor) -> None:
-        self._hub = hub
+    def __init__(self, reactor: Reactor) -> None:
+        self._reactor = reactor
         self._poll = select.epoll()
         preemption.watch_sockets(self)
         self.add = self._poll.register
@@ -139,7 +139,7 @@ class _Epoll:
 
     async def _serve(self) -> None:
         poll = self._poll.poll
-        serve = self._hub.serve
+        serve = self._reactor.serve
         descriptor = self._poll.fileno()
         polling = Polling()
         due = 0.0
@@ -175,14 +175,14 @@ class _Epoll:
         """Tell those whose sockets are ready."""
         events = self._poll.poll(0)
         if events:
-            self._hub.serve(events)
+            self._reactor.serve(events)
 
 
 class _Tasks:
     """Waits for each socket in a Trio task of its own."""
 
-    def __init__(self, hub: Reactor) -> None:
-        self._hub = hub
+    def __init__(self, reactor: Reactor) -> None:
+        self._reactor = reactor
         self._scopes: dict[int, list[trio.CancelScope]] = {}
 
     def add(self, descriptor: int, events: int) -> None:
@@ -213,18 +213,18 @@ class _Tasks:
                     return
                 if scope.cancel_called:
                     return
-                scheduler.hooks.in_turn(self._hub.serve, ((descriptor, event),))
+                scheduler.hooks.in_turn(self._reactor.serve, ((descriptor, event),))
 
 
-_hub: trio.lowlevel.RunVar[Reactor] = trio.lowlevel.RunVar("sockets")
+_reactor: trio.lowlevel.RunVar[Reactor] = trio.lowlevel.RunVar("sockets")
 
 
-def hub() -> Reactor:
+def current_reactor() -> Reactor:
     """The hub of the running program."""
     try:
-        return _hub.get()
+        return _reactor.get()
     except LookupError:
         made = Reactor()
-        _hub.set(made)
+        _reactor.set(made)
         scheduler.at_shutdown(made.close)
         return made

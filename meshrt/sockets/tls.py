@@ -82,30 +82,30 @@ class Handshake:
     """A client that has connected, until both sides have agreed: then `agreed(socket)` is
     called."""
 
-    __slots__ = ("_agreed", "_hub", "_stream", "due")
+    __slots__ = ("_agreed", "_reactor", "_stream", "due")
 
     def __init__(
-        self, hub: Reactor, stream: ssl.SSLSocket, agreed: Callable[[EncryptedSocket], object]
+        self, reactor: Reactor, stream: ssl.SSLSocket, agreed: Callable[[EncryptedSocket], object]
     ) -> None:
         self.due = monotonic() + HANDSHAKE
         self._agreed = agreed
-        self._hub = hub
+        self._reactor = reactor
         self._stream = stream
-        hub.add(stream.fileno(), self, READ)
+        reactor.add(stream.fileno(), self, READ)
 
     def ready(self, _events: int) -> None:
         """Go on with it."""
         try:
             self._stream.do_handshake()
         except ssl.SSLWantReadError:
-            self._hub.change(self._stream.fileno(), READ)
+            self._reactor.change(self._stream.fileno(), READ)
         except ssl.SSLWantWriteError:
-            self._hub.change(self._stream.fileno(), WRITE)
+            self._reactor.change(self._stream.fileno(), WRITE)
         except OSError:
             # A client that speaks another protocol, or does not trust the certificate.
             self.close()
         else:
-            self._hub.remove(self._stream.fileno())
+            self._reactor.remove(self._stream.fileno())
             self._agreed(EncryptedSocket(self._stream))
 
     def overdue(self, _now: float) -> None:
@@ -114,5 +114,5 @@ class Handshake:
 
     def close(self) -> None:
         """Give up."""
-        self._hub.remove(self._stream.fileno())
+        self._reactor.remove(self._stream.fileno())
         self._stream.close()

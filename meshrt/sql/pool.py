@@ -54,7 +54,7 @@ class _Checkout(Handle):
 
     def close(self) -> None:
         """Give it back."""
-        self._pool.end_loan(self.detach())
+        self._pool.end_checkout(self.detach())
 
 
 class Pool:
@@ -64,7 +64,7 @@ class Pool:
         self, dialect: Dialect, opener: Opener, least: int, most: int, timeout: int
     ) -> None:
         self.dialect: Final[Dialect] = dialect
-        self.loans: dict[Session, tuple[Process, ref[_Checkout]]] = {}
+        self.checkouts: dict[Session, tuple[Process, ref[_Checkout]]] = {}
         self._open = opener
         self._least = least
         self._most = most
@@ -72,7 +72,7 @@ class Pool:
         self._count = 0
         self._closed = False
         self._idle: list[tuple[Session, float]] = []
-        self._line: WaitQueue[Any] = WaitQueue(self._return)
+        self._waiters: WaitQueue[Any] = WaitQueue(self._return)
         self._borrowers: set[Process] = set()
 
     def __str__(self) -> str:
@@ -133,9 +133,9 @@ class Pool:
         if me not in self._borrowers:
             self._borrowers.add(me)
             me.at_exit(self._ended)
-        loan = _Checkout(session, self)
-        self.loans[session] = me, ref(loan)
-        return Ok(loan)
+        checkout = _Checkout(session, self)
+        self.checkouts[session] = me, ref(checkout)
+        return Ok(checkout)
 
     def checkin(self, me: Process, connection: Connection) -> Generator[Any, Any, None]:
         """Gives a connection back. To do it again, or with one of another pool, changes nothing."""
@@ -144,16 +144,16 @@ class Pool:
         return
         yield
 
-    def end_loan(self, session: Session) -> None:
+    def end_checkout(self, session: Session) -> None:
         """A connection is back, if it was lent."""
-        if self.loans.pop(session, None) is not None:
+        if self.checkouts.pop(session, None) is not None:
             self._return(session)
 
     def _ended(self, process: Process) -> None:
         """A process has ended that has borrowed something, now or earlier."""
         self._borrowers.discard(process)
-        for borrower, loan in [*self.loans.values()]:
-            handle = loan()
+        for borrower, checkout in [*self.checkouts.values()]:
+            handle = checkout()
             if borrower is process and handle is not None:
                 handle.close()
 
@@ -180,7 +180,7 @@ class Pool:
             if self._count < self._most:
                 self._count += 1
             else:
-                given: Any = yield from self._line.wait(me, due)
+                given: Any = yield from self._waiters.wait(me, due)
                 if given is None:
                     return _TIMEOUT
                 if given is not _VACANCY:
@@ -228,15 +228,15 @@ class Pool:
         if session.in_transaction:
             session.reset()
         # One that nobody waits for is looked at when it is taken: for SQLite that asks the system.
-        if self._closed or (self._line and not session.usable):
+        if self._closed or (self._waiters and not session.usable):
             session.end()
             self._vacate()
-        elif not self._line.give(session):
+        elif not self._waiters.give(session):
             self._idle.append((session, monotonic()))
 
     def _vacate(self) -> None:
         """There is one connection less."""
-        if self._closed or not self._line.give(_VACANCY):
+        if self._closed or not self._waiters.give(_VACANCY):
             self._count -= 1
 
     # The pool.
@@ -257,7 +257,7 @@ class Pool:
         self._closed = True
         while self._idle:
             self._idle.pop()[0].end()
-        while self._line.give(_VACANCY):
+        while self._waiters.give(_VACANCY):
             pass
 
 

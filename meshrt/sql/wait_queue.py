@@ -30,21 +30,21 @@ class _Waiter(Generic[T]):
 class WaitQueue(Generic[T]):
     """`take_back(value)` is called with what was given to a process that ended before it had it."""
 
-    __slots__ = ("_places", "_take_back", "_timer")
+    __slots__ = ("_take_back", "_timer", "_waiters")
 
     def __init__(self, take_back: Callable[[T], object]) -> None:
-        self._places: deque[_Waiter[T]] = deque()
+        self._waiters: deque[_Waiter[T]] = deque()
         self._take_back = take_back
         self._timer: Timer | None = None
 
     def __len__(self) -> int:
-        return len(self._places)
+        return len(self._waiters)
 
     def wait(self, me: Process, due: float = inf) -> Generator[Any, Any, T | None]:
         """What the process is given; None if that is nothing by `due`."""
-        place: _Waiter[T] = _Waiter(me, due)
-        me.awaiting = place
-        self._places.append(place)
+        waiter: _Waiter[T] = _Waiter(me, due)
+        me.awaiting = waiter
+        self._waiters.append(waiter)
         if self._timer is None and due != inf:
             self._start_timer(due)
         scheduler.operations += 1
@@ -55,24 +55,24 @@ class WaitQueue(Generic[T]):
         finally:
             scheduler.operations -= 1
             if not had:
-                self._leave(place)
+                self._leave(waiter)
         return value
 
-    def _leave(self, place: _Waiter[T]) -> None:
-        if place.value is not None:
-            self._take_back(place.value)
+    def _leave(self, waiter: _Waiter[T]) -> None:
+        if waiter.value is not None:
+            self._take_back(waiter.value)
         else:
             with suppress(ValueError):
-                self._places.remove(place)
+                self._waiters.remove(waiter)
 
     def give(self, value: T) -> bool:
         """Give it to the first; False if nobody waits."""
-        while self._places:
-            place = self._places.popleft()
+        while self._waiters:
+            waiter = self._waiters.popleft()
             # Or it is being ended.
-            if place.process.awaiting is place:
-                place.value = value
-                place.process.answer(place, value)
+            if waiter.process.awaiting is waiter:
+                waiter.value = value
+                waiter.process.answer(waiter, value)
                 return True
         return False
 
@@ -84,9 +84,9 @@ class WaitQueue(Generic[T]):
         """Nobody waits longer than until `due`."""
         self._timer = None
         now = monotonic()
-        for place in [place for place in self._places if place.due <= now]:
-            self._places.remove(place)
-            place.process.answer(place, None)
-        left = min((place.due for place in self._places), default=inf)
+        for waiter in [waiter for waiter in self._waiters if waiter.due <= now]:
+            self._waiters.remove(waiter)
+            waiter.process.answer(waiter, None)
+        left = min((waiter.due for waiter in self._waiters), default=inf)
         if left != inf:
             self._start_timer(left)

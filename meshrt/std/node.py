@@ -43,9 +43,9 @@ def start(me: Process, name: str, cookie: str) -> Generator[Any, Any, int]:
     if code == 0:
         _allow_sessions()
     if code == 0 and DECLARED.wanted:
-        from meshrt.continuity.driver import current_member
+        from meshrt.continuity.driver import current_driver
 
-        current_member()
+        current_driver()
     return code
 
 
@@ -66,12 +66,12 @@ def start_from_env(me: Process) -> Generator[Any, Any, Any]:
     if api.self_name():
         _allow_sessions()
     if DECLARED.wanted and api.self_name() and status.__class__ is Ok:
-        from meshrt.continuity.driver import current_member
+        from meshrt.continuity.driver import current_driver
         from meshrt.continuity.startup import await_main
 
-        member = current_member()
-        if member is not None:
-            await_main(member)
+        driver = current_driver()
+        if driver is not None:
+            await_main(driver)
     return status
 
 

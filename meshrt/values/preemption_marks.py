@@ -28,20 +28,20 @@ if TYPE_CHECKING:
 
     F = TypeVar("F", bound=Callable[..., Any])
 
-TRANSPARENT: Final[set[CodeType]] = set()
-PASSING: Final[set[CodeType]] = set()
-INTERRUPTIBLE: Final[set[CodeType]] = set()
+PREEMPTIBLE_IN_CALLBACK: Final[set[CodeType]] = set()
+PREEMPTIBLE_PASSTHROUGH: Final[set[CodeType]] = set()
+PREEMPTIBLE: Final[set[CodeType]] = set()
 
 
 def preemptible_in_callback(function: F) -> F:
     """Mark a function as one that may be interrupted while it calls the program's code."""
-    TRANSPARENT.add(function.__code__)
+    PREEMPTIBLE_IN_CALLBACK.add(function.__code__)
     return function
 
 
 def preemptible(function: F) -> F:
     """Mark a function as one that may be interrupted anywhere."""
-    INTERRUPTIBLE.add(function.__code__)
+    PREEMPTIBLE.add(function.__code__)
     return preemptible_in_callback(function)
 
 
@@ -64,5 +64,5 @@ def foreign(function: F) -> F:
 def preemptible_passthrough(function: F) -> F:
     """Mark a function as one that may be interrupted while it calls a transparent function, or
     another that is passing."""
-    PASSING.add(function.__code__)
+    PREEMPTIBLE_PASSTHROUGH.add(function.__code__)
     return function

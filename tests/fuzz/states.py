@@ -296,7 +296,7 @@ class World:
         if strangers:
             raise Broken(f"names of the dead: {strangers}")
         names: Any = cluster._names
-        if names._locks._holders or names._locks._queues or names._ballots or names._homes:
+        if names._locks._holders or names._locks._queues or names._ballots or names._forwarded:
             raise Broken("locks or ballots are left")
 
 

@@ -183,7 +183,7 @@ class SimulatedCluster:
         left = {
             "calls": node.open_calls,
             "ballots": names._ballots,
-            "requests to homes": names._homes,
+            "requests to homes": names._forwarded,
             "locks": names._locks._holders,
             "places in queues": names._locks._queues,
             "spawn requests": cluster._spawns._requests,

@@ -89,7 +89,7 @@ class Cluster:
         self.sessions = Sessions(emit, self, settings.connect_time)
         self._membership = Membership(emit, self.sessions, settings)
         self._heartbeat = Heartbeat(settings.ticktime)
-        self._namesakes = DuplicateNodes(emit, settings.ticktime)
+        self._duplicates = DuplicateNodes(emit, settings.ticktime)
         self._names = GlobalNames(emit, self.sessions, alive, epoch, settings.register_time)
         self._names.rename(NO_NODE, 0, 0.0)
         self.links = Links(emit, self)
@@ -167,7 +167,7 @@ class Cluster:
         refusal = self.sessions.admit(name, creation)
         session = self.sessions.find(name)
         if refusal is None and session is not None and not session.connection.closed:
-            refusal = self._namesakes.refuse(session, creation, now)
+            refusal = self._duplicates.refuse(session, creation, now)
             if refusal is None:
                 self._lost(session, "silent, and started again under its name", now)
         if refusal is None and self.started:

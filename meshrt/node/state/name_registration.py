@@ -88,8 +88,8 @@ class GlobalNames:
         self._beginning = False
         self._decided_at = 0.0
         # A home bounds its own work; the rest of the time lets its answer arrive.
-        self._homes = ForwardedRequests(emit, 2 * patience)
-        self._silence = SuspectedPeers(emit, sessions)
+        self._forwarded = ForwardedRequests(emit, 2 * patience)
+        self._suspected = SuspectedPeers(emit, sessions)
         self._look_at = 0.0
         self._numbers = count(1)
 
@@ -164,7 +164,7 @@ class GlobalNames:
         self.table.remove_home(session.name)
         for name, holder in self._locks.held_by_node(session.name):
             self._unlock(name, holder, now)
-        self._homes.closed(session, UNDECIDED)
+        self._forwarded.closed(session, UNDECIDED)
         for ballot in self._ballots.running():
             if session.name in ballot.asked or session.name in ballot.awaited:
                 ballot.asked.pop(session.name, None)
@@ -211,7 +211,7 @@ class GlobalNames:
                     self._take_back(own, answer, now)
             case HomeReply():
                 code = message.code if message.code in (DONE, DENIED) else UNDECIDED
-                self._homes.answered(message.request, session, code, now)
+                self._forwarded.answered(message.request, session, code, now)
             case _:
                 return False
         return True
@@ -240,14 +240,14 @@ class GlobalNames:
                 self._overdue(ballot, now)
             elif ballot.phase is Phase.PAUSE:
                 self._attempt(ballot, now)
-        self._homes.tick(now, UNDECIDED)
+        self._forwarded.tick(now, UNDECIDED)
         if self._ballots and self._look_at <= now:
             self._look(now)
 
     def _look(self, now: float) -> None:
         """See who is silent: votes have been awaited for a while."""
         self._look_at = now + INTERVAL
-        if self._silence.look(now):
+        if self._suspected.look(now):
             for ballot in self._ballots.running():
                 if ballot.phase is not Phase.PAUSE:
                     self._proceed(ballot, now)
@@ -255,7 +255,7 @@ class GlobalNames:
     def next_deadline(self) -> float | None:
         """When `tick` is needed next."""
         look_at = self._look_at if self._ballots else None
-        times = (self._ballots.next_deadline(), self._homes.next_deadline(), look_at)
+        times = (self._ballots.next_deadline(), self._forwarded.next_deadline(), look_at)
         return min((time for time in times if time is not None), default=None)
 
     # ------------------------------------------------------------- the registering side
@@ -307,7 +307,7 @@ class GlobalNames:
     def _proceed(self, ballot: Ballot, now: float) -> None:
         """Go on to the next phase when nobody's answer is awaited any more but that of nodes
         which are silent."""
-        if ballot.awaited and not self._silence.excuses(ballot.awaited):
+        if ballot.awaited and not self._suspected.excuses(ballot.awaited):
             return
         if ballot.phase is Phase.BOSS:
             members = self._members()
@@ -491,7 +491,7 @@ class GlobalNames:
 
     def _ask_home(self, session: Session, key: int, now: float) -> int:
         request = next(self._numbers)
-        self._homes.begin(request, session, key, now)
+        self._forwarded.begin(request, session, key, now)
         return request
 
     def _resolver(self, key: int) -> Answer:

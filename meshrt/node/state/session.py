@@ -209,7 +209,7 @@ class Sessions:
         # Those with deadlines, and some that had one.
         self._timed: dict[str, _Relation] = {}
         self._attempts = 0
-        self._told_of_namesake = False
+        self._reported_duplicate = False
 
     # ------------------------------------------------------------------- questions
 
@@ -409,10 +409,10 @@ class Sessions:
     def _disappoint(self, relation: _Relation) -> None:
         code, text = relation.failure
         # All members will say the same, again and again.
-        news = relation.name_in_use and not self._told_of_namesake
+        news = relation.name_in_use and not self._reported_duplicate
         if relation.waiters or news:
             self._emit(Report(f"cannot connect to {relation.name}: {text}"))
-        self._told_of_namesake |= relation.name_in_use
+        self._reported_duplicate |= relation.name_in_use
         self._answer(relation, code)
         self._forget_if_idle(relation)
 
@@ -424,7 +424,7 @@ class Sessions:
         relation.session = session
         self._by_connection[connection] = session
         relation.failure = (REFUSED, "the connection was lost")
-        relation.name_in_use = self._told_of_namesake = False
+        relation.name_in_use = self._reported_duplicate = False
         self._observer.session_opened(session, now)
 
     def _announce(self, relation: _Relation, now: float) -> None:

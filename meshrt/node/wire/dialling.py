@@ -133,10 +133,10 @@ async def _initiate(
     inspect: Inspect | None,
 ) -> TlsConnection:
     agreed = False
-    with _closing_unless_kept(sock) as keeper:
+    with _closing_unless_kept(sock) as owner:
         try:
             context = wire.client_context or client_context()
-            stream = keeper.stream(context, server_side=False)
+            stream = owner.stream(context, server_side=False)
             await stream.handshake()
             agreed = True
             certificate = stream.peer_certificate_hash
@@ -146,7 +146,7 @@ async def _initiate(
                 await stream.send(machine.data_to_send())
                 for event in machine.receive(await stream.receive()):
                     if isinstance(event, Established):
-                        keeper.keep()
+                        owner.keep()
                         return _connection(wire, stream, event)
                     if isinstance(event, Refused):
                         text = f"refused: {event.text}"
@@ -184,11 +184,11 @@ class _SocketOwner:
 
 @contextmanager
 def _closing_unless_kept(sock: socket.socket) -> Iterator[_SocketOwner]:
-    keeper = _SocketOwner(sock)
+    owner = _SocketOwner(sock)
     try:
-        yield keeper
+        yield owner
     finally:
-        keeper.close()
+        owner.close()
 
 
 def _connection(wire: TransportConfig, stream: TlsStream, event: Established) -> TlsConnection:
@@ -246,8 +246,8 @@ class Listener:
         try:
             async with trio.open_nursery() as nursery:
                 for sock in self._sockets:
-                    door = _ListenConfig(wire, decide, welcome, confirm)
-                    nursery.start_soon(self._accept_all, nursery, sock, door)
+                    listen_config = _ListenConfig(wire, decide, welcome, confirm)
+                    nursery.start_soon(self._accept_all, nursery, sock, listen_config)
         finally:
             self.close()
 
@@ -262,7 +262,7 @@ class Listener:
         self,
         nursery: trio.Nursery,
         listening: socket.socket,
-        door: _ListenConfig,
+        listen_config: _ListenConfig,
     ) -> None:
         while True:
             await trio.lowlevel.checkpoint()
@@ -284,32 +284,32 @@ class Listener:
                 longest = next(iter(self._strangers))
                 del self._strangers[longest]
                 longest.cancel()
-            scope = trio.CancelScope(deadline=trio.current_time() + door.wire.deadline)
+            scope = trio.CancelScope(deadline=trio.current_time() + listen_config.wire.deadline)
             self._strangers[scope] = None
-            nursery.start_soon(self._receive_stranger, scope, sock, door)
+            nursery.start_soon(self._receive_stranger, scope, sock, listen_config)
 
     async def _receive_stranger(
-        self, scope: trio.CancelScope, sock: socket.socket, door: _ListenConfig
+        self, scope: trio.CancelScope, sock: socket.socket, listen_config: _ListenConfig
     ) -> None:
         connection = None
         try:
             with scope:
-                connection = await _shake_hands(sock, door)
+                connection = await _shake_hands(sock, listen_config)
         finally:
             self._strangers.pop(scope, None)
         if connection is not None:
-            await door.welcome(connection)
+            await listen_config.welcome(connection)
 
 
-async def _shake_hands(sock: socket.socket, door: _ListenConfig) -> TlsConnection | None:
-    wire = door.wire
+async def _shake_hands(sock: socket.socket, listen_config: _ListenConfig) -> TlsConnection | None:
+    wire = listen_config.wire
     credentials = wire.credentials
     assert credentials is not None
-    with _closing_unless_kept(sock) as keeper:
+    with _closing_unless_kept(sock) as owner:
         try:
-            stream = keeper.stream(credentials.server_context, server_side=True)
+            stream = owner.stream(credentials.server_context, server_side=True)
             await stream.handshake()
-            event = await _accept(stream, door, credentials.certificate_hash)
+            event = await _accept(stream, listen_config, credentials.certificate_hash)
         except HandshakeFailed as failure:
             who = f" with {failure.peer}" if failure.peer else ""
             report = wire.report_stranger or wire.report
@@ -321,18 +321,18 @@ async def _shake_hands(sock: socket.socket, door: _ListenConfig) -> TlsConnectio
             return None
         if event is None:
             return None
-        keeper.keep()
+        owner.keep()
         return _connection(wire, stream, event)
 
 
 async def _accept(
-    stream: TlsStream, door: _ListenConfig, certificate_hash: bytes
+    stream: TlsStream, listen_config: _ListenConfig, certificate_hash: bytes
 ) -> Established | None:
-    machine = Acceptor(door.wire.identity, certificate_hash, confirm=door.confirm)
+    machine = Acceptor(listen_config.wire.identity, certificate_hash, confirm=listen_config.confirm)
     while True:
         for event in machine.receive(await stream.receive()):
             if isinstance(event, Hello):
-                refusal = door.decide(event.peer)
+                refusal = listen_config.decide(event.peer)
                 if refusal is None:
                     machine.accept()
                     continue

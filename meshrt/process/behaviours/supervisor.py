@@ -90,8 +90,8 @@ def supervisor_state(pid: Pid | None) -> SupervisorState | None:
     """What makes a process of this node a supervisor; None if it is none."""
     role = pid.role if pid.__class__ is Process else None
     if role.__class__ is Server and role.state.__class__ is SupervisorState:
-        overseer: SupervisorState = role.state
-        return overseer
+        state: SupervisorState = role.state
+        return state
     return None
 
 
@@ -101,14 +101,14 @@ def start_supervisor(
     """Start the supervisor `entry`, linked to its owner if wanted, and wait until it has started
     its children: its pid, of a dead process if it could not."""
     owner = me.role.caller if me.role.__class__ is CallWorker else me
-    overseer = SupervisorState(owner, me)
+    state = SupervisorState(owner, me)
     process = spawn(entry)
-    process.role = server = Server(_SERVICE, overseer)
+    process.role = server = Server(_SERVICE, state)
     process.at_exit(server.ended)
-    process.at_exit(overseer.ready)
+    process.at_exit(state.ready)
     if link or supervisor_state(me) is not None:
         process.link(owner)
-    me.awaiting = overseer
+    me.awaiting = state
     yield
     return process
 
@@ -129,12 +129,12 @@ def supervise(
         # have linked it so early.
         me.role = server = Server(_SERVICE, SupervisorState(next(iter(me.links), None), None))
         me.at_exit(server.ended)
-    overseer: SupervisorState = server.state
-    overseer.name = name
+    state: SupervisorState = server.state
+    state.name = name
     supervision = Supervision(strategy, RestartIntensity(max_restarts, max_seconds), children)
-    overseer.supervision = supervision
-    yield from _start_all(me, overseer, list(supervision.children))
-    overseer.ready()
+    state.supervision = supervision
+    yield from _start_all(me, state, list(supervision.children))
+    state.ready()
     yield from serve(me, server)
 
 
@@ -142,59 +142,59 @@ def supervise(
 
 
 def _other(
-    me: Process, overseer: SupervisorState, message: object
+    me: Process, state: SupervisorState, message: object
 ) -> Generator[Any, Any, SupervisorState]:
     if message.__class__ is not _Exit:
-        return overseer
+        return state
     assert isinstance(message, _Exit)
-    if not message.linked or _ends_with(overseer, message):
-        yield from _stop(me, overseer, overseer.supervision.running())
+    if not message.linked or _ends_with(state, message):
+        yield from _stop(me, state, state.supervision.running())
         raise ExitSignal(message.reason)
-    yield from _exited(me, overseer, message.sender, message.reason)
-    return overseer
+    yield from _exited(me, state, message.sender, message.reason)
+    return state
 
 
-def _ends_with(overseer: SupervisorState, message: _Exit) -> bool:
+def _ends_with(state: SupervisorState, message: _Exit) -> bool:
     """Whether that was the supervisor's owner, and it has not just left the rest to others."""
     sender = message.sender
-    if sender != overseer.owner:
+    if sender != state.owner:
         return False
     return sender is not scheduler.main or message.reason.kind != "normal"
 
 
-def _count(me: Process, overseer: SupervisorState) -> tuple[SupervisorState, int]:
-    return overseer, overseer.supervision.count
+def _count(me: Process, state: SupervisorState) -> tuple[SupervisorState, int]:
+    return state, state.supervision.count
 
 
-def _child(me: Process, overseer: SupervisorState, name: str) -> tuple[SupervisorState, Pid]:
-    child = overseer.supervision.named(name)
-    return overseer, NULL_PID if child is None or child.pid is None else child.pid
+def _child(me: Process, state: SupervisorState, name: str) -> tuple[SupervisorState, Pid]:
+    child = state.supervision.named(name)
+    return state, NULL_PID if child is None or child.pid is None else child.pid
 
 
 def _start_child(
-    me: Process, overseer: SupervisorState
+    me: Process, state: SupervisorState
 ) -> Generator[Any, Any, tuple[SupervisorState, Pid]]:
-    child = overseer.supervision.add()
+    child = state.supervision.add()
     if child is None:
-        return overseer, NULL_PID
-    failure = yield from _start(me, overseer, child)
+        return state, NULL_PID
+    failure = yield from _start(me, state, child)
     pid = child.pid
     if failure is not None or pid is None:
-        overseer.supervision.forget(child)
-        return overseer, NULL_PID
-    return overseer, pid
+        state.supervision.forget(child)
+        return state, NULL_PID
+    return state, pid
 
 
 def _stop_child(
-    me: Process, overseer: SupervisorState, pid: Pid
+    me: Process, state: SupervisorState, pid: Pid
 ) -> Generator[Any, Any, tuple[SupervisorState, int]]:
-    child = overseer.supervision.child_of(pid)
+    child = state.supervision.child_of(pid)
     if child is None:
-        return overseer, 1
-    yield from _stop(me, overseer, [child])
-    if overseer.supervision.template is not None:
-        overseer.supervision.forget(child)
-    return overseer, 0
+        return state, 1
+    yield from _stop(me, state, [child])
+    if state.supervision.template is not None:
+        state.supervision.forget(child)
+    return state, 0
 
 
 _SERVICE: Final = _Supervisors("Supervisor", _other)
@@ -209,31 +209,31 @@ stop_child: Final = _SERVICE.call("stop_child", _stop_child, suspends=True)
 
 
 def _exited(
-    me: Process, overseer: SupervisorState, pid: Pid, reason: Reason
+    me: Process, state: SupervisorState, pid: Pid, reason: Reason
 ) -> Generator[Any, Any, None]:
-    plan = overseer.supervision.exited(pid, reason, monotonic())
-    yield from _carry_out(me, overseer, plan)
+    plan = state.supervision.exited(pid, reason, monotonic())
+    yield from _carry_out(me, state, plan)
 
 
-def _carry_out(me: Process, overseer: SupervisorState, plan: Plan) -> Generator[Any, Any, None]:
-    yield from _stop(me, overseer, plan.stop)
+def _carry_out(me: Process, state: SupervisorState, plan: Plan) -> Generator[Any, Any, None]:
+    yield from _stop(me, state, plan.stop)
     if plan.failure is not None:
-        _give_up(overseer, error(plan.failure))
-    yield from _start_all(me, overseer, plan.start)
+        _give_up(state, error(plan.failure))
+    yield from _start_all(me, state, plan.start)
 
 
 def _start_all(
-    me: Process, overseer: SupervisorState, children: list[Child]
+    me: Process, state: SupervisorState, children: list[Child]
 ) -> Generator[Any, Any, None]:
     for child in children:
-        failure = yield from _start(me, overseer, child)
+        failure = yield from _start(me, state, child)
         if failure is not None:
-            yield from _stop(me, overseer, overseer.supervision.running())
+            yield from _stop(me, state, state.supervision.running())
             failure = f"child {child.name} did not start: {failure}"
-            _give_up(overseer, _NotStarted("error", failure))
+            _give_up(state, _NotStarted("error", failure))
 
 
-def _start(me: Process, overseer: SupervisorState, child: Child) -> Generator[Any, Any, str | None]:
+def _start(me: Process, state: SupervisorState, child: Child) -> Generator[Any, Any, str | None]:
     """Start a child: why it did not.
 
     What has been started when that comes to nothing does not stay behind without a supervisor."""
@@ -257,11 +257,11 @@ def _start(me: Process, overseer: SupervisorState, child: Child) -> Generator[An
         del STARTED[me]
     if pid is NULL_PID:
         return "noproc"
-    taken = _taken(me, overseer, pid)
+    taken = _taken(me, state, pid)
     if taken is not None:
         _discard(started)
         return taken
-    overseer.supervision.started(child, pid)
+    state.supervision.started(child, pid)
     if pid.__class__ is not Process or pid.alive:
         me.link(pid)
         below = supervisor_state(pid)
@@ -270,7 +270,7 @@ def _start(me: Process, overseer: SupervisorState, child: Child) -> Generator[An
         return None
     reason = pid.exit_reason or NOPROC
     if isinstance(reason, _NotStarted):
-        overseer.supervision.stopped(child)
+        state.supervision.stopped(child)
         return reason.text
     # It has ended already: as if the link had told.
     me.send(_Exit(pid, reason, True))
@@ -282,20 +282,20 @@ def _discard(processes: list[Process]) -> None:
         process.interrupt(KILLED)
 
 
-def _taken(me: Process, overseer: SupervisorState, pid: Pid) -> str | None:
+def _taken(me: Process, state: SupervisorState, pid: Pid) -> str | None:
     """Why the process that a start function gave cannot be a child."""
     if pid is me:
         return "its process is the supervisor itself"
-    other = overseer.supervision.child_of(pid)
+    other = state.supervision.child_of(pid)
     return None if other is None else f"its process is that of child {other.name}"
 
 
 def _stop(
-    me: Process, overseer: SupervisorState, children: Iterable[Child]
+    me: Process, state: SupervisorState, children: Iterable[Child]
 ) -> Generator[Any, Any, None]:
     for child in children:
         pid = child.pid
-        overseer.supervision.stopped(child)
+        state.supervision.stopped(child)
         if pid is None:
             continue
         if pid.__class__ is not Process:
@@ -327,11 +327,11 @@ def _ends(me: Process, pid: Process, reason: Reason, ms: int | None) -> Generato
     return ended
 
 
-def _give_up(overseer: SupervisorState, reason: Reason) -> None:
+def _give_up(state: SupervisorState, reason: Reason) -> None:
     """End the supervisor, which has stopped its children. Its own supervisor hears of it; if
     there is none, standard error does."""
-    if supervisor_state(overseer.owner) is None:
-        write_error(f"Mesh supervisor {overseer.name}: {reason.text}\n", report=True)
+    if supervisor_state(state.owner) is None:
+        write_error(f"Mesh supervisor {state.name}: {reason.text}\n", report=True)
     raise ExitSignal(reason)
 
 

@@ -66,7 +66,7 @@ class Carrier:
         self.process = process
         self.cancelled = False
         self.result = None
-        process.seat = self
+        process.carrier = self
 
     def abort(self, _raise_cancel: object) -> Abort:
         """Trio cancels a scope around the task, which is parked."""
@@ -193,9 +193,9 @@ def terminate(process: Process) -> Generator[Any, Any, None]:
         scheduler.timers.cancel(limit)
 
 
-def park(seat: Carrier) -> Any:
+def park(carrier: Carrier) -> Any:
     """The trap that parks the seat's task; to be yielded to Trio."""
-    return wait_task_rescheduled(seat.abort).send(None)
+    return wait_task_rescheduled(carrier.abort).send(None)
 
 
 @preemptible_in_callback
@@ -203,9 +203,9 @@ def assign_carrier(process: Process) -> Any:
     """The first step of a process: it gets a task. Not before, or a burst of short processes would
     need one each, where one does for all of them."""
     if _pool:
-        seat = process.seat = _pool.pop()
-        seat.process = process
-        step: Any = seat.step
+        carrier = process.carrier = _pool.pop()
+        carrier.process = process
+        step: Any = carrier.step
         process.step = step
         return step(None)
     scheduler.starting += 1

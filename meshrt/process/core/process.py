@@ -102,6 +102,7 @@ class Process(Pid):
         "_timer",
         "awaiting",
         "budget",
+        "carrier",
         "exit_reason",
         "mailbox",
         "nested",
@@ -113,7 +114,6 @@ class Process(Pid):
         "pending",
         "request",
         "role",
-        "seat",
         "start",
         "step",
         "trap_exit",
@@ -126,7 +126,7 @@ class Process(Pid):
     budget: int
     # The value of the `yield` at which the process resumes.
     out: Any
-    seat: Carrier
+    carrier: Carrier
     step: Callable[[Any], Any]
     start: tuple[Callable[..., Any], tuple[Any, ...]] | None
     operation: trio.CancelScope | None
@@ -338,7 +338,7 @@ class Process(Pid):
         # and may be used again later: then the step has been made by the other greenlet.
         target, self._greenlet = self._greenlet, None
         assert target is not None
-        self.step = self.seat.step
+        self.step = self.carrier.step
         if len(scheduler.idle) < _IDLE_GREENLETS:
             scheduler.idle.append(getcurrent())
         scheduler.worker = target
@@ -398,7 +398,7 @@ class Process(Pid):
         """End the process, which was waiting and has just been sent a message, with a failure of
         its own code that another process has run for it. An exit signal comes first."""
         if self.pending is None:
-            self.step = lambda _out: self.seat.throw(failure)
+            self.step = lambda _out: self.carrier.throw(failure)
 
     def _throw(self, _out: object) -> Any:
         if self._greenlet is not None:
@@ -406,8 +406,8 @@ class Process(Pid):
             self._resume(None)
             return None
         assert self.pending is not None
-        self.step = self.seat.step
-        return self.seat.throw(ExitSignal(self.pending))
+        self.step = self.carrier.step
+        return self.carrier.throw(ExitSignal(self.pending))
 
     def raise_pending(self) -> None:
         """Raise an exit signal that the running process has just brought upon itself."""

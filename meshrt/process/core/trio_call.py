@@ -27,10 +27,10 @@ def await_trio(
 ) -> Generator[Any, Any, Any]:
     """The result of `await function(*arguments)`. To be iterated by `process`."""
     if process.nested:
-        return (yield from _operate_beside(process, function, arguments))
+        return (yield from _await_in_own_task(process, function, arguments))
     scope = process.operation = trio.CancelScope()
     scheduler.operations += 1
-    reschedule(process.seat.task)
+    reschedule(process.carrier.task)
     yield
     result = None
     try:
@@ -41,13 +41,13 @@ def await_trio(
         scheduler.operations -= 1
         ready(process)
         scheduler.wake()
-        yield park(process.seat)
+        yield park(process.carrier)
     if process.pending is not None:
         raise ExitSignal(process.pending)
     return result
 
 
-def _operate_beside(
+def _await_in_own_task(
     process: Process, function: Callable[..., Any], arguments: tuple[Any, ...]
 ) -> Generator[Any, Any, Any]:
     # The process sits in a greenlet, under plain code, and so does its coroutine, which Trio

@@ -113,13 +113,13 @@ def _qualified(process: Process) -> str:
 
 def _overseers() -> dict[Process, SupervisorState]:
     found = ((process, supervisor_state(process)) for process in list(PROCESSES.values()))
-    return {process: overseer for process, overseer in found if overseer is not None}
+    return {process: state for process, state in found if state is not None}
 
 
 def _restarts(overseers: dict[Process, SupervisorState]) -> Iterator[tuple[Pid, int]]:
     """The children that have been started more than once."""
-    for overseer in overseers.values():
-        for child in overseer.supervision.children:
+    for state in overseers.values():
+        for child in state.supervision.children:
             if child.starts > 1 and child.pid is not None:
                 yield child.pid, child.starts - 1
 
@@ -128,14 +128,14 @@ def _trees(overseers: dict[Process, SupervisorState], limit: int) -> list[dict[s
     """The supervisors that no other one has started, with all that they have."""
     below = {
         child.pid
-        for overseer in overseers.values()
-        for child in overseer.supervision.children
+        for state in overseers.values()
+        for child in state.supervision.children
         if child.pid in overseers
     }
     left = dict(overseers)
     return [
-        {"name": overseer.name, "pid": str(process), **_below(process, left, limit)}
-        for process, overseer in list(overseers.items())
+        {"name": state.name, "pid": str(process), **_below(process, left, limit)}
+        for process, state in list(overseers.items())
         if process not in below
     ]
 
@@ -143,10 +143,10 @@ def _trees(overseers: dict[Process, SupervisorState], limit: int) -> list[dict[s
 def _below(pid: Pid | None, left: dict[Process, SupervisorState], limit: int) -> dict[str, Any]:
     """What a process has as a supervisor; nothing if it is none. Each is shown once, from
     `left`."""
-    overseer = left.pop(pid, None) if isinstance(pid, Process) else None
-    if overseer is None:
+    state = left.pop(pid, None) if isinstance(pid, Process) else None
+    if state is None:
         return {}
-    supervision = overseer.supervision
+    supervision = state.supervision
     children = supervision.children
     return {
         "strategy": supervision.strategy,

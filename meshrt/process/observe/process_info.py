@@ -103,7 +103,7 @@ def definition(process: Process) -> tuple[str, str]:
         return "", ""
     if process is scheduler.running or process.left_at is not None:
         return _outermost(process.left_at or sys._getframe())
-    steps = getattr(process.seat.step, "__self__", None)
+    steps = getattr(process.carrier.step, "__self__", None)
     while isinstance(steps, GeneratorType):
         known = _NAMES.get(id(steps.gi_code)) or _name_of(steps.gi_frame)
         if known[0]:
@@ -152,7 +152,7 @@ def _innermost(frame: FrameType | None) -> FrameType | None:
 def _waiting(process: Process) -> Iterator[FrameType]:
     """The frames of emitted code of a process that waits, the outermost first: along the chain of
     coroutines and generators that wait for one another."""
-    steps: Any = process.seat.task.coro
+    steps: Any = process.carrier.task.coro
     while steps is not None:
         frame = getattr(steps, "cr_frame", None) or getattr(steps, "gi_frame", None)
         if frame is not None and "__mesh__" in frame.f_globals:

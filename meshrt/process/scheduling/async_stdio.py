@@ -168,8 +168,8 @@ class AsyncStream:
         # The line is that of the stream, and None for one that is a replacement. There is one
         # for every stream that has been standard output, in case that changes.
         self._stream: Any = self
-        self._line: WriteQueue | None = None
-        self._lines: list[WriteQueue] = []
+        self._queue: WriteQueue | None = None
+        self._queues: list[WriteQueue] = []
         standard.write = self.write
 
     def write(self, stream: Any, text: str, report: bool) -> None:
@@ -177,34 +177,34 @@ class AsyncStream:
         not. Raises OSError and ValueError, and an exit signal that comes meanwhile."""
         if stream is not self._stream:
             self._look_at(stream)
-        line = self._line
-        if line is None:
+        queue = self._queue
+        if queue is None:
             write_now(stream, text)
             return
         data = text.encode("utf-8", "replace")
-        sent = 0 if line.texts else line.sink.send(data)
+        sent = 0 if queue.texts else queue.sink.send(data)
         if sent < len(data):
-            line.join(data, sent, report)
+            queue.join(data, sent, report)
 
     async def drained(self) -> None:
         """Wait until nothing is queued."""
-        for line in self._lines:
-            await line.drained()
+        for queue in self._queues:
+            await queue.drained()
 
     def close(self) -> None:
         """From now on text is written at once, however long that takes."""
         self._standard.write = write_now
-        for line in self._lines:
-            line.sink.close()
+        for queue in self._queues:
+            queue.sink.close()
 
     def _look_at(self, stream: Any) -> None:
-        self._line = None
+        self._queue = None
         descriptor = _descriptor_of(stream)
         if descriptor is not None:
             # What Python code has left in the buffer comes first.
             stream.flush()
-            self._line = WriteQueue(descriptor, self._fail)
-            self._lines.append(self._line)
+            self._queue = WriteQueue(descriptor, self._fail)
+            self._queues.append(self._queue)
         self._stream = stream
 
 
@@ -215,12 +215,12 @@ def _descriptor_of(stream: Any) -> int | None:
     return raw.fileno() if isinstance(raw, io.FileIO) else None
 
 
-_outlets: list[AsyncStream] = []
+_streams: list[AsyncStream] = []
 
 
 def install() -> None:
     """Let standard output and standard error hold up those that print, and no others."""
-    _outlets[:] = [
+    _streams[:] = [
         AsyncStream(OUTPUT, exit_on_write_error),
         AsyncStream(ERROR, lambda _failure: None),
     ]
@@ -228,12 +228,12 @@ def install() -> None:
 
 def remove() -> None:
     """As if `install` had not been called. What is queued is lost."""
-    for outlet in _outlets:
-        outlet.close()
-    _outlets.clear()
+    for async_stream in _streams:
+        async_stream.close()
+    _streams.clear()
 
 
 async def drained() -> None:
     """Wait until all that was printed has been written."""
-    for outlet in _outlets:
-        await outlet.drained()
+    for async_stream in _streams:
+        await async_stream.drained()

@@ -60,14 +60,14 @@ def work() -> None:
                     ready(process)
             except StopIteration as end:
                 # The process's own generator has ended.
-                process.seat.result = end.value
-                if process.seat.done(None) is not None:
+                process.carrier.result = end.value
+                if process.carrier.done(None) is not None:
                     ready(process)
             except BaseException as failure:
                 if process.__class__ is not Process or isinstance(failure, GreenletExit):
                     # A defect; or the greenlet is collected, with what was left in it.
                     raise
-                if process.seat.throw(failure) is not None:
+                if process.carrier.throw(failure) is not None:
                     ready(process)
     except IndexError as failure:
         # The queue is empty, which this finds out faster than a test each time. If it came out
@@ -81,10 +81,10 @@ preemption.set_step(work.__code__)
 
 
 def _worker() -> None:
-    hub = scheduler.main_greenlet
+    main_greenlet = scheduler.main_greenlet
     while True:
         work()
-        hub.switch(None)
+        main_greenlet.switch(None)
 
 
 def _work_in_greenlets() -> None:
@@ -139,7 +139,7 @@ def in_turn(action: Callable[..., object], *arguments: Any) -> None:
 def _nothing_left() -> bool:
     """Step processes; whether the dispatcher may sleep on, until the time that it knows of."""
     timers = scheduler.timers
-    alarm = scheduler.wake_deadline
+    deadline = scheduler.wake_deadline
     scheduler.turn += 1
     try:
         if QUEUE:
@@ -151,7 +151,7 @@ def _nothing_left() -> bool:
     except Exception as failure:
         _end_with(failure)
     due = timers.next_due()
-    return due is None or (alarm is not None and alarm <= due)
+    return due is None or (deadline is not None and deadline <= due)
 
 
 async def _dispatch() -> None:

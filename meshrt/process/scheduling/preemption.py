@@ -38,7 +38,12 @@ from meshrt.process.core.reason import ExitSignal
 from meshrt.process.core.scheduler import PREEMPTED, QUEUE, Posted, Sockets, scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.scheduling.stall_detector import note_python_code, note_signal
-from meshrt.values.preemption_marks import FOREIGN, INTERRUPTIBLE, PASSING, TRANSPARENT
+from meshrt.values.preemption_marks import (
+    FOREIGN,
+    PREEMPTIBLE,
+    PREEMPTIBLE_IN_CALLBACK,
+    PREEMPTIBLE_PASSTHROUGH,
+)
 
 # Seconds that an actor may compute before others have a turn.
 TICK = 0.005
@@ -58,7 +63,7 @@ _REST = 5
 # before; and to walk a stack of 100,000 frames at each tick would leave no time to run.
 _DEPTH = 200
 
-TRANSPARENT.update(
+PREEMPTIBLE_IN_CALLBACK.update(
     {
         Carrier.run_processes.__code__,
         Carrier.main.__code__,
@@ -246,7 +251,7 @@ def _on_tick(_number: int, frame: FrameType | None) -> None:
 
 def is_safepoint(frame: FrameType | None) -> bool:
     """Whether other processes may run while the running one is at `frame`."""
-    if frame is None or not (_emitted(frame) or frame.f_code in INTERRUPTIBLE):
+    if frame is None or not (_emitted(frame) or frame.f_code in PREEMPTIBLE):
         return False
     passed = False
     for _ in range(_DEPTH):
@@ -256,9 +261,9 @@ def is_safepoint(frame: FrameType | None) -> bool:
             if not passed and frame.f_code in FOREIGN:
                 return False
             passed = False
-        elif frame.f_code in TRANSPARENT:
+        elif frame.f_code in PREEMPTIBLE_IN_CALLBACK:
             passed = True
-        elif not passed or frame.f_code not in PASSING:
+        elif not passed or frame.f_code not in PREEMPTIBLE_PASSTHROUGH:
             return frame.f_code is _state.step
         frame = frame.f_back
     return True

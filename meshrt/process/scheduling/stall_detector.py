@@ -14,7 +14,7 @@ from time import monotonic
 from types import CodeType, FrameType
 
 from meshrt.system.stdio import write_error
-from meshrt.values.preemption_marks import FOREIGN, TRANSPARENT
+from meshrt.values.preemption_marks import FOREIGN, PREEMPTIBLE_IN_CALLBACK
 
 # Seconds.
 _LONGEST = 0.1
@@ -64,6 +64,6 @@ def _call_in_place(frame: FrameType | None) -> FrameType | None:
             return None
         if frame.f_code in FOREIGN and not passed:
             return frame
-        passed = frame.f_code in TRANSPARENT
+        passed = frame.f_code in PREEMPTIBLE_IN_CALLBACK
         frame = frame.f_back
     return None

@@ -25,7 +25,7 @@ _MOST: Final = 8
 # hold up everyone else.
 _MOST_WAITING: Final = 1000
 
-_limiters: Final[RunVar[dict[int, CapacityLimiter] | None]] = RunVar("aside", None)
+_limiters: Final[RunVar[dict[int, CapacityLimiter] | None]] = RunVar("thread_offload", None)
 
 
 def call(function: Callable[..., Any], *arguments: Any) -> Any:

@@ -19,7 +19,7 @@ import trio
 from psycopg import OperationalError, pq
 
 from meshrt.process import Process, scheduler
-from meshrt.sockets.reactor import NEVER, READ, WRITE, hub
+from meshrt.sockets.reactor import NEVER, READ, WRITE, current_reactor
 from meshrt.sql.postgres.prepared_statements import DOUBTFUL, Plans
 from meshrt.sql.postgres.results import count, rows
 from meshrt.sql.wait_queue import WaitQueue
@@ -57,15 +57,15 @@ class PostgresSession:
         "_connection",
         "_copying",
         "_ending",
-        "_hub",
-        "_line",
         "_number",
         "_plans",
         "_process",
+        "_reactor",
         "_result",
         "_rolling_back",
         "_stopping",
         "_taken",
+        "_waiters",
         "due",
         "patience",
         "usable",
@@ -77,7 +77,7 @@ class PostgresSession:
         self._connection = connection
         self._number = connection.socket
         self._plans = Plans()
-        self._line: WaitQueue[bool] = WaitQueue(lambda _turn: self._settle())
+        self._waiters: WaitQueue[bool] = WaitQueue(lambda _turn: self._settle())
         self._taken = False
         # The server has been asked, and has not answered in full; `_process` waits for `_result`.
         self._asked = False
@@ -91,8 +91,8 @@ class PostgresSession:
         self.usable = True
         self.patience = _SILENCE
         self.due = NEVER
-        self._hub = hub()
-        self._hub.add(self._number, self, READ)
+        self._reactor = current_reactor()
+        self._reactor.add(self._number, self, READ)
 
     # What processes ask for.
 
@@ -150,7 +150,7 @@ class PostgresSession:
     ) -> Generator[Any, Any, Result | Err]:
         """The result of a statement."""
         if self._taken:
-            yield from self._line.wait(me)
+            yield from self._waiters.wait(me)
         self._taken = True
         try:
             if not self.usable:
@@ -174,7 +174,7 @@ class PostgresSession:
         except OperationalError as error:
             if self._connection.status == _BAD:
                 self.close()
-            return Err(f"send query: {_line(error)}")
+            return Err(f"send query: {_waiters(error)}")
         finally:
             self._settle()
 
@@ -233,7 +233,7 @@ class PostgresSession:
         self._asked = True
         self.due = monotonic() + seconds
         if self._connection.flush():
-            self._hub.change(self._number, READ | WRITE)
+            self._reactor.change(self._number, READ | WRITE)
 
     def _answer(self, answer: Result | Err | None) -> None:
         """The process need not wait any longer."""
@@ -262,7 +262,7 @@ class PostgresSession:
                 self._roll_back()
             else:
                 self._settle()
-        elif not self._line.give(True):
+        elif not self._waiters.give(True):
             self._taken = False
             if self._ending:
                 self.close()
@@ -285,7 +285,7 @@ class PostgresSession:
             self._connection.send_query_params(b"ROLLBACK", [])
             self._send(_STOPPING)
         except OperationalError as error:
-            self._lose(_line(error))
+            self._lose(_waiters(error))
 
     # What the hub tells.
 
@@ -293,7 +293,7 @@ class PostgresSession:
         connection = self._connection
         try:
             if events & WRITE and not connection.flush():
-                self._hub.change(self._number, READ)
+                self._reactor.change(self._number, READ)
             connection.consume_input()
             while not connection.is_busy():
                 if self._copying and not self._skip_copy():
@@ -312,7 +312,7 @@ class PostgresSession:
             if self._asked:
                 self.due = monotonic() + self.patience
         except OperationalError as error:
-            self._lose(_line(error))
+            self._lose(_waiters(error))
 
     def _skip_copy(self) -> bool:
         """Pass over the data of a COPY; False if there is more to come."""
@@ -349,7 +349,7 @@ class PostgresSession:
         self.due = NEVER
         # libpq has closed the socket of a connection that is lost.
         with suppress(OSError):
-            self._hub.remove(self._number)
+            self._reactor.remove(self._number)
         self._connection.finish()
         asked, self._asked = self._asked, False
         if self._process is not None:
@@ -365,7 +365,7 @@ def _state(result: Result | Err) -> bytes:
     return result.error_field(pq.DiagnosticField.SQLSTATE) or b""
 
 
-def _line(error: OperationalError) -> str:
+def _waiters(error: OperationalError) -> str:
     """The first line of a message of libpq, without what psycopg says before it; advice follows."""
     line = str(error).strip().partition("\n")[0]
     return line.partition(" failed: ")[2] or line

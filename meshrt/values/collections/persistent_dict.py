@@ -71,19 +71,19 @@ _new = object.__new__
 class PersistentDict:
     """An immutable table. The constructor takes over a dict whose keys are plain and no NaN."""
 
-    __slots__ = ("_change", "_history", "_next", "entries")
+    __slots__ = ("_change", "_next", "_undo_log", "entries")
 
     entries: dict[Any, Any] | None
     """None in an older version. Emitted code looks plain keys up in it, with no call in between:
     another process might take the dict away meanwhile. It changes it where it is the only owner of
     a table that never had other versions."""
-    _history: UndoLog | None
+    _undo_log: UndoLog | None
     _next: Any  # Of the same class.
     _change: Change
 
     def __init__(self, entries: dict[Any, Any] | None = None) -> None:
         self.entries = {} if entries is None else entries
-        self._history = None
+        self._undo_log = None
 
     @classmethod
     @preemptible  # Nobody else has the table before it is complete.
@@ -96,7 +96,7 @@ class PersistentDict:
                 key = distinct(key)
             elif OWN_EQUALITY and key.__class__ not in PLAIN and is_computed(key):
                 made = cls(entries)
-                made._history = UndoLog({})
+                made._undo_log = UndoLog({})
                 return made._fill(chain(((key, value),), left))
             entries[key] = value
         return cls(entries)
@@ -119,10 +119,10 @@ class PersistentDict:
     def _find(self, key: Any) -> tuple[int, KeyHandle | None]:
         """The hash of a computed key, and what stands for it in `entries` if it is there."""
         number = hash(key)
-        history = self._history
-        if history is None or history.tokens is None:
+        undo_log = self._undo_log
+        if undo_log is None or undo_log.tokens is None:
             return number, self._find_among_plain(key)
-        bucket = history.tokens.get(number)
+        bucket = undo_log.tokens.get(number)
         if bucket is not None:
             entries = self.entries or self.own_entries()
             # What has been found there is true for good, whatever happens to the dict meanwhile.
@@ -141,9 +141,9 @@ class PersistentDict:
         from meshrt.values.collections.custom_keys import KeyHandle
 
         token = KeyHandle(key)
-        assert self._history is not None
-        assert self._history.tokens is not None
-        self._history.tokens.setdefault(number, []).append(token)
+        assert self._undo_log is not None
+        assert self._undo_log.tokens is not None
+        self._undo_log.tokens.setdefault(number, []).append(token)
         return token
 
     @preemptible_in_callback
@@ -153,24 +153,24 @@ class PersistentDict:
             return self._successor(found, value)
         if not len(self):
             first = self.__class__()
-            first._history = UndoLog({})
+            first._undo_log = UndoLog({})
             first.own_entries()[first._token(key, number)] = value
             return first
-        if self._history is None or self._history.tokens is None:
+        if self._undo_log is None or self._undo_log.tokens is None:
             return self.from_pairs([*self.pairs(), (key, value)])
         return self._successor(self._token(key, number), value)
 
     @preemptible_in_callback
     def _put_owned_computed(self, key: Any, value: Any) -> Self:
-        history = self._history
+        undo_log = self._undo_log
         owners = references(self)
         number, found = self._find(key)
         entries = self.entries or self.own_entries()
         if (
-            history is None
-            or history.tokens is None
+            undo_log is None
+            or undo_log.tokens is None
             # The program's code has got hold of the table: a function in the key has it.
-            or self._history is not history
+            or self._undo_log is not undo_log
             or references(self) != owners
         ):
             return self._put_computed(key, value)
@@ -193,23 +193,23 @@ class PersistentDict:
             path.append(version)
             version = version._next
         entries: dict[Any, Any] = version.entries
-        history: UndoLog = version._history
-        history.moves += len(path)
-        if history.moves > 32 + len(entries):
-            history.moves = 0
-            entries, own = history.copied(entries)
+        undo_log: UndoLog = version._undo_log
+        undo_log.moves += len(path)
+        if undo_log.moves > 32 + len(entries):
+            undo_log.moves = 0
+            entries, own = undo_log.copied(entries)
             for older in reversed(path):
                 own.apply(entries, older._change)
             self.entries = entries
-            self._history = own
+            self._undo_log = own
             del self._next, self._change
             return entries
         for older in reversed(path):
-            version._change = history.apply(entries, older._change)
+            version._change = undo_log.apply(entries, older._change)
             version._next = older
             version.entries = None
             older.entries = entries
-            older._history = history  # Not what it was, if the dict has been copied since.
+            older._undo_log = undo_log  # Not what it was, if the dict has been copied since.
             del older._next, older._change
             version = older
         return entries
@@ -217,11 +217,11 @@ class PersistentDict:
     def _fresh(self, entries: dict[Any, Any]) -> Self:
         """The table of a copy of the entries, which may have been changed. It shares nothing, and
         has no places and no tokens that it does not need."""
-        history = self._history
+        undo_log = self._undo_log
         table = self.__class__(entries)
-        if history is not None and history.tokens is not None:
-            buckets = {n: [t for t in kept if t in entries] for n, kept in history.tokens.items()}
-            table._history = UndoLog({number: kept for number, kept in buckets.items() if kept})
+        if undo_log is not None and undo_log.tokens is not None:
+            buckets = {n: [t for t in kept if t in entries] for n, kept in undo_log.tokens.items()}
+            table._undo_log = UndoLog({number: kept for number, kept in buckets.items() if kept})
         return table
 
     def _successor(self, key: Any, value: Any) -> Self:
@@ -229,44 +229,44 @@ class PersistentDict:
         key is given by its token; `value` is ABSENT to delete the key, which is there."""
         entries = self.entries or self.own_entries()
         newer = _new(self.__class__)
-        history = self._history
-        if history is None:
+        undo_log = self._undo_log
+        if undo_log is None:
             if len(entries) <= _SMALL:
                 newer.entries = entries = entries.copy()
-                newer._history = None
+                newer._undo_log = None
                 if value is ABSENT:
                     del entries[key]
                 else:
                     entries[key] = value
                 return newer
-            history = self._history = UndoLog()
+            undo_log = self._undo_log = UndoLog()
         if value is ABSENT:
-            history.number(entries)
-        made = history.changes - history.left + 1
+            undo_log.number(entries)
+        made = undo_log.changes - undo_log.left + 1
         most = 64 + 2 * len(entries)
         if made > most:
             entries = self.copied()
             UndoLog().apply(entries, (key, value, None))
-            history.changes = history.left = 0
+            undo_log.changes = undo_log.left = 0
             return self._fresh(entries)
-        history.changes = most
-        history.left = most - made
+        undo_log.changes = most
+        undo_log.left = most - made
         newer.entries = entries
-        newer._history = history
-        if history.places is None:
+        newer._undo_log = undo_log
+        if undo_log.places is None:
             self._change = (key, entries.get(key, ABSENT), None)
             entries[key] = value
         else:
-            self._change = history.apply(entries, (key, value, None))
+            self._change = undo_log.apply(entries, (key, value, None))
         self._next = newer
         self.entries = None
         return newer
 
     def _change_in_place(self, entries: dict[Any, Any], key: Any, value: Any) -> None:
         """As `_successor`, in this version, which nobody else has."""
-        history = self._history
-        if history is not None and history.places is not None:
-            history.apply(entries, (key, value, None))
+        undo_log = self._undo_log
+        if undo_log is not None and undo_log.places is not None:
+            undo_log.apply(entries, (key, value, None))
         elif value is ABSENT:
             del entries[key]
         else:
@@ -301,15 +301,15 @@ class PersistentDict:
             key = distinct(key)
         elif OWN_EQUALITY and key.__class__ not in PLAIN and is_computed(key):
             return self._put_computed(key, value)
-        history = self._history
+        undo_log = self._undo_log
         entries = self.entries
-        if entries is None or history is None or history.places is not None or not history.left:
+        if entries is None or undo_log is None or undo_log.places is not None or not undo_log.left:
             return self._successor(key, value)
         # What that does, without the call and the questions.
-        history.left -= 1
+        undo_log.left -= 1
         newer = _new(self.__class__)
         newer.entries = entries
-        newer._history = history
+        newer._undo_log = undo_log
         self._change = (key, entries.get(key, ABSENT), None)
         self._next = newer
         self.entries = None
@@ -328,7 +328,7 @@ class PersistentDict:
             key = distinct(key)
         elif OWN_EQUALITY and key.__class__ not in PLAIN and is_computed(key):
             return self._put_owned_computed(key, value)
-        if self._history is None:
+        if self._undo_log is None:
             entries[key] = value
         else:
             self._change_in_place(entries, key, value)
@@ -408,7 +408,7 @@ class PersistentDict:
         """Whether C code finds the keys, and there are neither Floats nor tokens among them."""
         entries = self.entries or self.own_entries()
         for key in entries:
-            return are_plain((key,)) and (self._history is None or self._history.tokens is None)
+            return are_plain((key,)) and (self._undo_log is None or self._undo_log.tokens is None)
         return True
 
     # ------------------------------------------------------------------ reading
@@ -418,9 +418,9 @@ class PersistentDict:
         entries = self.entries
         if entries is None:
             entries = self._taken_over()
-        history = self._history
-        if history is not None and not history.sorted:
-            history.sort(entries)
+        undo_log = self._undo_log
+        if undo_log is not None and not undo_log.sorted:
+            undo_log.sort(entries)
         elif entries.__sizeof__() >> 10 > len(entries):
             # Nearly all is gone, and to go through a dict takes as long as it has ever been.
             kept = entries.copy()
@@ -452,11 +452,11 @@ class PersistentDict:
     def keys(self) -> list[Any]:
         """The keys in order, as a new Python list."""
         keys = list(self.ordered())
-        return keys if self._history is None else self._uncovered(keys)
+        return keys if self._undo_log is None else self._uncovered(keys)
 
     def _uncovered(self, keys: list[Any]) -> list[Any]:
         """The keys themselves in place of their tokens."""
-        if self._history is None or self._history.tokens is None:
+        if self._undo_log is None or self._undo_log.tokens is None:
             return keys
         from meshrt.values.collections.custom_keys import KeyHandle
 
@@ -475,7 +475,7 @@ class PersistentDict:
 
     def pairs(self) -> list[tuple[Any, Any]]:
         """Keys with values in order, as a new Python list."""
-        if self._history is None or self._history.tokens is None:
+        if self._undo_log is None or self._undo_log.tokens is None:
             return list(self.ordered().items())
         return list(zip(self.keys(), self.values(), strict=True))
 

@@ -54,11 +54,11 @@ class Server:
     routes, and the others. `ended` is set when the last one has ended, of a server that accepts no
     more; None before."""
 
-    __slots__ = ("connections", "ended", "heads", "hub")
+    __slots__ = ("connections", "ended", "parser", "reactor")
 
-    def __init__(self, hub: Reactor, heads: RequestParser) -> None:
-        self.hub = hub
-        self.heads = heads
+    def __init__(self, reactor: Reactor, parser: RequestParser) -> None:
+        self.reactor = reactor
+        self.parser = parser
         self.connections: set[HttpConnection] = set()
         self.ended: trio.Event | None = None
 
@@ -83,7 +83,7 @@ class HttpConnection(Connection):
     _body: FixedLengthBody | Chunked | None
 
     def __init__(self, server: Server, stream: Any) -> None:
-        super().__init__(server.hub, stream, IDLE)
+        super().__init__(server.reactor, stream, IDLE)
         self.server = server
         self.process = None
         self._request = None
@@ -206,7 +206,7 @@ class HttpConnection(Connection):
         if request is None:
             if not self.buffer:
                 return None
-            found = self.server.heads.read(self.buffer)
+            found = self.server.parser.read(self.buffer)
             if found is None:
                 if not self._begun:
                     self._begun = True

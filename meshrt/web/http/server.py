@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 from meshrt.process.cluster_functions import DECLARED
 from meshrt.process.core.scheduler import scheduler
 from meshrt.sockets.listener import announce
-from meshrt.sockets.reactor import hub
+from meshrt.sockets.reactor import current_reactor
 from meshrt.system.stdio import write_error
 from meshrt.web.http.connection import HttpConnection, Server
 from meshrt.web.http.request_parser import RequestParser
@@ -25,10 +25,10 @@ def serve(
 ) -> Generator[Any, Any, None]:
     """Listen on `port`, of one address or of all, and serve for ever. Returns if that cannot be,
     after a line that says why."""
-    server = Server(hub(), RequestParser(Routes(router).find))
+    server = Server(current_reactor(), RequestParser(Routes(router).find))
     kind = "HTTP" if tls is None else "HTTPS"
     connected = partial(HttpConnection, server)
-    listener = announce(kind, "[::]", server.hub, port, connected, tls, address)
+    listener = announce(kind, "[::]", server.reactor, port, connected, tls, address)
     if listener is None:
         return
     for route in router.idle():

@@ -85,12 +85,12 @@ def parameters(function: Callable[..., Any]) -> int:
 class Server:
     """What the connections of a server have in common."""
 
-    __slots__ = ("callbacks", "heads", "hub")
+    __slots__ = ("callbacks", "parser", "reactor")
 
-    def __init__(self, hub: Reactor, callbacks: Callbacks) -> None:
-        self.hub = hub
+    def __init__(self, reactor: Reactor, callbacks: Callbacks) -> None:
+        self.reactor = reactor
         self.callbacks = callbacks
-        self.heads = RequestParser(lambda _method, _path: NOWHERE)
+        self.parser = RequestParser(lambda _method, _path: NOWHERE)
 
 
 class WebSocketConnection(Connection):
@@ -117,7 +117,7 @@ class WebSocketConnection(Connection):
     process: Process | None
 
     def __init__(self, server: Server, stream: Any) -> None:
-        super().__init__(server.hub, stream, HANDSHAKE)
+        super().__init__(server.reactor, stream, HANDSHAKE)
         self.server = server
         self.process = None
         self.number = 0
@@ -206,7 +206,7 @@ class WebSocketConnection(Connection):
 
     def _shake_hands(self) -> None:
         try:
-            found = self.server.heads.read(self.buffer)
+            found = self.server.parser.read(self.buffer)
         except HttpError as refused:
             self._refuse("malformed request", protocol_error_response(refused.status))
             return

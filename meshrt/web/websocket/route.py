@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Generator
 from typing import TYPE_CHECKING, Any
 
-from meshrt.sockets.reactor import hub
+from meshrt.sockets.reactor import current_reactor
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import Deferred, Response
 from meshrt.web.websocket.connection import Callbacks, Server, WebSocketConnection, run_connection
@@ -31,7 +31,7 @@ class Upgrade(Deferred):
         self, me: Process, connection: HttpConnection, request: Request
     ) -> Generator[Any, Any, object]:
         """The process of the connection runs the callbacks from now on."""
-        server = Server(hub(), self._callbacks)
+        server = Server(current_reactor(), self._callbacks)
         buffer = connection.buffer
         upgraded = WebSocketConnection(server, connection.detach())
         upgraded.process = me

@@ -7,20 +7,20 @@ from typing import Any
 
 from meshrt.process.core.scheduler import scheduler
 from meshrt.sockets.listener import announce
-from meshrt.sockets.reactor import READ, hub
+from meshrt.sockets.reactor import READ, current_reactor
 from meshrt.web.websocket.connection import Callbacks, Server, WebSocketConnection
 
 
 def serve(callbacks: Callbacks, port: int, tls: ssl.SSLContext | None = None) -> None:
     """Listen on `port` from now on. If that cannot be a line says why."""
-    server = Server(hub(), callbacks)
+    server = Server(current_reactor(), callbacks)
 
     def connected(stream: Any) -> None:
         # It has nearly always said something by now.
         WebSocketConnection(server, stream).ready(READ)
 
     kind = "WebSocket" if tls is None else "WebSocket TLS"
-    listener = announce(kind, "0.0.0.0", server.hub, port, connected, tls)
+    listener = announce(kind, "0.0.0.0", server.reactor, port, connected, tls)
     if listener is None:
         return
     scheduler.hold("WebSocket server")

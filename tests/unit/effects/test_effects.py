@@ -10,7 +10,7 @@ from meshc.source import Source
 from meshc.syntax import parse
 from meshc.types import infer
 from meshrt.library import LIBRARY
-from meshrt.multicore.portable_stdlib import STAYING, TRAVELLING
+from meshrt.multicore.portable_stdlib import LOCAL_MODULES, PORTABLE_MODULES
 from meshrt.std import load
 
 
@@ -225,5 +225,5 @@ def test_every_module_of_the_library_travels_or_stays() -> None:
     # Benchmarks that other tests import have a module of their own.
     own = [name for name, made in LIBRARY.items() if made.python_module.startswith("meshrt.")]
     modules = {name.rpartition(".")[0] for name in own} - {""}
-    assert modules == TRAVELLING | STAYING
-    assert not TRAVELLING & STAYING
+    assert modules == PORTABLE_MODULES | LOCAL_MODULES
+    assert not PORTABLE_MODULES & LOCAL_MODULES

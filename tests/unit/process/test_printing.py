@@ -295,9 +295,9 @@ def test_who_waits_can_be_killed(tmp_path: Path) -> None:
 
 # As if a look-up must not be left.
 CLOSED = (
-    "from meshrt.values.preemption_marks import TRANSPARENT\n"
+    "from meshrt.values.preemption_marks import PREEMPTIBLE_IN_CALLBACK\n"
     "from meshrt.values.collections.map import Map\n"
-    "TRANSPARENT.discard(Map._find.__code__)\n"
+    "PREEMPTIBLE_IN_CALLBACK.discard(Map._find.__code__)\n"
 )
 
 

@@ -22,7 +22,7 @@ PACKAGES = ("process", "node", "continuity", "multicore", "sockets", "web", "sql
 
 PROCESS_WIDE = {
     # Caches, and tables that are filled on import.
-    "multicore.cost_model": {"_experiences"},
+    "multicore.cost_model": {"_estimates"},
     "multicore.portable_functions": {"_known"},
     "multicore.serialization": {"_read", "_written"},
     "node.wire.messages": {"MESSAGES"},
@@ -38,7 +38,7 @@ PROCESS_WIDE = {
     # The state of threads, signal handlers, standard streams and debuggers.
     "process.observe.cpu_sampler": {"_asked", "_begun", "_samples", "_spent"},
     "process.observe.interception": {"_debugging"},
-    "process.scheduling.async_stdio": {"_outlets"},
+    "process.scheduling.async_stdio": {"_streams"},
     "process.scheduling.stall_detector": {"_before", "_held", "_last", "_told"},
     "python.asyncio": {"_loop"},
     "python.embedding": {"_forked", "_thread"},

@@ -293,13 +293,13 @@ other.send(b"message")
 def main(me):
     sockets.select = type("", (), {"epoll": Conversation})
     try:
-        sockets.hub().add(one.fileno(), Talker(), sockets.READ)
+        sockets.current_reactor().add(one.fileno(), Talker(), sockets.READ)
     finally:
         sockets.select = select
     for _ in range(5):
         yield from me.sleep(1)
     log.append("slept")
-    sockets.hub().remove(one.fileno())
+    sockets.current_reactor().remove(one.fileno())
     one.close()
     other.close()
 """)

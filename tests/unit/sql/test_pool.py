@@ -59,7 +59,7 @@ def received(me: Any) -> Generator[Any, Any, Any]:
 
 def waiting(me: Any, pool: Pool, count: int) -> Generator[Any, Any, None]:
     """Wait until so many processes are in the line."""
-    while len(pool._line) < count:
+    while len(pool._waiters) < count:
         yield from me.sleep(1)
 
 

@@ -226,7 +226,7 @@ def test_the_query_of_a_killed_process_is_stopped(in_process: InProcess, postgre
         second = spawn(sleeper, db)
         session = db.session
         assert isinstance(session, PostgresSession)
-        while not session._line:
+        while not session._waiters:
             yield from me.sleep(1)
         second.interrupt(KILLED)
         first.interrupt(KILLED)

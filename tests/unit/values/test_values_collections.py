@@ -343,7 +343,7 @@ def test_merging_with_many_is_no_chain_of_puts() -> None:
     assert merged.get(5) == 5
     # Nothing changed what was there.
     assert large.keys() == list(range(1000))
-    assert merged._history is None
+    assert merged._undo_log is None
 
 
 def test_set_operations_keep_order() -> None:
