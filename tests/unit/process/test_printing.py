@@ -358,7 +358,7 @@ def test_a_reader_that_goes_away_ends_it(tmp_path: Path) -> None:
 
 # Crashing processes, whose reports nobody reads. The number of them goes out when all have ended.
 CRASHES = """
-printing.MOST = 10_000
+async_stdio.MOST = 10_000
 
 def crash(me, n):
     panic("x" * 1000 + str(n))
@@ -373,7 +373,10 @@ def main(me):
 
 
 def test_reports_hold_up_nobody(in_own_process: Callable[..., Any]) -> None:
-    imports = "from meshrt.process import printing\nfrom meshrt.std.prelude import panic, println\n"
+    imports = (
+        "from meshrt.process.scheduling import async_stdio\n"
+        "from meshrt.std.prelude import panic, println\n"
+    )
     with in_own_process(imports + CRASHES) as child:
         assert child.stdout.readline() == "all have ended\n"
         *reports, note = child.stderr.read().splitlines()
