@@ -30,7 +30,10 @@ if TYPE_CHECKING:
     Work = Callable[[Process, Pool], Running]
 
 _TIMEOUT = 5_000
-_TABLE = "CREATE TABLE IF NOT EXISTS _mesh_migrations (version BIGINT PRIMARY KEY, name TEXT NOT NULL, applied_at "
+_TABLE = (
+    "CREATE TABLE IF NOT EXISTS _mesh_migrations "
+    "(version BIGINT PRIMARY KEY, name TEXT NOT NULL, applied_at "
+)
 # Of all who migrate this database one at a time has it, until its transaction ends.
 _LOCK = "SELECT pg_advisory_xact_lock(6095741)"
 _SEEN = "SELECT version FROM _mesh_migrations WHERE version = $1"

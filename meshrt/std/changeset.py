@@ -21,7 +21,8 @@ def cast(data: Map, params: Map, allowed: List) -> Changeset:
     """The changes among `params`: only allowed fields count. `data` is what the row has so far, an
     empty map for a new one.
 
-    Example: Changeset.changes(Changeset.cast(%{}, %{"a" => "1", "b" => "2"}, [:b])) == %{"b" => "2"}
+    Example: Changeset.changes(Changeset.cast(%{}, %{"a" => "1", "b" => "2"}, [:b]))
+        == %{"b" => "2"}
     """
     return changeset.cast(data, params, (field.name for field in allowed), ())
 

@@ -42,7 +42,8 @@ def submit_declared_work(
     parameter for the payload, or none (`Jobs.resize`; a function of the entry module by its bare
     name). It does not wait for the end. Outcomes are those of `Continuity.submit`.
 
-    Example: Continuity.submit_declared_work("resize", "photo 7", "{}") == Err("this program is no node")
+    Example: Continuity.submit_declared_work("resize", "photo 7", "{}")
+        == Err("this program is no node")
     """
     from meshrt.continuity.api import submit
 

@@ -38,7 +38,8 @@ def divide(a: Decimal, b: Decimal, places: int) -> Decimal:
     """`a` divided by `b`, rounded to so many decimal places, halves away from zero. Panics if `b`
     is 0.
 
-    Example: Decimal.div(Decimal.from(2), Decimal.from(3), 4) == String.to_decimal("0.6667").unwrap()
+    Example: Decimal.div(Decimal.from(2), Decimal.from(3), 4)
+        == String.to_decimal("0.6667").unwrap()
     """
     return a.divided(b, places)
 

@@ -66,7 +66,8 @@ def options(arguments: List, known: List) -> Variant:
     letter also `-p 80`, `-p80`, and `-vx` for `-v -x`. The value of others is `"true"`, and the
     last of several counts. What follows `--` is no option.
 
-    Example: Env.options(["--port", "80", "-v", "a"], ["port=", "v"]) == Ok((%{"port" => "80", "v" => "true"}, ["a"]))
+    Example: Env.options(["--port", "80", "-v", "a"], ["port=", "v"])
+        == Ok((%{"port" => "80", "v" => "true"}, ["a"]))
     """
     valued = {name.removesuffix("="): name.endswith("=") for name in known}
     found: dict[str, str] = {}

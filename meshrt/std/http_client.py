@@ -92,7 +92,8 @@ def timeout(request: int, ms: int) -> int:
     this is called; none if negative. For `Http.stream` and `Http.download` the limit is over when
     the body begins.
 
-    Example: Http.send(Http.timeout(Http.build(:get, "http://localhost"), 0)) == Err("TIMEOUT: no answer within 0 ms")
+    Example: Http.send(Http.timeout(Http.build(:get, "http://localhost"), 0))
+        == Err("TIMEOUT: no answer within 0 ms")
     """
     from meshrt.web.client.requests import REQUESTS
 

@@ -32,7 +32,8 @@ def route(router: Router, pattern: str, handler: Callable[..., Any]) -> Router:
     """The router with a handler for a path, whatever the method. In the pattern `:name` stands for
     any segment, and `/*` at its end for all that may follow.
 
-    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/a/*", fn r -> HTTP.response(200, "any") end), "PUT", "/a/b", "").body == "any"
+    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/a/*",
+        fn r -> HTTP.response(200, "any") end), "PUT", "/a/b", "").body == "any"
     """
     return router.with_route(None, pattern, handler)
 
@@ -41,7 +42,8 @@ def route(router: Router, pattern: str, handler: Callable[..., Any]) -> Router:
 def on_get(router: Router, pattern: str, handler: Callable[..., Any]) -> Router:
     """As `HTTP.route`, for GET requests.
 
-    Example: HTTP.dispatch(HTTP.on_get(HTTP.router(), "/u/:id", fn r -> HTTP.response(200, "a user") end), "GET", "/u/7", "").body == "a user"
+    Example: HTTP.dispatch(HTTP.on_get(HTTP.router(), "/u/:id",
+        fn r -> HTTP.response(200, "a user") end), "GET", "/u/7", "").body == "a user"
     """
     return router.with_route("GET", pattern, handler)
 
@@ -50,7 +52,8 @@ def on_get(router: Router, pattern: str, handler: Callable[..., Any]) -> Router:
 def on_post(router: Router, pattern: str, handler: Callable[..., Any]) -> Router:
     """As `HTTP.route`, for POST requests.
 
-    Example: HTTP.dispatch(HTTP.on_post(HTTP.router(), "/u", fn r -> HTTP.response(201, "made") end), "POST", "/u", "{}").status == 201
+    Example: HTTP.dispatch(HTTP.on_post(HTTP.router(), "/u",
+        fn r -> HTTP.response(201, "made") end), "POST", "/u", "{}").status == 201
     """
     return router.with_route("POST", pattern, handler)
 
@@ -59,7 +62,8 @@ def on_post(router: Router, pattern: str, handler: Callable[..., Any]) -> Router
 def on_put(router: Router, pattern: str, handler: Callable[..., Any]) -> Router:
     """As `HTTP.route`, for PUT requests.
 
-    Example: HTTP.dispatch(HTTP.on_put(HTTP.router(), "/u", fn r -> HTTP.response(200, "changed") end), "PUT", "/u", "{}").body == "changed"
+    Example: HTTP.dispatch(HTTP.on_put(HTTP.router(), "/u",
+        fn r -> HTTP.response(200, "changed") end), "PUT", "/u", "{}").body == "changed"
     """
     return router.with_route("PUT", pattern, handler)
 
@@ -68,7 +72,8 @@ def on_put(router: Router, pattern: str, handler: Callable[..., Any]) -> Router:
 def on_patch(router: Router, pattern: str, handler: Callable[..., Any]) -> Router:
     """As `HTTP.route`, for PATCH requests.
 
-    Example: HTTP.dispatch(HTTP.on_patch(HTTP.router(), "/u", fn r -> HTTP.response(200, "mended") end), "PATCH", "/u", "{}").body == "mended"
+    Example: HTTP.dispatch(HTTP.on_patch(HTTP.router(), "/u",
+        fn r -> HTTP.response(200, "mended") end), "PATCH", "/u", "{}").body == "mended"
     """
     return router.with_route("PATCH", pattern, handler)
 
@@ -77,7 +82,8 @@ def on_patch(router: Router, pattern: str, handler: Callable[..., Any]) -> Route
 def on_delete(router: Router, pattern: str, handler: Callable[..., Any]) -> Router:
     """As `HTTP.route`, for DELETE requests.
 
-    Example: HTTP.dispatch(HTTP.on_delete(HTTP.router(), "/u", fn r -> HTTP.response(204, "") end), "DELETE", "/u", "").status == 204
+    Example: HTTP.dispatch(HTTP.on_delete(HTTP.router(), "/u",
+        fn r -> HTTP.response(204, "") end), "DELETE", "/u", "").status == 204
     """
     return router.with_route("DELETE", pattern, handler)
 
@@ -98,7 +104,8 @@ def ws_route(
     """The router with WebSocket connections for a path: the callbacks are those of `Ws.serve`, and
     the port is that of the server. Middleware sees the request that they begin with.
 
-    Example: HTTP.dispatch(HTTP.ws_route(HTTP.router(), "/live", fn conn -> 1 end, fn conn, text -> Ws.send(conn, text) end, fn conn -> 1 end), "GET", "/live", "").status == 400
+    Example: HTTP.dispatch(HTTP.ws_route(HTTP.router(), "/live", fn conn -> 1 end, fn conn,
+        text -> Ws.send(conn, text) end, fn conn -> 1 end), "GET", "/live", "").status == 400
     """
     from meshrt.web.websocket.connection import Callbacks
     from meshrt.web.websocket.route import handler
@@ -111,7 +118,8 @@ def static(router: Router, prefix: str, folder: str) -> Router:
     """The router with the files of a folder below a path, `index.html` for folders in it. They have
     their types, and clients may ask for parts of them, or whether they have changed.
 
-    Example: HTTP.dispatch(HTTP.static(HTTP.router(), "/files", "no such folder"), "GET", "/files/a.css", "").status == 404
+    Example: HTTP.dispatch(HTTP.static(HTTP.router(), "/files", "no such folder"), "GET",
+        "/files/a.css", "").status == 404
     """
     from meshrt.process import Suspending
     from meshrt.web.http.static_files import Folder
@@ -125,7 +133,8 @@ def static(router: Router, prefix: str, folder: str) -> Router:
 def file(path: str) -> Response:
     """An answer that is a file; status 404 if there is none.
 
-    Example: HTTP.dispatch(HTTP.on_get(HTTP.router(), "/a", fn r -> HTTP.file("no such file") end), "GET", "/a", "").status == 404
+    Example: HTTP.dispatch(HTTP.on_get(HTTP.router(), "/a",
+        fn r -> HTTP.file("no such file") end), "GET", "/a", "").status == 404
     """
     from meshrt.web.http.static_files import FileResponse
 
@@ -142,7 +151,8 @@ def stream(status: int, headers: Map, function: Callable[..., Any]) -> Response:
     one that sends a text, waits if the client is slow, and tells whether it is still there. When
     the client is gone the process ends, also while it waits for a message.
 
-    Example: HTTP.dispatch(HTTP.on_get(HTTP.router(), "/a", fn r -> HTTP.stream(200, %{}, fn write do write("a") && write("b") end) end), "GET", "/a", "").body == "ab"
+    Example: HTTP.dispatch(HTTP.on_get(HTTP.router(), "/a", fn r -> HTTP.stream(200, %{},
+        fn write do write("a") && write("b") end) end), "GET", "/a", "").body == "ab"
     """
     from meshrt.web.http.streams import Streamed
 
@@ -155,7 +165,8 @@ def on_upload(router: Router, pattern: str, most: int, handler: Callable[..., An
     file, which `Request.file` names. It is removed when the handler has returned, unless it was
     moved.
 
-    Example: HTTP.dispatch(HTTP.on_upload(HTTP.router(), "/a", 1000, fn r -> HTTP.response(200, "${File.read(Request.file(r))}") end), "PUT", "/a", "abc").body == "Ok(abc)"
+    Example: HTTP.dispatch(HTTP.on_upload(HTTP.router(), "/a", 1000, fn r -> HTTP.response(200,
+        "${File.read(Request.file(r))}") end), "PUT", "/a", "abc").body == "Ok(abc)"
     """
     from meshrt.process import Suspending
     from meshrt.web.http.uploads import Upload
@@ -193,7 +204,9 @@ def log(router: Router) -> Router:
 def with_header(response: Response, name: str, value: str) -> Response:
     """The answer with one more header.
 
-    Example: Map.get(HTTP.dispatch(HTTP.route(HTTP.router(), "/", fn r -> HTTP.with_header(HTTP.response(200, ""), "X-Own", "a") end), "GET", "/", "").headers, "x-own") == "a"
+    Example: Map.get(HTTP.dispatch(HTTP.route(HTTP.router(), "/",
+        fn r -> HTTP.with_header(HTTP.response(200, ""), "X-Own", "a") end), "GET", "/",
+        "").headers, "x-own") == "a"
     """
     return response.with_field(name, value)
 
@@ -204,7 +217,9 @@ def set_cookie(response: Response, name: str, value: str, seconds: int) -> Respo
     sites cannot make the client send with a form. The client keeps it for so many seconds: 0
     removes it, and a negative number keeps it until the browser is closed.
 
-    Example: Map.get(HTTP.dispatch(HTTP.route(HTTP.router(), "/", fn r -> HTTP.set_cookie(HTTP.response(200, ""), "id", "a b", 60) end), "GET", "/", "").headers, "set-cookie") == "id=a%20b; Path=/; HttpOnly; SameSite=Lax; Max-Age=60"
+    Example: Map.get(HTTP.dispatch(HTTP.route(HTTP.router(), "/",
+        fn r -> HTTP.set_cookie(HTTP.response(200, ""), "id", "a b", 60) end), "GET", "/",
+        "").headers, "set-cookie") == "id=a%20b; Path=/; HttpOnly; SameSite=Lax; Max-Age=60"
     """
     from meshrt.web.http.cookies import cookie
 
@@ -220,7 +235,8 @@ def use(router: Router, middleware: Callable[..., Any]) -> Router:
     """The router with middleware around all its handlers: it is given the request and what
     follows, and answers with the result of that or without it. The first one is outermost.
 
-    Example: HTTP.dispatch(HTTP.use(HTTP.router(), fn r, next -> HTTP.response(403, "no") end), "GET", "/", "").body == "no"
+    Example: HTTP.dispatch(HTTP.use(HTTP.router(),
+        fn r, next -> HTTP.response(403, "no") end), "GET", "/", "").body == "no"
     """
     return router.with_middleware(middleware)
 
@@ -232,7 +248,8 @@ def clustered(name: str, count: int, handler: Callable[..., Any]) -> Callable[..
     asked at most, one after another, when nodes are lost; 2 without it. The handler is a public
     function. A program that is no node calls it itself.
 
-    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/", HTTP.clustered(hello)), "GET", "/", "").body == "hello"
+    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/", HTTP.clustered(hello)), "GET", "/",
+        "").body == "hello"
     """
     # Emitted code passes the name under which other nodes know the handler.
     from meshrt.continuity.routes import clustered
@@ -264,7 +281,8 @@ def dispatch_with_headers(
 ) -> Generator[Any, Any, HttpResponse]:
     """As `HTTP.dispatch`, with headers.
 
-    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/", fn r -> HTTP.response(200, "${Request.header(r, "X-Own")}") end), "GET", "/", "", %{"X-Own" => "a"}).body == "Some(a)"
+    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/", fn r -> HTTP.response(200,
+        "${Request.header(r, "X-Own")}") end), "GET", "/", "", %{"X-Own" => "a"}).body == "Some(a)"
     """
     from meshrt.web.http.test_client import dispatch
 
@@ -316,7 +334,8 @@ def serve_tls(
 def response(status: int, body: str) -> Response:
     """An answer: its status and its body, which is JSON unless a header says otherwise.
 
-    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/", fn r -> HTTP.response(418, "tea") end), "GET", "/", "").status == 418
+    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/",
+        fn r -> HTTP.response(418, "tea") end), "GET", "/", "").status == 418
     """
     return Response(status, body)
 
@@ -326,6 +345,8 @@ def response_with_headers(status: int, body: str, headers: Map) -> Response:
     """An answer with headers of its own; one of the same name replaces what would be sent
     otherwise.
 
-    Example: Map.get(HTTP.dispatch(HTTP.route(HTTP.router(), "/", fn r -> HTTP.response_with_headers(200, "", %{"X-Own" => "a"}) end), "GET", "/", "").headers, "x-own") == "a"
+    Example: Map.get(HTTP.dispatch(HTTP.route(HTTP.router(), "/",
+        fn r -> HTTP.response_with_headers(200, "", %{"X-Own" => "a"}) end), "GET", "/",
+        "").headers, "x-own") == "a"
     """
     return Response(status, body, tuple(headers.items()))

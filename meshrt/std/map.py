@@ -170,7 +170,8 @@ def merge(entries: Map, others: Map) -> Map:
 def merge_with(entries: Map, others: Map, function: Callable[[Any, Any], Any]) -> Map:
     """As `Map.merge`; where both have a key, the function makes one value of their two.
 
-    Example: Map.merge_with(%{"a" => 1}, %{"b" => 3, "a" => 2}, fn x, y -> x + y end) == %{"a" => 3, "b" => 3}
+    Example: Map.merge_with(%{"a" => 1}, %{"b" => 3, "a" => 2}, fn x, y -> x + y end)
+        == %{"a" => 3, "b" => 3}
     """
     merged = entries
     for key, value in others.pairs():

@@ -79,7 +79,8 @@ def query_as(
     """As `Pg.query`, with each row made a value by a function, mostly the `from_row` of a type that
     derives Row. One that cannot be made is an `Err` in the list.
 
-    Example: Pg.query_as(db()?, "SELECT 1 AS n", [], fn row -> Ok(Map.get(row, "n")) end)? == [Ok("1")]
+    Example: Pg.query_as(db()?, "SELECT 1 AS n", [], fn row -> Ok(Map.get(row, "n")) end)?
+        == [Ok("1")]
     """
     from meshrt.sql.rows import converted
 
@@ -126,6 +127,7 @@ def transaction(
     not; nor does a panic, after which the result is
     `Err("transaction aborted: panic in callback")`.
 
-    Example: Pg.transaction(db()?, fn conn -> Pg.execute(conn, "CREATE TABLE tea (id)", []) end) == Ok(0)
+    Example: Pg.transaction(db()?, fn conn -> Pg.execute(conn, "CREATE TABLE tea (id)", []) end)
+        == Ok(0)
     """
     return (yield from conn.transact(me, body))

@@ -89,7 +89,10 @@ def create_gin_index(
         parts = [_quoted(function, "operator class", part) for part in operator_class.split(".")]
     except _EmptyName as error:
         return Err(str(error))
-    statement = f"CREATE INDEX IF NOT EXISTS {names[0]} ON {names[1]} USING GIN ({names[2]} {'.'.join(parts)})"
+    statement = (
+        f"CREATE INDEX IF NOT EXISTS {names[0]} ON {names[1]} "
+        f"USING GIN ({names[2]} {'.'.join(parts)})"
+    )
     return (yield from pool.execute(me, statement, ()))
 
 

@@ -26,7 +26,8 @@ def open_(
     database, as for `Pg.connect`, or `sqlite:` and the path of a file; `sqlite::memory:` has one
     connection.
 
-    Example: Pool.query(Pool.open("sqlite::memory:", 1, 1, 1000)?, "SELECT 1 AS n", [])? == [%{"n" => "1"}]
+    Example: Pool.query(Pool.open("sqlite::memory:", 1, 1, 1000)?, "SELECT 1 AS n", [])?
+        == [%{"n" => "1"}]
     """
     from meshrt.sql.pool import open_pool
 
@@ -96,7 +97,8 @@ def query_as(
 ) -> Generator[Any, Any, Variant]:
     """`Pg.query_as` on a connection that is borrowed for it.
 
-    Example: Pool.query_as(pool()?, "SELECT 1 AS n", [], fn row -> Ok(Map.get(row, "n")) end)? == [Ok("1")]
+    Example: Pool.query_as(pool()?, "SELECT 1 AS n", [], fn row -> Ok(Map.get(row, "n")) end)?
+        == [Ok("1")]
     """
     from meshrt.sql.rows import converted
 

@@ -66,7 +66,8 @@ def find_all(regex: Regex, text: str) -> List:
 def captures_all(regex: Regex, text: str) -> List:
     """Every match as `Regex.captures` gives it.
 
-    Example: Regex.captures_all(~r/(\\w)=(\\d)/, "a=1 b=2") == [["a=1", "a", "1"], ["b=2", "b", "2"]]
+    Example: Regex.captures_all(~r/(\\w)=(\\d)/, "a=1 b=2")
+        == [["a=1", "a", "1"], ["b=2", "b", "2"]]
     """
     return List.adopt([List.adopt(groups) for groups in regex.parts(text)[1]])
 
@@ -95,7 +96,8 @@ def replace_with(regex: Regex, text: str, function: Callable[[List], str]) -> st
     """The text with every match replaced by what a function gives for it; it gets the match as
     `Regex.captures` gives it.
 
-    Example: Regex.replace_with(~r/\\w+/, "one two", fn found -> String.to_upper(found.head()) end) == "ONE TWO"
+    Example: Regex.replace_with(~r/\\w+/, "one two", fn found -> String.to_upper(found.head()) end)
+        == "ONE TWO"
     """
     between, found = _parts(regex, text)
     pieces = [between[0]]

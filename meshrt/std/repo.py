@@ -40,7 +40,8 @@ def all_(me: Process, pool: Pool, query: Query) -> Running:
 def one(me: Process, pool: Pool, query: Query) -> Running:
     """The first row of a query, or `Err("not found")`.
 
-    Example: Map.get(Repo.one(garden()?, Query.from("beds") |> Query.where(:crop, "kale"))?, "id") == "2"
+    Example: Map.get(Repo.one(garden()?, Query.from("beds") |> Query.where(:crop, "kale"))?, "id")
+        == "2"
     """
     return (yield from execute.first(me, pool, query.changed(limit=1).text(), "not found"))
 
@@ -233,7 +234,8 @@ def delete_where(me: Process, pool: Pool, table: str, query: Query) -> Running:
     """Deletes all rows that meet the conditions of a query, of which there must be at least one:
     how many they were. Nothing else of the query counts, not its limit either.
 
-    Example: Repo.delete_where(garden()?, "beds", Query.from("beds") |> Query.where_op(:width, :gt, "9"))? \
+    Example: Repo.delete_where(garden()?, "beds",
+        Query.from("beds") |> Query.where_op(:width, :gt, "9"))? \
         == 2
     """
     if not query.conditions:
@@ -356,7 +358,8 @@ def transaction(me: Process, pool: Pool, function: Callable[..., Any]) -> Runnin
     """Calls the function with a connection of its own, for the functions of `Pg`. If it gives `Ok`,
     all that was done there is kept; after `Err` or a panic nothing of it.
 
-    Example: Repo.transaction(garden()?, fn _ -> Err("changed my mind") end) == Err("changed my mind")
+    Example: Repo.transaction(garden()?, fn _ -> Err("changed my mind") end)
+        == Err("changed my mind")
     """
     from meshrt.sql.pool_transaction import in_transaction
 

@@ -14,7 +14,8 @@ if TYPE_CHECKING:
 def method(request: Request) -> str:
     """The method, as it came: `GET`.
 
-    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/u/:id", fn r -> HTTP.response(200, Request.method(r)) end), "GET", "/u/7?q=1", "").body == "GET"
+    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/u/:id",
+        fn r -> HTTP.response(200, Request.method(r)) end), "GET", "/u/7?q=1", "").body == "GET"
     """
     return request.head.method
 
@@ -23,7 +24,8 @@ def method(request: Request) -> str:
 def path(request: Request) -> str:
     """The path, without the query. Nothing is decoded.
 
-    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/u/:id", fn r -> HTTP.response(200, Request.path(r)) end), "GET", "/u/7?q=1", "").body == "/u/7"
+    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/u/:id",
+        fn r -> HTTP.response(200, Request.path(r)) end), "GET", "/u/7?q=1", "").body == "/u/7"
     """
     return request.head.path
 
@@ -32,7 +34,8 @@ def path(request: Request) -> str:
 def body(request: Request) -> str:
     """The body as text; empty if there is none.
 
-    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/u/:id", fn r -> HTTP.response(200, Request.body(r)) end), "POST", "/u/7", "hi").body == "hi"
+    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/u/:id",
+        fn r -> HTTP.response(200, Request.body(r)) end), "POST", "/u/7", "hi").body == "hi"
     """
     text = request.body
     if text.__class__ is bytes:
@@ -44,7 +47,8 @@ def body(request: Request) -> str:
 def header(request: Request, name: str) -> Variant:
     """A header, by its name in any case.
 
-    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/u/:id", fn r -> HTTP.response(200, "${Request.header(r, "X-Own")}") end), "GET", "/u/7?q=1", "").body == "None"
+    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/u/:id", fn r -> HTTP.response(200,
+        "${Request.header(r, "X-Own")}") end), "GET", "/u/7?q=1", "").body == "None"
     """
     return _option(request.head.fields.get(name.lower()))
 
@@ -53,7 +57,8 @@ def header(request: Request, name: str) -> Variant:
 def query(request: Request, name: str) -> Variant:
     """What stands in the query after `name=`, as it came; of several the last.
 
-    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/u/:id", fn r -> HTTP.response(200, "${Request.query(r, "q")}") end), "GET", "/u/7?q=1", "").body == "Some(1)"
+    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/u/:id", fn r -> HTTP.response(200,
+        "${Request.query(r, "q")}") end), "GET", "/u/7?q=1", "").body == "Some(1)"
     """
     wanted = name + "="
     for piece in reversed(request.head.query.split("&")):
@@ -66,7 +71,8 @@ def query(request: Request, name: str) -> Variant:
 def param(request: Request, name: str) -> Variant:
     """The segment of the path that stands where the route has `:name`, as it came.
 
-    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/u/:id", fn r -> HTTP.response(200, "${Request.param(r, "id")}") end), "GET", "/u/7?q=1", "").body == "Some(7)"
+    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/u/:id", fn r -> HTTP.response(200,
+        "${Request.param(r, "id")}") end), "GET", "/u/7?q=1", "").body == "Some(7)"
     """
     return _option(request.head.parameters.get(name))
 
@@ -75,7 +81,8 @@ def param(request: Request, name: str) -> Variant:
 def cookie(request: Request, name: str) -> Variant:
     """A cookie that `HTTP.set_cookie` has set.
 
-    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/", fn r -> HTTP.response(200, "${Request.cookie(r, "id")}") end), "GET", "/", "").body == "None"
+    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/", fn r -> HTTP.response(200,
+        "${Request.cookie(r, "id")}") end), "GET", "/", "").body == "None"
     """
     from meshrt.web.http.cookies import find
 
@@ -86,7 +93,8 @@ def cookie(request: Request, name: str) -> Variant:
 def address(request: Request) -> str:
     """The IP address that the request came from: behind a proxy, that of the proxy.
 
-    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/", fn r -> HTTP.response(200, Request.address(r)) end), "GET", "/", "").body == ""
+    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/",
+        fn r -> HTTP.response(200, Request.address(r)) end), "GET", "/", "").body == ""
     """
     found: str = request.origin.address
     return found
@@ -96,7 +104,8 @@ def address(request: Request) -> str:
 def file(request: Request) -> str:
     """Where the body is that a route of `HTTP.on_upload` has received; empty for other routes.
 
-    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/", fn r -> HTTP.response(200, Request.file(r)) end), "GET", "/", "").body == ""
+    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/",
+        fn r -> HTTP.response(200, Request.file(r)) end), "GET", "/", "").body == ""
     """
     return getattr(request, "file", "")
 

@@ -129,7 +129,8 @@ def commit_now(db: Database) -> Variant:
 def commit(me: Process, db: Handle) -> Generator[Any, Any, Variant]:
     """Ends the transaction: all that was done in it is kept.
 
-    Example: Sqlite.commit(Sqlite.open(":memory:")?) == Err("cannot commit - no transaction is active")
+    Example: Sqlite.commit(Sqlite.open(":memory:")?)
+        == Err("cannot commit - no transaction is active")
     """
     return (yield from db.run(me, "COMMIT"))
 

@@ -30,7 +30,8 @@ _passed = _failed = 0
 def tearing(number: int) -> bool:
     """Whether the test has yet to run the teardown of that number: true the first time.
 
-    Example: Test.run("tea", fn -> Test.assert(Test.tearing(0) and not Test.tearing(0)) end, 0) == ()
+    Example: Test.run("tea", fn -> Test.assert(Test.tearing(0) and not Test.tearing(0)) end, 0)
+        == ()
     """
     record = test.running()
     if record is None or number in record.torn_down:

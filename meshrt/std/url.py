@@ -61,7 +61,8 @@ def parse(text: str) -> Variant:
     """The parts of an address that are there, as they stand in it: `scheme`, `user`, `password`,
     `host`, `port`, `path`, `query` and `fragment`.
 
-    Example: Url.parse("http://localhost:80/a?b") == Ok(%{"scheme" => "http", "host" => "localhost", "port" => "80", "path" => "/a", "query" => "b"})
+    Example: Url.parse("http://localhost:80/a?b") == Ok(%{"scheme" => "http", "host" => "localhost",
+        "port" => "80", "path" => "/a", "query" => "b"})
     """
     try:
         found = urlsplit(text)

@@ -31,7 +31,8 @@ def serve(
     headers; it refuses the connection by giving 0), `on_message` with the number and each text in
     order, and `on_close` with the number (and a code and a reason).
 
-    Example: Ws.serve(fn conn -> 1 end, fn conn, text -> Ws.send(conn, text) end, fn conn -> 1 end, 65536) == ()
+    Example: Ws.serve(fn conn -> 1 end, fn conn, text -> Ws.send(conn, text) end,
+        fn conn -> 1 end, 65536) == ()
     """
     from meshrt.web.websocket.connection import Callbacks
     from meshrt.web.websocket.server import serve
@@ -55,7 +56,8 @@ def serve_tls(
     """As `Ws.serve`, encrypted. The last two are the files of the certificate chain and of its
     private key, in PEM.
 
-    Example: Ws.serve_tls(fn conn -> 1 end, fn conn, text -> 1 end, fn conn -> 1 end, 0, "none", "none") == ()
+    Example: Ws.serve_tls(fn conn -> 1 end, fn conn, text -> 1 end,
+        fn conn -> 1 end, 0, "none", "none") == ()
     """
     from meshrt.sockets.tls import context
     from meshrt.web.websocket.connection import Callbacks

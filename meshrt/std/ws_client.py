@@ -29,7 +29,8 @@ def connect(
     connection was lost). The program stays alive meanwhile. Errors begin as those of `Http.send`
     do.
 
-    Example: Ws.connect("file.txt", fn conn, text -> 1 end, fn conn -> 1 end) == Err("invalid URL: file.txt")
+    Example: Ws.connect("file.txt", fn conn, text -> 1 end, fn conn -> 1 end)
+        == Err("invalid URL: file.txt")
     """
     from meshrt.web.websocket.client import start
 

@@ -49,8 +49,8 @@ def note_python_code(frame: FrameType | None, since: float) -> bool:
         _told.add(call.f_code)
         caller = call.f_back or call
         write_error(
-            f"Mesh: {caller.f_code.co_filename}:{caller.f_lineno}: `{call.f_code.co_name}` holds up "
-            "all processes; declared without `:here` it is called in a thread\n",
+            f"Mesh: {caller.f_code.co_filename}:{caller.f_lineno}: `{call.f_code.co_name}` "
+            "holds up all processes; declared without `:here` it is called in a thread\n",
             report=True,
         )
     return True
