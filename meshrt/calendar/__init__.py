@@ -1,5 +1,11 @@
-"""Dates and clocks: `civil` counts days, `moment` is an instant as calendars and clocks show it,
-`writing` and `reading` are patterns such as `%Y-%m-%d`, `zones` are time zones.
+"""Dates and times.
 
-Python's `datetime` ends at the year 9999, and its `strftime` follows the locale.
+Python's `datetime` is not used for them, because it stops at the year 9999 and its `strftime`
+depends on the locale.
+
+    civil          conversion between day numbers and calendar dates
+    local_time     broken-down local time
+    format_codes   the directives of patterns such as `%Y-%m-%d`
+    format, parse  formatting and parsing with such patterns
+    zones          time zones
 """

@@ -1,17 +1,16 @@
-"""Work of the whole cluster: `@cluster` functions, clustered routes, `Continuity`.
+"""Clustered work: `@cluster` functions, clustered routes and the `Continuity` module.
 
-record       what is known of a piece of work
-placement    which nodes a key stands for
-journal      what has happened of late, for operators
-ledger       the rules: who does what, and what becomes of it when nodes are lost. No sockets, no
-             clock
-working      the processes that do the work
-member       this program's part: its process, which talks with others, and those who wait
-requests     HTTP requests and responses as values
-routes       HTTP.clustered
-startup      the work that begins when `main` has returned
-reports      records in the words of programs and operators
-questions    Continuity
+docs/cluster.md describes the guarantees.
 
-docs/cluster.md says what is promised.
+    record         the replicated record of one unit of work
+    placement      the mapping from keys to nodes
+    event_log      recent events, for operators
+    state_machine  replication and failover, without I/O or a clock
+    workers        the processes that run the work
+    driver         the process that carries out the effects of the state machine
+    http_codec     serialization of HTTP requests and responses
+    routes         `HTTP.clustered`
+    startup        work that starts when `main` has returned
+    status         status views for programs and operators
+    api            the implementation of `Continuity`
 """

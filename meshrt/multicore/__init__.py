@@ -1,14 +1,14 @@
-"""Jobs on all cores: other processes of the operating system that compute for this one.
+"""A pool of worker OS processes that run pure jobs on all cores.
 
-library      which functions of the library do the same there
-marks        which functions of the program do, as the compiler has found
-travelling   values and functions as bytes
-pool         who does which piece of work: rules, without clock and processes
-requests     what a program and its workers say to each other
-worker       what runs in such a process
-workers      starting them, talking to them, ending them
-driver       gives them what there is to do
-experience   what is worth sending
-jobs         `Job.async`
-mapping      `Job.map`, `Job.map_chunks`
+portable_stdlib     the standard library functions that may run in a worker
+portable_functions  the program's functions that the compiler has marked as portable
+serialization       serialization of values and closures
+pool                assignment of batches to workers, without I/O or a clock
+protocol            the messages between a program and its workers
+worker_main         the code that runs in the fork server and the workers
+fork_server         the program's handles of the fork server and the workers
+driver              the Trio tasks that send batches to workers
+cost_model          the estimate of whether offloading is faster
+jobs                `Job.async`
+parallel_map        `Job.map` and `Job.map_chunks`
 """

@@ -1,15 +1,16 @@
-"""A program as a node of a cluster.
+"""A program as a node of a cluster. The modules here connect `wire` and `state` on Trio.
 
-`wire` makes connections that carry messages out of TLS streams; `state` has the rules, and sees
-neither bytes nor sockets. What stands here puts the two together, over Trio:
-
-    api                     what `Node.*` and `Global.*` do
-    driver                  the node: carries out what the state wants done
-    remote                  pids of processes of other nodes
-    sending, receiving      messages of processes to other nodes, and from there
-    requests, performing    what processes ask of other nodes; what runs here for others
-    bootstrap               how a node begins, from the environment
-    discovery, finding      which addresses of a seed are to be dialled; the task that does
-    refusals                who is not let in, in the words of the handshake
-    inquiry, operators      how a tool asks a node for its status, and how that answers
+wire                        authenticated connections that carry messages over TLS
+state                       the cluster's state machine, without I/O
+api                         the implementation of `Node` and `Global`
+driver                      the node, which carries out the effects of the state machine
+remote_pid                  pids of processes on other nodes
+sending, receiving          messages to and from remote processes
+pending_requests            requests of local processes that wait for another node
+rpc_server                  spawns and calls on behalf of other nodes
+bootstrap                   node configuration from environment variables
+discovery, discovery_task   DNS discovery: its rules and its Trio task
+handshake_errors            rejection reasons, mapped between the state machine and the
+                            handshake
+admin_client, admin_server  the admin protocol that `meshc` uses to query a node
 """

@@ -1,10 +1,17 @@
-"""Regular expressions in the dialect of Rust's `regex`: Perl-like, Unicode-aware, without
-look-around and back-references, matched in time linear in the text.
+r"""Regular expressions in the dialect of Rust's `regex` crate.
 
-    pattern text ─syntax→ nodes ─emit→ a pattern for RE2 ─pattern→ matches
+The dialect is Perl-like and Unicode-aware, and has no look-around or backreferences. Matching
+takes time linear in the length of the input. RE2 does most of the matching.
 
-`syntax` reads the dialect and owns the errors, `classes` knows character classes. RE2 does
-the matching. What it does not have is Unicode word boundaries: patterns with `\\b` on texts
-beyond ASCII run on `machine`, which is as linear, and slow. Short `lines` that are searched often
-go to Python's `re`, where that is sure to be quick.
+    reader                the scanner: positions, flags, escapes and errors
+    syntax, class_parser  the parsers of patterns and of bracketed character classes
+    nodes                 the AST
+    classes               character classes
+    size_estimate         the estimated size of a compiled pattern
+    emit                  translation of the AST to RE2 syntax
+    re2_binding           the binding to RE2
+    pike_vm               a slow, linear matcher for `\b` on non-ASCII input, which RE2 lacks
+    re_fast_path          Python's `re` for short input, where it is certain to be fast
+    pattern               compiled patterns and their matches
+    template              replacement templates
 """

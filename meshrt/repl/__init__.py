@@ -1,10 +1,10 @@
-"""Code that comes while a program runs: what `meshc repl` types, here or on another node.
+"""The run-time side of `meshc repl`, on this node or a remote one.
 
-modules      modules that are added to a program, or replaced in it
-evaluation   the process in which inputs run, one after the other
-    shown        the text form of a value
-    inspecting   processes and messages, for commands such as `:ps`
-    records      the last messages of a process
-    tracing      the messages of a process as they come
-    remote       sessions of other computers on this node
+hot_reload       loading and replacing modules in a running program
+evaluation       the process that evaluates inputs in order
+pretty           printing of values at the prompt
+process_queries  process and mailbox queries for commands such as `:ps`
+recent_messages  the last messages of a process, for `meshc observe`
+tracing          message tracing for `:trace`
+remote           sessions of remote clients on this node
 """

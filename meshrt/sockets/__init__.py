@@ -1,7 +1,7 @@
-"""Sockets of servers and databases: one object waits for all of them, and wakes their processes.
+"""Non-blocking sockets for servers and databases. One reactor waits for all of them.
 
-hub            who waits, and for what; the Trio task that serves them
-connection     a stream socket in the hub: what has come, what is to be sent, when to close
-listener       accepts connections
-tls            the same for encrypted ones
+reactor     the event loop and its Trio task
+connection  buffered stream sockets
+listener    listening sockets
+tls         TLS sockets and their handshake
 """

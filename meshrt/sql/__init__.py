@@ -1,12 +1,19 @@
-"""Databases: what the library needs to write statements and to run them.
+"""Database support for the standard library: building and running SQL statements.
 
-* `database`: what a connection and a pool are to those who run statements.
-* `handle`: a connection as a program has it; what it stands for is a session of `sqlite` or
-  `postgres`.
-* `pool`, with `line`: connections that are lent, and who waits for one.
-* `rows`: what comes back, as programs have it.
-* `text`: SQL with its parameters. Made of it are `expression`, with `comparison`, and `query`;
-  `changes` (of rows), `schema` and `partitions` (of tables).
-* `running`, `lending`: texts that are run, and connections lent to functions of the program.
-* `changeset`, with `refusals` (what the database says against one); `preload`; `orm`; `migrations`.
+database                       the interfaces of connections and pools
+handle                         connection handles, transactions and savepoints
+sqlite, postgres               the database drivers
+pool, wait_queue               the connection pool and its queue of waiting processes
+pool_transaction               transactions on a connection from the pool
+execute                        execution of statements through a pool
+rows                           result rows
+row_decoding                   run-time support of `deriving(Row)`
+fragment                       parameterized SQL fragments
+expression, comparison, query  the query builder
+dml                            INSERT, UPDATE and DELETE
+ddl, partitions                CREATE, ALTER and DROP, and table partitions
+changeset                      validation of input
+constraint_errors              constraint violations as changeset errors
+orm, preload                   statements for schemas, and preloading of associations
+migrations                     schema migrations
 """

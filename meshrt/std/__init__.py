@@ -1,8 +1,9 @@
-"""The Mesh library, one file per Mesh module (`string.py` is `String`).
-Of several that make up one, the first by name has what the module is for.
+"""The Mesh standard library, one file per Mesh module (`string.py` is `String`).
+
+If a module has several files, the docstring of the first one by name describes it.
 
 Importing one of the files registers its functions in `meshrt.library.LIBRARY`. An emitted
-program imports only the files it uses; the compiler calls `load()` to know them all.
+program imports only the files it uses; the compiler calls `load()` to register them all.
 """
 
 from __future__ import annotations

@@ -1,1 +1,7 @@
-"""To be described."""
+"""Access to the operating system and the interpreter, for programs with or without processes.
+
+stdio            standard output and standard error
+offload          the hook that runs blocking calls in a thread
+gc_tuning        garbage collector thresholds
+recursion_limit  the stack size and the recursion limit
+"""

@@ -1,2 +1,6 @@
-"""What `Test` of the library needs: `difference` shows where two values differ, `choices` makes the
-values of properties, and finds the simplest with which one fails; `snapshots` keeps texts."""
+"""Support for the standard library's `Test` module.
+
+diff       structural differences between two values
+shrinking  choice sequences and shrinking for property tests
+snapshots  snapshot storage
+"""

@@ -1,6 +1,6 @@
-"""Servers and clients of the web.
+"""Web servers and clients.
 
-http         HTTP/1.1: requests, answers, routes, connections
-websocket    WebSocket: frames, connections, rooms
-client       HTTP: requests, redirects, pools, streams
+http       the HTTP/1.1 server
+websocket  the WebSocket server and client
+client     the HTTP client
 """

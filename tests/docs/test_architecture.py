@@ -36,9 +36,10 @@ def test_a_path(path: str) -> None:
 
 MAPS = ("meshc/ranges", "meshc/types/constraints", "meshc/types/resolution", "meshrt/process")
 NODE = ("meshrt/node", "meshrt/node/wire", "meshrt/node/state")
+PROCESS = [f"meshrt/process/{name}" for name in ("behaviours", "core", "observe", "scheduling")]
 
 
-@pytest.mark.parametrize("folder", [*MAPS, *NODE])
+@pytest.mark.parametrize("folder", [*MAPS, *NODE, *PROCESS])
 def test_a_folder_that_says_what_is_in_it_names_every_file(folder: str) -> None:
     text = import_module(folder.replace("/", ".")).__doc__ or ""
     files = {path.stem for path in (ROOT / folder).glob("*.py")} - {"__init__"}

@@ -1,13 +1,19 @@
-"""Rules: what a node answers to messages, losses and the time. Knows no bytes and no sockets.
+"""The cluster's state machine. It turns messages, disconnections and time into effects, without
+I/O.
 
-cluster                                      the state of a node, of which the others are parts
-effects                                      what it wants done
-session, membership, heartbeat               how two nodes meet, how all do, and who is lost
-namesakes                                    who stays of two nodes with one name
-links, session_links, node_monitors          who hears of whose end
-spawns, calls, status_requests, timeouts     what waits for an answer
-silence                                      who does not answer just now
-name_registration, name_ballots, name_homes  how global names are given and taken
-name_table, name_locks                       who has them, and who may
-settings                                     times and switches
+    cluster                          the state of a node, composed of the other modules
+    effects                          the effects that the driver carries out
+    settings                         timeouts and options
+    session                          the life cycle of the connection to one peer
+    membership                       formation of the full mesh
+    heartbeat                        heartbeats and failure detection
+    suspected_peers                  peers that are unresponsive but not yet considered down
+    duplicate_nodes                  conflicts between two nodes with the same name
+    links, session_links             remote links and monitors
+    node_monitors                    monitors of nodes
+    spawns, calls, status_requests   requests that wait for a reply
+    timeouts                         the deadlines of requests
+    name_registration, name_ballots  registration of global names
+    name_forwarding                  forwarding of name requests to the owning node
+    name_table, name_locks           the table of global names, and the locks on them
 """

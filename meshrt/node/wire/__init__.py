@@ -1,13 +1,15 @@
-"""Bytes: from TLS streams to authenticated connections that carry messages. Knows no rules.
+"""The wire protocol: authenticated connections that carry messages over TLS.
 
-names, messages             of nodes; what they exchange, as values
-terms, codec                Mesh values and messages as bytes
-outbox, framing             how messages share a stream
-handshake, cookies          who is let in
-own_certificate             what TLS needs
-signed_certificates         certificates of an authority, where one is set up
-tls, polling, transport     a connection, on Trio
-connection                  its interface
-dialling                    how it comes about
-report                      lines for the people who run the node
+names               node names
+messages            the message types
+terms, codec        serialization of Mesh values and of messages
+framing, outbox     frames, and the queue of outgoing messages
+handshake, cookies  authentication
+self_signed         the ephemeral self-signed certificate
+ca_certificates     CA-signed certificates for mutual TLS
+connection          the interface of a connection
+tls, transport      its implementation on Trio
+busy_polling        adaptive busy polling
+dialling            connecting and accepting
+peer_log            the rate-limited log of misbehaving peers
 """

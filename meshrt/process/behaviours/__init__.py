@@ -1,1 +1,10 @@
-"""To be described."""
+"""Behaviours: the counterparts of OTP's GenServer, Supervisor and Task.
+
+service          calls, casts and call timeouts
+service_init     services that create their initial state in their own process
+service_receive  services that also receive ordinary messages
+supervisor       the supervisor process
+restart_policy   restart strategies and restart intensity, without processes
+job              jobs and their results
+call_worker      the role of a process that runs one call for another process
+"""

@@ -1,1 +1,21 @@
-"""To be described."""
+"""The process core. It imports no other package of `meshrt.process`, and does not depend on nodes.
+
+pid             the interface of local and remote processes
+process         local processes
+mailbox         empty and closed mailboxes
+reason          exit reasons and `ExitSignal`
+links           the effect of an exit signal on its receiver
+monitors        the monitors of a process
+exit_signals    notification of links and monitors when a process exits
+registry        the registry of local names
+spawning        process creation, and the functions that other nodes may start
+entry_points    the adapter for plain functions, and the code that an entry runs
+suspending      function values that may suspend
+sendable        run-time checks of messages
+scheduler       the run queue and the scheduler's state
+timers          the timer heap
+carrier         the pooled Trio tasks that run processes
+trio_call       calls of Trio functions from a process
+greenlet_guard  a guard against greenlet switches near the C recursion limit
+run_state       module-level state that is cleared for each run
+"""

@@ -1,1 +1,10 @@
-"""To be described."""
+"""Scheduling: the run loop, and the mechanisms that keep one process from blocking the others.
+
+dispatcher         the Trio task that steps processes
+preemption         preemption by a timer signal
+parking            the test whether non-suspending code may park its process
+stall_detector     warnings about Python code that blocks the scheduler
+thread_offload     blocking calls that run in a thread while the process is parked
+async_stdio        standard output and standard error with backpressure
+nonblocking_write  non-blocking writes to a shared file descriptor
+"""

@@ -1,8 +1,10 @@
-"""PostgreSQL, by the lower half of psycopg: libpq without blocking, its socket in the hub.
+"""The PostgreSQL driver. It uses psycopg's non-blocking libpq binding, with the socket in the
+reactor.
 
-* `address`: what a URL says.
-* `connecting`: from there to a connection.
-* `results`: what the server gives, as texts; its errors.
-* `plans`: which statements the server has prepared.
-* `session`: a connection that processes share.
+    url                  connection URLs
+    lazy_open            the import of psycopg on first use
+    connecting           connection set-up
+    results              result rows and server errors
+    prepared_statements  the prepared-statement cache
+    session              a connection that processes share
 """

@@ -1,6 +1,6 @@
-"""SQLite, by Python's own module.
+"""The SQLite driver, on Python's `sqlite3` module.
 
-* `text`: what has to be known of a statement before it runs.
-* `database`: statements and their results, without processes.
-* `session`: a database that processes share.
+statement_scanner  splitting of statements and rewriting of placeholders
+database           statements and their results, without processes
+session            a database that processes share
 """

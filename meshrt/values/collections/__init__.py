@@ -1,1 +1,17 @@
-"""To be described."""
+"""The persistent collections and their internals.
+
+Versions of a list or a map share mutable buffers. Only modules that set `__mesh_preemptible__`
+may be preempted, so moving a function between modules can change where a process is interrupted.
+
+    list, map, set, queue, range   the collection types
+    iter                           iterators
+    list_prefix                    prefix chunks that make prepending to a shared list cheap
+    persistent_dict, undo_log      the versioned dict under Map and Set
+    custom_keys                    keys with a user-defined Hash or Eq
+    transient_list, transient_map  mutable views of shared collections, for loops
+    uniqueness                     the reference-count test that allows in-place updates
+    unboxed                        operations on Python lists and dicts that replace Mesh
+                                   collections
+    sorting, sort_keys             sorting
+    chunked                        bulk operations in chunks, so that they can be preempted
+"""

@@ -1,14 +1,14 @@
-"""The HTTP client: `Http`, and `HTTP.get` and `HTTP.post`.
+"""The HTTP client: `Http`, `HTTP.get` and `HTTP.post`.
 
-    requests     requests under construction, and the Ints by which programs know them
-    pool         connections, TLS, redirects
-    leftovers    bytes behind an answer, which end its connection
-    exchange     a request sent and its answer read, with all limits
-    streams      bodies handed to a function piece by piece, or written to a file
-    charsets     text of bytes, as a server names it
-    failures     what programs are told of exceptions
+    requests        requests under construction, and their Int handles
+    pool            connection pools, TLS and redirects
+    trailing_bytes  closing of connections that have extra bytes after a response
+    exchange        one request and its response, with timeouts and size limits
+    streams         response bodies streamed to a function or a file
+    charsets        decoding of response bodies
+    errors          conversion of exceptions to error messages
 
-Requests go through `httpx2` on Trio: the line of httpx that is maintained. The pool of httpx itself
-loses the place of a request that is cancelled while others wait for a connection, and is stuck for
-good after a few time limits or killed processes.
+Requests go through `httpx2`, the maintained line of httpx, on Trio. The pool of httpx itself
+leaks a slot when a request is cancelled while others wait for a connection, so it hangs after a
+few timeouts or killed processes.
 """

@@ -1,14 +1,15 @@
-"""HTTP/1.1 (RFC 9110, RFC 9112).
+"""The HTTP/1.1 server (RFC 9110, RFC 9112).
 
-heads, bodies    bytes to requests; know nothing of sockets
-cookies          their fields
-response         what a handler answers
-answers          responses to bytes
-files, streams   responses that are more than a text
-uploads          bodies that go into a file
-middleware       compression, the access log
-routes           which handler a path is for
-connection       a client's connection, and the process that answers it
-server           listens
-dispatching      requests of the program itself, for its tests
+request_parser, body_parser  parsing of requests, without I/O
+cookies                      cookie headers
+response                     the response that a handler returns
+response_writer              serialization of responses
+static_files                 static files, ranges and conditional requests
+streams                      streamed responses
+uploads                      request bodies that are written to a file
+middleware                   compression and the access log
+routes                       the router
+connection                   a client connection and the process that serves it
+server                       the listener
+test_client                  in-process requests for tests
 """
