@@ -1,5 +1,5 @@
-"""This program as one that takes part in clustered work: the ledger, the process by which it talks
-with those of other nodes, and those who wait for an answer.
+"""This program as one that takes part in clustered work: the state machine, the process by which it
+talks with those of other nodes, and those who wait for an answer.
 
 The process has a global name with the node's name in it, by which the others find it.
 """
@@ -79,7 +79,7 @@ class ContinuityDriver:
         return self.listening and len(self.work_state.told) == len(self.work_state.nodes)
 
     def carry_out(self, effects: Effects) -> None:
-        """Do what the ledger wants done. The running process may have to wait for room in a
+        """Do what the state machine wants done. The running process may have to wait for room in a
         connection."""
         for effect in effects:
             match effect:
@@ -96,7 +96,7 @@ class ContinuityDriver:
     def outcome(
         self, me: Process, asked: tuple[str, Effects]
     ) -> Generator[Any, Any, Deliver | None]:
-        """The answer to what the ledger has been asked; None if there is none in time."""
+        """The answer to what the state machine has been asked; None if there is none in time."""
         ticket, effects = asked
         waiter = self._waiters[ticket] = _Waiter(me)
         end = monotonic() + self._limit

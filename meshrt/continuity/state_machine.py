@@ -55,7 +55,7 @@ NO_CONNECTION: Final = "noconnection"
 
 @dataclass(frozen=True, slots=True)
 class SendToNode:
-    """Send `message`, plain values, to the ledger of a node."""
+    """Send `message`, plain values, to the state machine of a node."""
 
     node: str
     message: tuple[Any, ...]
@@ -244,7 +244,7 @@ class WorkState:
         return self.again(ticket)
 
     def received(self, message: Any) -> Effects:
-        """A message of another ledger. What is none is ignored."""
+        """A message of another node's state machine. What is none is ignored."""
         match message:
             case ("hello", str(member), tuple(works)):
                 return self._met(member, works)

@@ -27,7 +27,7 @@ class Host(Protocol):
     work_state: WorkState
 
     def carry_out(self, effects: Effects, /) -> None:
-        """Do what the ledger wants done."""
+        """Do what the state machine wants done."""
 
 
 def start_work(host: Host, record: Record) -> None:

@@ -6,8 +6,8 @@
               arguments of each call
     reply     (seconds, outcomes): None for outcomes if the function cannot be run there
 
-`function`, `calls` and `outcomes` are bytes that `travelling` writes. An outcome is `(value,)`, or
-of a call that failed what `meshrt.crash_report.WorkerPanic` takes.
+`function`, `calls` and `outcomes` are bytes that `serialization` writes. An outcome is `(value,)`,
+or of a call that failed what `meshrt.crash_report.WorkerPanic` takes.
 """
 
 from __future__ import annotations

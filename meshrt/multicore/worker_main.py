@@ -1,4 +1,4 @@
-"""What processes of the operating system run that compute for a program (`workers` starts them).
+"""The main loops of the fork server and the workers. `fork_server` starts these OS processes.
 
 The first loads the program's modules and the values of its top-level `let`s, but no scheduler:
 functions that travel never wait. Each time that it is sent two sockets it divides itself. What

@@ -47,7 +47,7 @@ def ask_status(target: str, cookie: str, timeout: float) -> dict[str, Any]:
 def ask_about(
     subject: str, key: str, limit: int, target: str, cookie: str, timeout: float
 ) -> dict[str, Any]:
-    """What the node `target` says of a part of its runtime (`operators.INQUIRIES`). Raises
+    """What the node `target` says of a part of its runtime (`admin_server.INQUIRIES`). Raises
     `AdminRequestError`."""
     call = Call(1, 0, subject, 2, "(String, Int)", "String", (key, limit))
     reply = _ask_node(target, cookie, timeout, call)
@@ -61,7 +61,7 @@ def ask_about(
 async def request(
     subject: str, arguments: tuple[Any, ...], target: str, cookie: str, timeout: float
 ) -> tuple[Any, ...]:
-    """The answer of the node `target` to a question of `operators.CONVERSATIONS`, from a program
+    """The answer of the node `target` to a question of `admin_server.CONVERSATIONS`, from a program
     that runs under Trio. Raises `AdminRequestError`."""
     call = Call(1, 0, subject, len(arguments), "", "", arguments)
     reply = await _ask(*_introduced(target, cookie), timeout, call)

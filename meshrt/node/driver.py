@@ -6,8 +6,8 @@ sides: calls of programs (in the dispatcher's turn), connections (in their own t
 task that keeps the time. All are synchronous up to `flush`, so the state needs no locks.
 
 What processes send, and how they wait for room, is in `sending`; what comes for them, in
-`receiving`; what they ask for, and how they wait for an answer, in `requests`; what runs here for
-others, in `performing`.
+`receiving`; what they ask for, and how they wait for an answer, in `pending_requests`; what runs
+here for others, in `rpc_server`.
 """
 
 from __future__ import annotations

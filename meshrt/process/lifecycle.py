@@ -38,7 +38,7 @@ from meshrt.system.stdio import write_error
 # How deep processes may recurse, in calls.
 _DEPTH: Final = 150_000
 
-# What in the environment asks for `instruments`.
+# The environment variables that enable `mailbox_watch`.
 _WATCHING: Final = {"MESH_CRASH", "MESH_MAILBOX_WARN"}
 
 # For all that processes are to finish before they end: less than a supervisor of services waits.

@@ -1,4 +1,4 @@
-"""A stream socket in the hub: what has come, what is to be sent, and how it ends.
+"""A stream socket in the reactor: what has come, what is to be sent, and how it ends.
 
 Reading is paused while nobody wants more, so that a client can send ahead a little only. What
 cannot be sent at once is kept, and sent when the client reads on.
@@ -31,8 +31,8 @@ _NOTHING: Final = bytearray()
 
 
 class Connection:
-    """A connection that the hub watches. `due` is when `overdue` is called; `ended` says that the
-    client sends no more.
+    """A connection that the reactor watches. `due` is when `overdue` is called; `ended` says that
+    the client sends no more.
 
     `receive` and `transmit` are those of the socket: they raise BlockingIOError, or another OSError
     when the connection is lost. They are called often, so read first, which makes the call
@@ -87,7 +87,7 @@ class Connection:
     def lost(self) -> None:
         """The socket is closed."""
 
-    # What the hub says.
+    # What the reactor says.
 
     def ready(self, events: int) -> None:
         # Nearly always there is something to read, and nothing else.

@@ -40,7 +40,8 @@ _SWEEP: Final = 1.0
 
 
 class Handler(Protocol):
-    """What has a socket in the hub. `due`: when `overdue` is to be called (seconds, monotonic)."""
+    """What has a socket in the reactor. `due`: when `overdue` is to be called (seconds,
+    monotonic)."""
 
     due: float
 
@@ -220,7 +221,7 @@ _reactor: trio.lowlevel.RunVar[Reactor] = trio.lowlevel.RunVar("sockets")
 
 
 def current_reactor() -> Reactor:
-    """The hub of the running program."""
+    """The reactor of the running program."""
     try:
         return _reactor.get()
     except LookupError:

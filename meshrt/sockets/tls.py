@@ -1,7 +1,7 @@
-"""Encrypted sockets in the hub.
+"""Encrypted sockets in the reactor.
 
 The handshake is a state of the connection: a client that stalls holds up nobody. What OpenSSL has
-decrypted but not given out is invisible to the hub, so all of it is read at once.
+decrypted but not given out is invisible to the reactor, so all of it is read at once.
 """
 
 from __future__ import annotations

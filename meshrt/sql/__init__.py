@@ -14,6 +14,6 @@ dml                            INSERT, UPDATE and DELETE
 ddl, partitions                CREATE, ALTER and DROP, and table partitions
 changeset                      validation of input
 constraint_errors              constraint violations as changeset errors
-orm, preload                   statements for schemas, and preloading of associations
+orm, preload                   statements built from column names, and preloading of associations
 migrations                     schema migrations
 """

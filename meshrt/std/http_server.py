@@ -104,8 +104,9 @@ def ws_route(
     """The router with WebSocket connections for a path: the callbacks are those of `Ws.serve`, and
     the port is that of the server. Middleware sees the request that they begin with.
 
-    Example: HTTP.dispatch(HTTP.ws_route(HTTP.router(), "/live", fn conn -> 1 end, fn conn,
-        text -> Ws.send(conn, text) end, fn conn -> 1 end), "GET", "/live", "").status == 400
+    Example: HTTP.dispatch(HTTP.ws_route(HTTP.router(), "/live", fn conn -> 1 end,
+        fn conn, text -> Ws.send(conn, text) end, fn conn -> 1 end), "GET", "/live", "").status
+        == 400
     """
     from meshrt.web.websocket.connection import Callbacks
     from meshrt.web.websocket.route import handler

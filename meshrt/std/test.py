@@ -1,4 +1,4 @@
-"""`Test`: what the tests of a `*.test.mpl` file check with. `test_running` runs them.
+"""`Test`: what the tests of a `*.test.mpl` file check with. `test_runner` runs them.
 
 An assertion that fails is recorded, with its place in the file, and the test goes on.
 """

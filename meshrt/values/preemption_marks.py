@@ -14,7 +14,7 @@ one may hold up the other processes. A module none of whose changes another proc
 Where such a function works for long itself, and both holds at every step of it, it is
 `preemptible`.
 
-A function that calls the program's code through a transparent one only is
+A function that calls the program's code through such a function only is
 `preemptible_passthrough`: it may be interrupted there, but not where it does its own work.
 """
 
@@ -47,7 +47,7 @@ def preemptible(function: F) -> F:
 
 FOREIGN: Final[set[CodeType]] = set()
 """The functions that the compiler has made of declarations of Python code. They have no line of
-their own in reports, and are passing: a process is not left in the middle of the Python code that
+their own in reports, and a process is not left in the middle of the Python code that
 they call."""
 
 
@@ -62,7 +62,7 @@ def foreign(function: F) -> F:
 
 
 def preemptible_passthrough(function: F) -> F:
-    """Mark a function as one that may be interrupted while it calls a transparent function, or
-    another that is passing."""
+    """Mark a function as one that may be interrupted while it calls a function that is
+    `preemptible_in_callback` or `preemptible_passthrough`."""
     PREEMPTIBLE_PASSTHROUGH.add(function.__code__)
     return function

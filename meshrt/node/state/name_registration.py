@@ -14,10 +14,10 @@ A node at which the name is taken refuses. If this node knows the holder too, th
 if not, one of the two is behind with news, and the attempt is repeated. A node that is lost
 does not count any more.
 
-Nobody waits for a node that does not answer (`silence`), as long as most have granted the lock: of
-two rivals only one can have most of the locks, and a node that goes on and wants the name then has
-to ask the others, who know. If too many are silent, nobody can tell what rivals behind them do: the
-name is undecided until they answer or are lost.
+Nobody waits for a node that does not answer (`suspected_peers`), as long as most have granted the
+lock: of two rivals only one can have most of the locks, and a node that goes on and wants the name
+then has to ask the others, who know. If too many are silent, nobody can tell what rivals behind
+them do: the name is undecided until they answer or are lost.
 
 Registering and unregistering somebody else's process is asked of its home. Entries from two
 sides of a healed partition clash without any attempt: see `GlobalNames.learn`.

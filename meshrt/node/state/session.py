@@ -14,7 +14,7 @@ the peer's own connection, and is repeated if that does not come. A
 dial to a discovered address counts from when somebody there has given a name.
 
 A connected peer whose name another incarnation claims is asked whether it is alive: see
-`namesakes`.
+`duplicate_nodes`.
 
 A session is *ready* when the peer's first snapshot of global names is merged. Only then does the
 peer appear in `Node.list()` and does `Node.connect` return.

@@ -7,7 +7,7 @@ round as one write of up to 64 KiB, and after it what has become due meanwhile. 
 leaves at once and wakes nobody, and a burst costs two system calls for thousands of messages.
 
 The reader waits in two ways for what comes next: for a moment it looks again in every turn of
-Trio's loop, if that has been worth while of late (`polling`), and then it sleeps.
+Trio's loop, if that has been worth while of late (`busy_polling`), and then it sleeps.
 
 Back-pressure: past `HIGH_WATER` queued bytes a connection is `full`, and whoever is able to should
 wait for `drained` (the way OTP suspends a sender whose distribution buffer is busy). What others

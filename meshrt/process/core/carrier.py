@@ -1,4 +1,4 @@
-"""A seat: a Trio task, and the process that it is at present.
+"""Carriers: pooled Trio tasks, each of which runs one process at a time.
 
 The task runs the process's generator as part of its own coroutine. For Trio it is parked in
 `wait_task_rescheduled` all the time: the dispatcher steps the coroutine in Trio's place. When
@@ -194,7 +194,7 @@ def terminate(process: Process) -> Generator[Any, Any, None]:
 
 
 def park(carrier: Carrier) -> Any:
-    """The trap that parks the seat's task; to be yielded to Trio."""
+    """The trap that parks the carrier's task; to be yielded to Trio."""
     return wait_task_rescheduled(carrier.abort).send(None)
 
 

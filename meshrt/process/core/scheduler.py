@@ -5,7 +5,7 @@ A process that can go on is in `QUEUE`; the dispatcher takes it from there and c
 work of the runtime's own for which others should not wait.
 Everything here happens in Trio's thread, and nothing in it switches: no locks are needed.
 
-Trio is imported by the parts that need it (`carrier`, `dispatcher`, `operation`, `program`) and
+Trio is imported by the parts that need it (`carrier`, `dispatcher`, `trio_call`, `lifecycle`) and
 not here: a compiler that reads the library's signatures does without.
 """
 

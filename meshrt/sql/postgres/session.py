@@ -1,7 +1,7 @@
 """A PostgreSQL connection that processes share.
 
-Statements run one after the other, in the order in which processes ask for them. The hub tells when
-something has come; whoever waits for the result goes on in the same turn.
+Statements run one after the other, in the order in which processes ask for them. The reactor tells
+when something has come; whoever waits for the result goes on in the same turn.
 
 A connection is *taken* while a process runs a statement, and until it is ready for the next. If the
 process is killed meanwhile, the server is told to stop, and the rest of its answer is read before
@@ -287,7 +287,7 @@ class PostgresSession:
         except OperationalError as error:
             self._lose(_waiters(error))
 
-    # What the hub tells.
+    # What the reactor tells.
 
     def ready(self, events: int) -> None:
         connection = self._connection

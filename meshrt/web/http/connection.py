@@ -50,7 +50,7 @@ _MORE: Final = object()
 
 
 class Server:
-    """What the connections of a server have in common: the hub, who reads heads and knows the
+    """What the connections of a server have in common: the reactor, who reads heads and knows the
     routes, and the others. `ended` is set when the last one has ended, of a server that accepts no
     more; None before."""
 
@@ -96,7 +96,7 @@ class HttpConnection(Connection):
         # It has nearly always been sent by now.
         self.ready(1)
 
-    # The hub's side.
+    # The reactor's side.
 
     def received(self) -> None:
         """More of a request has come."""

@@ -1,7 +1,7 @@
 """A client's WebSocket connection, and the process that runs the program's callbacks for it.
 
-The hub's side reads frames, and answers pings and closes by itself; the process takes messages, and
-the end of the connection, from one list in order.
+The reactor's side reads frames, and answers pings and closes by itself; the process takes messages,
+and the end of the connection, from one list in order.
 """
 
 from __future__ import annotations
@@ -135,7 +135,7 @@ class WebSocketConnection(Connection):
         # Whether a close frame was sent.
         self._leaving = False
 
-    # The hub's side.
+    # The reactor's side.
 
     def ready(self, events: int) -> None:
         """As `Connection` does it, and without a detour what is done for nearly every message: it
