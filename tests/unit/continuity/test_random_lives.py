@@ -9,7 +9,7 @@ from random import Random
 import pytest
 
 from meshrt.continuity.record import COMPLETED
-from tests.unit.continuity.ledger_lab import Lab
+from tests.unit.continuity.state_machine_lab import Lab
 
 NAMES = ("a", "b", "c", "d")
 KEYS = [f"key {number}" for number in range(6)]

@@ -203,9 +203,9 @@ def test_the_status_that_is_shown() -> None:
 
 
 def test_what_nodes_say_of_namesakes() -> None:
-    """`tests/cluster/test_namesakes.py` gets both from running nodes."""
+    """`tests/cluster/test_duplicate_nodes.py` gets both from running nodes."""
     refusal, failure = sample("mesh node: a second node").splitlines()
-    tests = (ROOT / "tests" / "cluster" / "test_namesakes.py").read_text()
+    tests = (ROOT / "tests" / "cluster" / "test_duplicate_nodes.py").read_text()
     assert refusal.replace("shop@10.0.0.7:4370", "{b.name}") in tests
     assert failure.partition(":4370: ")[2] in tests
 

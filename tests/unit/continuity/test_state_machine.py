@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from meshrt.continuity.placement import ranked
 from meshrt.continuity.record import COMPLETED, REJECTED, SUBMITTED
 from meshrt.continuity.state_machine import ALWAYS, MOST_REQUESTS, NO_CONNECTION, Run, WorkState
-from tests.unit.continuity.ledger_lab import Lab
+from tests.unit.continuity.state_machine_lab import Lab
 
 NAMES = ("a", "b", "c")
 
