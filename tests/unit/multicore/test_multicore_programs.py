@@ -181,7 +181,7 @@ fn main() do
 Job.await(job) end).last()}")
 end
 """
-    command = changed("workers", "_COMMAND", "raise SystemExit", tmp_path / "program.mpl")
+    command = changed("fork_server", "_COMMAND", "raise SystemExit", tmp_path / "program.mpl")
     assert printed(start(source, command=command)) == ["true", "Ok(6964)"]
 
 
