@@ -163,22 +163,13 @@ def modules_of(root: str | None) -> list[InputFile]:
 
 
 def lines_for(completion: Complete) -> Lines:
-    """The best way to read that there is."""
+    """Return the line editor on a terminal, and a plain reader otherwise."""
     if not all(stream is not None and stream.isatty() for stream in (sys.stdin, sys.stdout)):
         return Pipe()
-    history = History(history_path())
-    if os.environ.get("TERM") != "dumb":
-        try:
-            from meshc.tools.repl.input.prompt_toolkit_input import Toolkit
+    # prompt_toolkit is slow to import, and piped sessions do not need it.
+    from meshc.tools.repl.input.interactive import InteractiveInput
 
-            return Toolkit(history, completion)
-        except ImportError:
-            pass
-    try:
-        from meshc.tools.repl.input.readline import Readline
-    except ImportError:
-        return Pipe()
-    return Readline(history, completion)
+    return InteractiveInput(History(history_path()), completion)
 
 
 def version() -> str:

@@ -1,8 +1,7 @@
-"""`meshc repl` on a terminal, with prompt_toolkit and with readline."""
+"""`meshc repl` on a terminal, both a capable and a dumb one."""
 
 from __future__ import annotations
 
-import readline
 import sys
 from collections.abc import Iterator
 from pathlib import Path
@@ -11,12 +10,12 @@ import pytest
 
 from tests.support.terminal import Terminal
 
+ALSO_ON_A_DUMB_TERMINAL = pytest.mark.parametrize("terminal", ["xterm", "dumb"], indirect=True)
 
-@pytest.fixture(params=["prompt_toolkit", "readline"])
+
+@pytest.fixture
 def terminal(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Terminal]:
-    term = "xterm" if request.param == "prompt_toolkit" else "dumb"
-    if request.param == "prompt_toolkit":
-        pytest.importorskip("prompt_toolkit")
+    term = getattr(request, "param", "xterm")
     found = Terminal([sys.executable, "-m", "meshc", "repl"], tmp_path, TERM=term)
     try:
         found.wait_for("(type :help for commands)\n")
@@ -26,6 +25,7 @@ def terminal(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Termina
         found.close()
 
 
+@ALSO_ON_A_DUMB_TERMINAL
 def test_a_session(terminal: Terminal, tmp_path: Path) -> None:
     terminal.ask("6 * 7", "42 :: Int\n")
     terminal.wait_for("mesh>")
@@ -44,9 +44,16 @@ def test_a_session(terminal: Terminal, tmp_path: Path) -> None:
     assert history.stat().st_mode & 0o777 == 0o600
 
 
-def test_interrupts(terminal: Terminal, request: pytest.FixtureRequest) -> None:
-    if "readline" in request.node.name and "libedit" in (readline.__doc__ or ""):
-        pytest.skip("libedit heeds Ctrl-C when the next key is pressed")
+@pytest.mark.parametrize("terminal", ["dumb"], indirect=True)
+def test_ctrl_c_discards_the_line_on_a_dumb_terminal(terminal: Terminal) -> None:
+    terminal.type("abc")
+    terminal.wait_for("abc")
+    terminal.type("\x03")
+    terminal.wait_for("^C")
+    terminal.ask("1 + 1", "2 :: Int\n")
+
+
+def test_interrupts(terminal: Terminal) -> None:
     terminal.type("abc")
     terminal.wait_for("abc")
     terminal.type("\x03")
@@ -67,6 +74,7 @@ def test_interrupts(terminal: Terminal, request: pytest.FixtureRequest) -> None:
     terminal.ask("1 + 1", "2 :: Int\n")
 
 
+@ALSO_ON_A_DUMB_TERMINAL
 def test_an_interrupted_read_takes_nothing_from_the_prompt(terminal: Terminal) -> None:
     # The actor has its turn when the session waits for the line.
     terminal.ask('actor waiting() do receive do _ -> println("it waits") end end', "Defined: w")
@@ -85,6 +93,7 @@ def test_an_interrupted_read_takes_nothing_from_the_prompt(terminal: Terminal) -
     terminal.ask("one line", 'Ok("one line") :: ')
 
 
+@ALSO_ON_A_DUMB_TERMINAL
 def test_lines_that_are_typed_ahead(terminal: Terminal) -> None:
     terminal.ask("let a = [1, 2]\r  |> List.sum()\r", "Defined: a :: Int\n")
     terminal.wait_for("mesh>")
@@ -92,6 +101,7 @@ def test_lines_that_are_typed_ahead(terminal: Terminal) -> None:
     terminal.wait_for("7 :: Int\n")
 
 
+@ALSO_ON_A_DUMB_TERMINAL
 def test_what_actors_print_stands_above_the_line(terminal: Terminal) -> None:
     terminal.ask(
         'let p = spawn(fn () do receive do n -> println("got ${n}") end end)', "Defined: p"

@@ -1,11 +1,9 @@
-"""Where inputs come from.
+"""Input sources of the REPL.
 
-history     what was entered before, in a file
-pipe        a file or another program
-typed       a terminal: which lines are one input
-    readline    with the `readline` of Python
-    toolkit     with prompt_toolkit: colours, and inputs of several lines are edited as one
-foreground  whether the prompt reads the terminal, or the input that runs
+history         the history file
+pipe            input from a file or another program
+interactive     the line editor for terminals
+terminal_lock   decides whether the prompt or the running input reads the terminal
 """
 
 from __future__ import annotations

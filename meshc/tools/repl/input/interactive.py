@@ -1,39 +1,62 @@
-"""What is typed on a terminal: inputs of one or more lines, with a history."""
+"""Line editor for terminals, built on prompt_toolkit.
+
+The user edits a multi-line input, and recalls it from the history, as a whole. On a dumb
+terminal (`TERM=dumb`), prompt_toolkit garbles pasted text and misses Ctrl-D, so the terminal
+driver's own line editing is used there.
+"""
 
 from __future__ import annotations
 
 import select
-from abc import ABC, abstractmethod
+from collections.abc import Iterable
 
-from meshc.tools.repl.input import MORE, PROMPT
+from prompt_toolkit import PromptSession
+from prompt_toolkit.completion import CompleteEvent, Completer, Completion
+from prompt_toolkit.document import Document
+from prompt_toolkit.history import InMemoryHistory
+from prompt_toolkit.input.typeahead import get_typeahead, store_typeahead
+from prompt_toolkit.key_binding import KeyBindings, KeyPressEvent
+from prompt_toolkit.keys import Keys
+from prompt_toolkit.patch_stdout import patch_stdout
+from prompt_toolkit.utils import is_dumb_terminal
+
+from meshc.tools.repl.input import MORE, PROMPT, Complete
 from meshc.tools.repl.input.history import History
 from meshc.tools.repl.input_parsing import goes_on, is_complete
+from meshrt.system.stdio import write_out
 
 
-class InteractiveInput(ABC):
-    """Reads inputs by a way to read lines."""
+class InteractiveInput:
+    """Read inputs from a terminal, with history and completion."""
 
     interactive = True
 
-    def __init__(self, history: History) -> None:
-        self.history = history
+    def __init__(self, history: History, complete: Complete) -> None:
+        self._history = history
         self._ahead = ""
         self._ended = False
+        self._session: PromptSession[str] = PromptSession(
+            history=InMemoryHistory(history.entries),
+            completer=_WordCompleter(complete),
+            complete_while_typing=False,
+            multiline=True,
+            prompt_continuation=lambda _width, _line, _wrapped: MORE,
+            key_bindings=_key_bindings(),
+            enable_history_search=True,
+        )
 
     def read(self) -> str:
-        """The next input. What is typed ahead, as pasted text is, may go on with it."""
+        """Return the next input, including typed-ahead or pasted lines that continue it."""
         if self._ended:
             raise EOFError
-        text = self._ahead or self.line(PROMPT)
+        text = self._ahead or self._prompt(PROMPT)
         self._ahead = ""
         while text.strip():
             complete = is_complete(text)
-            _, is_longer, last = text.rpartition("\n")
-            # An empty line ends what is not complete, too.
-            if (complete or (is_longer and not last.strip())) and not self.has_more():
+            if (complete or _ends_with_blank_line(text)) and not self._has_typeahead():
                 break
             try:
-                line = self.line(MORE)
+                line = self._prompt(MORE)
             except EOFError:
                 if not complete:
                     raise
@@ -43,17 +66,60 @@ class InteractiveInput(ABC):
                 self._ahead = line
                 break
             text += "\n" + line
-        self.history.add(text)
+        self._history.add(text)
         return text
 
     def close(self) -> None:
-        """Keep the history."""
-        self.history.save()
+        """Save the history."""
+        self._history.save()
 
-    @abstractmethod
-    def line(self, prompt: str) -> str:
-        """The next line, or some that belong together. Raises as `Lines.read` does."""
+    def _prompt(self, prompt: str) -> str:
+        """Return the text that the user submits. Raises the same errors as `Lines.read`."""
+        if is_dumb_terminal():
+            return input(prompt)
+        try:
+            with patch_stdout(raw=True):
+                return self._session.prompt(prompt)
+        except KeyboardInterrupt:
+            typed = self._session.default_buffer.text
+            write_out("^C\n" if typed else "^C (use :quit or Ctrl-D to exit)\n")
+            raise
 
-    def has_more(self) -> bool:
-        """Whether a further line has been typed."""
-        return bool(select.select([0], [], [], 0)[0])
+    def _has_typeahead(self) -> bool:
+        """Return whether the user has already typed another whole line."""
+        if is_dumb_terminal():
+            return bool(select.select([0], [], [], 0)[0])
+        keys = get_typeahead(self._session.input)
+        store_typeahead(self._session.input, keys)
+        return any(press.key == Keys.Enter for press in keys)
+
+
+def _ends_with_blank_line(text: str) -> bool:
+    """Return whether `text` ends with a blank line, which submits even an incomplete input."""
+    _, newline, last = text.rpartition("\n")
+    return bool(newline) and not last.strip()
+
+
+def _key_bindings() -> KeyBindings:
+    bindings = KeyBindings()
+
+    @bindings.add("enter")
+    def submit_or_continue(event: KeyPressEvent) -> None:
+        buffer = event.current_buffer
+        text = buffer.text
+        if not text.strip() or _ends_with_blank_line(text) or is_complete(text):
+            buffer.validate_and_handle()
+        else:
+            buffer.insert_text("\n")
+
+    return bindings
+
+
+class _WordCompleter(Completer):
+    def __init__(self, complete: Complete) -> None:
+        self._complete = complete
+
+    def get_completions(self, document: Document, event: CompleteEvent) -> Iterable[Completion]:
+        length, found = self._complete(document.text_before_cursor)
+        for word, about in found:
+            yield Completion(word, start_position=-length, display_meta=about)
