@@ -245,7 +245,7 @@ def _regex_first(expression: Regex) -> _First:
     empty = pattern.fullmatch("") is not None
     if _is_class(expression):
         return frozenset(c for c in ALPHABET if pattern.match(c)), empty
-    # The only engine with partial matches; parsimonious depends on it.
+    # Unlike `re`, this package supports partial matches.
     import regex  # type: ignore[import-untyped]
 
     partial = regex.compile(pattern.pattern)

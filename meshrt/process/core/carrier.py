@@ -17,7 +17,10 @@ other. The dispatcher resumes the innermost that it knows, the process's own gen
 those around it that is the same, since all they do is wait for it. When it has ended the dispatcher
 resumes the coroutine, which finds that out (`done`), or is told of the failure (`throw`).
 
-Only public parts of Trio are used.
+Trio does not support this use. `task.coro` is a public name, but Trio documents
+`temporarily_detach_coroutine_object` as the way to step a task from outside. pyproject.toml
+therefore has an upper bound on Trio, and tests/structure/test_private_apis.py checks the behaviour
+that this module relies on.
 """
 
 from __future__ import annotations

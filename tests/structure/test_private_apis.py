@@ -1,0 +1,217 @@
+"""Private and unsupported APIs of dependencies that Mesh relies on.
+
+pyproject.toml has an upper bound on each of these packages. Raise a bound only if these tests pass
+with the new version. They never skip: a missing package is a failure.
+"""
+
+from __future__ import annotations
+
+import pickle
+import subprocess
+import sys
+import types
+from collections import defaultdict
+from collections.abc import Generator
+from typing import Any
+
+import httpx2
+import outcome
+import pytest
+import trio
+from parsimonious.grammar import Grammar
+from trio.lowlevel import Abort, Task, current_task, reschedule, wait_task_rescheduled
+from trio.testing import wait_all_tasks_blocked
+
+from meshc.syntax import peg_engine
+from meshc.syntax.token_kinds import ALPHABET
+from meshrt.regex import re2_binding
+from meshrt.web.client import trailing_bytes
+
+
+class SteppedTask:
+    """A minimal `meshrt.process.core.carrier.Carrier`, which logs how it is resumed."""
+
+    task: Task
+
+    def __init__(self, on_cancel: Abort) -> None:
+        self.log: list[object] = []
+        self._on_cancel = on_cancel
+
+    def _abort(self, _raise_cancel: object) -> Abort:
+        self.log.append("abort")
+        return self._on_cancel
+
+    @types.coroutine
+    def _steps(self) -> Generator[Any, Any, None]:
+        self.task = current_task()
+        # Trio receives the trap. The coroutine that made it is discarded.
+        resumed = yield wait_task_rescheduled(self._abort).send(None)
+        while isinstance(resumed, str) and resumed != "exit":
+            self.log.append(resumed)
+            try:
+                resumed = yield
+            except KeyError:
+                resumed = "caught"
+        if resumed == "exit":
+            reschedule(self.task)
+            resumed = yield
+        self.log.append(type(resumed))
+
+    async def run(self) -> None:
+        await self._steps()
+
+
+def run_with_timeout(function: Any) -> None:
+    async def main() -> None:
+        with trio.fail_after(60):
+            await function()
+
+    trio.run(main)
+
+
+def test_trio_lets_another_task_step_a_parked_task() -> None:
+    stepped = SteppedTask(Abort.SUCCEEDED)
+
+    async def main() -> None:
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(stepped.run)
+            await wait_all_tasks_blocked()
+            stepped.task.coro.send("first")
+            await wait_all_tasks_blocked()
+            stepped.task.coro.throw(KeyError())
+            stepped.task.coro.send("exit")
+
+    run_with_timeout(main)
+    assert stepped.log == ["first", "caught", outcome.Value]
+
+
+@pytest.mark.parametrize(
+    ("on_cancel", "resumed_with"), [(Abort.SUCCEEDED, outcome.Error), (Abort.FAILED, outcome.Value)]
+)
+def test_trio_cancels_a_stepped_task_through_its_original_abort_function(
+    on_cancel: Abort, resumed_with: type
+) -> None:
+    stepped = SteppedTask(on_cancel)
+
+    async def main() -> None:
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(stepped.run)
+            await wait_all_tasks_blocked()
+            stepped.task.coro.send("first")
+            nursery.cancel_scope.cancel()
+            if on_cancel is Abort.FAILED:
+                stepped.task.coro.send("exit")
+
+    run_with_timeout(main)
+    assert stepped.log == ["first", "abort", resumed_with]
+
+
+@pytest.mark.parametrize(("trailing", "connections"), [(b"", 1), (b"surplus", 2)])
+def test_httpx2_exposes_the_parser_of_a_connection(trailing: bytes, connections: int) -> None:
+    """`CheckedBody` suppresses AttributeError, so at run time it would fail silently."""
+    accepted: list[trio.SocketStream] = []
+
+    async def serve(stream: trio.SocketStream) -> None:
+        accepted.append(stream)
+        request = b""
+        async for data in stream:
+            request += data
+            if request.endswith(b"\r\n\r\n"):
+                request = b""
+                await stream.send_all(b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok" + trailing)
+
+    async def main() -> None:
+        listeners = await trio.open_tcp_listeners(0, host="127.0.0.1")
+        url = f"http://127.0.0.1:{listeners[0].socket.getsockname()[1]}/"
+        async with trio.open_nursery() as nursery:
+            await nursery.start(trio.serve_listeners, serve, listeners)
+            async with httpx2.AsyncClient(trust_env=False, timeout=None) as client:
+                for _ in range(2):
+                    response = await client.send(client.build_request("GET", url), stream=True)
+                    assert isinstance(response.stream, httpx2.AsyncByteStream)
+                    parser = trailing_bytes._PARSER(response.stream)
+                    assert callable(parser.send_failed)
+                    assert isinstance(parser.trailing_data[0], bytes)
+                    response.stream = trailing_bytes.CheckedBody(response.stream)
+                    assert await response.aread() == b"ok"
+                nursery.cancel_scope.cancel()
+
+    run_with_timeout(main)
+    assert len(accepted) == connections
+
+
+def test_parsimonious_expressions_survive_a_class_change_and_pickling() -> None:
+    a, b, end = sorted(kind for kind in ALPHABET if kind.isascii() and kind.isalpha())[:3]
+    grammar = Grammar(
+        f"""
+        start = expr+ "{b}"? !"{a}" &"{end}" ""
+        expr = ("{a}" ~"[{b}]") / ~"{a}{a}+"
+        """
+    )
+    text = a + b + a + a + b + end
+    expected = grammar.match(text).end
+    lean = peg_engine.unlink(peg_engine.accelerate(dict(grammar)))
+    start = peg_engine.link(pickle.loads(pickle.dumps(lean)))["start"]
+    assert type(start) is peg_engine.LeanSequence
+    assert start.match_core(text, 0, defaultdict(dict), None).end == expected == 5
+    # The public entry point must still reach the overridden method. The stock engine would put
+    # a node for the choice around the regular expression's node.
+    assert type(start.match(text).children[0].children[1].expr) is peg_engine.LeanRegex
+
+
+def test_re2_extension_module_returns_byte_spans() -> None:
+    pattern = re2_binding.compile_pattern("(é+)(x)?")
+    assert re2_binding.search(pattern, "éaéé".encode(), 2) == [(3, 7), (3, 7), (-1, -1)]
+    assert re2_binding.search(pattern, b"abc", 0) is None
+
+
+def test_re2_extension_module_reports_errors_without_logging(
+    capfd: pytest.CaptureFixture[str],
+) -> None:
+    with pytest.raises(re2_binding.EngineError, match="missing"):
+        re2_binding.compile_pattern("(")
+    assert capfd.readouterr().err == ""
+
+
+# Importing pydevd changes global state, so this runs in a separate OS process.
+PYDEVD_CHECK = """
+import threading
+
+import debugpy.server  # Puts the vendored pydevd on the module path.
+import pydevd
+from _pydevd_bundle.pydevd_constants import get_current_thread_id
+from pydev_ipython.inputhook import get_inputhook
+
+from meshrt import debugger
+from meshrt.library import PARKS
+
+instance = pydevd.PyDB()
+assert pydevd.get_global_debugger() is instance
+assert instance.gui_in_use is False
+
+debugger.go_on_under_debugpy()
+assert pydevd.PyDB.do_wait_suspend.__code__ in PARKS
+assert get_inputhook() is debugger._let_others_go_on
+
+# The loop in which a stopped thread waits must call the input hook.
+loop = pydevd.PyDB._do_wait_suspend.__code__
+assert {"gui_in_use", "_call_input_hook"} <= set(loop.co_names), loop.co_names
+
+# The event must be set when a command arrives for the thread.
+thread = get_current_thread_id(threading.current_thread())
+_, event = instance.get_internal_queue_and_event(thread)
+assert not event.is_set()
+instance.post_internal_command(object(), thread)
+assert event.is_set()
+"""
+
+
+def test_debugpy_vendors_pydevd_with_an_input_hook() -> None:
+    done = subprocess.run(
+        [sys.executable, "-Xfrozen_modules=off", "-c", PYDEVD_CHECK],
+        capture_output=True,
+        text=True,
+        timeout=120,
+        check=False,
+    )
+    assert done.returncode == 0, done.stderr
