@@ -79,7 +79,7 @@ def execute(options: argparse.Namespace) -> int:
         raise UsageError("--json is for programs, --watch and --quiet are for people")
     if options.coverage and find_spec("coverage") is None:
         return Reporter(json=options.json, no_color=options.no_color).failure(
-            "--coverage needs a package that is not installed: pip install 'coverage>=7.7'"
+            "--coverage needs a package that is not installed: pip install 'mesh-lang-py[coverage]'"
         )
     from meshc.cli.testing.command import run_tests
     from meshc.cli.testing.runner import Options

@@ -151,4 +151,4 @@ def test_without_the_package(
     monkeypatch.setattr(command, "find_spec", lambda _name: None)
     options = Namespace(json=False, coverage=True, html=None, lcov=None, no_color=True)
     assert command.execute(options) == 1
-    assert "pip install 'coverage>=7.7'" in capsys.readouterr().err
+    assert "pip install 'mesh-lang-py[coverage]'" in capsys.readouterr().err
