@@ -1,12 +1,14 @@
-# Sourced by the scripts beside it. Keeps a private virtual environment in .venv.
+# Maintains the private virtual environment in .venv. The other scripts source this file:
 #
 #   . "$root/scripts/environment.sh"
-#   ensure_environment test lint    # the package itself and these extras
-#   offer_extra bench               # an extra that can be done without
+#   ensure_environment test lint    # the package and these dependency groups, or exit
+#   offer_group bench               # an optional group: a failure is only reported
 #
-# A stamp, a copy of the pyproject.toml that was installed, is written for the package and
-# for every extra, after the installation: an environment without one was never finished
-# and is made anew.
+# Every package is installed at the version in scripts/constraints.txt.
+#
+# A successful installation writes a stamp for the package and one for each group. A stamp is a
+# copy of pyproject.toml and the constraints, so a change to either file triggers an update. An
+# environment without the package's stamp is incomplete and is created again.
 
 say() {
     printf '%s\n' "$*" >&2
@@ -16,14 +18,13 @@ ensure_environment() {
     environment_is_current "$@" || make_environment "$@"
 }
 
-# offer_extra NAME: installs an extra that can be done without, unless it cannot be had. It is
-# tried again the next time.
-offer_extra() {
-    ! cmp -s "$root/pyproject.toml" "$root/.venv/.mesh-$1" || return 0
+# offer_group NAME: install an optional group. After a failure, the next run tries again.
+offer_group() {
+    ! stamp_is_current "$1" || return 0
     take_lock
     say "meshc: adding what is needed for $1 to .venv ..."
-    if install_package "$1" > "$root/.venv.log" 2>&1; then
-        cp "$root/pyproject.toml" "$root/.venv/.mesh-$1"
+    if install_packages "$1" > "$root/.venv.log" 2>&1; then
+        stamp > "$root/.venv/.mesh-$1"
         rm -f "$root/.venv.log"
     else
         say "meshc: it cannot be installed; the reason is in .venv.log"
@@ -31,13 +32,21 @@ offer_extra() {
     drop_lock
 }
 
+stamp() {
+    cat "$root/pyproject.toml" "$root/scripts/constraints.txt"
+}
+
+stamp_is_current() {
+    stamp 2> /dev/null | cmp -s - "$root/.venv/.mesh-$1"
+}
+
 environment_is_current() {
     [ -x "$root/.venv/bin/python" ] || return 1
     # A moved project needs a new environment: paths are written into it.
     IFS= read -r made_for 2>/dev/null < "$root/.venv/.mesh-root" || return 1
     [ "$made_for" = "$root" ] || return 1
-    for extra in package "$@"; do
-        cmp -s "$root/pyproject.toml" "$root/.venv/.mesh-$extra" || return 1
+    for group in package "$@"; do
+        stamp_is_current "$group" || return 1
     done
 }
 
@@ -50,20 +59,22 @@ make_environment() {
     fi
     log="$root/.venv.log"
     if reusable_environment; then
-        if cmp -s "$root/pyproject.toml" "$root/.venv/.mesh-package"; then
+        if stamp_is_current package; then
             say "meshc: adding what is needed for $* to .venv ..."
         else
-            say "meshc: pyproject.toml has changed, updating .venv ..."
+            say "meshc: pyproject.toml or constraints.txt has changed, updating .venv ..."
         fi
-        install_package "$@" > "$log" 2>&1 || create_and_install "$@"
+        install_packages "$@" > "$log" 2>&1 || create_and_install "$@"
     else
         say "meshc: first run, making a private environment in .venv (about half a minute) ..."
         create_and_install "$@"
     fi
     compile_sources
+    # An update may have replaced packages that other groups share, so their stamps are void.
+    stamp_is_current package || rm -f "$root/.venv"/.mesh-*
     printf '%s\n' "$root" > "$root/.venv/.mesh-root"
-    for extra in package "$@"; do
-        cp "$root/pyproject.toml" "$root/.venv/.mesh-$extra"
+    for group in package "$@"; do
+        stamp > "$root/.venv/.mesh-$group"
     done
     rm -f "$log"
     drop_lock
@@ -82,7 +93,7 @@ reusable_environment() {
 
 create_and_install() {
     rm -rf "$root/.venv"
-    if create_environment > "$log" 2>&1 && install_package "$@" >> "$log" 2>&1; then
+    if create_environment > "$log" 2>&1 && install_packages "$@" >> "$log" 2>&1; then
         return
     fi
     if [ -z "$python" ] && ! command -v uv > /dev/null 2>&1; then
@@ -118,17 +129,23 @@ find_python() {
     return 1
 }
 
-install_package() {
-    extras=$(printf '%s,' "$@")
-    target="$root"
-    [ $# -eq 0 ] || target="$root[${extras%,}]"
+# install_packages GROUP...: install the groups, and the package unless it is up to date.
+install_packages() (
+    # pip and uv split the path of a constraints file at spaces, so the path must be relative.
+    cd "$root" || exit
+    constraints=scripts/constraints.txt
+    # pip has `--group` only from version 25.1 on, and Python 3.11 comes with an older one.
+    .venv/bin/python scripts/dependencies.py groups "$@" > .venv/requirements.txt || exit
+    set -- --quiet --constraint "$constraints" --requirement .venv/requirements.txt
+    stamp_is_current package || set -- "$@" --editable .
     if command -v uv > /dev/null 2>&1; then
-        uv pip install --quiet --python "$root/.venv/bin/python" --editable "$target"
+        uv pip install --python .venv/bin/python --build-constraint "$constraints" "$@"
     else
-        "$root/.venv/bin/python" -m pip install --quiet --disable-pip-version-check --no-input \
-            --editable "$target"
+        # These pin the build backend: the first before pip 25.3, the second from then on.
+        PIP_CONSTRAINT=$constraints PIP_BUILD_CONSTRAINT=$constraints \
+            .venv/bin/python -m pip install --disable-pip-version-check --no-input "$@"
     fi
-}
+)
 
 # The lock is a directory, because making one either succeeds or fails, at once. It holds
 # the process id of its owner, so that a lock left behind by a killed run is recognised.

@@ -23,8 +23,10 @@ case "$1 $2" in
         echo "venv" >> "$log"
         mkdir -p "$3/bin" && cp "$0" "$3/bin/python" ;;
     "-m pip")
-        echo "pip $*" >> "$log"
+        echo "pip $* [$PIP_CONSTRAINT $PIP_BUILD_CONSTRAINT] $(xargs < .venv/requirements.txt)" \\
+            >> "$log"
         if [ -f "{root}/fail" ]; then echo "no network" >&2; exit 1; fi ;;
+    "scripts/dependencies.py groups") shift; shift; echo "$@" ;;
     *) shift; shift; echo "ran $*" ;;
 esac
 """
@@ -37,6 +39,7 @@ def project(tmp_path: Path) -> Path:
     for name in ("meshc", "bench", "stress", "environment.sh"):
         shutil.copy(SCRIPTS / name, root / "scripts" / name)
     (root / "pyproject.toml").write_text("one")
+    (root / "scripts" / "constraints.txt").write_text("trio==1")
     python = tmp_path / "python3"
     python.write_text(STAND_IN.format(log=tmp_path / "log", root=root))
     python.chmod(0o755)
@@ -76,13 +79,53 @@ def test_the_first_run_makes_the_environment_and_the_second_does_not(project: Pa
     assert asked(project) == []
 
 
-def test_a_changed_pyproject_updates_in_place(project: Path) -> None:
+@pytest.mark.parametrize("file", ["pyproject.toml", "scripts/constraints.txt"])
+def test_changed_dependencies_update_the_environment_in_place(project: Path, file: str) -> None:
     run(project)
     asked(project)
-    (project / "pyproject.toml").write_text("two")
-    assert "pyproject.toml has changed" in run(project)[1]
+    (project / file).write_text("two")
+    assert "pyproject.toml or constraints.txt has changed" in run(project)[1]
     assert asked(project) == ["pip"]
     assert run(project)[1] == ""
+
+
+def last_installation(project: Path) -> str:
+    return (project.parent / "log").read_text().splitlines()[-1]
+
+
+def test_pip_installs_and_builds_with_the_constraints(project: Path) -> None:
+    run(project, script="stress")
+    command = last_installation(project)
+    assert "--constraint scripts/constraints.txt" in command
+    assert command.endswith("--editable . [scripts/constraints.txt scripts/constraints.txt] test")
+
+
+def test_uv_installs_and_builds_with_the_constraints(project: Path) -> None:
+    run(project)
+    (project / "pyproject.toml").write_text("two")
+    uv = project.parent / "uv"
+    uv.write_text(f'#!/bin/sh\necho "uv $*" >> "{project.parent / "log"}"\n')
+    uv.chmod(0o755)
+    path = f"{project.parent}:/usr/bin:/bin"
+    subprocess.run([project / "scripts" / "meshc"], env={"PATH": path}, check=True)
+    command = last_installation(project)
+    assert command.startswith("uv pip install ")
+    assert " --constraint scripts/constraints.txt" in command
+    assert " --build-constraint scripts/constraints.txt" in command
+
+
+def test_adding_a_group_does_not_reinstall_the_package(project: Path) -> None:
+    run(project)
+    run(project, script="stress")
+    assert last_installation(project).endswith("] test")
+    assert "--editable" not in last_installation(project)
+
+
+def test_an_update_invalidates_the_groups_that_it_leaves_out(project: Path) -> None:
+    run(project, script="stress")
+    (project / "pyproject.toml").write_text("two")
+    run(project)
+    assert not (project / ".venv" / ".mesh-test").exists()
 
 
 def test_a_half_made_environment_is_made_anew(project: Path) -> None:

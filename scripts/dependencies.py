@@ -1,0 +1,98 @@
+"""Dependency tables of pyproject.toml, for environment.sh and update-constraints.
+
+    dependencies.py groups NAME...   print the requirements of these dependency groups
+    dependencies.py group-names      print the names of all dependency groups
+    dependencies.py build            print the requirements of the build backend
+    dependencies.py set-bounds       set each lower bound to the locked version
+
+Only `set-bounds` needs a third-party package, `packaging`. The other commands run in an empty
+environment.
+"""
+
+from __future__ import annotations
+
+import re
+import sys
+import tomllib
+from pathlib import Path
+from typing import Any
+
+PYPROJECT = Path(__file__).parents[1] / "pyproject.toml"
+CONSTRAINTS = Path(__file__).with_name("constraints.txt")
+OLDEST_PYTHON = "3.11"
+
+
+def read_pyproject() -> dict[str, Any]:
+    """Return the parsed pyproject.toml."""
+    return tomllib.loads(PYPROJECT.read_text(encoding="utf-8"))
+
+
+def published_requirements() -> list[str]:
+    """Return the requirements that users install: required, optional and for the build."""
+    tables = read_pyproject()
+    extras = tables["project"]["optional-dependencies"].values()
+    return [
+        *tables["build-system"]["requires"],
+        *tables["project"]["dependencies"],
+        *(requirement for extra in extras for requirement in extra),
+    ]
+
+
+def locked_versions(python: str = OLDEST_PYTHON, platform: str = "linux") -> dict[str, str]:
+    """Return the locked version of each package, by normalized name.
+
+    `python` is a version such as "3.12". `platform` is a value of `sys.platform`.
+    """
+    from packaging.requirements import Requirement
+
+    environment = {
+        "python_version": python,
+        "python_full_version": f"{python}.0",
+        "sys_platform": platform,
+    }
+    versions = {}
+    for line in CONSTRAINTS.read_text(encoding="utf-8").splitlines():
+        if text := line.partition("#")[0].strip():
+            pin = Requirement(text)
+            if pin.marker is None or pin.marker.evaluate(environment):
+                (exact,) = pin.specifier
+                versions[pin.name] = exact.version
+    return versions
+
+
+def set_lower_bounds() -> None:
+    """Set the lower bounds in pyproject.toml to the versions locked for the oldest Python."""
+    from packaging.requirements import Requirement
+    from packaging.utils import canonicalize_name
+
+    versions = locked_versions()
+    text = PYPROJECT.read_text(encoding="utf-8")
+    for requirement in published_requirements():
+        version = versions[canonicalize_name(Requirement(requirement).name)]
+        updated = re.sub(r">=[^,;]+", f">={version}", requirement, count=1)
+        text = text.replace(f'"{requirement}"', f'"{updated}"')
+    PYPROJECT.write_text(text, encoding="utf-8")
+
+
+def main(arguments: list[str]) -> None:
+    """Run one of the commands that the module's docstring lists."""
+    tables = read_pyproject()
+    groups = tables["dependency-groups"]
+    match arguments:
+        case ["groups", *names]:
+            for name in names:
+                if name not in groups:
+                    sys.exit(f"pyproject.toml has no dependency group named '{name}'")
+                print(*groups[name], sep="\n")
+        case ["group-names"]:
+            print(*groups, sep="\n")
+        case ["build"]:
+            print(*tables["build-system"]["requires"], sep="\n")
+        case ["set-bounds"]:
+            set_lower_bounds()
+        case _:
+            sys.exit(__doc__)
+
+
+if __name__ == "__main__":
+    main(sys.argv[1:])

@@ -1,0 +1,112 @@
+"""Imports, pyproject.toml and scripts/constraints.txt agree with each other."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import grimp
+import pytest
+from packaging.requirements import Requirement
+from packaging.utils import canonicalize_name
+
+from scripts.dependencies import (
+    CONSTRAINTS,
+    locked_versions,
+    published_requirements,
+    read_pyproject,
+)
+
+ROOT = Path(__file__).parents[2]
+REFRESH = "run ./scripts/update-constraints"
+
+# Top-level modules whose distribution has another name.
+DISTRIBUTIONS = {
+    "_pydevd_bundle": "debugpy",
+    "markdown_it": "markdown-it-py",
+    "pydev_ipython": "debugpy",
+    "pydevd": "debugpy",
+    "re2": "google-re2",
+}
+
+# A plug-in runs only when its host loads it, so the host need not be declared.
+PLUGINS_BY_HOST = {
+    "pydantic_core": "meshrt.python.pydantic_schema",
+    "pygments": "meshc.tools.highlighting.pygments_lexer",
+    "pytest": "meshc.pytest_plugin.",
+}
+
+
+def declared_packages() -> set[str]:
+    """Return the normalized names of the required and optional dependencies."""
+    texts = set(published_requirements()) - set(read_pyproject()["build-system"]["requires"])
+    return {canonicalize_name(Requirement(text).name) for text in texts}
+
+
+def all_requirements() -> list[Requirement]:
+    groups = read_pyproject()["dependency-groups"].values()
+    texts = [*published_requirements(), *(text for group in groups for text in group)]
+    return [Requirement(text) for text in texts]
+
+
+def test_every_third_party_import_is_declared() -> None:
+    graph = grimp.build_graph("meshc", "meshrt", include_external_packages=True, cache_dir=None)
+    imported = {module.partition(".")[0] for module in graph.modules}
+    third_party = imported - {"meshc", "meshrt"} - sys.stdlib_module_names
+    assert "trio" in third_party
+    declared = declared_packages()
+    undeclared = [
+        f"{importer} imports {module}"
+        for module in sorted(third_party)
+        if canonicalize_name(DISTRIBUTIONS.get(module, module)) not in declared
+        for importer in graph.find_modules_that_directly_import(module)
+        if not importer.startswith(PLUGINS_BY_HOST.get(module, ()))
+    ]
+    assert undeclared == []
+
+
+@pytest.mark.parametrize("platform", ["linux", "darwin"])
+@pytest.mark.parametrize("python", ["3.11", "3.12", "3.13", "3.14"])
+def test_constraints_satisfy_every_requirement(python: str, platform: str) -> None:
+    versions = locked_versions(python, platform)
+    for requirement in all_requirements():
+        version = versions.get(canonicalize_name(requirement.name))
+        assert version is not None, f"{requirement} is not locked: {REFRESH}"
+        assert version in requirement.specifier, f"{requirement} excludes {version}: {REFRESH}"
+
+
+def test_lower_bounds_are_the_locked_versions() -> None:
+    versions = locked_versions()
+    for requirement in map(Requirement, published_requirements()):
+        bounds = [bound.version for bound in requirement.specifier if bound.operator == ">="]
+        locked = versions[canonicalize_name(requirement.name)]
+        assert bounds == [locked], f"{requirement} is tested with {locked}: {REFRESH}"
+
+
+def test_packages_whose_private_apis_are_used_have_upper_bounds() -> None:
+    capped = {
+        requirement.name
+        for requirement in map(Requirement, published_requirements())
+        if any(bound.operator == "<" for bound in requirement.specifier)
+    }
+    assert capped == {"debugpy", "google-re2", "httpx2", "parsimonious", "trio"}
+
+
+def test_constraints_contain_only_exact_versions() -> None:
+    """An index URL or a local path would tie the file to one machine."""
+    for line in CONSTRAINTS.read_text().splitlines():
+        assert re.fullmatch(r"#.*|[a-z0-9-]+==[\w.]+( ; .+)?", line), line
+
+
+def test_update_constraints_has_help() -> None:
+    script = ROOT / "scripts" / "update-constraints"
+    done = subprocess.run([script, "--help"], capture_output=True, text=True, check=True)
+    assert done.stdout.startswith("usage: ")
+
+
+def test_groups_can_be_listed_in_an_empty_environment() -> None:
+    command = [sys.executable, "-S", "scripts/dependencies.py", "groups", "test", "lint"]
+    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True)
+    assert {"pytest", "ruff"} <= set(done.stdout.splitlines())
