@@ -29,6 +29,8 @@ _MORE: Final = (
     "command-line",
     "errors",
     "performance",
+    "SECURITY",
+    "CHANGELOG",
 )
 
 _LEAD: Final = (
