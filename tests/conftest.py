@@ -65,6 +65,7 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
 @pytest.fixture(scope="session")
 def postgres_server(tmp_path_factory: pytest.TempPathFactory) -> tuple[Any, str]:
     """A connection to the one PostgreSQL server of all processes of the test run, and its URL."""
+    pytest.importorskip("psycopg")
     from tests.postgres.databases import Unavailable, connect, server
 
     tiers.require_all("PostgreSQL")

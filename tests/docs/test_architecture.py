@@ -19,6 +19,9 @@ def test_a_module_or_what_is_in_it(name: str) -> None:
     parts, inside = name.split("."), list[str]()
     while not _is_module(parts):
         inside.insert(0, parts.pop())
+    if not inside:
+        # The file exists. Importing it could require an optional dependency.
+        return
     found = import_module(".".join(parts))
     for part in inside:
         found = getattr(found, part)

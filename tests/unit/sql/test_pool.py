@@ -290,25 +290,27 @@ def test_a_closed_pool(in_process: InProcess, url: str) -> None:
     assert in_process(main) == [closed, closed, "Ok([%{n => 1}])", 0, []]
 
 
-def test_what_cannot_be_opened(in_process: InProcess, tmp_path: Path) -> None:
-    def main(me: Any) -> Any:
-        answers = []
-        for url in (f"sqlite:{tmp_path}/no/file", "postgres://ann@127.0.0.1:1/x", "x"):
-            answers.append((yield from open_pool(me, url, 1, 1, 1000)))
-            pool = yield from opened(me, url)
-            answers.append((yield from pool.query(me, "SELECT 1", [])))
-        return answers
+@pytest.mark.parametrize(
+    ("url", "reason"),
+    [
+        ("sqlite:{}/no/file", "unable to open database file: {}/no/file"),
+        ("postgres://ann@127.0.0.1:1/x", "connection failed: Connection refused (os error 111)"),
+        ("x", "URL must start with postgres:// or postgresql://, or be sqlite:PATH for a file"),
+    ],
+)
+def test_what_cannot_be_opened(
+    in_process: InProcess, tmp_path: Path, url: str, reason: str
+) -> None:
+    if url.startswith("postgres:"):
+        pytest.importorskip("psycopg")
+    url, reason = url.format(tmp_path), reason.format(tmp_path)
 
-    refused = "connection failed: Connection refused (os error 111)"
-    unknown = "URL must start with postgres:// or postgresql://, or be sqlite:PATH for a file"
-    assert in_process(main) == [
-        Err(f"pool open: unable to open database file: {tmp_path}/no/file"),
-        Err(f"pool connect: unable to open database file: {tmp_path}/no/file"),
-        Err(f"pool open: {refused}"),
-        Err(f"pool connect: {refused}"),
-        Err(f"pool open: {unknown}"),
-        Err(f"pool connect: {unknown}"),
-    ]
+    def main(me: Any) -> Any:
+        eager = yield from open_pool(me, url, 1, 1, 1000)
+        pool = yield from opened(me, url)
+        return [eager, (yield from pool.query(me, "SELECT 1", []))]
+
+    assert in_process(main) == [Err(f"pool open: {reason}"), Err(f"pool connect: {reason}")]
 
 
 def test_a_database_in_memory_has_one_connection(in_process: InProcess) -> None:

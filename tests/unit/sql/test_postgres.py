@@ -12,6 +12,8 @@ from typing import Any
 
 import pytest
 
+pytest.importorskip("psycopg")
+
 from meshrt.process import spawn
 from meshrt.process.core.reason import KILLED
 from meshrt.sql import ddl

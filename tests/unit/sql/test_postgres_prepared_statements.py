@@ -7,6 +7,8 @@ from typing import Any
 
 import pytest
 
+pytest.importorskip("psycopg")
+
 from meshrt.values import display
 from tests.unit.sql.test_postgres import InProcess, opened
 

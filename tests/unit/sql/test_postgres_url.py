@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+pytest.importorskip("psycopg")
+
 from meshrt.sql.postgres.connecting import explain
 from meshrt.sql.postgres.url import Address, InvalidAddress
 
