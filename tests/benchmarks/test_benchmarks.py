@@ -12,6 +12,7 @@ from scripts.benchmarks.mesh_actors import PROGRAMS
 from scripts.benchmarks.pairs import compare, compare_first_calls, load
 from scripts.benchmarks.peers import PEERS, Peer
 from scripts.benchmarks.workloads import WORKLOADS, distribution
+from tests.support.tiers import sampled
 
 SIZES = {"idle": 500, "latency": 20}
 
@@ -24,6 +25,7 @@ def _parts() -> Iterator[tuple[str, str]]:
                 yield name, workload
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("side", "workload"), list(_parts()))
 def test_a_measurement(side: str, workload: str) -> None:
     if side != local.MESH and PEERS[side].found() is None:
@@ -121,7 +123,7 @@ def test_collections_that_differ_are_noticed() -> None:
     assert not collections.same(collections.load()["put"](2), {1: 1, 0: 0})
 
 
-@pytest.mark.parametrize("name", code.SIZES)
+@pytest.mark.parametrize("name", sampled(code.SIZES, 10))
 def test_a_comparison_of_code(name: str) -> None:
     pair = load(code.PROGRAMS, name)
     size = code.SIZES[name][1]

@@ -12,12 +12,14 @@ from scripts.benchmarks.cores import __main__ as cores
 TASK = cores.Task("pieces", "map", 10, 3, warm=False)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("way", ["map", "jobs", "chunks", "none"])
 @pytest.mark.parametrize("count", ["1", "2"])
 def test_a_measurement(way: str, count: str) -> None:
     assert cores.measure(cores.MESH, TASK, way, count) > 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("peer", ["none", *cores.PEERS])
 def test_a_measurement_of_a_peer(peer: str) -> None:
     if peer == "joblib" and find_spec("joblib") is None:

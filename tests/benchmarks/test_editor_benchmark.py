@@ -7,6 +7,7 @@ import pytest
 from scripts.benchmarks.editor import __main__ as benchmark
 
 
+@pytest.mark.slow
 def test_it_measures(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     for name, size in {"LINES": 200, "MODULES": 2, "EDITS": 10}.items():
         monkeypatch.setattr(benchmark, name, size)

@@ -9,6 +9,7 @@ from scripts.benchmarks.everyday import __main__ as everyday
 from scripts.benchmarks.pairs import Times, compare, load
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", everyday.PROGRAMS)
 def test_both_sides_come_to_the_same(name: str) -> None:
     program = everyday.PROGRAMS[name]

@@ -7,6 +7,7 @@ import pytest
 from scripts.benchmarks.files import __main__ as files
 
 
+@pytest.mark.slow
 def test_the_command(capsys: pytest.CaptureFixture[str]) -> None:
     assert files.main(["--quick"]) == 0
     shown = capsys.readouterr().out

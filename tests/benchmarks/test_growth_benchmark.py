@@ -7,6 +7,7 @@ import pytest
 from scripts.benchmarks.growth import __main__ as growth
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", growth.TASKS)
 def test_measurements(name: str) -> None:
     assert growth.measure(name, 3) > 0

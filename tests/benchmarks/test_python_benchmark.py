@@ -27,6 +27,7 @@ def test_the_table() -> None:
     ]
 
 
+@pytest.mark.slow
 def test_the_command(capsys: pytest.CaptureFixture[str]) -> None:
     assert python.main(["--quick", "--rounds", "1"]) == 0
     assert len(capsys.readouterr().out.splitlines()) == len(PEERS) + 7

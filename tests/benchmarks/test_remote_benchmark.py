@@ -13,6 +13,7 @@ from tests.support.free_ports import free_ports
 SIZES = {"round-trip": 3, "tuples": 5, "strings": 5, "large": 2, "register": 3}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", SIDES)
 def test_measurements(name: str, tmp_path: Path) -> None:
     side = SIDES[name]
@@ -27,6 +28,7 @@ def test_measurements(name: str, tmp_path: Path) -> None:
                 assert remote.measure(side, place, workload, SIZES[workload]) > 0
 
 
+@pytest.mark.slow
 def test_joining(tmp_path: Path) -> None:
     assert remote.join_time(Place(tmp_path, free_ports(3)), 2) > 0
 

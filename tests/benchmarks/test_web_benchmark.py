@@ -7,6 +7,7 @@ import pytest
 from scripts.benchmarks.web.__main__ import TASKS, compare, table
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["item", "new", "ws"])
 def test_a_measurement(name: str) -> None:
     task = next(task for task in TASKS if task.name == name)

@@ -124,6 +124,7 @@ def read_until(process: subprocess.Popen[str], pattern: str) -> str:
     raise AssertionError(f"the program has ended without {pattern}")
 
 
+@pytest.mark.external
 @pytest.mark.skipif(shutil.which("openssl") is None, reason="openssl makes the cookie")
 def test_two_machines(tmp_path: Path) -> None:
     install, cookie, certificates = blocks("sh")
@@ -168,6 +169,7 @@ def test_two_machines(tmp_path: Path) -> None:
             assert health(first, 0)["others"] == 0
 
 
+@pytest.mark.external
 def test_the_image(tmp_path: Path) -> None:
     """The instructions of the recipe, in an environment of Python in place of the one in the base
     image. `USER` is left out: others may not be able to read that."""

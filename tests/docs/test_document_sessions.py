@@ -88,7 +88,13 @@ def play(shell: Shell, session: Block, here: Callable[[str], str]) -> None:
         shell.close()
 
 
-@pytest.mark.parametrize("document", SESSIONS, ids=lambda document: document.name)
+def case(document: Path) -> object:
+    """Return the test case of a document, in its tier."""
+    marks = pytest.mark.external if document.name in NEEDED else ()
+    return pytest.param(document, id=document.name, marks=marks)
+
+
+@pytest.mark.parametrize("document", [case(document) for document in SESSIONS])
 def test_session(document: Path, tmp_path: Path) -> None:
     for package in NEEDED.get(document.name, ()):
         pytest.importorskip(package)

@@ -11,6 +11,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
+import pytest
 from parsimonious.exceptions import ParseError
 from parsimonious.grammar import Grammar
 
@@ -116,6 +117,7 @@ def used_rules(kinds: str) -> set[str]:
     return used
 
 
+@pytest.mark.slow
 @recursion_limit(TREE_LIMIT)
 def test_it_takes_all_programs_and_needs_all_its_rules() -> None:
     used: set[str] = set()

@@ -39,6 +39,7 @@ def outputs(language: str, texts: list[str], directory: Path) -> list[str]:
         pytest.skip(str(missing))
 
 
+@pytest.mark.external
 @pytest.mark.parametrize("language", LANGUAGES)
 def test_programs_print_what_is_shown(language: str, tmp_path: Path) -> None:
     texts, shown = {}, {}
@@ -54,6 +55,7 @@ def test_programs_print_what_is_shown(language: str, tmp_path: Path) -> None:
     assert dict(zip(texts, said, strict=True)) == shown
 
 
+@pytest.mark.external
 @pytest.mark.parametrize(
     ("document", "language"), PHRASE_BOOKS, ids=lambda each: getattr(each, "name", each)
 )

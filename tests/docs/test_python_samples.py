@@ -50,12 +50,14 @@ def wait_for_listener(port: int, server: subprocess.Popen[str]) -> None:
     raise AssertionError(server.communicate())
 
 
+@pytest.mark.external
 def test_walks() -> None:
     pytest.importorskip("numpy")
     done = run("python/walks.mpl")
     assert (done.stdout, done.stderr) == (promised("python/walks.mpl")[0], "")
 
 
+@pytest.mark.external
 def test_crawler(tmp_path: Path) -> None:
     pytest.importorskip("requests")
     (tmp_path / "index.html").write_text('<a href="a.html">a</a> <a href="gone.html">b</a>')
@@ -77,6 +79,7 @@ def test_crawler(tmp_path: Path) -> None:
     assert done.returncode == 0
 
 
+@pytest.mark.external
 def test_digits() -> None:
     pytest.importorskip("sklearn")
     own, *ports = map(str, free_ports(3))
@@ -102,6 +105,7 @@ def ordered(port: int, item: str, count: int) -> tuple[int, object]:
         return refused.code, json.load(refused)
 
 
+@pytest.mark.external
 def test_shop() -> None:
     pytest.importorskip("fastapi")
     pytest.importorskip("uvicorn")

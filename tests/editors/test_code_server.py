@@ -83,6 +83,7 @@ def running_code_server(home: Path) -> Iterator[str]:
         process.wait()
 
 
+@pytest.mark.external
 def test_errors_and_breakpoints(tmp_path: Path) -> None:
     pytest.importorskip("debugpy")
     project = tmp_path / "app"

@@ -89,6 +89,7 @@ def configuration(program: Path, **settings: Any) -> dict[str, Any]:
     return found
 
 
+@pytest.mark.external
 def test_breakpoints_in_functions_and_actors(tmp_path: Path) -> None:
     pytest.importorskip("debugpy")
     if shutil.which("node") is None:

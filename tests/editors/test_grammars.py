@@ -92,6 +92,7 @@ def kind_of_scope(scopes: list[str]) -> str:
     )
 
 
+@pytest.mark.external
 def test_colours_of_textmate() -> None:
     """By the engine of VS Code."""
     driver = Path(__file__).with_name("textmate.mjs")
@@ -146,6 +147,7 @@ GROUPS = {
 }
 
 
+@pytest.mark.external
 def test_colours_of_neovim(tmp_path: Path) -> None:
     places = [
         [

@@ -7,6 +7,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 from tests.editors.programs import neovim
 from tests.editors.samples import ROOT
 from tests.support.project_files import write_files
@@ -24,6 +26,7 @@ vim.cmd("quitall!")
 """
 
 
+@pytest.mark.external
 def test_the_server_starts_in_the_nearest_project(tmp_path: Path) -> None:
     manifest = '[package]\nname = "app"\nversion = "1"\nentrypoint = "lib/main.mpl"\n'
     # A manifest counts for more than a nearer main.mpl.

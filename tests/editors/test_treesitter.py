@@ -64,6 +64,7 @@ def parser(tmp_path_factory: pytest.TempPathFactory) -> Parser:
     return Parser(tmp_path_factory.mktemp("tree-sitter"))
 
 
+@pytest.mark.external
 def test_it_reads_all_programs(parser: Parser) -> None:
     found = [
         path
@@ -81,6 +82,7 @@ def kind_of(capture: str) -> str:
     return KINDS[max(known, key=len)] if known else "name"
 
 
+@pytest.mark.external
 def test_colours(parser: Parser) -> None:
     for path in SAMPLES:
         lines = path.read_bytes().split(b"\n")

@@ -46,6 +46,7 @@ def test_indentation(line: str, more: bool, less: bool) -> None:
     assert bool(re.search(rules["decreaseIndentPattern"], line)) is less
 
 
+@pytest.mark.external
 @pytest.mark.parametrize(
     ("setting", "there", "found"),
     [

@@ -19,7 +19,7 @@ from meshc.build.pipeline import CompilationFailed, analyse_program, lower_progr
 from meshc.diagnostics import render, render_json
 from meshc.discovery import InputFile, Inputs, ProjectError
 from meshc.syntax.token_kinds import KEYWORDS, OPERATORS
-from tests.support.tiers import examples
+from tests.support.tiers import examples, slow
 
 ROOT = Path(__file__).parents[2]
 PROGRAMS = sorted((ROOT / "tests" / "programs").rglob("*.mpl"))
@@ -175,7 +175,7 @@ def nested(name: str, depth: int) -> str:
 
 
 @pytest.mark.parametrize("name", NESTED)
-@pytest.mark.parametrize("depth", [3, 18, 60, 199, 2000])
+@pytest.mark.parametrize("depth", [3, 18, *slow(60, 199, 2000)])
 def test_nesting(name: str, depth: int) -> None:
     check(name, nested(name, depth))
 

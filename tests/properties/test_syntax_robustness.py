@@ -26,7 +26,7 @@ from meshc.syntax.lexer import scan
 from meshc.syntax.nesting_limit import TREE_LIMIT, recursion_limit
 from meshc.syntax.token_kinds import KEYWORDS, OPERATORS
 from meshc.syntax.walk import children
-from tests.support.tiers import examples
+from tests.support.tiers import examples, sampled
 
 ROOT = Path(__file__).parents[2]
 PROGRAMS = sorted(
@@ -352,7 +352,9 @@ def check_engines(text: str) -> int:
     return matched
 
 
-@pytest.mark.parametrize("path", PROGRAMS, ids=lambda path: str(path.relative_to(ROOT)))
+@pytest.mark.parametrize(
+    "path", sampled(PROGRAMS, 20), ids=lambda path: str(path.relative_to(ROOT))
+)
 def test_lean_engine_agrees_on_programs(path: Path) -> None:
     check_engines(text_of(path))
 

@@ -13,10 +13,11 @@ from meshc.diagnostics.json import render_json
 from meshc.discovery import InputFile, Inputs, discover
 from meshc.tools.ide.workspace import Workspace
 from meshc.types.terms.print import show
+from tests.support.tiers import sampled
 
 ROOT = Path(__file__).parents[2]
 PROJECTS = [
-    *("samples/chat", "samples/shapes.mpl", "meshc/cli/templates/todo_api", "tests/soak"),
+    *("samples/shapes.mpl", "samples/chat", "meshc/cli/templates/todo_api", "tests/soak"),
     *("tests/programs/traits/generic_types.mpl", "tests/programs/actors/selective_receive.mpl"),
     *("tests/web/programs/lookout", "tests/programs/rejected/structs.mpl"),
 ]
@@ -105,7 +106,7 @@ def compare(path: str, seed: int, count: int) -> list[str]:
     return wrong
 
 
-@pytest.mark.parametrize("path", PROJECTS)
+@pytest.mark.parametrize("path", sampled(PROJECTS, 4))
 def test_changed_workspaces_are_like_fresh_ones(path: str) -> None:
     assert compare(path, 1, 12) == []
 

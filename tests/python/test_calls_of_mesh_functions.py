@@ -111,6 +111,7 @@ def test_threads_share_no_collections(kinds: Any, mesh: Any) -> None:
     assert page.entries.entries == entries
 
 
+@pytest.mark.external
 def test_recursive_structs_in_pydantic(kinds: Any) -> None:
     pydantic = pytest.importorskip("pydantic")
     trees = pydantic.TypeAdapter(kinds.Tree)

@@ -95,6 +95,7 @@ def test_who_is_cancelled_ends_the_process(shop: Any, mesh: Any) -> None:
     assert inbox.get(60) == "ended"
 
 
+@pytest.mark.external
 def test_type_checkers_know_signatures(tmp_path: Path) -> None:
     pytest.importorskip("mypy")
     command = [sys.executable, "-m", "meshc", "stubs", HERE / "shop", "-o", tmp_path]
@@ -129,6 +130,7 @@ def test_type_checkers_know_signatures(tmp_path: Path) -> None:
     ]
 
 
+@pytest.mark.external
 def test_fastapi(shop: Any) -> None:
     fastapi = pytest.importorskip("fastapi")
     testclient = pytest.importorskip("fastapi.testclient")
@@ -148,6 +150,7 @@ def test_fastapi(shop: Any) -> None:
     assert schema["properties"]["price"]["type"] == "integer"
 
 
+@pytest.mark.external
 def test_pydantic(shop: Any) -> None:
     pydantic = pytest.importorskip("pydantic")
     order = shop.Several([shop.Item("tea", 4)])

@@ -33,6 +33,7 @@ def run(name: str, **environment: str) -> subprocess.CompletedProcess[str]:
     )
 
 
+@pytest.mark.external
 def test_data() -> None:
     for package in ("numpy", "pandas", "pydantic"):
         pytest.importorskip(package)
@@ -74,6 +75,7 @@ def address() -> Iterator[str]:
         server.shutdown()
 
 
+@pytest.mark.external
 def test_clients(address: str) -> None:
     """Each call waits for an answer that comes only if others go on meanwhile."""
     for package in ("httpx", "aiohttp", "requests"):
@@ -109,6 +111,7 @@ def test_python_code_that_holds_up_others_is_reported_once() -> None:
     ]
 
 
+@pytest.mark.external
 def test_objects_stay_on_their_node() -> None:
     pytest.importorskip("numpy")
     with killing_programs():

@@ -6,12 +6,13 @@ from __future__ import annotations
 import pytest
 
 from tests.simulation.run import Plan, play
+from tests.support.tiers import sampled
 
 RUNS = 300
 IN_ONE_TEST = 15
 
 
-@pytest.mark.parametrize("first", range(0, RUNS, IN_ONE_TEST))
+@pytest.mark.parametrize("first", sampled(range(0, RUNS, IN_ONE_TEST), 20))
 def test_promises_hold(first: int) -> None:
     for seed in range(first, first + IN_ONE_TEST):
         outcome = play(Plan(seed, most=12))
@@ -22,6 +23,7 @@ def test_promises_hold(first: int) -> None:
             )
 
 
+@pytest.mark.slow
 def test_a_larger_cluster() -> None:
     outcome = play(Plan(4, 25, 25))
     assert (outcome.failure, outcome.nodes) == ("", 25)

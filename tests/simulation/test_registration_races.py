@@ -6,9 +6,10 @@ import pytest
 
 from tests.simulation.hanging_members import HangingMembers
 from tests.simulation.registration_race import Race
+from tests.support.tiers import sampled
 
 
-@pytest.mark.parametrize("first", range(0, 100, 25))
+@pytest.mark.parametrize("first", sampled(range(0, 100, 25), 4))
 def test_a_name_has_one_owner(first: int) -> None:
     for seed in range(first, first + 25):
         Race(seed).play()

@@ -11,6 +11,7 @@ import pytest
 from meshrt.node.wire.messages import PidTriple, WireReason
 from tests.simulation.breakage import Breakage
 from tests.simulation.simulated_cluster import SETTINGS, TICKTIME, SimulatedCluster
+from tests.support.tiers import sampled
 
 
 def whole(*names: str, seed: int = 1) -> SimulatedCluster:
@@ -95,7 +96,7 @@ def test_a_broken_connection_between_two_members() -> None:
         cluster.audit()
 
 
-@pytest.mark.parametrize("seed", range(40))
+@pytest.mark.parametrize("seed", sampled(range(40), 4))
 def test_groups_are_disjoint_however_the_network_breaks(seed: int) -> None:
     Breakage(seed, most=6).play()
 

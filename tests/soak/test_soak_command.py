@@ -70,6 +70,7 @@ def test_memory_that_grows_is_found() -> None:
             judge({"a1": [*steady[:-1], int(grown)]})
 
 
+@pytest.mark.slow
 def test_a_short_soak() -> None:
     """Three nodes, some seconds of faults: what the machine allows, and all is well again."""
     ran = subprocess.run(

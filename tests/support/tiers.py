@@ -23,6 +23,11 @@ def sampled(cases: Iterable[Any], every: int) -> list[Any]:
     ]
 
 
+def slow(*cases: Any) -> list[Any]:
+    """Return parameters for `parametrize` that are marked `slow`."""
+    return [pytest.param(case, marks=pytest.mark.slow) for case in cases]
+
+
 def examples(count: int) -> int:
     """Return the number of random examples to try: `count` with `--all`, otherwise a fifth."""
     return count if ALL else max(count // 5, 1)

@@ -40,6 +40,7 @@ def browser() -> Iterator[Browser]:
         yield found
 
 
+@pytest.mark.external
 def test_two_browsers_at_two_nodes(browser: Browser, nodes: list[tuple[Program, int]]) -> None:
     (first, here), (_, there) = nodes
     ada = browser.open(f"http://localhost:{here}/?room=garden")

@@ -88,6 +88,7 @@ def test_the_page_of_a_module(site: Path) -> None:
     assert "hidden" not in text and "main" not in text
 
 
+@pytest.mark.external
 def test_the_search(site: Path) -> None:
     with running_browser() as browser:
         page = browser.open((site / "documents" / "web.html").as_uri())

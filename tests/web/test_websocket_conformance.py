@@ -68,6 +68,7 @@ def _python_2() -> str | None:
     return None
 
 
+@pytest.mark.external
 def test_the_server_conforms(suite: list[str], tmp_path: Path) -> None:
     with killing_programs():
         url = f"ws://127.0.0.1:{port_of(Program(PROGRAM))}"

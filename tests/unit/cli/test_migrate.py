@@ -223,7 +223,9 @@ def test_in_postgresql(tmp_path: Path, postgres: str) -> None:
     assert project.migrate("down")[2] == ["Rolling back: 2_add_index", "Rolled back: 2_add_index"]
 
 
-@pytest.mark.parametrize("database", ["sqlite", "postgres"])
+@pytest.mark.parametrize(
+    "database", ["sqlite", pytest.param("postgres", marks=pytest.mark.external)]
+)
 def test_several_programs_that_migrate_at_once(
     tmp_path: Path, database: str, request: pytest.FixtureRequest
 ) -> None:

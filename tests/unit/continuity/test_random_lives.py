@@ -9,6 +9,7 @@ from random import Random
 import pytest
 
 from meshrt.continuity.record import COMPLETED
+from tests.support.tiers import sampled
 from tests.unit.continuity.state_machine_lab import Lab
 
 NAMES = ("a", "b", "c", "d")
@@ -81,7 +82,7 @@ def check(lab: Lab) -> None:
         assert not ledger._waiting
 
 
-@pytest.mark.parametrize("seed", range(200))
+@pytest.mark.parametrize("seed", sampled(range(200), 4))
 def test_a_life_with_faults(seed: int) -> None:
     random = Random(seed)
     lab = Lab(NAMES[: random.randint(1, 4)], seed=seed)

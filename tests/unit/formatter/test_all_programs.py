@@ -17,6 +17,7 @@ from meshc.syntax.lexer import scan
 from meshc.syntax.token_kinds import kind_set
 from meshc.tools.formatter import Style, formatted
 from meshc.tools.formatter.equivalence import same
+from tests.support.tiers import examples, sampled
 from tests.unit.formatter.contents import contents
 from tests.unit.lower.random_programs import random_program
 from tests.unit.syntax.tree_dump import dumped
@@ -58,7 +59,7 @@ def check(source: Source, style: Style) -> bool:
     return True
 
 
-@pytest.mark.parametrize("share", range(SHARES))
+@pytest.mark.parametrize("share", sampled(range(SHARES), 8))
 def test_programs_of_the_project(share: int) -> None:
     parsed = [
         check(source, STYLES[number % len(STYLES)])
@@ -75,6 +76,7 @@ def test_trees_stay_the_same() -> None:
             assert dumped(text) == dumped(source.text)
 
 
+@pytest.mark.slow
 def test_where_lines_ended_does_not_matter() -> None:
     for source in sources()[::10]:
         narrow = formatted(source, Style(30, 3))
@@ -83,12 +85,12 @@ def test_where_lines_ended_does_not_matter() -> None:
 
 
 def test_random_programs() -> None:
-    for seed in range(30):
+    for seed in range(examples(30)):
         text, _ = random_program(seed, waits=False)
         assert check(Source("random.mpl", text), STYLES[seed % len(STYLES)])
 
 
-@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("seed", sampled(range(4), 4))
 def test_comments_at_random_places(seed: int) -> None:
     rng = random.Random(seed)
     short = [source for source in sources() if len(source.text) < 2500]

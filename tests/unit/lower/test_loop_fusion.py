@@ -10,6 +10,7 @@ import ast
 import pytest
 
 from meshc.optimize import inline_comprehensions
+from tests.support.tiers import sampled
 from tests.unit.lower.random_steps import random_steps
 from tests.unit.lower.test_emitted_code import emitted_module
 from tests.unit.lower.test_unboxing import SEEDS, outcome
@@ -22,7 +23,7 @@ def on_any_version(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(inline_comprehensions, "ARE_CALLED", True)
 
 
-@pytest.mark.parametrize("seed", SEEDS)
+@pytest.mark.parametrize("seed", sampled(SEEDS, 10))
 def test_loops_that_became_one_make_no_difference(
     seed: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:

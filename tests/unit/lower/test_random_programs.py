@@ -12,14 +12,15 @@ from random import Random
 import pytest
 
 from tests.fuzz.programs import mixed_program
+from tests.support.tiers import sampled
 from tests.unit.lower.random_programs import random_program
 
 SEEDS = range(150)
 
 
-@pytest.mark.parametrize("first", SEEDS[::25])
+@pytest.mark.parametrize("first", sampled(SEEDS[::5], 15))
 def test_random_programs(first: int) -> None:
-    for seed in SEEDS[first : first + 25]:
+    for seed in SEEDS[first : first + 5]:
         mixed_program(Random(seed))
 
 

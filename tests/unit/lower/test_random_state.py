@@ -11,13 +11,14 @@ from typing import Any
 import pytest
 
 from tests.fuzz.programs import check
+from tests.support.tiers import sampled
 from tests.unit.lower.random_state import random_state
 from tests.unit.lower.state_model import LIBRARY, output
 
 SEEDS = range(*map(int, os.environ.get("MESH_SEEDS", "0:150").split(":")))
 
 
-@pytest.mark.parametrize("seed", SEEDS)
+@pytest.mark.parametrize("seed", sampled(SEEDS, 8))
 def test_random_state(seed: int) -> None:
     check(*random_state(seed))
 

@@ -12,6 +12,7 @@ from meshc.source import Source
 from meshc.syntax import parse, tree
 from meshc.types import infer
 from meshc.types.typed import TypedModule
+from tests.support.tiers import sampled
 from tests.unit.lower.observed_values import Observer, TooLong
 from tests.unit.lower.random_recursion import random_recursion
 
@@ -47,7 +48,7 @@ def wrong(text: str, steps: int = 3_000) -> list[str]:
     return found
 
 
-@pytest.mark.parametrize("first", range(0, 200, 20))
+@pytest.mark.parametrize("first", sampled(range(0, 200, 20), 5))
 def test_values_are_within_the_intervals(first: int) -> None:
     for seed in range(first, first + 20):
         text = random_recursion(seed)

@@ -17,6 +17,7 @@ import pytest
 
 from meshrt.crash_report import message_of
 from meshrt.values import Panic
+from tests.support.tiers import sampled
 from tests.unit.lower.random_collections import random_collections
 from tests.unit.lower.test_emitted_code import emitted_module
 
@@ -37,7 +38,7 @@ def outcome(module: ast.Module) -> tuple[str, str, int | None]:
     return printed.getvalue(), "", None
 
 
-@pytest.mark.parametrize("seed", SEEDS)
+@pytest.mark.parametrize("seed", sampled(SEEDS, 8))
 def test_boxes_make_no_difference(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
     text = random_collections(seed)
     bare = emitted_module(text)

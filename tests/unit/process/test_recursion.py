@@ -12,6 +12,8 @@ from typing import Any
 
 import pytest
 
+from tests.support.tiers import sampled
+
 Start = Callable[..., "subprocess.Popen[str]"]
 
 PROGRAMS = """
@@ -117,7 +119,7 @@ def main(me):
     assert finish(ran) == (0, "15000\n" * 5, "")
 
 
-@pytest.mark.parametrize("name", OVERFLOWS)
+@pytest.mark.parametrize("name", sampled(OVERFLOWS, 7))
 def test_beyond_is_a_panic(in_own_process: Start, name: str) -> None:
     ran = in_own_process(
         PROGRAMS

@@ -25,7 +25,7 @@ from tests.support import forking
 InProcess = Callable[[Callable[..., Any]], Any]
 
 
-@pytest.fixture(params=["sqlite", "postgres"])
+@pytest.fixture(params=["sqlite", pytest.param("postgres", marks=pytest.mark.external)])
 def url(request: pytest.FixtureRequest, tmp_path: Path) -> str:
     """A database of either kind."""
     if request.param == "sqlite":

@@ -12,6 +12,7 @@ from typing import Any
 
 import pytest
 
+pytestmark = pytest.mark.external
 pytest.importorskip("psycopg")
 
 from meshrt.process import spawn

@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+pytestmark = pytest.mark.external
 pytest.importorskip("psycopg")
 
 from meshrt.values import display

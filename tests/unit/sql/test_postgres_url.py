@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+pytestmark = pytest.mark.external
 pytest.importorskip("psycopg")
 
 from meshrt.sql.postgres.connecting import explain

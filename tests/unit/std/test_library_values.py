@@ -7,6 +7,8 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
+import pytest
+
 import meshrt.std
 from meshrt.library import LibraryFunction
 from tests.unit.std.test_library_examples import entries, outcomes
@@ -44,6 +46,7 @@ def variants(entry: LibraryFunction, number: int) -> Iterator[tuple[str, str]]:
     yield f"fn {name_of}(f) = f\n", called.sub(f"{name_of}({name})(", entry.example)
 
 
+@pytest.mark.slow
 def test_functions_as_values(tmp_path: Path) -> None:
     parts: list[str] = []
     calls: list[str] = []

@@ -115,7 +115,7 @@ def test_a_program_imports_only_what_it_uses() -> None:
 
 def test_modules_that_touch_shared_buffers_do_not_allow_preemption() -> None:
 
-    for name in ("atom", "list", "map"):
+    for name in ("atom", "collections.list", "collections.map"):
         assert not hasattr(sys.modules[f"meshrt.values.{name}"], "__mesh_preemptible__")
     for name in ("std.io", "output"):
         assert not hasattr(sys.modules[f"meshrt.{name}"], "__mesh_preemptible__")

@@ -15,6 +15,7 @@ from meshc.syntax.layout_cache import KnownLayouts
 from meshc.syntax.lexer import scan
 from meshc.syntax.token_kinds import CODE
 from meshc.syntax.tokens import Recovery, Tokens
+from tests.support.tiers import sampled
 
 PROGRAMS = sorted((Path(__file__).parents[2] / "programs").rglob("*.mpl"))
 PIECES = (
@@ -49,7 +50,7 @@ def laid_out(text: str, recovery: Recovery | None, known: KnownLayouts | None = 
     return tokens, found, [(each.message, each.span) for each in problems.found]
 
 
-@pytest.mark.parametrize("seed", range(10))
+@pytest.mark.parametrize("seed", sampled(range(10), 10))
 def test_random_changes(seed: int) -> None:
     chance = random.Random(seed)
     for path in chance.sample(PROGRAMS, 10):

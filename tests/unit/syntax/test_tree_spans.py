@@ -9,6 +9,7 @@ import pytest
 from meshc.source import Source, decode_source
 from meshc.syntax import parse, tree
 from meshc.syntax.walk import children
+from tests.support.tiers import sampled
 from tests.unit.syntax.tree_dump import parsed
 
 ROOT = Path(__file__).parents[3]
@@ -33,7 +34,7 @@ def check_spans(module: tree.Module, text: str) -> int:
     return count
 
 
-@pytest.mark.parametrize("path", PROGRAMS, ids=lambda path: str(path.relative_to(ROOT)))
+@pytest.mark.parametrize("path", sampled(PROGRAMS, 5), ids=lambda path: str(path.relative_to(ROOT)))
 def test_spans_nest(path: Path) -> None:
     source = decode_source(path.read_bytes(), str(path))
     module, _ = parse(source)

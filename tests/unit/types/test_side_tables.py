@@ -25,6 +25,7 @@ from meshc.types.environment.refs import (
 )
 from meshc.types.terms import term as terms
 from meshc.types.typed import TypedModule
+from tests.support.tiers import sampled
 
 PROGRAMS = Path(__file__).parents[2] / "programs"
 VALID = sorted(path for path in PROGRAMS.rglob("*.mpl") if path.with_suffix(".out").exists())
@@ -49,7 +50,7 @@ def checked(path: Path) -> TypedModule:
     return typed
 
 
-@pytest.mark.parametrize("path", VALID, ids=[path.stem for path in VALID])
+@pytest.mark.parametrize("path", sampled(VALID, 5), ids=[path.stem for path in VALID])
 def test_every_node_has_its_facts(path: Path) -> None:
     typed = checked(path)
     definitions = (tree.FunctionDef, tree.ActorDef, tree.Let)
