@@ -65,10 +65,10 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
 @pytest.fixture(scope="session")
 def postgres_server(tmp_path_factory: pytest.TempPathFactory) -> tuple[Any, str]:
     """A connection to the one PostgreSQL server of all processes of the test run, and its URL."""
+    assert tiers.ALL, "a test that needs PostgreSQL must be marked `external`"
     pytest.importorskip("psycopg")
     from tests.postgres.databases import Unavailable, connect, server
 
-    tiers.require_all("PostgreSQL")
     shared, owner = tmp_path_factory.getbasetemp(), os.getpid()
     if "PYTEST_XDIST_WORKER" in os.environ:
         shared, owner = shared.parent, os.getppid()

@@ -21,6 +21,7 @@ import json
 import os
 import subprocess
 import sys
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -43,12 +44,14 @@ def _projects() -> list[Path]:
     )
 
 
+@cache
 def _programs(kind: str) -> list[Path]:
     projects = _projects()
+    inside = set(projects)
     files = sorted(
         path
         for path in PROGRAMS.rglob("*.mpl")
-        if path.with_suffix(kind).exists() and not any(p in path.parents for p in projects)
+        if path.with_suffix(kind).exists() and inside.isdisjoint(path.parents)
     )
     return files + [project for project in projects if (project / f"expected{kind}").exists()]
 
@@ -62,17 +65,17 @@ def _expected(program: Path, kind: str) -> str | None:
     return path.read_text() if path.exists() else None
 
 
-def _environment(cache: Path) -> dict[str, str]:
-    return {**os.environ, "XDG_CACHE_HOME": str(cache)}
+def _environment(cache_home: Path) -> dict[str, str]:
+    return {**os.environ, "XDG_CACHE_HOME": str(cache_home)}
 
 
 def _meshc(
-    arguments: list[str], directory: Path, cache: Path, standard_input: str = ""
+    arguments: list[str], directory: Path, cache_home: Path, standard_input: str = ""
 ) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
         [sys.executable, "-m", "meshc", *arguments],
         cwd=directory,
-        env=_environment(cache),
+        env=_environment(cache_home),
         capture_output=True,
         encoding="utf-8",
         timeout=TIMEOUT,

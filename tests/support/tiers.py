@@ -31,9 +31,3 @@ def slow(*cases: Any) -> list[Any]:
 def examples(count: int) -> int:
     """Return the number of random examples to try: `count` with `--all`, otherwise a fifth."""
     return count if ALL else max(count // 5, 1)
-
-
-def require_all(dependency: str) -> None:
-    """Fail a test of the default tier that needs `dependency`, which only `--all` may use."""
-    if not ALL:
-        pytest.fail(f"this test needs {dependency}: mark it with @pytest.mark.external")

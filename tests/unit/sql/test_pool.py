@@ -294,7 +294,11 @@ def test_a_closed_pool(in_process: InProcess, url: str) -> None:
     ("url", "reason"),
     [
         ("sqlite:{}/no/file", "unable to open database file: {}/no/file"),
-        ("postgres://ann@127.0.0.1:1/x", "connection failed: Connection refused (os error 111)"),
+        pytest.param(
+            "postgres://ann@127.0.0.1:1/x",
+            "connection failed: Connection refused (os error 111)",
+            marks=pytest.mark.external,
+        ),
         ("x", "URL must start with postgres:// or postgresql://, or be sqlite:PATH for a file"),
     ],
 )

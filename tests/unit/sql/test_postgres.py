@@ -12,7 +12,6 @@ from typing import Any
 
 import pytest
 
-pytestmark = pytest.mark.external
 pytest.importorskip("psycopg")
 
 from meshrt.process import spawn
@@ -25,6 +24,8 @@ from meshrt.sql.postgres.session import PostgresSession
 from meshrt.values import Err, Ok, Panic, display
 from tests.postgres.databases import connect, run
 from tests.support import forking
+
+pytestmark = pytest.mark.external
 
 InProcess = Callable[[Callable[..., Any]], Any]
 

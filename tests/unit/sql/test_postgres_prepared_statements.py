@@ -7,11 +7,12 @@ from typing import Any
 
 import pytest
 
-pytestmark = pytest.mark.external
 pytest.importorskip("psycopg")
 
 from meshrt.values import display
 from tests.unit.sql.test_postgres import InProcess, opened
+
+pytestmark = pytest.mark.external
 
 INSERT = "INSERT INTO t VALUES ($1) RETURNING a::text"
 COUNT = "SELECT count(*) AS n FROM t WHERE a = $1"

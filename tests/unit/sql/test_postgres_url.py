@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import pytest
 
-pytestmark = pytest.mark.external
 pytest.importorskip("psycopg")
 
 from meshrt.sql.postgres.connecting import explain
 from meshrt.sql.postgres.url import Address, InvalidAddress
+
+pytestmark = pytest.mark.external
 
 VALID = [
     ("postgres://ann@db", ("ann", None, "db", 5432, "ann", "prefer")),

@@ -114,9 +114,8 @@ def test_a_program_imports_only_what_it_uses() -> None:
 
 
 def test_modules_that_touch_shared_buffers_do_not_allow_preemption() -> None:
-
     for name in ("atom", "collections.list", "collections.map"):
         assert not hasattr(sys.modules[f"meshrt.values.{name}"], "__mesh_preemptible__")
-    for name in ("std.io", "output"):
+    for name in ("std.io", "system.stdio"):
         assert not hasattr(sys.modules[f"meshrt.{name}"], "__mesh_preemptible__")
     assert sys.modules["meshrt.std.list"].__mesh_preemptible__ is True
