@@ -27,6 +27,12 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--all", action="store_true", help="also run slow and external tests")
 
 
+def pytest_xdist_auto_num_workers() -> int:
+    # Tests of nodes and servers often wait, so one more worker than CPUs keeps the CPUs busy.
+    count = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count()
+    return (count or 1) + 1
+
+
 def pytest_configure(config: pytest.Config) -> None:
     tiers.ALL = config.getoption("all")
     # No result may depend on the speed of the machine.

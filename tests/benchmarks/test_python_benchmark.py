@@ -8,6 +8,7 @@ from scripts.benchmarks.python import __main__ as python
 from scripts.benchmarks.python.by_hand import PEERS, nanoseconds
 
 
+@pytest.mark.slow
 def test_every_call_is_measured() -> None:
     found = python.measure(1, 100)
     assert found.keys() == PEERS.keys()

@@ -76,6 +76,7 @@ def test_concurrent_registrations_have_one_winner(three: Three) -> None:
             assert where.startswith(expected)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("hanging", [0, 2])
 def test_a_member_that_hangs_holds_up_no_registration(three: Three, hanging: int) -> None:
     """Also if it is the one that is asked first."""

@@ -90,7 +90,9 @@ def play(shell: Shell, session: Block, here: Callable[[str], str]) -> None:
 
 def case(document: Path) -> object:
     """Return the test case of a document, in its tier."""
-    marks = pytest.mark.external if document.name in NEEDED else ()
+    if document.name in ("10-clusters.md", "11-web-and-data.md"):
+        return pytest.param(document, id=document.name)
+    marks = pytest.mark.external if document.name in NEEDED else pytest.mark.slow
     return pytest.param(document, id=document.name, marks=marks)
 
 

@@ -48,6 +48,7 @@ def test_some_inputs(target: str) -> None:
             pytest.fail(f"./scripts/fuzz --inputs 1 --seed {seed} --target {target}: {failure!r}")
 
 
+@pytest.mark.slow
 def test_the_command() -> None:
     process = start("--inputs=2400", "--seed=5", "--jobs=2")
     told, errors = process.communicate()
@@ -56,6 +57,7 @@ def test_the_command() -> None:
     assert "2,400 of 2,400 inputs in " in told and " 0 failed; " in told
 
 
+@pytest.mark.slow
 def test_random_programs() -> None:
     process = start("programs", "--inputs=12", "--seed=5", "--jobs=1")
     told, errors = process.communicate()
@@ -71,6 +73,7 @@ def test_a_program_that_prints_something_else_is_found(monkeypatch: pytest.Monke
             programs.programs(random.Random(seed))
 
 
+@pytest.mark.slow
 def test_an_interrupt_ends_it_with_a_summary() -> None:
     process = start("--inputs=100000000", "--seed=1", "--jobs=2")
     assert process.stdout is not None

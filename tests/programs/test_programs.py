@@ -92,7 +92,35 @@ TELLS = PROGRAMS / "python/without_processes.mpl"
 """It prints what is loaded."""
 
 
-@pytest.mark.parametrize("program", _programs(".out"), ids=_name)
+SLOW = {
+    "actors/behaviour/stack_overflow.mpl",
+    "actors/cores/failures.mpl",
+    "actors/cores/results.mpl",
+    "actors/interrupted_library.mpl",
+    "lowering/floods_arrive_in_order.mpl",
+    "patterns/many_literals.mpl",
+    "python/processes/among_busy_ones.mpl",
+    "recursion/closures.mpl",
+    "recursion/cycles.mpl",
+    "recursion/deep_values.mpl",
+    "recursion/derived.mpl",
+    "recursion/inside_a_sort.mpl",
+    "recursion/lists_in_lists.mpl",
+    "recursion/methods.mpl",
+    "semantics/failures/deep_values.mpl",
+    "semantics/failures/overflow_while_sorting.mpl",
+}
+"""Programs that take about a second or more."""
+
+
+def _cases() -> list[object]:
+    return [
+        pytest.param(program, marks=pytest.mark.slow if _name(program) in SLOW else ())
+        for program in _programs(".out")
+    ]
+
+
+@pytest.mark.parametrize("program", _cases(), ids=_name)
 def test_program(program: Path, tmp_path: Path) -> None:
     output = _expected(program, ".out")
     errors = _expected(program, ".err")
@@ -181,4 +209,5 @@ def test_rejected_by_the_command(name: str, tmp_path: Path) -> None:
 
 def test_there_are_programs() -> None:
     assert len(_programs(".out")) >= 40
+    assert {_name(program) for program in _programs(".out")} >= SLOW
     assert len(_programs(".codes")) >= 180

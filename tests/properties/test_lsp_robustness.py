@@ -14,6 +14,7 @@ from meshc.tools.lsp.features.diagnostics import published
 from meshc.tools.lsp.projects import Projects
 from meshc.tools.lsp.protocol import ResponseError
 from tests.properties.test_workspace_edits import ROOT, edited
+from tests.support.tiers import sampled
 
 PROGRAMS = [
     *("samples/shapes.mpl", "samples/chat/hall.mpl", "tests/programs/actors/selective_receive.mpl"),
@@ -70,7 +71,7 @@ def run(program: str, seed: int, count: int, directory: Path) -> None:
     )
 
 
-@pytest.mark.parametrize("program", PROGRAMS)
+@pytest.mark.parametrize("program", sampled(PROGRAMS, 5))
 def test_anything_can_be_asked_anywhere(program: str, tmp_path: Path) -> None:
     run(program, 1, 8, tmp_path)
 

@@ -262,6 +262,7 @@ LONG = long_texts(LINKS)
 LONG_AND_BROKEN = long_texts(1000)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", LONG)
 def test_long(name: str) -> None:
     assert check(LONG[name])

@@ -101,6 +101,7 @@ def test_clients(address: str) -> None:
     ]
 
 
+@pytest.mark.slow
 def test_python_code_that_holds_up_others_is_reported_once() -> None:
     done = run("holding_up")
     path = PROGRAMS / "holding_up.mpl"

@@ -105,6 +105,7 @@ def test_chosen_tests_alone_are_run(project: Path) -> None:
     assert "1 passed, 3 deselected" in said
 
 
+@pytest.mark.slow
 def test_the_cases_of_a_loop_are_one_item(project: Path) -> None:
     (project / "cases.test.mpl").write_text(
         """for n in [1, 2, 3] do
@@ -123,6 +124,7 @@ end
     assert "cases.test.mpl::other PASSED" in said
 
 
+@pytest.mark.slow
 def test_a_file_is_run_once_by_several_processes(project: Path) -> None:
     log = project / "log"
     (project / "x.test.mpl").write_text(

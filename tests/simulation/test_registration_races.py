@@ -15,7 +15,7 @@ def test_a_name_has_one_owner(first: int) -> None:
         Race(seed).play()
 
 
-@pytest.mark.parametrize("first", range(0, 100, 25))
+@pytest.mark.parametrize("first", sampled(range(0, 100, 25), 4))
 def test_members_that_hang(first: int) -> None:
     for seed in range(first, first + 25):
         HangingMembers(seed).play()

@@ -65,6 +65,7 @@ def test_an_interrupt_ends_it_with_a_summary() -> None:
     assert "Traceback" not in errors
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("argument", ["--nodes=2", "--nodes=5-4", "--nodes=x", "--runs=0"])
 def test_wrong_arguments(argument: str) -> None:
     process = start(argument)
@@ -93,6 +94,7 @@ def test_what_joining_and_registering_cost() -> None:
     assert large.times[1] < 6
 
 
+@pytest.mark.slow
 def test_the_document_says_what_it_costs() -> None:
     documented = (ROOT / "docs" / "performance.md").read_text()
     # The row of 100 nodes takes ten seconds to make.

@@ -93,6 +93,7 @@ def test_a_short_soak() -> None:
     assert sum(map(int, found.groups())) > 0
 
 
+@pytest.mark.slow
 def test_real_members_start_and_agree() -> None:
     # `judge` in the program finds what it looks for, and a cut connection is made again.
     code = (

@@ -11,6 +11,7 @@ import pytest
 
 from tests.stress import __main__ as command
 from tests.stress import runs
+from tests.support.tiers import sampled
 
 ROOT = Path(__file__).parents[2]
 
@@ -34,7 +35,7 @@ SHORT = {
 }
 
 
-@pytest.mark.parametrize("name", SHORT)
+@pytest.mark.parametrize("name", sampled(SHORT, 5))
 def test_a_short_run(name: str) -> None:
     output, option = SHORT[name]
     ran = stress(name, "--seconds=0", option)
@@ -55,6 +56,7 @@ def test_a_run_that_ends_badly_is_reported(tmp_path: Path, monkeypatch: pytest.M
         runs.fire(0, 0.001)
 
 
+@pytest.mark.slow
 def test_growth_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
     clock = runs.Clock()
     kept: list[list[int]] = []

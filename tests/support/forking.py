@@ -2,8 +2,7 @@
 
 Importing the compiler and Trio takes about half a second, which is most of the time of a short
 program. The server imports them once and forks for each command. The command still gets its own OS
-process, working directory, environment, standard streams and exit status, and it exits through the
-interpreter's normal shutdown.
+process, working directory, environment, standard streams and exit status.
 
 Only `python -m meshc ...` is forked. Any other command, and any option or environment variable that
 a fork cannot reproduce, starts a new process as `subprocess` does. Set `MESH_TEST_FORK=0` to start
@@ -39,7 +38,7 @@ _FORKABLE_OPTIONS = {
 _PRELOADED = (
     *("meshc.cli.arguments", "meshc.cli.commands.run", "meshc.cli.compile", "meshc.cli.report"),
     *("meshrt.loader", "meshrt.process.lifecycle", "meshrt.node.wire.self_signed"),
-    *("meshrt.node.wire.dialling", "meshrt.node.state.cluster"),
+    *("meshrt.node.wire.dialling", "meshrt.node.state.cluster", "glob", "resource"),
 )
 _INT = struct.Struct("i")
 
@@ -56,12 +55,13 @@ _SERVER_ENVIRONMENT = dict(os.environ)
 class Popen(subprocess.Popen[Any]):
     """A `subprocess.Popen` that forks `python -m meshc` from the server where it can.
 
-    The forked process is not a child of this one, so its exit status arrives over a socket.
+    The forked process is not a child of this one, so its exit status arrives over a socket. With
+    `finalize=False` it exits without destroying its modules, which saves a third of a short run.
     """
 
     _status_socket: socket.socket | None = None
 
-    def __init__(self, command: Any, **options: Any) -> None:
+    def __init__(self, command: Any, *, finalize: bool = True, **options: Any) -> None:
         environment = os.environ if options.get("env") is None else options["env"]
         self._request = None
         if (
@@ -75,6 +75,7 @@ class Popen(subprocess.Popen[Any]):
                 "directory": os.path.abspath(options.get("cwd") or "."),
                 "environment": dict(environment),
                 "new_session": options.get("start_new_session", False),
+                "finalize": finalize,
             }
         super().__init__(command, **options)
 
@@ -164,6 +165,7 @@ def meshc(
         capture_output=True,
         encoding="utf-8",
         timeout=120,
+        finalize=False,
     )
 
 
@@ -197,8 +199,8 @@ def _preload() -> None:
     gc.freeze()
 
 
-def _serve() -> None:
-    """Fork for each request. Return only in a process that is ready to run a command."""
+def _serve() -> bool:
+    """Fork for each request. In the process that is to run the command, return `finalize`."""
     requests = socket.socket(fileno=os.dup(0))
     signal.signal(signal.SIGCHLD, signal.SIG_IGN)
     signal.signal(signal.SIGINT, signal.SIG_IGN)
@@ -233,6 +235,7 @@ def _serve() -> None:
     os.environ.update(request["environment"])
     sys.path[0] = os.getcwd()
     sys.argv[1:] = request["arguments"]
+    return bool(request["finalize"])
 
 
 def _adopt_streams(descriptors: list[int]) -> None:
@@ -255,7 +258,18 @@ def _adopt_streams(descriptors: list[int]) -> None:
         setattr(sys, f"__{name}__", stream)
 
 
+def _run_meshc(finalize: bool) -> None:
+    """Run the command in `sys.argv` and exit with its status."""
+    try:
+        runpy.run_module("meshc", run_name="__main__", alter_sys=True)
+    except SystemExit as request:
+        if finalize or not isinstance(request.code, int):
+            raise
+        sys.stdout.flush()
+        sys.stderr.flush()
+        os._exit(request.code)
+
+
 if __name__ == "__main__":
     _preload()
-    _serve()
-    runpy.run_module("meshc", run_name="__main__", alter_sys=True)
+    _run_meshc(finalize=_serve())

@@ -353,6 +353,7 @@ def test_emit_python_prints_the_modules(project: Path) -> None:
     assert [p.name for p in sorted(project.iterdir())] == ["lib.mpl", "main.mpl"]
 
 
+@pytest.mark.slow
 def test_emit_python_for_a_reader_who_has_seen_enough(project: Path) -> None:
     functions = "".join(f"fn f{n}() = {n}\n" for n in range(5000))
     (project / "main.mpl").write_text(functions + HELLO)

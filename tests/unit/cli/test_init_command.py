@@ -54,6 +54,7 @@ def test_a_clustered_project(tmp_path: Path) -> None:
         node.error(r"1 \+ 1 = 2")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("database", ["sqlite", "postgres"])
 def test_services(database: str, tmp_path: Path) -> None:
     """tests/web/test_todo_service.py lets them run."""

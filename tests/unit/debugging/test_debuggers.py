@@ -278,6 +278,7 @@ def test_breakpoints_of_an_editor(program: Path) -> None:
             running.kill()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("own_code", [True, False])
 def test_others_go_on_while_an_editor_has_stopped_one(program: Path, own_code: bool) -> None:
     pytest.importorskip("debugpy")

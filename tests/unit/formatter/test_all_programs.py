@@ -68,6 +68,7 @@ def test_programs_of_the_project(share: int) -> None:
     assert sum(parsed) > 100
 
 
+@pytest.mark.slow
 def test_trees_stay_the_same() -> None:
     """`formatted` sees to that itself; this looks at them in another way."""
     for source in sources()[::12]:

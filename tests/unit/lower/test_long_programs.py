@@ -9,6 +9,7 @@ import pytest
 
 from meshc.build.pipeline import compile_program
 from meshc.discovery import discover
+from tests.support.tiers import sampled
 
 
 def compiled(text: str, folder: Path) -> Any:
@@ -23,27 +24,33 @@ def _main(body: str) -> str:
 
 @pytest.mark.parametrize(
     "text",
-    [
-        _main('println("${' + " + ".join(["x"] * 3000) + '}")'),
-        _main("println(" + " <> ".join(["s"] * 3000) + ")"),
-        _main('println("${' + " and ".join(["x == 1"] * 3000) + '}")'),
-        _main('println("${x' + " |> inc" * 1000 + '}")'),
-        _main(
-            'println("${case x do\n'
-            + "".join(f"    {i} -> {i}\n" for i in range(2000))
-            + '    _ -> 0\n  end}")'
-        ),
-        "".join(f"fn f({i}) = {i}\n" for i in range(2000)) + "fn f(_) = 0\nfn main() do f(1) end\n",
-        _main(
-            "if x == 0 do 0\n" + "".join(f"  else if x == {i} do 1\n" for i in range(400)) + "end"
-        ),
-        _main("if true do\n" * 150 + "1\n" + "end\n" * 150),
-        _main(
-            "for n in 0..2 do\n" * 17
-            + "[n].reduce(0, fn a, n -> a + " * 5
-            + ("n" + " end)" * 5 + "\n" + "end\n" * 17)
-        ),
-    ],
+    sampled(
+        [
+            _main('println("${' + " + ".join(["x"] * 3000) + '}")'),
+            _main("println(" + " <> ".join(["s"] * 3000) + ")"),
+            _main('println("${' + " and ".join(["x == 1"] * 3000) + '}")'),
+            _main('println("${x' + " |> inc" * 1000 + '}")'),
+            _main(
+                'println("${case x do\n'
+                + "".join(f"    {i} -> {i}\n" for i in range(2000))
+                + '    _ -> 0\n  end}")'
+            ),
+            "".join(f"fn f({i}) = {i}\n" for i in range(2000))
+            + "fn f(_) = 0\nfn main() do f(1) end\n",
+            _main(
+                "if x == 0 do 0\n"
+                + "".join(f"  else if x == {i} do 1\n" for i in range(400))
+                + "end"
+            ),
+            _main("if true do\n" * 150 + "1\n" + "end\n" * 150),
+            _main(
+                "for n in 0..2 do\n" * 17
+                + "[n].reduce(0, fn a, n -> a + " * 5
+                + ("n" + " end)" * 5 + "\n" + "end\n" * 17)
+            ),
+        ],
+        3,
+    ),
     ids=["sum", "text", "and", "pipe", "case", "clauses", "else-if", "nested", "loops"],
 )
 def test_long_program(text: str, tmp_path: Path) -> None:

@@ -23,7 +23,7 @@ def on_any_version(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(inline_comprehensions, "ARE_CALLED", True)
 
 
-@pytest.mark.parametrize("seed", sampled(SEEDS, 10))
+@pytest.mark.parametrize("seed", sampled(SEEDS, 20))
 def test_loops_that_became_one_make_no_difference(
     seed: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -34,6 +34,7 @@ def test_loops_that_became_one_make_no_difference(
     assert outcome(fused) == outcome(emitted_module(text)), text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["fuse_loops", "inline_comprehensions"])
 def test_most_programs_are_changed(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     def texts() -> list[str]:

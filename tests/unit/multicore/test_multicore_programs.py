@@ -14,6 +14,7 @@ from time import monotonic, sleep
 import pytest
 
 from tests.support import forking
+from tests.support.tiers import sampled
 
 ROOT = Path(__file__).parents[3]
 PROGRAMS = ROOT / "tests/programs/actors/cores"
@@ -82,7 +83,9 @@ def printed(process: subprocess.Popen[str]) -> list[str]:
 
 
 @pytest.mark.parametrize(
-    "program", sorted([*PROGRAMS.glob("*.mpl"), PROGRAMS / "modules"]), ids=lambda path: path.stem
+    "program",
+    sampled(sorted([*PROGRAMS.glob("*.mpl"), PROGRAMS / "modules"]), 3),
+    ids=lambda path: path.stem,
 )
 def test_the_same_on_any_number_of_cores(program: Path) -> None:
     seen = []
@@ -234,6 +237,7 @@ end
     assert printed(start(source)) == ["2"]
 
 
+@pytest.mark.slow
 def test_any_number_of_killed_jobs_and_workers(start: Start) -> None:
     source = """
 actor owner(endless) do
@@ -272,6 +276,7 @@ end
     assert printed(start(source)) == ["2"]
 
 
+@pytest.mark.slow
 def test_a_short_job_behind_endless_ones(start: Start) -> None:
     source = """
 fn main() do

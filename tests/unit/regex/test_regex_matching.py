@@ -188,6 +188,7 @@ def test_groups_in_repetitions_that_are_written_as_several() -> None:
     assert replaced == "aéib"
 
 
+@pytest.mark.slow
 def test_a_chain_of_optional_parts_is_compiled_in_linear_time() -> None:
     began = time.process_time()
     for source in ("a?" * 40_000, "a{0,1000}" * 100, "a{0,20000}", "(?:|ba?)" * 20_000):

@@ -8,9 +8,11 @@ from pathlib import Path
 
 import pytest
 
+from tests.support import forking
+
 
 def repl(text: str, directory: Path, *arguments: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(
+    return forking.run(
         [sys.executable, "-m", "meshc", "repl", *arguments],
         input=text,
         cwd=directory,
@@ -309,7 +311,7 @@ def test_reloading_while_processes_run(tmp_path: Path) -> None:
     )
     module.write_text(text)
     command = [sys.executable, "-m", "meshc", "repl"]
-    with subprocess.Popen(
+    with forking.Popen(
         command, cwd=tmp_path, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
     ) as session:
         assert session.stdin is not None and session.stdout is not None

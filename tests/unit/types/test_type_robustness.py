@@ -56,6 +56,7 @@ NESTS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("program", CHAINS.values(), ids=list(CHAINS))
 def test_long_chains(check: Callable[[str], Any], program: str) -> None:
     assert check(program + "\n").codes == []

@@ -341,6 +341,7 @@ def test_what_has_no_order_panics() -> None:
         order(object(), object())
 
 
+@pytest.mark.slow
 def test_deep_values() -> None:
     length = 100_000
     one, same, other = chain(length), chain(length), chain(length, last=1)
