@@ -23,7 +23,9 @@ fn main() do
   let other = spawn(short_lived)
   let third = Process.monitor(other)
   send(other, :go)
-  Timer.sleep(5)
+  while Process.alive(other) do
+    Timer.sleep(1)
+  end
   send(self(), :kept)
   # It has ended and the message is in the mailbox.
   println("${Process.alive(other)} ${Process.demonitor(third)}")

@@ -56,6 +56,7 @@ fn main() do
     (text, n) -> println("${text} ${n}")
   end
   send(c, Stop)
+  wait_for_exit(c)
   let w = spawn(waiter, self())
   receive do
     text -> println(text)
@@ -65,8 +66,14 @@ fn main() do
   send(p, 500)
   send(p, 2)
   send(p, 0)
-  Timer.sleep(200)
+  wait_for_exit(p)
   let job = spawn(fn -> println("from a closure") end)
-  Timer.sleep(20)
+  wait_for_exit(job)
   println("${Process.alive(job)}")
+end
+
+fn wait_for_exit(pid :: Pid) do
+  while Process.alive(pid) do
+    Timer.sleep(1)
+  end
 end

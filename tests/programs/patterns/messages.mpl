@@ -40,7 +40,7 @@ fn main() do
   for _ in 0..7 do
     receive do
       text -> println(text)
-      after 5000 -> println("no answer")
+      after 3_600_000 -> println("no answer")
     end
   end
 end

@@ -20,6 +20,7 @@ from meshrt.process import *
 from meshrt.process.scheduling import preemption
 from meshrt.process.core.reason import KILLED, NORMAL, SHUTDOWN
 from meshrt.process.core.carrier import Carrier
+from meshrt.process.core.scheduler import QUEUE, scheduler
 from meshrt.std import process as Process_, timer as Timer_
 from meshrt.values import Atom, Panic
 
@@ -76,6 +77,17 @@ def burn(n):
 
 def idle(me):
     yield from receive(me)
+
+def settle(me):
+    # Wait until no other process can run. One sleep is not enough: on a busy machine another
+    # process can be pre-empted, and the sleeper then runs first. Do not use this beside a process
+    # that computes or polls without end.
+    yield from me.sleep(1)
+    while QUEUE or scheduler.background:
+        yield from me.sleep(1)
+
+def end_sleep(pid):
+    pid.answer(pid.awaiting, None)
 """
 
 

@@ -48,7 +48,8 @@ def test_a_call_that_takes_too_long_fails_and_nobody_gets_its_answer(store: Prog
     ran = store("""
 def main(me):
     pid = Store.start(0)
-    yield from attempt(me, slow, pid, 300)
+    yield from attempt(me, slow, pid, 3_600_000)
+    end_sleep(pid)
     yield from attempt(me, call_within, None, slow, pid, 0)
     log.append(len(me.mailbox))
 """)
@@ -149,7 +150,8 @@ def main(me):
     if pid.role.is_unwatched:
         service.watch(pid.role)
     scheduler.post(lambda: log.append(pid.role.handed is not None))
-    yield from attempt(me, slow, pid, 300)
+    yield from attempt(me, slow, pid, 3_600_000)
+    end_sleep(pid)
     yield from attempt(me, call_within, None, slow, pid, 0)
     log.append(pid.role.unanswered)
 """)

@@ -148,7 +148,7 @@ def main(me):
     pid = Till.start(7)
     for _ in range({before}):
         put(pid, 9)
-    yield from me.sleep(1)
+    yield from settle(me)
     try:
         yield from share(me, pid, 0)
     except Panic:
@@ -186,7 +186,7 @@ def test_a_full_mailbox_is_reported_once(program: Program, monkeypatch: pytest.M
     monkeypatch.setenv("MESH_MAILBOX_WARN", "10")
     ran = program("""
 def slow(me):
-    yield from me.sleep(20)
+    yield from me.sleep(3_600_000)
 
 def quick(me):
     while True:
@@ -195,11 +195,13 @@ def quick(me):
 def main(me):
     pid = spawn(slow)
     other = spawn(quick)
-    yield from me.sleep(1)
+    yield from settle(me)
     for n in range(30):
         pid.send(n)
         other.send(n)
         yield me.yield_turn()
+    end_sleep(pid)
+    yield from settle(me)
     pid.send("after its end")
 """)
     assert ran.error == "Mesh warning: <0.2> in slow at program.mpl:3 has 10 messages waiting\n"

@@ -113,10 +113,10 @@ def main(me):
     pid = spawn(picky)
     for number in range(3):
         pid.send(number)
-        yield from me.sleep(1)
+        yield from settle(me)
     log.append((pid.unread, len(pid.mailbox)))
     pid.send("wanted")
-    yield from me.sleep(1)
+    yield from settle(me)
 """)
     assert ran.log == [(3, 0), 3]
 

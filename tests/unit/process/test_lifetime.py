@@ -437,7 +437,7 @@ def actor(me):
 
 def main(me):
     spawn(actor)
-    yield from me.sleep(1)
+    yield from settle(me)
     print("ready", flush=True)
     {doing}
 """
@@ -463,7 +463,7 @@ def clean(me):
 
 def main(me):
     spawn(slow)
-    yield from me.sleep(1)
+    yield from settle(me)
     print("ready", flush=True)
     yield from receive(me)
 """

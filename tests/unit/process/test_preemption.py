@@ -12,6 +12,7 @@ import pytest
 from meshrt.process import Process
 from meshrt.process.core.scheduler import PREEMPTED
 from meshrt.process.scheduling import preemption
+from tests.support.cpu_time import scaled
 
 Program = Callable[..., Any]
 
@@ -166,8 +167,13 @@ def main(me):
     assert ran.log == [1, 2, 3, 4, 5]
 
 
-def test_who_was_interrupted_in_a_short_turn_is_not_late(program: Program) -> None:
+def test_who_was_interrupted_in_a_short_turn_is_not_late(
+    program: Program, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """As when many requests are answered at once: all wait for about as long."""
+    # A turn has to be short compared with the signal interval, also on a slow machine.
+    monkeypatch.setattr(preemption, "TICK", scaled(preemption.TICK))
+    monkeypatch.setattr(preemption, "LOOK", scaled(preemption.LOOK))
     ran = program("""
 class Sockets:
     def pending(self): return True

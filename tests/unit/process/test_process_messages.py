@@ -92,7 +92,7 @@ def tiny(me, parent):
 def main(me):
     pid = spawn(tiny, me)
     yield from receive(me)
-    yield from me.sleep(1)
+    yield from settle(me)
     pid.send(1)
     NULL_PID.send(1)
     log.append((pid.alive, len(pid.mailbox), local(pid.number) == pid))
@@ -230,7 +230,7 @@ def echo(me):
 
 def main(me):
     pid = spawn(echo)
-    yield from me.sleep(1)
+    yield from settle(me)
     log.append((yield from select(me, lambda m: True, 0)) is TIMEOUT)
     pid.send(me)
     log.append((yield from select(me, lambda m: True, 0)))
@@ -255,13 +255,13 @@ def nag(me, to):
 
 def main(me):
     pid = spawn(nag, me)
-    begin = trio.current_time()
+    yield from settle(me)
+    # The messages never stop, so a timeout that they extended would never expire.
     log.append((yield from select(me, lambda m: m == "yes", 40)) is TIMEOUT)
-    log.append(trio.current_time() - begin < 0.5)
     log.append(len(me.mailbox) > 0)
     pid.interrupt(KILLED)
 """)
-        assert ran.log == [True, True, True]
+        assert ran.log == [True, True]
 
     def test_it_comes_even_when_it_is_due_while_a_message_is_looked_at(
         self, program: Program
@@ -281,7 +281,7 @@ def main(me):
         ran = program("""
 def main(me):
     spawn(lambda other: me.send("no"))
-    yield from me.sleep(2)
+    yield from settle(me)
     log.append((yield from select(me, lambda m: False, 0)) is TIMEOUT)
     log.append((yield from receive(me)))
 """)
@@ -391,7 +391,7 @@ def main(me):
     for _ in range(200):
         spawn(tiny, me)
         yield from receive(me)
-    yield from me.sleep(1)
+    yield from settle(me)
     log.append(len(scheduler.nursery.child_tasks))
 """)
     assert ran.log[0] < 5

@@ -32,7 +32,7 @@ def main(me):
     for number in range(5):
         pid = spawn(linked, pid, number)
         refs.append(me.watch(pid))
-    yield from me.sleep(2)
+    yield from settle(me)
     first.send("go")
     for ref in refs:
         tag, got, pid, reason = yield from receive(me)
@@ -107,7 +107,7 @@ def main(me):
     Process_.unlink(pid)
     log.append((len(me.links), len(pid.links)))
     pid.send(1)
-    yield from me.sleep(2)
+    yield from settle(me)
     log.append("alive")
 """)
         assert (ran.status, ran.log) == (0, [(True, True), (0, 0), "alive"])
@@ -118,7 +118,7 @@ from meshrt.process.core.reason import error
 def main(me):
     pid = spawn(idle)
     pid.exit(me, error("stale"), linked=True)
-    yield from me.sleep(1)
+    yield from settle(me)
     log.append(pid.alive)
 """)
         assert ran.log == [True]
@@ -128,7 +128,7 @@ def main(me):
 def main(me):
     pid = spawn_link(idle)
     Process_.exit_process(pid, "shutdown")
-    yield from me.sleep(2)
+    yield from settle(me)
     log.append((pid.alive, str(pid.exit_reason.text)))
 """)
         assert (ran.status, ran.log) == (0, [(False, "shutdown")])
@@ -164,12 +164,12 @@ def main(me):
     a, b = spawn(lambda other: None), spawn(idle)
     ref, living = Process_.monitor(a), Process_.monitor(b)
     me.send("before")
-    yield from me.sleep(2)
+    yield from settle(me)
     log.append(len(me.mailbox))
     log.append((Process_.demonitor(ref), len(me.mailbox)))
     log.append((Process_.demonitor(ref), Process_.demonitor(living), Process_.demonitor(12345)))
     b.interrupt(KILLED)
-    yield from me.sleep(2)
+    yield from settle(me)
     log.append(len(me.mailbox))
 """)
         assert ran.log == [2, (1, 1), (1, 0, 1), 1]
@@ -182,7 +182,7 @@ def watches(me, pid):
 def main(me):
     pid = spawn(idle)
     spawn(watches, pid)
-    yield from me.sleep(2)
+    yield from settle(me)
     log.append(len(pid._monitors.watchers))
 """)
         assert ran.log == [0]
@@ -232,7 +232,7 @@ def holds(me):
 
 def main(me):
     pid = spawn(holds)
-    yield from me.sleep(1)
+    yield from settle(me)
     me.watch(pid)
     pid.send("end")
     yield from receive(me)
@@ -264,7 +264,7 @@ def main(me):
 def main(me):
     pid = spawn(idle)
     Process_.exit_process(pid, "normal")
-    yield from me.sleep(1)
+    yield from settle(me)
     log.append(pid.alive)
     me.trap_exit = True
     Process_.exit_process(me, "normal")
@@ -293,7 +293,7 @@ def cleans(me):
 
 def main(me):
     pid = spawn(cleans)
-    yield from me.sleep(1)
+    yield from settle(me)
     me.watch(pid)
     Process_.exit_process(pid, "tired")
     Process_.exit_process(pid, "kill")

@@ -63,7 +63,7 @@ def main(me):
 def test_a_call_before_the_service_has_begun(till: Program) -> None:
     ran = till("""
 def main(me):
-    yield from me.sleep(1)
+    yield from settle(me)
     first = Till.start(1)
     log.append((yield from peek(me, first)))
     log.append((yield from peek(me, first)))
@@ -90,14 +90,15 @@ def test_a_failing_handler_ends_the_service_and_its_callers(till: Program) -> No
 def main(me):
     pid = Till.start(0)
     ref = me.watch(pid)
-    spawn(caller, me, slow, pid, 40)
-    yield from me.sleep(1)
+    spawn(caller, me, slow, pid, 3_600_000)
+    yield from settle(me)
     watched = [spawn(caller, me, fail, pid, "broken")]
-    yield from me.sleep(1)
+    yield from settle(me)
     watched += [spawn(caller, me, peek, pid) for _ in range(2)]
-    yield from me.sleep(1)
+    yield from settle(me)
     for process in watched:
         me.watch(process)
+    end_sleep(pid)
     for _ in range(5):
         message = yield from receive(me)
         log.append(message if len(message) == 2 else (message[1] == ref, message[3]))
@@ -111,7 +112,7 @@ def test_a_handler_that_fails_at_once(till: Program) -> None:
     ran = till("""
 def main(me):
     pid = Till.start(0)
-    yield from me.sleep(1)
+    yield from settle(me)
     try:
         yield from fail(me, pid, "broken")
     except Panic as panic:
@@ -165,9 +166,9 @@ def test_a_service_that_is_stopped_fails_its_callers(till: Program, reason: str)
 def main(me):
     pid = Till.start(0)
     watched = [spawn(caller, me, slow, pid, 100000)]
-    yield from me.sleep(1)
+    yield from settle(me)
     watched += [spawn(caller, me, peek, pid), spawn(caller, me, peek, pid)]
-    yield from me.sleep(1)
+    yield from settle(me)
     for process in watched:
         me.watch(process)
     pid.exit(me, {reason}, linked=False)
@@ -187,7 +188,7 @@ def test_a_service_killed_between_the_request_and_its_turn(till: Program) -> Non
     ran = till("""
 def main(me):
     pid = Till.start(0)
-    yield from me.sleep(1)
+    yield from settle(me)
     process = spawn(caller, me, slow, pid, 1)
     killer = spawn(lambda me: pid.interrupt(KILLED))
     me.watch(process)
@@ -201,9 +202,11 @@ def test_a_caller_that_ends_is_not_answered(till: Program) -> None:
     ran = till("""
 def main(me):
     pid = Till.start(0)
-    process = spawn(caller, me, slow, pid, 5)
-    yield from me.sleep(1)
+    process = spawn(caller, me, slow, pid, 3_600_000)
+    yield from settle(me)
     process.exit(me, KILLED, linked=False)
+    yield from settle(me)
+    end_sleep(pid)
     log.append((yield from peek(me, pid)))
     log.append(len(me.mailbox))
 """)
@@ -271,7 +274,7 @@ def test_exit_signals_reach_a_waiting_caller_at_once(till: Program) -> None:
 def main(me):
     pid = Till.start(0)
     process = spawn(caller, me, slow, pid, 100000)
-    yield from me.sleep(1)
+    yield from settle(me)
     me.watch(process)
     process.exit(me, SHUTDOWN, linked=False)
     message = yield from receive(me)

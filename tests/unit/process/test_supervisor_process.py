@@ -37,10 +37,6 @@ def sup(strategy, *children, most=3, seconds=5, name="Sup"):
 
 def nested(entry):
     return Suspending(lambda me: start_supervisor(me, entry, False))
-
-def settle(me):
-    for _ in range(5):
-        yield from me.sleep(1)
 """
 
 
@@ -106,7 +102,8 @@ def test_a_computing_child_is_killed_too(tree: Program) -> None:
 def main(me):
     pid = yield from start_supervisor(
         me, sup("one_for_one", Child("a", lambda: spawn(forever), "permanent", 10)), False)
-    yield from settle(me)
+    while not scheduler.background:
+        yield from me.sleep(1)
     log.append((yield from S.stop_child(me, pid, (yield from S.child(me, pid, "a")))))
 """)
     assert ran.log == [0]
@@ -196,7 +193,7 @@ def test_a_start_that_fails_leaves_nothing_behind(tree: Program) -> None:
     ran = tree("""
 def start(me):
     spawn(stubborn)
-    yield from me.sleep(1)
+    yield from settle(me)
     raise Panic("no more")
 
 def main(me):
@@ -218,13 +215,16 @@ def short(me):
 
 def slow_start(me):
     pid = spawn(short)
-    yield from me.sleep(5)
+    while pid.alive:
+        yield from me.sleep(1)
     return pid
 
 def main(me):
     pid = yield from start_supervisor(
         me, sup("one_for_one", Child("a", Suspending(slow_start), "transient", 10)), False)
-    yield from me.sleep(50)
+    while len(log) < 3 or (yield from S.count(me, pid)):
+        yield from me.sleep(1)
+    yield from settle(me)
     log.append((yield from S.count(me, pid)))
 """)
     assert ran.log == ["runs", "runs", "runs", 0]

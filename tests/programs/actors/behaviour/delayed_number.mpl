@@ -2,7 +2,7 @@
 actor waiter() do
   let got = receive do
     n -> n + 0
-    after 5000 -> 0
+    after 3_600_000 -> 0
   end
   println("${got}")
 end

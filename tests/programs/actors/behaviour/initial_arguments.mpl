@@ -18,11 +18,17 @@ actor three(a :: Int, b :: String, c :: List<Int>) do
 end
 
 fn main() do
-  spawn(adder, 30, 12)
-  Timer.sleep(5)
-  send(spawn(starts_with, 10), 5)
-  Timer.sleep(5)
+  wait_for_exit(spawn(adder, 30, 12))
+  let pid = spawn(starts_with, 10)
+  send(pid, 5)
+  wait_for_exit(pid)
   # Evaluated by the spawner, left to right, before there is a process.
   spawn(three, shown("first", 1), shown("second", "two"), shown("third", [3]))
   println("spawned")
+end
+
+fn wait_for_exit(pid :: Pid) do
+  while Process.alive(pid) do
+    Timer.sleep(1)
+  end
 end

@@ -38,21 +38,22 @@ fn main() do
   end
   let quiet = spawn(idle)
   let first = spawn(linker, quiet, self())
-  Timer.sleep(5)
+  wait_for_status(first, "receiving")
   send(quiet, :end)
-  Timer.sleep(5)
+  wait_for_status(quiet, "ended")
   send(first, "alive after a normal end")
   hear()
   let stopped = spawn(idle)
   let second = spawn(linker, stopped, self())
-  Timer.sleep(5)
+  wait_for_status(second, "receiving")
   Process.exit(stopped, "shutdown")
-  Timer.sleep(5)
+  wait_for_status(stopped, "ended")
   send(second, "alive after a shutdown")
   hear()
   let crashes = spawn(idle)
   let third = spawn(linker, crashes, self())
   Process.monitor(third)
+  wait_for_status(third, "receiving")
   let fourth = spawn(unlinker, crashes, self())
   hear()
   send(crashes, :crash)
@@ -62,4 +63,10 @@ fn main() do
   let fifth = spawn(late, crashes)
   Process.monitor(fifth)
   hear()
+end
+
+fn wait_for_status(pid :: Pid, status :: String) do
+  while Map.get(Process.info(pid), "status") != status do
+    Timer.sleep(1)
+  end
 end

@@ -7,17 +7,18 @@ actor watcher(boss :: Pid) do
   end
 end
 
-actor linked(boss :: Pid) do
+actor linked(boss :: Pid, other :: Pid) do
   link(boss)
   send(boss, :ready)
-  Timer.sleep(20)
+  while Process.alive(other) do
+    Timer.sleep(1)
+  end
   println("still here")
 end
 
 fn main() do
   Process.register("main", self())
-  spawn(watcher, self())
-  spawn(linked, self())
+  spawn(linked, self(), spawn(watcher, self()))
   receive do
     :ready -> ()
   end

@@ -12,15 +12,23 @@ actor printer() do
 end
 
 fn main() do
-  send(spawn(sink, "first"), 1)
-  Timer.sleep(5)
-  send(spawn(sink, "second"), "text")
-  Timer.sleep(5)
+  let first = spawn(sink, "first")
+  send(first, 1)
+  wait_for_exit(first)
+  let second = spawn(sink, "second")
+  send(second, "text")
+  wait_for_exit(second)
   let untyped :: Pid = spawn(printer)
   send(untyped, "typed by nobody")
-  Timer.sleep(5)
+  wait_for_exit(untyped)
   let pids = [spawn(printer), spawn(printer)]
   for pid in pids do
     send(pid, "from a list")
+  end
+end
+
+fn wait_for_exit(pid :: Pid) do
+  while Process.alive(pid) do
+    Timer.sleep(1)
   end
 end

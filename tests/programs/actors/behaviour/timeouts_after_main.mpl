@@ -17,7 +17,7 @@ end
 actor quick() do
   println("${receive do
     n -> n
-    after 5000 -> 0
+    after 3_600_000 -> 0
   end}")
 end
 

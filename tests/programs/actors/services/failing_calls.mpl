@@ -57,17 +57,26 @@ fn main() do
   report("after that", fn -> Other.get(other) end)
   let slow = Frail.start()
   spawn(fn ->
-    Timer.sleep(20)
+    wait_until_busy(slow, 0)
     Process.exit(slow, "tired")
   end)
   report("killed while it works", fn -> Frail.wait(slow, 100000) end)
   let queued = Frail.start()
   spawn(fn -> Frail.wait(queued, 100000) end)
-  Timer.sleep(10)
+  wait_until_busy(queued, 0)
   spawn(fn ->
-    Timer.sleep(20)
+    wait_until_busy(queued, 1)
     Process.exit(queued, "kill")
   end)
   report("killed with calls in its mailbox", fn -> Frail.get(queued) end)
   Process.exit(plain, "kill")
+end
+
+# Waits until the service sleeps in a handler with `calls` more calls in its mailbox.
+fn wait_until_busy(pid :: Pid, calls :: Int) do
+  let info = Process.info(pid)
+  if Map.get(info, "status") != "waiting" || Map.get(info, "mailbox") != "${calls}" do
+    Timer.sleep(1)
+    wait_until_busy(pid, calls)
+  end
 end

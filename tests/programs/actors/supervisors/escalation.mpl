@@ -37,10 +37,20 @@ supervisor Outer do
   end
 end
 
+fn wait_for_fragile() -> Pid do
+  while !Process.alive(Process.whereis("fragile")) do
+    Timer.sleep(1)
+  end
+  Process.whereis("fragile")
+end
+
 fn crash(times :: Int) do
   if times > 0 do
-    Timer.sleep(10)
-    send(Process.whereis("fragile"), :crash)
+    let pid = wait_for_fragile()
+    send(pid, :crash)
+    while Process.alive(pid) do
+      Timer.sleep(1)
+    end
     crash(times - 1)
   end
 end
@@ -54,7 +64,7 @@ fn main() do
   receive do
     (:down, _, pid, reason) -> println("inner: ${pid == first} ${reason}")
   end
-  Timer.sleep(10)
+  wait_for_fragile()
   let second = Supervisor.child(outer, "inner")
   println("${second != first} ${Supervisor.count(second)}")
   crash(2)

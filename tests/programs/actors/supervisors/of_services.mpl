@@ -40,6 +40,8 @@ fn main() do
   receive do
     (:down, _, _, reason) -> println(reason)
   end
-  Timer.sleep(5)
+  while !Process.alive(Process.whereis("counter")) do
+    Timer.sleep(1)
+  end
   println("${Counter.next(Process.whereis("counter"))}")
 end

@@ -26,7 +26,9 @@ end
 fn main() do
   let outer = spawn(Outer)
   let inner = Supervisor.child(outer, "inner")
-  Timer.sleep(5)
+  while !Process.alive(Process.whereis("worker")) do
+    Timer.sleep(1)
+  end
   Process.monitor(spawn(stranger, inner))
   receive do
     (:down, _, _, reason) -> println(reason)

@@ -49,16 +49,18 @@ end
 fn main() do
   Process.register("boss", self())
   let sup = spawn(Workers)
-  let next = fn ->
+  # The timeout is short only where no restart is expected.
+  let (restart, no_restart) = (3_600_000, 50)
+  let next = fn ms ->
     receive do
       line -> println(line)
-      after 50 -> println("nothing starts")
+      after ms -> println("nothing starts")
     end
   end
-  next()
-  next()
-  next()
-  let tell = fn name, what ->
+  next(restart)
+  next(restart)
+  next(restart)
+  let tell = fn name, what, ms ->
     println("${what} ${name}")
     let pid = Process.whereis(name)
     Process.monitor(pid)
@@ -66,15 +68,15 @@ fn main() do
     receive do
       (:down, _, _, _) -> ()
     end
-    next()
+    next(ms)
     println("${Supervisor.count(sup)} run")
   end
-  tell("permanent", :stop)
-  tell("permanent", :crash)
-  tell("permanent", :shutdown)
-  tell("transient", :crash)
-  tell("transient", :stop)
-  tell("temporary", :crash)
+  tell("permanent", :stop, restart)
+  tell("permanent", :crash, restart)
+  tell("permanent", :shutdown, restart)
+  tell("transient", :crash, restart)
+  tell("transient", :stop, no_restart)
+  tell("temporary", :crash, no_restart)
   println("${Supervisor.child(sup, "permanent") == Process.whereis("permanent")}")
   println("${Supervisor.child(sup, "transient")}")
   println("${Supervisor.child(sup, "no such child")}")

@@ -66,11 +66,12 @@ end
 
 fn main() do
   let sup = spawn(Mixed)
-  Timer.sleep(10)
   println("${Supervisor.count(sup)}")
   let names = ["polite", "simple", "stubborn", "slow", "brutal"]
   for name in names do
-    Process.monitor(Supervisor.child(sup, name))
+    let pid = Supervisor.child(sup, name)
+    wait_for_status(pid, "receiving")
+    Process.monitor(pid)
   end
   Process.monitor(sup)
   Process.exit(sup, "shutdown")
@@ -78,5 +79,11 @@ fn main() do
     receive do
       (:down, _, _, reason) -> println("${name}: ${reason}")
     end
+  end
+end
+
+fn wait_for_status(pid :: Pid, status :: String) do
+  while Map.get(Process.info(pid), "status") != status do
+    Timer.sleep(1)
   end
 end

@@ -1,9 +1,9 @@
 # Whoever waits for Python code is killed at once, and the end of the program waits for no thread.
 
-@python("threading.Event().wait()") fn wait_for_ever()
+@python("workers.wait_for_ever") fn wait_for_ever()
 @python("workers.nap", :asyncio) fn nap()
 @python("workers.how_it_ended") fn how_it_ended() -> String
-@python("time.monotonic", :here) fn now() -> Float
+@python("workers.started.acquire") fn wait_for_start() -> Bool
 @python("sys.exit") fn leave(status :: Int)
 
 actor in_thread() do
@@ -18,9 +18,9 @@ fn main() do
   let pids = [spawn(in_thread), spawn(in_asyncio)]
   for pid in pids do
     Process.monitor(pid)
+    wait_for_start()
   end
-  Timer.sleep(100)
-  let start = now()
+  # Neither call ever returns, so a kill that waited for it would hang.
   for pid in pids do
     Process.exit(pid, "kill")
   end
@@ -29,7 +29,6 @@ fn main() do
       (:down, _, _, reason) -> println(reason)
     end
   end
-  println("${now() - start < 0.5}")
   println(how_it_ended())
   leave(3)
   println("never")

@@ -2,12 +2,14 @@
 
 import asyncio
 import queue
+import threading
 
 import trio
 
 from meshrt.python import receive, send
 
 ended = queue.Queue()
+started = threading.Semaphore(0)
 
 
 async def doubler(name):
@@ -28,9 +30,15 @@ async def echo():
         who.send((type(value).__name__, value))
 
 
+def wait_for_ever():
+    started.release()
+    threading.Event().wait()
+
+
 async def nap():
     try:
-        await asyncio.sleep(600)
+        started.release()
+        await asyncio.sleep(3600)
     except asyncio.CancelledError:
         ended.put("CancelledError")
         raise

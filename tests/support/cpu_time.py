@@ -1,0 +1,27 @@
+"""CPU time limits that scale with the speed of the machine.
+
+Prefer counting function calls. These limits are for work that a count cannot see, such as loops
+in C code, and they only need to tell linear work from quadratic or exponential work.
+"""
+
+from __future__ import annotations
+
+from functools import cache
+from time import process_time
+
+_REFERENCE_SECONDS = 0.005
+"""CPU time of the calibration loop on the reference machine."""
+
+
+def scaled(seconds: float) -> float:
+    """Convert a CPU time limit from the reference machine to this one. It never gets shorter."""
+    return seconds * _slowdown()
+
+
+@cache
+def _slowdown() -> float:
+    start = process_time()
+    total = 0
+    for number in range(100_000):
+        total += number % 7
+    return max(1.0, (process_time() - start) / _REFERENCE_SECONDS)
