@@ -19,6 +19,7 @@ from pathlib import Path
 
 from tests.fuzz import decoders, programs, states
 from tests.support.command_arguments import positive
+from tests.support.cpu_time import scaled
 
 Target = Callable[[random.Random], None]
 TARGETS: dict[str, Target] = {
@@ -32,7 +33,7 @@ PROGRAMS = "programs"
 ROOT = Path(__file__).parents[2]
 BATCH = 500
 LONGEST = 5.0
-"""Seconds of processor time that no input may take."""
+"""CPU time limit for one input, in seconds on the reference machine."""
 MOST_GROWTH = 200_000
 """KiB by which a process may grow over its first batch. A single message may have 64 MiB."""
 ENOUGH = 10
@@ -87,7 +88,7 @@ def feed(seed: int, target: str) -> str:
     finally:
         _watching = False
     took = time.process_time() - begin
-    return f"it takes {took:.1f} s" if took > LONGEST else ""
+    return f"it takes {took:.1f} s" if took > scaled(LONGEST) else ""
 
 
 def feed_all(batch: Batch) -> Outcome:

@@ -19,12 +19,13 @@ from meshc.build.pipeline import CompilationFailed, analyse_program, lower_progr
 from meshc.diagnostics import render, render_json
 from meshc.discovery import InputFile, Inputs, ProjectError
 from meshc.syntax.token_kinds import KEYWORDS, OPERATORS
+from tests.support.cpu_time import scaled
 from tests.support.tiers import examples, slow
 
 ROOT = Path(__file__).parents[2]
 PROGRAMS = sorted((ROOT / "tests" / "programs").rglob("*.mpl"))
 MAX_LINES = 200
-# Generous: the machine may be busy. What does not end takes minutes.
+# CPU time on the reference machine. A pass with exponential cost takes minutes.
 SECONDS = 20.0
 
 # The slowest text of each kind, for the report of `test_nothing_was_slow`.
@@ -35,7 +36,7 @@ def check(kind: str, text: str) -> bool:
     """Compile as far as Python trees; assert what always holds; whether it is accepted."""
     text = "".join(text.splitlines(keepends=True)[:MAX_LINES])
     inputs = Inputs("t.mpl", True, None, [InputFile("t.mpl", "t.mpl", text.encode())])
-    start = time.monotonic()
+    start = time.process_time()
     accepted = True
     try:
         analysis = analyse_program(inputs)
@@ -48,7 +49,7 @@ def check(kind: str, text: str) -> bool:
     except ProjectError as error:
         diagnostics, accepted = [], False
         assert str(error) and "\n" not in str(error)
-    seconds = time.monotonic() - start
+    seconds = time.process_time() - start
     if seconds > slowest.get(kind, (0.0, ""))[0]:
         slowest[kind] = seconds, text
     for diagnostic in diagnostics:
@@ -184,4 +185,4 @@ def test_nothing_was_slow() -> None:
     """Must stay the last test of this file."""
     for kind, (seconds, text) in sorted(slowest.items(), key=lambda item: -item[1][0])[:5]:
         print(f"{seconds:6.2f} s  {kind}: {text[:60]!r}")
-        assert seconds < SECONDS, (kind, text)
+        assert seconds < scaled(SECONDS), (kind, text)

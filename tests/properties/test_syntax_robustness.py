@@ -26,13 +26,14 @@ from meshc.syntax.lexer import scan
 from meshc.syntax.nesting_limit import TREE_LIMIT, recursion_limit
 from meshc.syntax.token_kinds import KEYWORDS, OPERATORS
 from meshc.syntax.walk import children
+from tests.support.cpu_time import scaled
 from tests.support.tiers import examples, sampled
 
 ROOT = Path(__file__).parents[2]
 PROGRAMS = sorted(
     path for folder in ("scripts", "tests", "samples") for path in (ROOT / folder).rglob("*.mpl")
 )
-# Generous: the machine may be busy. Quadratic behaviour takes minutes.
+# CPU time on the reference machine. Quadratic behaviour takes minutes.
 SECONDS = 10.0
 
 few = settings(max_examples=examples(60))
@@ -47,9 +48,9 @@ def check(text: str) -> bool:
     """Parse and assert what always holds; whether the text is valid."""
     source = Source("t.mpl", text)
     limit = sys.getrecursionlimit()
-    start = time.monotonic()
+    start = time.process_time()
     module, diagnostics = parse(source)
-    assert time.monotonic() - start < SECONDS
+    assert time.process_time() - start < scaled(SECONDS)
     assert sys.getrecursionlimit() == limit
     assert isinstance(module, tree.Module)
     last = -1

@@ -12,6 +12,7 @@ from hypothesis import strategies as st
 
 from meshrt.regex.pattern import Regex
 from meshrt.std.regex import escape
+from tests.support.cpu_time import scaled
 
 CASES: list[tuple[str, str, str, list[str] | None]] = [
     # pattern, flags, text, captures
@@ -194,7 +195,7 @@ def test_a_chain_of_optional_parts_is_compiled_in_linear_time() -> None:
     for source in ("a?" * 40_000, "a{0,1000}" * 100, "a{0,20000}", "(?:|ba?)" * 20_000):
         assert Regex(source).check().captures("aab") is not None
     # RE2 by itself takes minutes over the second one.
-    assert time.process_time() - began < 30
+    assert time.process_time() - began < scaled(30)
 
 
 def test_hostile_patterns_take_linear_time() -> None:
@@ -205,7 +206,7 @@ def test_hostile_patterns_take_linear_time() -> None:
     assert not Regex(r"(\w+)@(\w+)\.com").is_match(text)
     assert not Regex(r"\b(a|aa)+\b!").is_match("é" + "a" * 1000)
     # Backtracking would take minutes for the third, and for the first the age of the universe.
-    assert time.process_time() - began < 20
+    assert time.process_time() - began < scaled(20)
 
 
 def test_the_engine_is_loaded_when_a_pattern_is_used() -> None:

@@ -1,9 +1,8 @@
-"""How long inference takes, and that it grows with the program and not faster."""
+"""Cost of type inference, measured in function calls."""
 
 from __future__ import annotations
 
 import sys
-import time
 from types import FrameType
 
 from meshc.modules.scope import ModuleScope
@@ -105,13 +104,6 @@ def scope_of(lines: int) -> ModuleScope:
     return ModuleScope("Main", source, module, entry=True)
 
 
-def seconds(scope: ModuleScope) -> float:
-    start = time.process_time()
-    _, diagnostics = infer(scope, {})
-    assert diagnostics == []
-    return time.process_time() - start
-
-
 def calls(scope: ModuleScope) -> int:
     """The number of function calls of checking a program: a measure without noise."""
     count = 0
@@ -128,9 +120,11 @@ def calls(scope: ModuleScope) -> int:
     return count
 
 
-def test_a_thousand_lines_take_well_below_200_milliseconds() -> None:
+def test_inference_takes_fewer_than_300_calls_per_line() -> None:
     scope = scope_of(1000)
-    assert min(seconds(scope) for _ in range(4)) < 0.2
+    _, diagnostics = infer(scope, {})
+    assert diagnostics == []
+    assert calls(scope) < 300 * scope.source.text.count("\n")
 
 
 def test_the_work_is_linear_in_the_program() -> None:
