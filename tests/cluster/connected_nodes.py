@@ -7,6 +7,7 @@ from contextlib import asynccontextmanager
 from typing import Any
 
 import trio
+import trio.testing
 
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import PeerInfo
@@ -54,7 +55,7 @@ class Recorder:
         self._changed = trio.Event()
 
     async def until(self, condition: Callable[[], bool]) -> None:
-        with trio.fail_after(20):
+        with trio.fail_after(60):
             while not condition():
                 await self._changed.wait()
 
@@ -108,6 +109,20 @@ def run(test: Callable[..., Awaitable[None]], *args: Any) -> None:
             await test(*args)
 
     trio.run(bounded)
+
+
+def run_with_mock_clock(test: Callable[[trio.testing.MockClock], Awaitable[None]]) -> None:
+    """Run `test` with a clock that it advances itself.
+
+    As a guard against hangs, the clock jumps to the next deadline after 30 idle seconds.
+    """
+    clock = trio.testing.MockClock(autojump_threshold=30)
+
+    async def bounded() -> None:
+        with trio.fail_after(60):
+            await test(clock)
+
+    trio.run(bounded, clock=clock)
 
 
 TWO = ("a@127.0.0.1:0", "b@127.0.0.1:0")

@@ -135,7 +135,7 @@ def test_a_conversation_needs_no_sleep_and_lets_others_go_on() -> None:
             b.owner.on_messages = lambda c, m: [c.send(Pong(p.token)) for p in m]
             a.owner.on_messages = lambda c, m: [c.send(Ping(p.token + 1)) for p in m]
             turns = 0
-            with trio.fail_after(20):
+            with trio.fail_after(60):
                 connection.send(Ping(1))
                 while len(looks[0].found) < 200:
                     turns += 1

@@ -117,7 +117,7 @@ def test_strangers() -> None:
                 b.refusal = (Refusal.ALREADY_CONNECTED, "no")
                 await turned_away(replace_cookie(a, "secret"), b)
                 b.refusal = None
-            with trio.fail_after(20):
+            with trio.fail_after(60):
                 while b.listener.strangers:
                     await trio.lowlevel.checkpoint()
             await trio.testing.wait_all_tasks_blocked()

@@ -17,6 +17,7 @@ from meshrt.node.wire import dialling
 from meshrt.node.wire.dialling import MAX_PENDING_HANDSHAKES, Listener
 from meshrt.node.wire.handshake import Identity, Initiator
 from meshrt.node.wire.self_signed import client_context
+from tests.cluster.connected_nodes import run_with_mock_clock
 from tests.cluster.test_transport import TWO, nodes, raw_tcp, read_to_end, run, still_serves
 
 CONNECTIONS = 5
@@ -67,7 +68,7 @@ def test_members_get_in_while_strangers_keep_coming() -> None:
 
 @pytest.mark.parametrize("in_tls", [False, True])
 def test_whoever_sends_byte_by_byte_has_no_more_time_than_others(in_tls: bool) -> None:
-    async def test() -> None:
+    async def test(clock: trio.testing.MockClock) -> None:
         async with nodes(*TWO, deadline=0.3) as ((a, b), nursery):
             plain = await raw_tcp(b)
             stream: trio.abc.Stream = plain
@@ -82,14 +83,15 @@ def test_whoever_sends_byte_by_byte_has_no_more_time_than_others(in_tls: bool) -
                     await stream.send_all(bytes([byte]))
                     sent += 1
                     # The node has its turn, and its deadline passes in the end.
-                    await trio.sleep(0.01)
+                    await trio.testing.wait_all_tasks_blocked()
+                    clock.jump(0.01)
             except trio.BrokenResourceError:
                 pass
             assert 0 < sent < len(data)
             await stream.aclose()
             await still_serves(b, a, nursery)
 
-    run(test)
+    run_with_mock_clock(test)
 
 
 def test_a_half_open_connection_is_given_up() -> None:

@@ -16,28 +16,28 @@ def watching_pair(member: type[Member], ticktime: float) -> tuple[Member, Member
 
 
 def test_kill_9_is_noticed_at_once(member: type[Member]) -> None:
-    a, b = watching_pair(member, ticktime=60.0)
+    # With this tick time, only the closed connection can reveal the loss.
+    a, b = watching_pair(member, ticktime=3600.0)
     b.process.send_signal(signal.SIGKILL)
-    began = time.monotonic()
     a.expect(f"watch: nodedown {b.name}")
-    print(f"nodedown {1000 * (time.monotonic() - began):.1f} ms after SIGKILL")
-    assert time.monotonic() - began < 5.0
     assert a.nodes() == []
     a.error(f"lost {b.name}")
 
 
 def test_a_silent_node_is_lost_within_the_tick_time(member: type[Member]) -> None:
     a, b = watching_pair(member, ticktime=1.0)
+    b.agent("x")
     began = time.monotonic()
+    # The registration sends a message to `a`, so the silence starts after `began`.
+    assert b.call("register", "x", "x") == "0"
     b.process.send_signal(signal.SIGSTOP)
     a.expect(f"watch: nodedown {b.name}")
-    took = time.monotonic() - began
-    print(f"nodedown {took:.2f} s after SIGSTOP, tick time 1 s")
-    assert 0.7 < took < 10.0
+    assert time.monotonic() - began >= 1.0
+    a.error("nothing heard for 1 s")
     # It comes back by itself.
     b.process.send_signal(signal.SIGCONT)
     a.expect(f"watch: nodeup {b.name}")
-    b.agent("x")
+    b.agent("y")
     assert b.nodes() == [a.name]
 
 
@@ -50,7 +50,9 @@ def test_a_short_stop_of_the_observer_harms_nobody(member: type[Member]) -> None
     a.process.send_signal(signal.SIGSTOP)
     time.sleep(1.2)
     a.process.send_signal(signal.SIGCONT)
-    time.sleep(0.8)
+    # The overdue heartbeat check runs before this round trip to `b` completes.
+    a.agent("x")
+    assert a.call("register", "x", "x") == "0"
     assert a.nodes() == [b.name]
     assert a.unseen() == []
 

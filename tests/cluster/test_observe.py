@@ -111,8 +111,10 @@ def test_who_has_most(shop: tuple[Program, str]) -> None:
     assert (first["definition"], first["names"], first["mailbox"]) == ("Main.clerk", ["clerk"], 2)
     assert (first["status"], first["line"]) == ("receiving", 22)
     assert first["file"].endswith("main.mpl")
-    (busy,) = observed(node, "--by", "time", "--limit", "1")["processes"]
-    assert busy["definition"] == "Main.baker" and 0.1 < busy["time"] < 1.5
+    busy, second = observed(node, "--by", "time", "--limit", "2")["processes"]
+    assert busy["definition"] == "Main.baker" and second["time"] < busy["time"]
+    # The unit is one core. Load on the machine can only make the share smaller.
+    assert busy["time"] < 1.5
     (restarted,) = observed(node, "--by", "restarts", "--limit", "1")["processes"]
     assert (restarted["definition"], restarted["restarts"]) == ("Main.Till", 1)
 

@@ -33,7 +33,7 @@ from meshrt.node.wire.terms import Unsendable
 from meshrt.node.wire.transport import HIGH_WATER, LOW_WATER, TlsConnection
 from meshrt.process.core.scheduler import scheduler
 from meshrt.values import Some
-from tests.cluster.connected_nodes import TWO, Node, connect, nodes, run
+from tests.cluster.connected_nodes import TWO, Node, connect, nodes, run, run_with_mock_clock
 
 
 def test_both_ends_know_each_other() -> None:
@@ -464,15 +464,24 @@ def test_the_listener_refuses() -> None:
 
 
 def test_a_server_that_says_nothing_is_given_up_at_the_deadline() -> None:
-    async def test() -> None:
-        async with nodes("a@127.0.0.1:0", deadline=0.2) as ((a,), _nursery):
-            with socket.create_server(("127.0.0.1", 0)) as silent:
-                port = silent.getsockname()[1]
+    async def test(clock: trio.testing.MockClock) -> None:
+        async def expire_during_handshake(silent: trio.SocketListener) -> None:
+            async with await silent.accept() as stream:
+                await stream.receive_some(1)
+                clock.jump(0.2)
+                await trio.sleep_forever()
+
+        async with nodes("a@127.0.0.1:0", deadline=0.2) as ((a,), nursery):
+            (silent,) = await trio.open_tcp_listeners(0, host="127.0.0.1")
+            async with silent:
+                nursery.start_soon(expire_during_handshake, silent)
+                port = silent.socket.getsockname()[1]
                 error = await failure(a, parse(f"b@127.0.0.1:{port}"))()
+            assert clock.current_time() == 0.2
             assert not error.tcp
             assert "within 0.2 s" in str(error)
 
-    run(test)
+    run_with_mock_clock(test)
 
 
 def test_binding_a_port_in_use_fails() -> None:
@@ -569,24 +578,25 @@ def test_garbage_inside_tls_is_dropped(garbage: bytes) -> None:
 
 
 def test_silent_clients_are_dropped_at_the_deadline() -> None:
-    async def test() -> None:
+    async def test(clock: trio.testing.MockClock) -> None:
         async with nodes(*TWO, deadline=0.2) as ((a, b), nursery):
-            began = trio.current_time()
             silent = await raw_tcp(b)
             halfway = trio.SSLStream(await raw_tcp(b), client_context(), server_hostname="x")
             await halfway.do_handshake()
+            assert b.listener.strangers == 2
+            clock.jump(0.2)
             assert await read_to_end(silent) == b""
             assert await read_to_end(halfway) == b""
-            assert trio.current_time() - began < 3
+            assert clock.current_time() == 0.2
             assert b.listener.strangers == 0
             await still_serves(b, a, nursery)
 
-    run(test)
+    run_with_mock_clock(test)
 
 
 def test_the_longest_stranger_makes_room() -> None:
     async def test() -> None:
-        async with nodes(*TWO) as ((a, b), nursery):
+        async with nodes(*TWO, deadline=3600.0) as ((a, b), nursery):
             strangers = []
             for count in range(1, MAX_PENDING_HANDSHAKES + 1):
                 strangers.append(await raw_tcp(b))
@@ -627,7 +637,7 @@ def test_a_member_that_breaks_the_protocol_is_disconnected(hostile: bytes, reaso
 
 def test_a_relay_between_two_tls_sessions_is_rejected() -> None:
     async def test() -> None:
-        async with nodes(*TWO, deadline=5.0) as ((a, b), nursery):
+        async with nodes(*TWO, deadline=3600.0) as ((a, b), nursery):
             relay = await trio.open_tcp_listeners(0, host="127.0.0.1")
             port = relay[0].socket.getsockname()[1]
             middle = make_credentials()

@@ -20,7 +20,6 @@ fn main() do
   send(pid, (self(), "hello"))
   receive do
     text -> println("answer: ${text}")
-    after 2000 -> println("no answer")
   end
   Node.stop()
 end
