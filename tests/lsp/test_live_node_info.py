@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import socket
 from pathlib import Path
-from time import monotonic
+from threading import Event
 
+import pytest
 from lsprotocol import types as lsp
 
+from meshc.tools.lsp import live_node_info
 from tests.cluster.mesh_programs import COOKIE, Program, killing_programs, reserved_ports
 from tests.lsp.editor import Editor
 
@@ -68,7 +70,24 @@ def test_a_silent_node_holds_up_nobody(editor: Editor, tmp_path: Path) -> None:
         look_at(editor, f"shop@127.0.0.1:{port}", tmp_path / "cookie")
         # It has been asked, and says nothing.
         connection = listener.accept()[0]
-        begun = monotonic()
         assert hover(editor, place) == plain
-        assert monotonic() - begun < 1
         connection.close()
+
+
+def test_a_lookup_returns_while_the_node_has_not_answered(monkeypatch: pytest.MonkeyPatch) -> None:
+    asked, released, answered = Event(), Event(), Event()
+
+    def ask(_self: object) -> None:
+        asked.set()
+        released.wait(60)
+        answered.set()
+
+    monkeypatch.setattr(live_node_info.LiveNodeInfo, "_ask", ask)
+    info = live_node_info.LiveNodeInfo("shop@127.0.0.1:1", "")
+    try:
+        assert asked.wait(60)
+        assert info.of("Main", "clerk") is None
+        assert not answered.is_set()
+    finally:
+        info.close()
+        released.set()

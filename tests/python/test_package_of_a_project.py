@@ -10,7 +10,6 @@ import pickle
 import subprocess
 import sys
 from pathlib import Path
-from time import monotonic
 from typing import Any
 
 import pytest
@@ -66,15 +65,18 @@ def test_wrong_arguments(shop: Any) -> None:
             call()
 
 
-def test_asynchronous_code(shop: Any) -> None:
+def test_asynchronous_code(shop: Any, mesh: Any) -> None:
     from shop import aio
 
     async def together() -> list[int]:
-        return await asyncio.gather(*(aio.slow(500) for _ in range(10)))
+        # These calls never return, so all ten can only start if they run concurrently.
+        inbox = mesh.Inbox()
+        endless = [asyncio.create_task(aio.slow_after_telling(inbox.pid)) for _ in range(10)]
+        for _ in endless:
+            assert await asyncio.to_thread(inbox.get, 60) == "begun"
+        return await asyncio.gather(*(aio.slow(n) for n in range(10)))
 
-    begun = monotonic()
-    assert asyncio.run(together()) == [500] * 10
-    assert monotonic() - begun < 4
+    assert asyncio.run(together()) == list(range(10))
     assert trio.run(aio.slow, 1) == 1
 
 

@@ -15,25 +15,27 @@ from tests.web.websocket_client import Peer
 PROGRAM = Path(__file__).parent / "programs" / "pace.mpl"
 LONG = "x" * 100_000
 
-# The same, with less patience.
+# Runs the program with the backpressure timeout that the second argument gives, in seconds.
 LAUNCHER = f"""#!{sys.executable}
 import sys
 from meshrt.web.websocket import backpressure as pace
-pace.PATIENCE = 0.5
+pace.PATIENCE = float(sys.argv[2])
 from meshc.cli import main
 sys.exit(main(["run", sys.argv[1]]))
 """
 
 
 @pytest.fixture
-def server(tmp_path: Path) -> Iterator[Program]:
+def server(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[Program]:
+    timeout = getattr(request, "param", 0.5)
     launcher = tmp_path / "launcher"
     launcher.write_text(LAUNCHER)
     launcher.chmod(0o755)
     with killing_programs():
-        yield Program(launcher, str(PROGRAM))
+        yield Program(launcher, str(PROGRAM), str(timeout))
 
 
+@pytest.mark.parametrize("server", [3600], indirect=True)
 def test_who_speaks_waits_for_clients_that_read(server: Program) -> None:
     with Peer(port_of(server)) as peer:
         for how in ("send", "broadcast"):

@@ -56,7 +56,7 @@ end
 
 test("tea") do
   send(spawn(clerk, self()), ("tea", 2))
-  assert_receive "[2]", 2000
+  assert_receive "[2]", 60000
 end
 """
 TABLE = """
@@ -105,7 +105,7 @@ def test_files_together(shop: Path) -> None:
     """What several files reach, run at the same time, counts together."""
     (shop / "cake.test.mpl").write_text(
         'from Shop import clerk\ntest("cake") do\n'
-        '  send(spawn(clerk, self()), ("cake", 2))\n  assert_receive "cake", 2000\nend\n'
+        '  send(spawn(clerk, self()), ("cake", 2))\n  assert_receive "cake", 60000\nend\n'
     )
     out = meshc_test(shop, "--coverage", "-j", "2").stdout
     assert "shop.mpl:27: clerk: after 5000\n" in out

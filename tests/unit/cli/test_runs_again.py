@@ -67,7 +67,10 @@ def test_failed(project: Path, cache: dict[str, str]) -> None:
 
 def test_slowest(project: Path, cache: dict[str, str]) -> None:
     out = meshc_test(project, "--slowest", env=cache).stdout
-    assert re.search(r"\nSlowest:\n  0\.\d\ds  b\.test\.mpl: alone\n  0\.", out), out
+    rows = re.findall(r"^ +(\d+\.\d\d)s  (.+)$", out.partition("\nSlowest:\n")[2], re.MULTILINE)
+    seconds = {name: float(text) for text, name in rows}
+    assert len(seconds) == 3 and seconds["b.test.mpl: alone"] >= 0.03, out
+    assert list(seconds.values()) == sorted(seconds.values(), reverse=True)
 
 
 def test_watch(project: Path, cache: dict[str, str]) -> None:

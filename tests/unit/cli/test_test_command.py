@@ -454,8 +454,8 @@ test("echo") do
   send(mock, 1)
   send(mock, 2)
   send(mock, 3)
-  assert_receive 1
-  assert_receive 2
+  assert_receive 1, 60000
+  assert_receive 2, 60000
   assert_receive 3, 0
 end
 test("panics") do

@@ -23,10 +23,6 @@ test("bad") do
   assert_eq([1], [2])
   println("${half(0)}")
 end
-
-test("slow") do
-  Timer.sleep(60000)
-end
 """
 
 
@@ -46,7 +42,7 @@ def test_events(tmp_path: Path) -> None:
     (tmp_path / "b.test.mpl").write_text(FAILS)
     (tmp_path / "c.test.mpl").write_text("nonsense\n")
     for jobs in "1", "3":
-        found = events(tmp_path, "--timeout", "500", "-j", jobs, status=1)
+        found = events(tmp_path, "-j", jobs, status=1)
         a, b, c = ([event for event in found if event["file"] == f"{n}.test.mpl"] for n in "abc")
         assert found == a + b + c
         name = {"file": "a.test.mpl", "test": "prices > are shown", "line": 3}
@@ -73,19 +69,24 @@ def test_events(tmp_path: Path) -> None:
                 ],
                 "output": "before\n",
             },
-            {"action": "run", "file": here, "test": "slow", "line": 9},
-            {
-                "action": "fail",
-                "file": here,
-                "test": "slow",
-                "line": 9,
-                "failures": [{"file": here, "line": 9, "message": "timed out after 500ms"}],
-            },
             {"action": "fail", "file": here},
         ]
         assert [event["action"] for event in c] == ["start", "fail"]
         assert c[1]["error"] == "COMPILE ERROR: Compilation failed due to errors above."
         assert [found["code"] for found in c[1]["diagnostics"]] == ["E0004"]
+
+
+def test_a_timeout_is_reported_as_a_failure(tmp_path: Path) -> None:
+    (tmp_path / "main.mpl").write_text("fn main() = ()\n")
+    (tmp_path / "a.test.mpl").write_text('\ntest("slow") do\n  Timer.sleep(3_600_000)\nend\n')
+    name = {"file": "a.test.mpl", "test": "slow", "line": 2}
+    failure = {"file": "a.test.mpl", "line": 2, "message": "timed out after 20ms"}
+    assert events(tmp_path, "--timeout", "20", status=1) == [
+        {"action": "start", "file": "a.test.mpl"},
+        {"action": "run", **name},
+        {"action": "fail", **name, "failures": [failure]},
+        {"action": "fail", "file": "a.test.mpl"},
+    ]
 
 
 def test_what_a_file_prints_outside_of_tests(tmp_path: Path) -> None:

@@ -90,10 +90,14 @@ fn main() do
   end
 end
 """
+# The ticks start only when the test has seen the debugger and has created the file `stopped`.
+TICKS_ON_REQUEST = OTHERS.replace("sleep(200)", "sleep(30)").replace(
+    "  for n in", '  while !File.exists("stopped") do\n    Timer.sleep(5)\n  end\n  for n in'
+)
 
 
 def test_others_go_on_while_one_stands_at_a_breakpoint(program: Path) -> None:
-    program.write_text(OTHERS)
+    program.write_text(TICKS_ON_REQUEST)
     with subprocess.Popen(
         [sys.executable, "-m", "meshc", "run", program.name],
         cwd=program.parent,
@@ -103,8 +107,9 @@ def test_others_go_on_while_one_stands_at_a_breakpoint(program: Path) -> None:
     ) as running:
         assert running.stdin is not None and running.stdout is not None
         try:
-            lines = []
-            while not lines or "tick 3" not in lines[-1]:
+            lines = [running.stdout.readline()]
+            (program.parent / "stopped").touch()
+            while "tick 3" not in lines[-1]:
                 lines.append(running.stdout.readline())
                 assert lines[-1], lines
             assert ")Till_on_peek()" in lines[0]
@@ -118,11 +123,12 @@ def test_others_go_on_while_one_stands_at_a_breakpoint(program: Path) -> None:
 
 
 def test_on_a_terminal(program: Path) -> None:
-    program.write_text(OTHERS)
+    program.write_text(TICKS_ON_REQUEST)
     command = [sys.executable, "-m", "meshc", "run", program.name]
     terminal = Terminal(command, program.parent)
     try:
         terminal.wait_for("(pdb) ")
+        (program.parent / "stopped").touch()
         terminal.wait_for("tick 3")
         # Completed by Tab.
         terminal.type("p cen\t * 10\r")

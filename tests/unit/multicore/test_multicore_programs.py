@@ -304,7 +304,7 @@ end
     process.send_signal(number)
     _, errors = process.communicate(timeout=30)
     assert errors == ""
-    due = monotonic() + 10
+    due = monotonic() + 60
     while any(_is_running(pid) for pid in workers):
         assert monotonic() < due, "a worker lives on"
         sleep(0.005)

@@ -131,8 +131,10 @@ apply(fn x -> receive do y -> x + y after 1 -> 0 end end, 1)
 def test_a_linked_actor_that_fails_ends_the_input(tmp_path: Path) -> None:
     text = """\
 let bad = spawn_link(fn () do receive do n -> println("${1 / n}") end end)
-send(bad, 0)
-Timer.sleep(50)
+if true do
+  send(bad, 0)
+  Timer.sleep(3_600_000)
+end
 2
 """
     done = repl(text, tmp_path)

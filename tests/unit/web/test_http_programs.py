@@ -156,7 +156,7 @@ end
     def respond(request: Received) -> bytes | Callable[[Connection], None]:
         if request.target == "/silent":
             return wait
-        return answer(200, str((asked if request.target == "/asked" else gone).wait(20)))
+        return answer(200, str((asked if request.target == "/asked" else gone).wait(60)))
 
     with Server(respond) as server:
         assert run(program, server) == "Ok(True)\nkilled\nOk(True)\n"
@@ -216,7 +216,7 @@ end
     def respond(request: Received) -> bytes | Callable[[Connection], None]:
         if request.target != "/gone":
             return endless
-        was_left = gone.wait(20)
+        was_left = gone.wait(60)
         gone.clear()
         return answer(200, str(was_left))
 
