@@ -143,8 +143,10 @@ install_packages() (
     else
         # These pin the build backend: the first before pip 25.3, the second from then on.
         PIP_CONSTRAINT=$constraints PIP_BUILD_CONSTRAINT=$constraints \
-            .venv/bin/python -m pip install --disable-pip-version-check --no-input "$@"
-    fi
+            .venv/bin/python -m pip install --disable-pip-version-check --no-input --no-compile "$@"
+    fi || exit
+    # pip would compile on one CPU only, and uv not at all. Some packages ship files that do not parse.
+    .venv/bin/python -m compileall -qq -j 0 -x '/_?tests/' .venv/lib || true
 )
 
 # The lock is a directory, because making one either succeeds or fails, at once. It holds
