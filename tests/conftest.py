@@ -58,9 +58,11 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 
 def pytest_collection_finish() -> None:
-    # Each full collection would otherwise traverse all test items, which takes 0.2 seconds.
+    # Each full collection would otherwise traverse all test items, which takes 0.2 seconds. The
+    # compiler allocates many objects, so collections should also be rarer than by default.
     gc.collect()
     gc.freeze()
+    gc.set_threshold(20_000)
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:

@@ -95,7 +95,7 @@ def test_program(program: Block, output: Block, tmp_path: Path) -> None:
             capture_output=True,
             text=True,
             timeout=TIMEOUT,
-            check=False,
+            finalize=False,
         )
     assert done.stdout == output.text, done.stderr
     assert done.returncode == 0

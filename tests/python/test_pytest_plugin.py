@@ -72,10 +72,13 @@ def project(tmp_path: Path) -> Path:
     return write_files(tmp_path, FILES)
 
 
-def run(project: Path, *arguments: str) -> str:
-    """What pytest prints, without times."""
+def run(project: Path, *arguments: str, autoload: bool = False) -> str:
+    """Return the output of pytest, without times.
+
+    With `autoload`, pytest finds the plugin by itself, and first rewrites all modules of Mesh."""
+    plugins = [] if autoload else ["--disable-plugin-autoload", "-p", "mesh", "-p", "xdist"]
     done = subprocess.run(
-        [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", *arguments],
+        [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", *plugins, *arguments],
         cwd=project,
         stdout=subprocess.PIPE,
         text=True,
@@ -85,8 +88,9 @@ def run(project: Path, *arguments: str) -> str:
     return re.sub(r" in \d+\.\d+s", "", done.stdout)
 
 
+@pytest.mark.slow
 def test_both_kinds_of_tests(project: Path) -> None:
-    said = run(project, "-v")
+    said = run(project, "-v", autoload=True)
     for line in (
         "test_x.py::test_gross PASSED",
         "test_x.py::test_cluster PASSED",

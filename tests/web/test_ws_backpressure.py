@@ -48,6 +48,7 @@ def test_who_speaks_waits_for_clients_that_read(server: Program) -> None:
     server.expect("left 1000 []")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("how", ["send", "once"])
 def test_a_client_that_does_not_read_is_given_up(server: Program, how: str) -> None:
     with Peer(port_of(server)) as peer:

@@ -250,6 +250,7 @@ class Client:
         return found
 
 
+@pytest.mark.slow
 def test_breakpoints_of_an_editor(program: Path) -> None:
     pytest.importorskip("debugpy")
     port = free_ports(1)[0]

@@ -27,7 +27,7 @@ FILES = sorted(
     path for folder in ("samples", "scripts", "tests") for path in (ROOT / folder).rglob("*.mpl")
 )
 STYLES = (Style(), Style(60, 4), Style(30, 3))
-SHARES = 8
+SHARES = 12
 
 _INSIDE_STRINGS = kind_set("STEXT IOPEN SEND")
 _COMMENTS = (" # {}\n", "\n# {}\n", "\n\n# {}\n\n# and {}\n\n", "#= {} =#", "\n#= {}\n  =#\n")
@@ -59,7 +59,7 @@ def check(source: Source, style: Style) -> bool:
     return True
 
 
-@pytest.mark.parametrize("share", sampled(range(SHARES), 8))
+@pytest.mark.parametrize("share", sampled(range(SHARES), SHARES))
 def test_programs_of_the_project(share: int) -> None:
     parsed = [
         check(source, STYLES[number % len(STYLES)])

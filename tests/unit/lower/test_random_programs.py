@@ -18,7 +18,7 @@ from tests.unit.lower.random_programs import random_program
 SEEDS = range(150)
 
 
-@pytest.mark.parametrize("first", sampled(SEEDS[::5], 15))
+@pytest.mark.parametrize("first", sampled(SEEDS[::5], 30))
 def test_random_programs(first: int) -> None:
     for seed in SEEDS[first : first + 5]:
         mixed_program(Random(seed))

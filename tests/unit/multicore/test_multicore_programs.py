@@ -84,7 +84,7 @@ def printed(process: subprocess.Popen[str]) -> list[str]:
 
 @pytest.mark.parametrize(
     "program",
-    sampled(sorted([*PROGRAMS.glob("*.mpl"), PROGRAMS / "modules"]), 3),
+    sampled(sorted([*PROGRAMS.glob("*.mpl"), PROGRAMS / "modules"]), 4),
     ids=lambda path: path.stem,
 )
 def test_the_same_on_any_number_of_cores(program: Path) -> None:
