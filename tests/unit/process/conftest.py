@@ -83,7 +83,7 @@ def settle(me):
     # process can be pre-empted, and the sleeper then runs first. Do not use this beside a process
     # that computes or polls without end.
     yield from me.sleep(1)
-    while QUEUE or scheduler.background:
+    while QUEUE or scheduler.background or scheduler.starting:
         yield from me.sleep(1)
 
 def end_sleep(pid):
