@@ -45,11 +45,16 @@ def test_a_session(terminal: Terminal, tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("terminal", ["dumb"], indirect=True)
-def test_ctrl_c_discards_the_line_on_a_dumb_terminal(terminal: Terminal) -> None:
+def test_ctrl_c_discards_the_input_on_a_dumb_terminal(terminal: Terminal) -> None:
+    terminal.type("\x03")
+    terminal.wait_for("(use :quit or Ctrl-D to exit)")
+    terminal.wait_for("mesh>")
+    terminal.type("fn f(x) do\r")
+    terminal.wait_for("  ...")
     terminal.type("abc")
     terminal.wait_for("abc")
     terminal.type("\x03")
-    terminal.wait_for("^C")
+    terminal.wait_for("mesh>")
     terminal.ask("1 + 1", "2 :: Int\n")
 
 

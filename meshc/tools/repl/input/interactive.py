@@ -7,8 +7,12 @@ driver's own line editing is used there.
 
 from __future__ import annotations
 
+import os
 import select
+import sys
+import termios
 from collections.abc import Iterable
+from functools import cached_property
 
 from prompt_toolkit import PromptSession
 from prompt_toolkit.completion import CompleteEvent, Completer, Completion
@@ -25,6 +29,8 @@ from meshc.tools.repl.input.history import History
 from meshc.tools.repl.input_parsing import goes_on, is_complete
 from meshrt.system.stdio import write_out
 
+_EXIT_HINT = "(use :quit or Ctrl-D to exit)"
+
 
 class InteractiveInput:
     """Read inputs from a terminal, with history and completion."""
@@ -35,9 +41,13 @@ class InteractiveInput:
         self._history = history
         self._ahead = ""
         self._ended = False
-        self._session: PromptSession[str] = PromptSession(
-            history=InMemoryHistory(history.entries),
-            completer=_WordCompleter(complete),
+        self._complete = complete
+
+    @cached_property
+    def _session(self) -> PromptSession[str]:
+        return PromptSession(
+            history=InMemoryHistory(self._history.entries),
+            completer=_WordCompleter(self._complete),
             complete_while_typing=False,
             multiline=True,
             prompt_continuation=lambda _width, _line, _wrapped: MORE,
@@ -76,13 +86,13 @@ class InteractiveInput:
     def _prompt(self, prompt: str) -> str:
         """Return the text that the user submits. Raises the same errors as `Lines.read`."""
         if is_dumb_terminal():
-            return input(prompt)
+            return _read_plain_line(prompt)
         try:
             with patch_stdout(raw=True):
                 return self._session.prompt(prompt)
         except KeyboardInterrupt:
             typed = self._session.default_buffer.text
-            write_out("^C\n" if typed else "^C (use :quit or Ctrl-D to exit)\n")
+            write_out("^C\n" if typed else f"^C {_EXIT_HINT}\n")
             raise
 
     def _has_typeahead(self) -> bool:
@@ -92,6 +102,31 @@ class InteractiveInput:
         keys = get_typeahead(self._session.input)
         store_typeahead(self._session.input, keys)
         return any(press.key == Keys.Enter for press in keys)
+
+
+def _read_plain_line(prompt: str) -> str:
+    """Read a line with the terminal driver's editing. Raises EOFError or KeyboardInterrupt."""
+    # A signal would not reach this thread, so Ctrl-C ends the line instead while it reads.
+    saved, settings = termios.tcgetattr(0), termios.tcgetattr(0)
+    keys = settings[6]
+    interrupt = keys[termios.VEOL] = keys[termios.VINTR]
+    keys[termios.VINTR] = os.fpathconf(0, "PC_VDISABLE")
+    termios.tcsetattr(0, termios.TCSANOW, settings)
+    try:
+        write_out(prompt)
+        sys.stdout.flush()
+        line = b""
+        while not line.endswith((b"\n", interrupt)):
+            chunk = os.read(0, 4096)
+            if not chunk:
+                raise EOFError
+            line += chunk
+    finally:
+        termios.tcsetattr(0, termios.TCSANOW, saved)
+    if line.endswith(interrupt):
+        write_out(f" {_EXIT_HINT}\n" if (prompt, line) == (PROMPT, interrupt) else "\n")
+        raise KeyboardInterrupt
+    return line[:-1].decode(sys.stdin.encoding, "surrogateescape")
 
 
 def _ends_with_blank_line(text: str) -> bool:
