@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import argparse
 import re
 import sys
 from pathlib import Path
@@ -65,4 +66,9 @@ def main(*, check: bool) -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main(check="--check" in sys.argv))
+    parser = argparse.ArgumentParser(
+        prog="./scripts/format",
+        description="Format all Mesh programs of the repository, including those in documents.",
+    )
+    parser.add_argument("--check", action="store_true", help="write nothing, and fail on a change")
+    sys.exit(main(check=parser.parse_args().check))
