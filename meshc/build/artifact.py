@@ -42,7 +42,8 @@ try:
 except ImportError as problem:
     sys.exit(
         "error: %s cannot load the Mesh runtime (%s); install it there with pip, or set "
-        "MESH_PYTHON to a Python that has it" % (sys.executable, problem)
+        "MESH_PYTHON to a Python that has it. If Mesh was upgraded, build the program again"
+        % (sys.executable, problem)
     )
 sys.exit(finish(start({entry!r}, uses_processes={uses_processes!r})))
 """
