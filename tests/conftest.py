@@ -67,7 +67,7 @@ def pytest_collection_finish() -> None:
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
     if not tiers.ALL:
-        terminalreporter.write_line("Slow and external tests were left out. Add --all to run them.")
+        terminalreporter.write_line("Tests marked `slow` or `external` run only with --all.")
 
 
 @pytest.fixture(scope="session")

@@ -24,7 +24,8 @@ def test_kill_9_is_noticed_at_once(member: type[Member]) -> None:
     a.error(f"lost {b.name}")
 
 
-def test_a_silent_node_is_lost_within_the_tick_time(member: type[Member]) -> None:
+def test_a_silent_node_is_lost_after_the_tick_time(member: type[Member]) -> None:
+    """tests/unit/node_state/test_heartbeat.py checks the upper bound under a virtual clock."""
     a, b = watching_pair(member, ticktime=1.0)
     b.agent("x")
     began = time.monotonic()

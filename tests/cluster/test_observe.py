@@ -113,8 +113,8 @@ def test_who_has_most(shop: tuple[Program, str]) -> None:
     assert first["file"].endswith("main.mpl")
     busy, second = observed(node, "--by", "time", "--limit", "2")["processes"]
     assert busy["definition"] == "Main.baker" and second["time"] < busy["time"]
-    # The unit is one core. Load on the machine can only make the share smaller.
-    assert busy["time"] < 1.5
+    # The unit is one core. The lower bound allows for 50 other busy processes on that core.
+    assert 0.02 < busy["time"] < 1.5
     (restarted,) = observed(node, "--by", "restarts", "--limit", "1")["processes"]
     assert (restarted["definition"], restarted["restarts"]) == ("Main.Till", 1)
 

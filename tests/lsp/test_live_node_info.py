@@ -62,7 +62,7 @@ def test_how_many_live(editor: Editor, tmp_path: Path) -> None:
             pass
 
 
-def test_a_silent_node_holds_up_nobody(editor: Editor, tmp_path: Path) -> None:
+def test_hover_answers_without_a_silent_node(editor: Editor, tmp_path: Path) -> None:
     place = editor.open(MAIN)
     plain = hover(editor, place)
     with socket.create_server(("127.0.0.1", 0)) as listener:

@@ -16,23 +16,20 @@ PROGRAM = Path(__file__).parent / "programs" / "pace.mpl"
 LONG = "x" * 100_000
 
 # Runs the program with the backpressure timeout that the second argument gives, in seconds.
-LAUNCHER = f"""#!{sys.executable}
+LAUNCHER = """
 import sys
-from meshrt.web.websocket import backpressure as pace
-pace.PATIENCE = float(sys.argv[2])
+from meshrt.web.websocket import backpressure
+backpressure.PATIENCE = float(sys.argv[2])
 from meshc.cli import main
 sys.exit(main(["run", sys.argv[1]]))
 """
 
 
 @pytest.fixture
-def server(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[Program]:
+def server(request: pytest.FixtureRequest) -> Iterator[Program]:
     timeout = getattr(request, "param", 0.5)
-    launcher = tmp_path / "launcher"
-    launcher.write_text(LAUNCHER)
-    launcher.chmod(0o755)
     with killing_programs():
-        yield Program(launcher, str(PROGRAM), str(timeout))
+        yield Program(Path(sys.executable), "-c", LAUNCHER, str(PROGRAM), str(timeout))
 
 
 @pytest.mark.parametrize("server", [3600], indirect=True)

@@ -40,6 +40,8 @@ def project(directory: Path, *dependencies: str) -> Path:
 
 
 def git(directory: Path, *arguments: str) -> str:
+    if shutil.which("git") is None:
+        pytest.skip("git is not installed")
     settings = ("-c", "user.name=a", "-c", "user.email=a@b", "-c", "init.defaultBranch=main")
     command = ["git", *settings, *arguments]
     return subprocess.run(

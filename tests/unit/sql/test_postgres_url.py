@@ -4,12 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-pytest.importorskip("psycopg")
-
-from meshrt.sql.postgres.connecting import explain
 from meshrt.sql.postgres.url import Address, InvalidAddress
-
-pytestmark = pytest.mark.external
 
 VALID = [
     ("postgres://ann@db", ("ann", None, "db", 5432, "ann", "prefer")),
@@ -74,6 +69,10 @@ MESSAGES = [
 ]
 
 
+@pytest.mark.external
 @pytest.mark.parametrize(("message", "text"), MESSAGES)
 def test_why_a_connection_failed(message: str, text: str) -> None:
+    pytest.importorskip("psycopg")
+    from meshrt.sql.postgres.connecting import explain
+
     assert explain(message) == text
