@@ -25,11 +25,11 @@ from meshc.diagnostics import render
 from meshc.diagnostics.diagnostic import Diagnostic, too_deep
 from meshc.discovery import Inputs, ProjectError
 from meshc.effects import Effects, analyse
-from meshc.lower import lower
 from meshc.lower.pyast.qualnames import with_qualnames
 from meshc.modules import Project, load, resolve
 from meshc.modules.naming import python_name
 from meshc.modules.scope import ModuleScope
+from meshc.optimize.pipeline import generate
 from meshc.syntax.nesting_limit import ORIGINAL_LIMIT, TREE_LIMIT, deepest, recursion_limit
 from meshc.types import infer
 from meshc.types.main_check import missing_main
@@ -55,20 +55,24 @@ class Analysis:
 
 
 def compile_program(
-    inputs: Inputs, optimize: int = 0, shared: ModuleCache | None = None, *, measured: bool = False
+    inputs: Inputs,
+    disabled: frozenset[str] = frozenset(),
+    shared: ModuleCache | None = None,
+    *,
+    measured: bool = False,
 ) -> tuple[Program, list[Diagnostic]]:
-    """Compile a whole program; also gives its warnings. `optimize` is that of `compile()`,
-    `measured` that of `program_of`.
+    """Compile a whole program; also gives its warnings. `disabled` names the optimizer
+    passes to skip, and `measured` is that of `program_of`.
 
     Raises CompilationFailed, or ProjectError for what has no place in a source file.
     """
     analysis = analyse_program(inputs, shared=shared)
-    return program_of(analysis, optimize, shared, measured=measured), analysis.warnings
+    return program_of(analysis, disabled, shared, measured=measured), analysis.warnings
 
 
 def program_of(
     analysis: Analysis,
-    optimize: int = 0,
+    disabled: frozenset[str] = frozenset(),
     shared: ModuleCache | None = None,
     *,
     measured: bool = False,
@@ -76,7 +80,7 @@ def program_of(
     """The code of an analysed program; with `measured` the line tables of all modules but the entry
     module tell of each branch. Raises as `compile_program` does."""
     with _compiling():
-        codes = _compile_all(analysis, optimize, shared, measured)
+        codes = _compile_all(analysis, disabled, shared, measured)
     warnings = rendered(analysis.warnings, color=False), rendered(analysis.warnings, color=True)
     return Program(codes, analysis.effects.uses_processes, warnings)
 
@@ -87,7 +91,7 @@ def rendered(warnings: Iterable[Diagnostic], *, color: bool) -> str:
 
 
 def _compile_all(
-    analysis: Analysis, optimize: int, shared: ModuleCache | None, measured: bool
+    analysis: Analysis, disabled: frozenset[str], shared: ModuleCache | None, measured: bool
 ) -> dict[str, CodeType]:
     """The code of every module, by its Python name. The entry module comes last where anything is
     shared."""
@@ -98,8 +102,10 @@ def _compile_all(
     for module in analysis.modules:
         code = made.get((module, needed))
         if code is None:
-            tree = lower_module(analysis, module, measured=measured and module is not entry)
-            code = _code(tree, module, optimize)
+            tree = lower_module(
+                analysis, module, disabled, measured=measured and module is not entry
+            )
+            code = _code(tree, module)
             if module is not entry:
                 made[module, needed] = code
         codes[python_name(module.name)] = code
@@ -120,16 +126,20 @@ def analyse_program(
         return Analysis(modules, analyse(modules), diagnostics)
 
 
-def lower_program(analysis: Analysis) -> Iterator[tuple[TypedModule, ast.Module]]:
+def lower_program(
+    analysis: Analysis, disabled: frozenset[str] = frozenset()
+) -> Iterator[tuple[TypedModule, ast.Module]]:
     """The Python syntax tree of every module, dependencies first."""
     for module in analysis.modules:
-        yield module, lower_module(analysis, module)
+        yield module, lower_module(analysis, module, disabled)
 
 
-def lower_module(analysis: Analysis, module: TypedModule, *, measured: bool = False) -> ast.Module:
-    """The Python syntax tree of one module of a program; `measured` is that of `lower`."""
+def lower_module(
+    analysis: Analysis, module: TypedModule, disabled: frozenset[str], *, measured: bool = False
+) -> ast.Module:
+    """The Python syntax tree of one module of a program; `measured` is that of `generate`."""
     with _compiling(), _depth_of(module):
-        return lower(module, analysis.effects, measured=measured)
+        return generate(module, analysis.effects, disabled, measured=measured)
 
 
 def _infer_all(
@@ -187,11 +197,11 @@ def _require_main(project: Project, modules: list[TypedModule]) -> None:
         raise ProjectError(missing)
 
 
-def _code(tree: ast.Module, module: TypedModule, optimize: int) -> CodeType:
+def _code(tree: ast.Module, module: TypedModule) -> CodeType:
     path = module.source.path
     try:
         with _depth_of(module), recursion_limit(ORIGINAL_LIMIT):
-            code = compile(tree, path, "exec", dont_inherit=True, optimize=optimize)
+            code = compile(tree, path, "exec", dont_inherit=True)
     except SyntaxError as error:
         # What a valid tree can still run into: twenty loops inside one another.
         raise ProjectError(

@@ -9,10 +9,12 @@ from meshc.cli.report import Reporter
 from meshc.discovery import Inputs, ProjectError
 
 
-def compile_or_report(inputs: Inputs, reporter: Reporter, optimize: int = 0) -> Program | None:
+def compile_or_report(
+    inputs: Inputs, reporter: Reporter, disabled: frozenset[str] = frozenset()
+) -> Program | None:
     """The compiled program, or None after its errors have been reported."""
     try:
-        program, warnings = compile_program(inputs, optimize)
+        program, warnings = compile_program(inputs, disabled)
     except CompilationFailed as failed:
         reporter.failure(str(failed), failed.diagnostics)
         return None

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from meshc.lower.core import ModuleContext
-from meshc.lower.pyast.builder import Owner
+from meshc.lower.pyast.facts import Owner
 from meshc.lower.pyast.global_names import Key
 from meshc.lower.pyast.names import slot_name
 from meshc.lower.pyast.option_result import ERR, OK, SOME

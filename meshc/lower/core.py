@@ -16,12 +16,13 @@ that hold them import this one, never each other's insides.
 from __future__ import annotations
 
 import ast
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, field
-from typing import Any, NamedTuple
+from typing import Any, Literal, NamedTuple
 
 from meshc.effects import Effects, Unit
-from meshc.lower.pyast.builder import INSPECTING, KEY_IN, KEYED, KEYED_ENTRY, AstBuilder
+from meshc.lower.pyast.builder import AstBuilder
+from meshc.lower.pyast.facts import Inspecting, KeyedEntry, KeyedOperation, KeyIn, Operation
 from meshc.lower.pyast.global_names import Exports, Key, plan
 from meshc.lower.pyast.names import Globals, Locals
 from meshc.lower.pyast.native_types import is_plain_key
@@ -32,12 +33,29 @@ from meshc.ranges.analysis import Ranges
 from meshc.ranges.intervals import Interval
 from meshc.source import Span
 from meshc.syntax import tree
-from meshc.types.environment.refs import ActorRef, Dictionary, FunctionRef, Passed, Ref, StructRef
+from meshc.types.environment.refs import ActorRef, Dictionary, FunctionRef, Passed, Ref
 from meshc.types.terms.term import TCon, TVar, Type
 from meshc.types.typed import Function, TypedModule
 from meshrt.library import LibraryFunction
 
 Statements = list[ast.stmt]
+
+Optimization = Literal[
+    "specialize",
+    "ranges",
+    "typed-operations",
+    "inline-stdlib",
+    "inline-callbacks",
+    "sequence-assignments",
+    "ownership",
+    "unboxing",
+    "loop-variables",
+    "unwrap-results",
+    "lazy-split",
+    "inline-comprehensions",
+    "inline-send",
+]
+"""The name of an optimization. `meshc.optimize.pipeline` describes them."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,6 +107,7 @@ class ModuleContext:
     constants: dict[str, tuple[str, ast.expr]]
     ranges: Ranges
     cycles: list[Cycle]
+    enabled: Collection[Optimization] = ()
     library_calls: dict[ast.expr, tuple[LibraryFunction, list[ast.expr]]] = field(
         default_factory=dict
     )
@@ -111,8 +130,10 @@ class ModuleContext:
     entries: dict[Span, int] = field(default_factory=dict)
     """In code that is to be measured, the line number that says that a block was entered
     (`meshc.syntax.coverage_branches`)."""
-    inlining: bool = True
-    """Whether functions that the library would call stand in loops of the module's own."""
+
+    def is_enabled(self, optimization: Optimization) -> bool:
+        """Return whether an optimization is switched on."""
+        return optimization in self.enabled
 
     def exports(self, module: str) -> Exports:
         """The Python names of the definitions of a project module."""
@@ -182,6 +203,9 @@ class ModuleContext:
         return self.names.import_reserved(module, name)
 
 
+ModulePass = Callable[[ModuleContext, Statements], None]
+"""A pass that rewrites the functions among the top-level statements of a module, in place."""
+
 Ending = tuple[str, str]
 """The function of the runtime, by its module and name, that ends what is run with what a `?` has
 found: where nobody gets a result, the report has the line of the `?`."""
@@ -193,16 +217,13 @@ TEST_ENDING: Ending = ("meshrt.std.test", "end_test")
 @dataclass(slots=True)
 class Tail:
     """The function whose self tail calls are jumps: who is called, and its parameters.
-    `observed` says that other code reads them at any time (a `terminate` clause). `plain_tables`
-    are the maps and sets among them whose keys are plain, each with the name of its type, and
-    `structs` those that are such. `front` is the variable for what it puts before its own result
+    `observed` says that other code reads them at any time (a `terminate` clause). `front` is the
+    variable for the items that it puts before its own result
     (`meshc.lower.loops.tail_modulo_cons`)."""
 
     ref: FunctionRef | ActorRef | tree.FunctionDef
     params: list[str]
     observed: bool = False
-    plain_tables: dict[str, str] = field(default_factory=dict)
-    structs: dict[str, StructRef] = field(default_factory=dict)
     front: str | None = None
 
 
@@ -391,12 +412,12 @@ class Lowerer:
         """A call of a method, a subscript or an `in`, marked if it is about a table whose keys are
         plain."""
         match value:
-            case ast.Call(ast.Attribute(table) as method) if self.is_keyed(table):
-                return replace(value, func=KEYED(**vars(method)))
+            case ast.Call(Operation(table) as method) if self.is_keyed(table):
+                return replace(value, func=KeyedOperation(**vars(method)))
             case ast.Compare(_, [ast.In()], [table]) if self.is_keyed(table):
-                return replace(value, ops=[KEY_IN()])
+                return replace(value, ops=[KeyIn()])
             case ast.Subscript(table) if self.is_keyed(table):
-                return KEYED_ENTRY(**vars(value))
+                return KeyedEntry(**vars(value))
         return value
 
     def noted(self, value: ast.expr, node: tree.Node) -> ast.expr:
@@ -421,13 +442,13 @@ class Lowerer:
         """A call of `display`, `equal` or `less` with values whose type is called `kind`."""
         name = self.py.name(self.runtime("meshrt.values", function))
         return self.py.call(
-            INSPECTING(**vars(name)) if kind in ("List", "Map", "Set") else name, values
+            Inspecting(**vars(name)) if kind in ("List", "Map", "Set") else name, values
         )
 
     def adopted(self, items: ast.expr) -> ast.expr:
         """The Mesh list that takes a Python list over."""
         cls = self.py.name(self.runtime("meshrt.values.collections.list", "List"))
-        return self.py.method(cls, "adopt", [items])
+        return self.py.operation(cls, "adopt", [items])
 
     def process(self) -> ast.expr:
         """The running process."""

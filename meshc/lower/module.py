@@ -3,9 +3,18 @@
 from __future__ import annotations
 
 import ast
+from collections.abc import Collection, Sequence
 
 from meshc.effects import Effects
-from meshc.lower.core import DISCARD, Cycle, Lowerer, ModuleContext, Statements
+from meshc.lower.core import (
+    DISCARD,
+    Cycle,
+    Lowerer,
+    ModuleContext,
+    ModulePass,
+    Optimization,
+    Statements,
+)
 from meshc.lower.definitions.services import service
 from meshc.lower.definitions.supervisors import supervisor
 from meshc.lower.definitions.types import struct, sum_type
@@ -30,17 +39,7 @@ from meshc.lower.pyast.names import Locals
 from meshc.lower.pyast.queries import loaded_names
 from meshc.lower.pyast.walking import parts_of, walk
 from meshc.modules.naming import python_name
-from meshc.optimize.copy_propagation import merge_aliases
-from meshc.optimize.inline_comprehensions import inline_comprehensions
-from meshc.optimize.inline_indexing import inline_indexing
-from meshc.optimize.inline_send import inline_sends
-from meshc.optimize.lazy_split import make_splits_lazy
-from meshc.optimize.loop_fusion import fuse_loops
-from meshc.optimize.ownership.rewrite import change_in_place
-from meshc.optimize.slice_iteration import slice_buffers
-from meshc.optimize.unboxing.rewrite import unbox
-from meshc.optimize.unwrap_results import unwrap_results
-from meshc.ranges.analysis import ranges
+from meshc.ranges.analysis import Ranges, ranges
 from meshc.syntax import tree
 from meshc.syntax.coverage_branches import entries
 from meshc.types.environment.refs import (
@@ -63,43 +62,32 @@ from meshc.types.typed import TypedModule
 __all__ = ["lower"]
 
 
-def lower(typed: TypedModule, effects: Effects, *, measured: bool = False) -> ast.Module:
-    """Lower a typed module to a Python module, ready for `compile()`. If it is to be `measured`,
-    its line table tells of each branch (`meshc.syntax.coverage_branches`).
+def lower(
+    typed: TypedModule,
+    effects: Effects,
+    enabled: Collection[Optimization] = (),
+    passes: Sequence[ModulePass] = (),
+    *,
+    measured: bool = False,
+) -> ast.Module:
+    """Lower a typed module to a Python AST that is ready for `compile()`.
 
-    Raises RecursionError for code nested beyond the interpreter's limit.
+    Args:
+        typed: The module.
+        effects: The effects of the whole program.
+        enabled: The optimizations to apply during lowering.
+        passes: The passes to run on the result, before its imports are added.
+        measured: Whether the line table marks each branch (`meshc.syntax.coverage_branches`).
+
+    Raises:
+        RecursionError: The code is nested beyond the interpreter's limit.
     """
-    typed = specialised(typed)
-    lowered = _module(typed, effects, measured=measured, inlining=True)
-    if _nesting(lowered.body) > _MOST_BLOCKS:
-        return _module(typed, effects, measured=measured, inlining=False)
-    return lowered
-
-
-# Python's limit is 20, of which a generator takes one.
-_MOST_BLOCKS = 19
-
-
-def _nesting(body: Statements) -> int:
-    """How many loops there are one inside another in one function."""
-    deepest = 0
-    stack = [(statement, 0) for statement in body]
-    while stack:
-        node, depth = stack.pop()
-        depth = 0 if isinstance(node, ast.FunctionDef) else depth
-        depth += isinstance(node, ast.For | ast.While | ast.Try)
-        deepest = max(deepest, depth)
-        stack += [
-            (inner, depth) for part in ("body", "orelse") for inner in getattr(node, part, ())
-        ]
-    return deepest
-
-
-def _module(typed: TypedModule, effects: Effects, *, measured: bool, inlining: bool) -> ast.Module:
+    if "specialize" in enabled:
+        typed = specialised(typed)
+    bounds = ranges(typed) if "ranges" in enabled else Ranges()
     own = plan(typed)
     python = AstBuilder(typed.source)
-    module = ModuleContext(typed, effects, own.globals, python, own, {}, {}, ranges(typed), [])
-    module.inlining = inlining
+    module = ModuleContext(typed, effects, own.globals, python, own, {}, {}, bounds, [], enabled)
     if measured:
         module.entries = entries(typed.source, typed.tree)
     module.cycles += _cycles(module)
@@ -130,19 +118,9 @@ def _module(typed: TypedModule, effects: Effects, *, measured: bool, inlining: b
     if typed.name == "Main":
         body += _start(module)
     body = _without_unused(module, body)
-    fuse_loops(module, body)
-    change_in_place(module, [*_constants(module), *body])
-    unbox(module, [*_constants(module), *body])
+    for run in passes:
+        run(module, [*_constants(module), *body])
     constants = _constants(module)
-    inline_indexing(module, body)
-    unwrap_results(module, [*constants, *body])
-    slice_buffers(python, body)
-    make_splits_lazy(module, body)
-    inline_comprehensions(module, body)
-    inline_sends(module, body)
-    for node in body:
-        if isinstance(node, ast.FunctionDef):
-            merge_aliases(node, module.names.used)
     head: Statements = [python.assign("__mesh__", python.constant(typed.name))]
     head += _imports(module, [*constants, *body])
     portable = _portable(module, body)

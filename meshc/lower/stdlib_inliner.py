@@ -18,7 +18,8 @@ from types import FunctionType
 from typing import Any, NamedTuple
 
 from meshc.lower.core import Lowerer
-from meshc.lower.pyast.builder import FLOAT_COMPARISONS, METHOD
+from meshc.lower.pyast.builder import FLOAT_COMPARISONS
+from meshc.lower.pyast.facts import Method, Operation, Storage
 from meshc.lower.pyast.global_names import RUNTIME_NAMES
 from meshc.lower.pyast.option_result import EITHER, OK, SOME
 from meshc.lower.pyast.queries import is_pure, is_stable, is_unnoticed
@@ -53,6 +54,8 @@ _EXPRESSIONS = (
     *(ast.operator, ast.boolop, ast.unaryop, ast.cmpop, ast.expr_context),
 )
 """What an expression that is written out may consist of."""
+
+_COLLECTIONS = frozenset({"List", "Map", "Queue", "Set"})
 
 _OPEN = ("__class__", "_0")
 """Attributes that emitted code may use although they begin with `_`."""
@@ -97,7 +100,7 @@ def has_effects(value: ast.expr | None) -> bool:
     """Whether a payload has to be computed even if nobody asks for it: a function of the program
     makes it, as in `Option.map`."""
     return value is not None and any(
-        isinstance(node, ast.Call) and not isinstance(node.func, METHOD) for node in walk(value)
+        isinstance(node, ast.Call) and not isinstance(node.func, Method) for node in walk(value)
     )
 
 
@@ -117,7 +120,7 @@ def inline_stdlib_call(
 ) -> ast.expr | None:
     """The value of calling a library function; None where it has to be called."""
     body = _body_of(function, values)
-    if body is None:
+    if body is None or not f.module.is_enabled("inline-stdlib"):
         return None
     try:
         value = _marked(f, _expression(f, body, values))
@@ -136,7 +139,7 @@ def _marked(f: Lowerer, value: ast.expr | None) -> ast.expr | None:
         case ast.IfExp(
             ast.Compare(_, [ast.Is()], [ast.Name("Ok" | "Some" as name)]),
             ast.Attribute(whole, "_0") as payload,
-        ) if isinstance(payload, METHOD):
+        ) if isinstance(payload, Method):
             return replace(value, body=f.py.field(whole, "_0", OK if name == "Ok" else SOME))
     return value
 
@@ -144,6 +147,8 @@ def _marked(f: Lowerer, value: ast.expr | None) -> ast.expr | None:
 def as_iterable(f: Lowerer, items: ast.expr) -> ast.expr:
     """What a loop goes through in place of a list that nobody else gets, `enumerate(xs)`, say, for
     `List.enumerate(xs)`, or of a range."""
+    if not f.module.is_enabled("inline-stdlib"):
+        return as_python(items)
     if isinstance(items, ast.Call) and is_name(items.func, "Range"):
         start, stop = items.args
         from_zero = isinstance(start, ast.Constant) and start.value == 0
@@ -182,35 +187,31 @@ def gone_through_whole(f: Lowerer, items: ast.expr) -> ast.expr:
             return replace(source, args=[gone_through_whole(f, numbered)])
         case ast.Call(ast.Name("zip"), [first, second] as lists) if _is_behind(second, first):
             # Neighbours: neither list is much longer than the loop.
-            return replace(source, args=[f.py.method(each, "to_python", []) for each in lists])
+            return replace(source, args=[f.py.operation(each, "to_python", []) for each in lists])
     if source is items and f.type_name(items) == "List":
-        return f.py.method(items, "to_python", [])
+        return f.py.operation(items, "to_python", [])
     return source
 
 
 def _is_behind(rest: ast.expr, items: ast.expr) -> bool:
     """Whether a list is another without so many items as are written out."""
     match rest:
-        case ast.Call(ast.Attribute(whole, "tail" | "drop") as method, [] | [ast.Constant()]):
-            return (
-                isinstance(method, METHOD)
-                and is_stable(items)
-                and ast.dump(whole) == ast.dump(items)
-            )
+        case ast.Call(Operation(whole, "tail" | "drop"), [] | [ast.Constant()]):
+            return is_stable(items) and ast.dump(whole) == ast.dump(items)
     return False
 
 
 def python_list(f: Lowerer, items: ast.expr) -> ast.expr:
     """A new Python list of the items of a Mesh list, which is not made if that can be helped."""
     own = as_python(items)
-    return f.py.method(items, "to_python", []) if own is items else own
+    return f.py.operation(items, "to_python", []) if own is items else own
 
 
 def _source(body: Body) -> ast.expr | None:
     """What a function makes its list of, if it does nothing else."""
     match body.expression:
         case ast.Call(
-            ast.Attribute(ast.Name("List"), "adopt"),
+            Operation(_, "adopt"),
             [ast.Call(ast.Name("list" | "listed"), [source, *_])],
         ):
             return source
@@ -345,7 +346,7 @@ def _placed(f: Lowerer, node: Any, given: Given) -> Any:
         return f.py.constant(number)
     kind = type(node)
     if kind is ast.Attribute:
-        kind = METHOD
+        kind = Method
     fields: dict[str, Any] = {}
     for name, value in ast.iter_fields(node):
         if isinstance(value, list):
@@ -359,7 +360,7 @@ def _placed(f: Lowerer, node: Any, given: Given) -> Any:
         if len(limits) == len(fields["args"]):
             return f.py.constant(max(limits))
     function = fields.get("func")
-    if kind is ast.Call and isinstance(function, METHOD) and function.attr == "to_python":
+    if kind is ast.Call and isinstance(function, Operation) and function.attr == "to_python":
         # A list that has just been made of a Python list.
         items = as_python(function.value)
         if items is not function.value:
@@ -434,9 +435,23 @@ def _body(function: Any) -> Body | None:
     )
     if not _can_stand_elsewhere(expression):
         return None
+    collections = _COLLECTIONS.union(
+        arg.arg
+        for arg in definition.args.args
+        if isinstance(arg.annotation, ast.Name) and arg.annotation.id in _COLLECTIONS
+    )
+    expression = rewritten(expression, lambda node: _with_fact(node, collections))
     known = _BUILTINS.union(parameters, bound)
     expression = rewritten(expression, lambda node: _out_of_reach(node, function, known))
     return Body(parameters, bound, expression)
+
+
+def _with_fact(node: ast.AST, collections: frozenset[str]) -> ast.AST | None:
+    """Record that `node` is an operation or the storage of one of `collections`, if it is."""
+    match node:
+        case ast.Attribute(ast.Name(name), attribute) if name in collections:
+            return (Storage if attribute in ("items", "start", "stop") else Operation)(**vars(node))
+    return None
 
 
 def _out_of_reach(node: ast.AST, function: FunctionType, known: frozenset[str]) -> ast.AST | None:

@@ -1,21 +1,15 @@
-"""The optimizer: whole-module passes over the generated Python AST.
+"""The optimizer. `pipeline` lists all passes in order, including those that run during lowering.
 
-The passes run in this order:
-
-loop_fusion             fuses a loop that builds a list with the loop that consumes it
 ownership               updates uniquely owned values in place
 unboxing                replaces persistent collections with native ones
-inline_indexing         inlines `List.head` and `List.get`
+loop_variables          keeps the state of a self tail call in local variables
 unwrap_results          returns `Ok` and `Some` payloads without the wrapper
-slice_iteration         iterates over a slice of a list's buffer
-lazy_split              makes `split`, `lines` and `words` lazy in a loop
-inline_comprehensions   turns comprehensions into statements, for CPython 3.11
+lazy_split              splits long strings lazily
+inline_comprehensions   turns comprehensions into loops on CPython 3.11; `hot_code` finds them
 inline_send             inlines the mailbox append of `send` in loops
-copy_propagation        coalesces variables that only copy a value
+dict_updates            map and set updates as statements on a dict, for several passes
 
-The passes use these modules:
-
-purity                  purity analysis
-hot_code                a static estimate of which code runs often
-buffer_hoisting         hoists a list's buffer and bounds out of a loop
+Two rules keep the passes sound. A pass identifies an operation by the facts that lowering recorded
+(`meshc.lower.pyast.facts`), never by an attribute's name alone. A pass deletes or moves an
+assignment only if `meshc.lower.pyast.liveness` allows it.
 """

@@ -17,8 +17,8 @@ import sys
 from collections import Counter
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements
-from meshc.lower.inlining.pipeline_fusion import as_loops
-from meshc.lower.pyast.builder import CHANGING, METHOD
+from meshc.lower.pyast.builder import AstBuilder
+from meshc.lower.pyast.facts import Changing, Method
 from meshc.lower.pyast.queries import contains_walrus, is_unnoticed
 from meshc.lower.pyast.rewriting import (
     assigned,
@@ -30,7 +30,6 @@ from meshc.lower.pyast.rewriting import (
 )
 from meshc.lower.pyast.walking import parts_of, walk
 from meshc.optimize.hot_code import repeated_functions, rounds
-from meshc.optimize.loop_fusion import outlives_failures
 
 ARE_CALLED = sys.version_info < (3, 12)
 """Whether comprehensions are functions."""
@@ -49,17 +48,30 @@ _HEADS: dict[type[ast.stmt], str] = {
 def inline_comprehensions(module: ModuleContext, body: Statements) -> None:
     """Give the functions among the statements of a module such bodies. It comes late: others look
     for comprehensions."""
-    if not ARE_CALLED or not module.inlining or module.entries:
+    if not ARE_CALLED or module.entries:
         return
     functions = {node.name: node for node in body if isinstance(node, ast.FunctionDef)}
     repeated = repeated_functions(body)
     for name, function in functions.items():
         nodes = walk(function)
         if any(isinstance(n, _COMPREHENSIONS) for n in nodes) and not any(
-            map(outlives_failures, nodes)
+            map(_outlives_failures, nodes)
         ):
             writer = _Writer(module.reopened(function), nodes)
             function.body = writer.block(function.body, 0, is_repeated=name in repeated)
+
+
+def _outlives_failures(node: ast.AST) -> bool:
+    """Return whether a part of a function may read variables after a loop has failed halfway."""
+    return isinstance(node, ast.Try) or getattr(node, "name", None) == "terminate"
+
+
+def _as_loops(py: AstBuilder, loops: list[ast.comprehension], body: Statements) -> ast.stmt:
+    """Return the loops of a comprehension as statements around `body`."""
+    for loop in reversed(loops):
+        body = [py.if_(py.all_of(loop.ifs), body)] if loop.ifs else body
+        body = [ast.For(loop.target, loop.iter, body, [], None, **py.place)]
+    return body[0]
 
 
 class _Writer:
@@ -97,7 +109,7 @@ class _Writer:
             whole = _taker(path) or made
             name, start, step = self._builder(made, whole, node if whole is value else None)
             out += [] if start is None else [py.assign(name, start)]
-            out += self.block([as_loops(py, made.generators, step)], depth, is_repeated=True)
+            out += self.block([_as_loops(py, made.generators, step)], depth, is_repeated=True)
             if start is None or (whole is value and (assigned(node) or [""])[0] == name):
                 return
             node = replace(node, **{head: _with_part(value, whole, py.name(name))})
@@ -140,14 +152,14 @@ class _Writer:
             case ast.Call(ast.Name("sum")):
                 name = variable("total")
                 return name, py.constant(0), [py.augment(name, "+", made.elt)]
-            case ast.Call(ast.Attribute(_, "fromkeys")):
+            case ast.Call(Method(_, "fromkeys")):
                 name = variable("table")
                 return (
                     name,
                     py.dict_(),
                     [py.assign_item(py.name(name), made.elt, py.constant(None))],
                 )
-            case ast.Call(ast.Attribute(ast.Name(name) as items, "extend")):
+            case ast.Call(Changing(ast.Name(name) as items, "extend")):
                 return name, None, [py.change(items, "append", [made.elt])]
         name = variable("items")
         return name, py.list_([]), [py.change(py.name(name), "append", [made.elt])]
@@ -177,7 +189,7 @@ def _path_to_first(value: ast.AST, earlier: list[ast.AST]) -> list[ast.expr]:
     for part in parts:
         if isinstance(part, ast.expr) and (path := _path_to_first(part, earlier)):
             return [value, *path]  # type: ignore[list-item]
-    if not isinstance(value, METHOD):
+    if not isinstance(value, Method):
         earlier.append(value)
     return []
 
@@ -190,15 +202,15 @@ def _taker(path: list[ast.expr]) -> ast.expr | None:
             return call if is_unnoticed(item) else None
         case [
             *_,
-            ast.Call(ast.Name("sum") | ast.Attribute(ast.Name("dict"), "fromkeys"), [_]) as call,
+            ast.Call(ast.Name("sum") | Method(ast.Name("dict"), "fromkeys"), [_]) as call,
             ast.ListComp(),
         ]:
             return call
         case [
-            ast.Call(ast.Attribute(ast.Name(name), "extend") as method) as call,
+            ast.Call(Changing(ast.Name(name), "extend")) as call,
             ast.ListComp() as made,
         ]:
-            return call if isinstance(method, CHANGING) and not mentions(made, name) else None
+            return call if not mentions(made, name) else None
     return None
 
 

@@ -16,7 +16,7 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements
-from meshc.lower.pyast.builder import SENDING
+from meshc.lower.pyast.facts import Sending
 from meshc.lower.pyast.queries import contains_yield
 from meshc.lower.pyast.rewriting import contains, replace
 
@@ -25,7 +25,7 @@ def inline_sends(module: ModuleContext, body: Statements) -> None:
     """Give the functions among the statements of a module such bodies."""
     if module.effects.uses_processes:
         for function in body:
-            if isinstance(function, ast.FunctionDef) and contains([function], (SENDING,)):
+            if isinstance(function, ast.FunctionDef) and contains([function], (Sending,)):
                 function.body = _block(module.reopened(function), function.body, is_flood=False)
 
 
@@ -40,9 +40,7 @@ def _block(f: Lowerer, body: Statements, *, is_flood: bool) -> Statements:
                     for name in ("body", "orelse")
                 }
                 out.append(replace(node, **blocks))
-            case ast.Expr(ast.Call(ast.Attribute(ast.Name() as pid) as method, [message])) if (
-                is_flood and isinstance(method, SENDING)
-            ):
+            case ast.Expr(ast.Call(Sending(ast.Name() as pid), [message])) if is_flood:
                 before = f.py.beside(node)
                 _send(f, pid, f.saved(message, out, "message"), out)
                 f.py.back(before)

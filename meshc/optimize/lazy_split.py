@@ -13,7 +13,7 @@ import ast
 from collections import Counter
 
 from meshc.lower.core import ModuleContext, Statements
-from meshc.lower.pyast.builder import METHOD
+from meshc.lower.pyast.facts import Method
 from meshc.lower.pyast.rewriting import assigned, is_name, replace
 from meshc.lower.pyast.walking import walk
 
@@ -65,7 +65,7 @@ def _source(statement: ast.stmt) -> str | None:
                 pass
             case ast.Call(ast.Name(name), [value]):
                 is_loop = name == "frequencies_of"
-            case ast.Call(ast.Attribute(), [value]):
+            case ast.Call(Method(), [value]):
                 is_loop = False
             case _:
                 return None
@@ -74,12 +74,8 @@ def _source(statement: ast.stmt) -> str | None:
 def _cuts(node: ast.AST) -> bool:
     """Whether it is a call that makes a list of the pieces of a text which may be long."""
     match node:
-        case ast.Call(ast.Attribute(text, "split") as method, [ast.Constant(str(separator))]):
-            return (
-                isinstance(method, METHOD)
-                and "\n" in separator
-                and not isinstance(text, ast.Constant)
-            )
+        case ast.Call(Method(text, "split"), [ast.Constant(str(separator))]):
+            return "\n" in separator and not isinstance(text, ast.Constant)
         case ast.Call(ast.Name(name), [text]):
             return name in _LAZY and not isinstance(text, ast.Constant)
     return False
@@ -104,7 +100,7 @@ def _lazy(module: ModuleContext, items: ast.expr) -> ast.expr | None:
             lazy := _lazy(module, inner)
         ):
             return call("each_behind", [lazy, count])
-        case ast.Call(ast.Attribute(text), [separator]) if _cuts(items):
+        case ast.Call(Method(text), [separator]) if _cuts(items):
             return call("each_piece", [text, separator])
         case ast.Call(ast.Name(name), [text]) if _cuts(items):
             return call(_LAZY[name], [text])

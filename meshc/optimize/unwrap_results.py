@@ -19,10 +19,9 @@ import ast
 from collections import Counter
 from collections.abc import Mapping
 
-from meshc.lower.checks.overflow import checks_as_statements
 from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.inlining.search_combinators import distinct_kind
-from meshc.lower.pyast.builder import Field
+from meshc.lower.pyast.facts import Field
 from meshc.lower.pyast.option_result import DISTINCT, ERR, OK, succeeds, tested
 from meshc.lower.pyast.queries import loaded_names
 from meshc.lower.pyast.rewriting import N, is_name, replace, with_parts
@@ -189,7 +188,7 @@ class _Writer:
                 case ast.Return(ast.expr() as value) if not out and is_name(value, failed):
                     out.append(node)
                 case ast.Return(ast.expr() as value) if self._own:
-                    out += checks_as_statements(py, [py.return_(self._unwrapped(value))])
+                    out.append(py.return_(self._unwrapped(value)))
                 case ast.If(test, then, orelse):
                     asked = tested(test)
                     then = self.block(then, _variable(asked[0]) if asked and not asked[1] else "")

@@ -10,11 +10,16 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
+from typing import TypeGuard
 
 from meshc.syntax import tree
 from meshc.types.environment.refs import DynamicMethodRef, FunctionRef, LibraryRef, MethodRef, Ref
-from meshc.types.terms.term import TCon, TVar, Type, free_variables, substitute
+from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, free_variables, substitute
 from meshc.types.typed import TypedModule
+
+_BUILT_IN = frozenset(
+    {"Int", "Float", "String", "Bool", "List", "Map", "Set", "Queue", "Range", "Option", "Result"}
+)
 
 
 def specialised(typed: TypedModule) -> TypedModule:
@@ -55,6 +60,16 @@ def _candidates(typed: TypedModule) -> set[TVar]:
     return private - others
 
 
+def _is_built_in(type_: Type | None) -> TypeGuard[Type]:
+    """Return whether code for `type_` behaves exactly like generic code for a value of that type.
+
+    The checker did not resolve the operators of a generic function, so they must not depend on an
+    impl of the program."""
+    if isinstance(type_, TCon):
+        return type_.module is None and type_.name in _BUILT_IN
+    return isinstance(type_, TTuple | TFun)
+
+
 def _known(typed: TypedModule, candidates: set[TVar]) -> dict[TVar, Type]:
     """What the variables are, if they are the same in all uses."""
     known: dict[TVar, Type] = {}
@@ -66,7 +81,7 @@ def _known(typed: TypedModule, candidates: set[TVar]) -> dict[TVar, Type]:
                 type_ = substitute(mapping[variable], known)
                 if free_variables([type_]) or given.setdefault(variable, type_) != type_:
                     given[variable] = None
-        new = {variable: type_ for variable, type_ in given.items() if type_ is not None}
+        new = {variable: type_ for variable, type_ in given.items() if _is_built_in(type_)}
         if not new:
             break
         known |= new

@@ -9,8 +9,8 @@ from typing import Any
 from hypothesis import given, settings
 
 from meshc.effects import analyse
-from meshc.lower import lower
 from meshc.modules.scope import ModuleScope
+from meshc.optimize.pipeline import generate
 from meshc.source import Source
 from meshc.syntax import parse
 from meshc.syntax.coverage_branches import entries
@@ -39,7 +39,7 @@ def test_the_arm_that_is_taken_is_told(chosen: Chosen) -> None:
     module, _ = parse(source)
     typed, _ = infer(ModuleScope("Main", source, module, entry=True), {})
     names: dict[str, Any] = {}
-    exec(compile(lower(typed, analyse([typed]), measured=True), "test", "exec"), names)
+    exec(compile(generate(typed, analyse([typed]), measured=True), "test", "exec"), names)
     body, *numbers = entries(source, module).values()
     for made in universe(chosen.kind):
         value = python_value(made, names)

@@ -15,8 +15,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from meshc.effects import analyse
-from meshc.lower import lower
 from meshc.modules.scope import ModuleScope
+from meshc.optimize.pipeline import generate
 from meshc.source import Source
 from meshc.syntax import parse
 from meshc.types import infer
@@ -147,7 +147,7 @@ def typed_and_lowered(text: str) -> tuple[dict[str, Any], list[Any]]:
     typed, findings = infer(ModuleScope("Main", source, module, entry=True), {})
     names: dict[str, Any] = {}
     if not any(f.severity == "error" for f in findings):
-        exec(compile(lower(typed, analyse([typed])), "test", "exec"), names)
+        exec(compile(generate(typed, analyse([typed])), "test", "exec"), names)
     return names, findings
 
 

@@ -14,8 +14,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from meshc.effects import analyse
-from meshc.lower import lower
 from meshc.modules.scope import ModuleScope
+from meshc.optimize.pipeline import generate
 from meshc.source import Source
 from meshc.syntax import parse
 from meshc.types import infer
@@ -109,7 +109,7 @@ def compiled(text: str) -> dict[str, Any]:
     typed, findings = infer(ModuleScope("Main", source, module, entry=True), {})
     assert [f.message for f in findings if f.severity == "error"] == [], text
     names: dict[str, Any] = {}
-    exec(compile(lower(typed, analyse([typed])), "test", "exec"), names)
+    exec(compile(generate(typed, analyse([typed])), "test", "exec"), names)
     return names
 
 

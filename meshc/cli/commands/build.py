@@ -25,7 +25,7 @@ def build(options: argparse.Namespace) -> int:
         inputs = discover(options.path)
         if options.emit == "python":
             return _emit_python(inputs, reporter)
-        program = compile_or_report(inputs, reporter, min(options.opt_level, 2))
+        program = compile_or_report(inputs, reporter)
         if program is None:
             return 1
         output = options.output or artifact.default_output(options.path)

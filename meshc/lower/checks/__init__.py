@@ -1,6 +1,5 @@
 """Run-time checks in generated code.
 
-bounds         indexing with bounds-check elimination
-overflow       overflow checks as statements
-overflow_cse   common-subexpression elimination of checked arithmetic
+bounds     indexing with bounds-check elimination
+overflow   overflow checks that can be left out or weakened
 """

@@ -20,7 +20,6 @@ from __future__ import annotations
 
 import ast
 
-from meshc.lower.checks.overflow import checks_as_statements
 from meshc.lower.core import RETURN, Local, Lowerer, ModuleContext, Statements
 from meshc.lower.expressions.functions import clauses_as, process_function
 from meshc.lower.expressions.receive import take
@@ -84,7 +83,7 @@ def _messages(module: ModuleContext, service_: str, node: tree.Messages) -> ast.
     message = f.names.claim("message")
     body: Statements = []
     take(f, node.arms, message, RETURN, body, [py.return_(py.name(state))])
-    body = as_generator(py, checks_as_statements(py, body))
+    body = as_generator(py, body)
     name = module.own.names[("messages", service_)]
     result = py.function(name, py.arguments(["me", state, message]), body)
     py.back(before)

@@ -54,7 +54,7 @@ def map_get(
         missing = None
     if isinstance(missing, ast.Constant):
         entries, key = values
-        return f.keyed(f.py.method(entries, "get", [key, missing]))
+        return f.keyed(f.py.operation(entries, "get", [key, missing]))
     if missing is None:
         return f.keyed(f.py.entry(*values))
     get = f.module.names.import_name("meshrt.std.map", "get_or_zero", "Map_get_or_zero")

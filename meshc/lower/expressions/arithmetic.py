@@ -13,7 +13,7 @@ import ast
 from meshc.lower.checks.overflow import unchecked
 from meshc.lower.core import Lowerer, Statements, value_rule
 from meshc.lower.dictionaries.references import call_function
-from meshc.lower.pyast.builder import QUOTIENT
+from meshc.lower.pyast.facts import Quotient
 from meshc.lower.pyast.queries import is_stable, is_unnoticed
 from meshc.lower.pyast.rewriting import contains
 from meshc.lower.pyast.walking import walk
@@ -153,10 +153,10 @@ def _division(
             negative = py.negative(py.binary(py.negative(left), floor, right))
             is_positive = py.compare(left, ">=", py.constant(0))
             return py.choose(is_positive, py.binary(left, floor, right), negative)
-    if b[1] > 0 and _is_short(right):
+    if b[1] > 0 and _is_short(right) and f.module.is_enabled("typed-operations"):
         # Most are positive, though nobody knows of these.
         checks = [] if b[0] > 0 else [py.compare(right, ">", py.constant(0))]
-        if isinstance(left, QUOTIENT):
+        if isinstance(left, Quotient):
             # One check does for both.
             usual, other = left.body, left.orelse
             checks.insert(0, left.test)
@@ -170,7 +170,7 @@ def _division(
             usual = py.name(name)
             other = usual if fits(a) else _wrap(f, usual)
         unusual = py.call(f.runtime("meshrt.values", helper), [other, right])
-        return QUOTIENT(py.all_of(checks), py.binary(usual, floor, right), unusual, **py.place)
+        return Quotient(py.all_of(checks), py.binary(usual, floor, right), unusual, **py.place)
     left = wrapped(f, left, a)
     return py.call(f.runtime("meshrt.values", helper), [left, right])
 

@@ -29,18 +29,17 @@ from meshc.lower.dictionaries.zero_values import by_result_type
 from meshc.lower.expressions.arithmetic import of_numbers
 from meshc.lower.expressions.functions import is_same
 from meshc.lower.expressions.literals import map_of
-from meshc.lower.expressions.read_hoisting import read_first
 from meshc.lower.expressions.remote_entry_points import entry_of, wire_name
 from meshc.lower.expressions.specialized_calls import simpler_call
 from meshc.lower.foreign.names import runtime
 from meshc.lower.inlining.list_combinators import inline_call
+from meshc.lower.inlining.pure_constructors import is_only_made
 from meshc.lower.inlining.search_combinators import distinct
-from meshc.lower.inlining.small_functions import body_in_place
 from meshc.lower.json.decoders import static_call
 from meshc.lower.json.encoders import ENCODING, encoding_call
-from meshc.lower.loops.parallel_assignment import update, without_early_growth
-from meshc.lower.loops.pure_constructors import is_only_made
-from meshc.lower.pyast.builder import LOAD, SENDING
+from meshc.lower.loops.parallel_assignment import assign_in_parallel
+from meshc.lower.pyast.builder import LOAD
+from meshc.lower.pyast.facts import Sending
 from meshc.lower.pyast.queries import is_stable
 from meshc.lower.pyast.rewriting import as_python
 from meshc.lower.stdlib_inliner import inline_stdlib_call
@@ -61,6 +60,7 @@ from meshc.types.environment.refs import (
     TraitRef,
 )
 from meshc.types.expressions.call_timeouts import is_endless
+from meshc.types.terms.term import Type
 from meshc.types.typed import RemoteStart
 
 Operands = list["tree.Expr | ast.expr"]
@@ -179,10 +179,7 @@ def _jump(
 ) -> None:
     assert f.tail is not None
     operands = _with_receiver(f, callee, args)
-    before: Statements = []
-    values = _arguments(f, operands, keywords, before)
-    out += without_early_growth(before, values)
-    nodes = [*operands, None] if keywords else operands
+    values = _arguments(f, operands, keywords, out)
     ref = f.ref(callee)
     method = ref.target if isinstance(ref, MethodRef) else ref
     if isinstance(method, TraitRef) and only_function(f.module, method) is None:
@@ -192,17 +189,17 @@ def _jump(
         found = f.py.subscript(table(f, method), f.py.attribute(values[0], "__class__"))
         same = f.py.compare(found, "is", target(f, f.tail.ref))
         moved: Statements = []
-        _move(f, nodes, values, moved)
+        _move(f, values, moved)
         out.append(f.py.if_(same, moved))
         out.append(f.py.return_(_dispatch(f, method, values, out)))
         return
-    _move(f, nodes, values, out)
+    _move(f, values, out)
 
 
-def _move(f: Lowerer, nodes: Sequence[object], values: list[ast.expr], out: Statements) -> None:
+def _move(f: Lowerer, values: list[ast.expr], out: Statements) -> None:
     """Give the parameters new values and start over."""
     assert f.tail is not None
-    out.extend(update(f, f.tail.params, nodes, values, observed=f.tail.observed))
+    out.extend(assign_in_parallel(f, f.tail.params, values, observed=f.tail.observed))
     out.append(f.py.continue_())
 
 
@@ -250,7 +247,7 @@ def _invoke(
     if ref is None:
         function, *values = _arguments(f, [callee, *args], keywords, out)
         return _call_value(f, function, values, out)
-    if isinstance(ref, LibraryRef) and not keywords:
+    if isinstance(ref, LibraryRef) and not keywords and f.module.is_enabled("inline-callbacks"):
         looped = inline_call(f, ref.function.name, args, f.type_of(node), out)
         if looped is not None:
             return looped
@@ -282,31 +279,30 @@ def _invoke(
         if ref.function.name in ENCODING:
             return encoding_call(f, callee, values, out)
         special = by_result_type(f, ref.function.name, values, f.type_of(node), f.type_of(callee))
-        if special is None:
-            special = of_numbers(f, callee, ref.function.name, values)
-        if special is None:
-            special = simpler_call(f, ref.function.name, values)
+        if special is None and f.module.is_enabled("typed-operations"):
+            name = ref.function.name
+            special = of_numbers(f, callee, name, values) or simpler_call(f, name, values)
+        if ref.function.name in ("List.get", "String.slice"):
+            f.module.positions.update(zip(values, map(f.module.ranges.of, args), strict=True))
+        if special is None and f.module.is_enabled("inline-stdlib"):
+            special = _inlined(f, ref, values, f.type_of(node))
         if special is not None:
             return special
-        if ref.function.name in ("List.set", "Map.put", "Set.add", "Set.insert"):
-            values = read_first(f, values, out)
-        if ref.function.name == "Map.get_or":
-            return _or_default(f, *values)
-        if ref.function.name == "List.get":
-            f.module.positions[values[1]] = f.module.ranges.of(args[1])
-            item = _item_of_literal(f, target(f, ref), *values)
-            if item is not None:
-                return item
-        if ref.function.name == "String.slice":
-            f.module.positions.update(zip(values, map(f.module.ranges.of, args), strict=True))
-        written = inline_stdlib_call(f, ref.function, values)
-        if written is not None:
-            return distinct(f, written, f.type_of(node))
     colour = suspends(f, ref)
-    if isinstance(ref, FunctionRef) and not colour and (body := body_in_place(f, ref, values)):
-        return body
     values += dictionaries_of(f, callee)
     return apply(f, target(f, ref), values, colour, takes_me=colour or isinstance(ref, ActorRef))
+
+
+def _inlined(
+    f: Lowerer, ref: LibraryRef, values: list[ast.expr], type_: Type | None
+) -> ast.expr | None:
+    """Return the inlined form of a standard library call with the result `type_`, if it has one."""
+    if ref.function.name == "Map.get_or":
+        return _or_default(f, *values)
+    if ref.function.name == "List.get":
+        return _item_of_literal(f, target(f, ref), *values)
+    written = inline_stdlib_call(f, ref.function, values)
+    return written and distinct(f, written, type_)
 
 
 def _item_of_literal(
@@ -336,10 +332,10 @@ def _item_of_literal(
 def _or_default(f: Lowerer, table: ast.expr, key: ast.expr, default: ast.expr) -> ast.expr:
     """`Map.get_or`. A new value is made only if the key is absent, unless that can be noticed."""
     if not (isinstance(default, ast.Call) and is_only_made(f, default)):
-        return f.keyed(f.py.method(table, "get", [key, default]))
+        return f.keyed(f.py.operation(table, "get", [key, default]))
     absent = f.py.name(f.runtime("meshrt.values", "ABSENT"))
     name = f.temporary("found")
-    found = f.py.walrus(name, f.keyed(f.py.method(table, "get", [key, absent])))
+    found = f.py.walrus(name, f.keyed(f.py.operation(table, "get", [key, absent])))
     return f.py.choose(f.py.compare(found, "is not", absent), f.py.name(name), default)
 
 
@@ -415,7 +411,7 @@ def send(f: Lowerer, node: tree.Send, out: Statements) -> ast.expr:
     if kind is not None:
         near = runtime(f, "meshrt.process.core.sendable", "near")
         pid = f.py.call(near, [pid, f.py.constant(kind)])
-    return f.py.call(SENDING(pid, "send", LOAD, **f.py.place), [message])
+    return f.py.call(Sending(pid, "send", LOAD, **f.py.place), [message])
 
 
 @value_rule(tree.Link)

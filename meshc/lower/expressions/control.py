@@ -22,6 +22,7 @@ from meshc.lower.matching.sequential import take_apart
 from meshc.lower.matching.strategy import choose
 from meshc.lower.matching.unpacking import binds_only, declared
 from meshc.lower.pyast.builder import Names
+from meshc.lower.pyast.facts import Changing
 from meshc.lower.pyast.option_result import ERR, NONE, OK, SOME
 from meshc.lower.pyast.queries import contains_walrus, contains_yield
 from meshc.lower.pyast.rewriting import assigned
@@ -201,12 +202,11 @@ def for_(f: Lowerer, node: tree.For, dest: Destination, out: Statements) -> None
     else:
         item = f.temporary("item")
         inner = f.block_statements(node.body, Assign(item))
-        append = f.py.attribute(f.py.name(acc), "append")
         last = assigned(inner[-1]) if inner else None
         if last is not None and last[0] == item:
-            inner[-1] = f.py.expression(f.py.call(append, [last[1]]))
+            inner[-1] = f.py.change(f.py.name(acc), "append", [last[1]])
         elif not inner or not isinstance(inner[-1], ast.Break | ast.Continue | ast.Return):
-            inner.append(f.py.expression(f.py.call(append, [f.py.name(item)])))
+            inner.append(f.py.change(f.py.name(acc), "append", [f.py.name(item)]))
     body = [*body, f.py.if_(skip, inner)] if skip is not None else [*body, *inner]
     _leave_loop(f, saved)
     f.env = saved_env
@@ -242,7 +242,7 @@ def _iterable(f: Lowerer, node: tree.For, out: Statements) -> ast.expr:
         return f.py.call("range", args)
     value = f.value(source, out)
     if f.type_name(source) == "Map":
-        return f.py.method(value, "keys" if len(node.names) == 1 else "pairs", [])
+        return f.py.operation(value, "keys" if len(node.names) == 1 else "pairs", [])
     if isinstance(f.type_of(source), TVar):
         cursor_of = f.module.names.import_name("meshrt.values.collections.iter", "cursor_of")
         return f.py.call(cursor_of, [value])
@@ -266,7 +266,7 @@ def _comprehension(
     call = statement.value
     function = call.func
     if not (
-        isinstance(function, ast.Attribute)
+        isinstance(function, Changing)
         and function.attr == "append"
         and isinstance(function.value, ast.Name)
         and function.value.id == acc

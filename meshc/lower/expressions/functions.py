@@ -12,8 +12,6 @@ from collections.abc import Callable, Sequence
 from functools import partial
 
 from meshc.effects import Unit
-from meshc.lower.checks.overflow import checks_as_statements
-from meshc.lower.checks.overflow_cse import repeated_checks_once
 from meshc.lower.core import (
     DISCARD,
     PROCESS_ENDING,
@@ -30,10 +28,8 @@ from meshc.lower.dictionaries.references import suspending
 from meshc.lower.expressions.control import is_plain
 from meshc.lower.expressions.parameter_names import parameter_name
 from meshc.lower.loops.mutual_recursion import cycle_name, cycles, joined
-from meshc.lower.loops.scalar_replacement import structs_of
 from meshc.lower.loops.tail_calls import as_loop
 from meshc.lower.loops.tail_modulo_cons import is_abandoned, is_cons_step, prepend_collected
-from meshc.lower.loops.transient_maps import plain_tables
 from meshc.lower.matching.decision_tree import Arm
 from meshc.lower.matching.strategy import choose
 from meshc.lower.matching.unpacking import can_unpack, declared
@@ -383,12 +379,10 @@ def _define(
     if f.tail is not None and f.tail.front is not None:
         prologue.append(py.assign(f.tail.front, py.list_([])))
         body = prepend_collected(f, f.tail.front, body)
-    if terminate is None:
-        body = checks_as_statements(py, repeated_checks_once(py, body))
     if f.tail is not None:
         if not isinstance(body[-1], ast.Return | ast.Continue | ast.Raise | ast.If):
             body.append(py.return_(None))
-        body = checks_as_statements(py, as_loop(f, body))
+        body = as_loop(py, body)
     body = prologue + body
     if f.suspends:
         body = as_generator(py, body)
@@ -423,11 +417,8 @@ def _tail(
     has_front = has_front and not any(is_abandoned(clause.body) for clause in clauses)
     if not (plain or has_front):
         return None
-    types = dict(
-        zip(params, [f.type_of(param.pattern) for param in clauses[0].params], strict=True)
-    )
     front = f.temporary("front") if has_front else None
-    return Tail(ref, params, observed, plain_tables(f, types), structs_of(f, types), front)
+    return Tail(ref, params, observed, front)
 
 
 def _clauses(

@@ -90,7 +90,7 @@ def list_(f: Lowerer, node: tree.List, out: Statements) -> ast.expr:
     if not node.items:
         return f.py.name(f.runtime("meshrt.values", "EMPTY_LIST"))
     list_class = f.py.name(f.runtime("meshrt.values.collections.list", "List"))
-    return f.py.method(list_class, "adopt", [f.py.list_(f.values(node.items, out))])
+    return f.py.operation(list_class, "adopt", [f.py.list_(f.values(node.items, out))])
 
 
 @value_rule(tree.Map)

@@ -31,11 +31,10 @@ from meshc.lower.expressions.arithmetic import (
 )
 from meshc.lower.expressions.functions import is_same
 from meshc.lower.loops.tail_modulo_cons import add_front, is_cons_step
-from meshc.lower.loops.transient_list_base import is_empty_list
 from meshc.lower.pyast.native_types import has_python_equality, is_plain_key, is_plain_type
 from meshc.lower.pyast.option_result import SOME
 from meshc.lower.pyast.queries import is_pure, is_stable, is_unnoticed
-from meshc.lower.pyast.rewriting import as_python
+from meshc.lower.pyast.rewriting import as_python, is_empty_list
 from meshc.lower.stdlib_inliner import opened, python_list
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import tail_callees
@@ -63,7 +62,8 @@ def binary(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
         return _concatenation(f, node, out)
     if op in ("and", "or"):
         return _logic(f, node, out)
-    if op in _EQUALITY:
+    is_typed = f.module.is_enabled("typed-operations")
+    if op in _EQUALITY and is_typed:
         found = is_zero_remainder(f, node, out)
         if found is not None:
             return found
@@ -71,13 +71,13 @@ def binary(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
     if op == "::":
         if not (is_stable(right) or is_pure(left)):
             left = f.saved(left, out, "item")
-        return f.py.method(right, "prepend", [left])
+        return f.py.operation(right, "prepend", [left])
     ref = f.ref(node)
     if isinstance(ref, FunctionRef):
         return _user_comparison(f, node, ref, left, right, out)
     if op == "..":
         return f.py.call(f.runtime("meshrt.values.collections.range", "Range"), [left, right])
-    if op in _EQUALITY and _is_only_value(f, node.right):
+    if op in _EQUALITY and is_typed and _is_only_value(f, node.right):
         return f.py.compare(left, "is" if op == "==" else "is not", right)
     if op in _GENERIC_COMPARISON and is_open(f, node.left):
         return generic(f, _GENERIC_COMPARISON[op], [left, right])
@@ -138,7 +138,7 @@ def _concatenation(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
         if kind == "List" and as_python(result) is not result and as_python(value) is not value:
             result = f.adopted(f.py.binary(as_python(result), "+", as_python(value)))
         elif kind == "List":
-            result = f.py.method(result, "concat", [value])
+            result = f.py.operation(result, "concat", [value])
         elif open_:
             result = generic(f, "concatenate", [result, value])
         else:
@@ -169,32 +169,48 @@ def _comparison(
     f: Lowerer, op: str, left: ast.expr, right: ast.expr, kind: str | None, out: Statements
 ) -> ast.expr:
     py = f.py
+    if f.module.is_enabled("typed-operations") and (typed := _native(f, op, left, right, kind)):
+        return typed
     if op in _EQUALITY:
         if kind == "Float" and op == "!=":
             return py.call(f.runtime("meshrt.values", "not_equal_float"), [left, right])
-        if is_empty_list(f, right) and isinstance(left, ast.Name):
-            return py.compare(py.attribute(left, "start"), op, py.attribute(left, "stop"))
-        if kind in _PYTHON_EQUAL or has_python_equality(f.type_of(left), f.module.effects.modules):
+        if kind in _PYTHON_EQUAL:
             return py.compare(left, op, right)
-        if kind in ("Option", "Result") and _has_plain_payloads(f, left):
-            return _equal_outcomes(f, op, left, right)
         same = f.inspected("equal", [left, right], kind)
         return same if op == "==" else py.not_(same)
     if kind == "Float":
         return py.compare_floats(left, op, right)
-    if kind == "Int":
-        return compared(py, left, op, right)
-    if kind in _PYTHON_ORDER or is_plain_type(f.type_of(left), ordered=True):
+    if kind in _PYTHON_ORDER:
         return py.compare(left, op, right)
-    match f.type_of(left):
-        case TCon("List", [item], None) if is_plain_type(item, ordered=True):
-            return py.compare(python_list(f, left), op, python_list(f, right))
     if op in (">", "<="):
         pair = [left, right]
         f.save(pair, out)
         left, right = pair[1], pair[0]
     before = f.inspected("less", [left, right], kind)
     return before if op in ("<", ">") else py.not_(before)
+
+
+def _native(
+    f: Lowerer, op: str, left: ast.expr, right: ast.expr, kind: str | None
+) -> ast.expr | None:
+    """Return a comparison with Python's own operators, if the operands' type allows that."""
+    py, type_ = f.py, f.type_of(left)
+    if kind == "Float":
+        return None
+    if op in _EQUALITY:
+        if is_empty_list(right) and isinstance(left, ast.Name):
+            return py.compare(py.storage(left, "start"), op, py.storage(left, "stop"))
+        if has_python_equality(type_, f.module.effects.modules):
+            return py.compare(left, op, right)
+        if kind in ("Option", "Result") and _has_plain_payloads(f, left):
+            return _equal_outcomes(f, op, left, right)
+        return None
+    if kind == "Int":
+        return compared(py, left, op, right)
+    match type_:
+        case TCon("List", [item], None) if is_plain_type(item, ordered=True):
+            return py.compare(python_list(f, left), op, python_list(f, right))
+    return py.compare(left, op, right) if is_plain_type(type_, ordered=True) else None
 
 
 def _has_plain_payloads(f: Lowerer, outcome: ast.expr) -> bool:

@@ -6,11 +6,10 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.core import Lowerer
-from meshc.lower.loops.parallel_assignment import only_item
-from meshc.lower.pyast.builder import METHOD
+from meshc.lower.pyast.facts import Method
 from meshc.lower.pyast.native_types import is_plain_key, is_plain_type
 from meshc.lower.pyast.queries import is_stable, is_unnoticed
-from meshc.lower.pyast.rewriting import as_python
+from meshc.lower.pyast.rewriting import as_python, only_item
 from meshc.lower.stdlib_inliner import gone_through_whole, python_list
 from meshc.types.terms.term import TCon, Type
 
@@ -66,6 +65,6 @@ def _is_split(items: ast.expr) -> bool:
     """Whether a Python list is that of the pieces of a text between separators, which has one at
     least."""
     match items:
-        case ast.Call(ast.Attribute(_, "split") as method, [_]):
-            return isinstance(method, METHOD)
+        case ast.Call(Method(_, "split"), [_]):
+            return True
     return False

@@ -8,9 +8,8 @@ import ast
 from collections.abc import Callable
 from typing import NamedTuple
 
-from meshc.lower.core import Assign, Local, Lowerer, Statements
+from meshc.lower.core import Assign, Lowerer, Statements
 from meshc.lower.dictionaries.references import only_function, suspends, table, target
-from meshc.lower.inlining.pipeline_fusion import Source
 from meshc.lower.matching.unpacking import binds_only, declared
 from meshc.lower.pyast.builder import Names
 from meshc.lower.pyast.rewriting import is_name
@@ -49,8 +48,6 @@ class InlinedCallback(NamedTuple):
 
 def each(f: Lowerer, function: tree.Expr | ast.expr, count: int) -> InlinedCallback | None:
     """What a loop does with each element, if it need not call a function value for that."""
-    if not f.module.inlining:
-        return None
     if isinstance(function, tree.Closure):
         if function in f.module.effects.suspending or len(function.clauses) != 1:
             return None
@@ -101,6 +98,8 @@ def _short(f: Lowerer, ref: FunctionRef) -> tree.Clause | None:
         if (function.name, function.arity) == (ref.name, ref.arity) and len(function.clauses) == 1:
             clause = function.clauses[0].clause
             nodes = list(descendants(clause.body))
+            if any(isinstance(node, tree.PythonCode) for node in nodes):
+                return None
             return clause if len(nodes) <= _SHORT and ref not in map(f.ref, nodes) else None
     return None
 
@@ -147,27 +146,13 @@ class Scope:
     """The scope of a closure's body inside a loop. `names` are the Python names of its
     parameters."""
 
-    def __init__(self, f: Lowerer, function: InlinedCallback, source: Source) -> None:
+    def __init__(self, f: Lowerer, function: InlinedCallback) -> None:
         self._f = f
         self._function = function
         self._saved = f.env, f.in_python_loop, f.rebinds
         f.env = dict(f.env)
         f.in_python_loop = f.rebinds = True
-        *first, item = function.patterns
-        self.names = [declared(f, pattern, "item") for pattern in first]
-        self.names.append(
-            declared(f, item, "item") if source.item is None else self._known(item, source.item)
-        )
-
-    def _known(self, pattern: tree.Pattern, item: ast.expr) -> Names:
-        """The names that an element has already."""
-        if isinstance(item, ast.Tuple):
-            parts = pattern.items if isinstance(pattern, tree.PTuple) else item.elts
-            return [self._known(part, e) for part, e in zip(parts, item.elts, strict=True)]  # type: ignore[arg-type]
-        assert isinstance(item, ast.Name)
-        if isinstance(pattern, tree.PName):
-            self._f.env[pattern.name] = Local(item)
-        return item.id
+        self.names = [declared(f, pattern, "item") for pattern in function.patterns]
 
     def body(self, name: str) -> Statements:
         """What gives `name` the value of the function."""

@@ -6,7 +6,7 @@ becomes
 
     for key, b in more.pairs():
         a = totals.get(key, ABSENT)
-        totals = totals.put_owned(key, b if a is ABSENT else a + b)
+        totals = totals.put(key, b if a is ABSENT else a + b)
 """
 
 from __future__ import annotations
@@ -16,8 +16,7 @@ from collections.abc import Sequence
 
 from meshc.lower.core import Lowerer, Statements
 from meshc.lower.inlining.callbacks import InlinedCallback, Scope, each, only_value
-from meshc.lower.inlining.pipeline_fusion import Source
-from meshc.lower.loops.pure_constructors import is_only_made
+from meshc.lower.inlining.pure_constructors import is_only_made
 from meshc.syntax import tree
 
 Operands = Sequence[tree.Expr | ast.expr]
@@ -32,8 +31,8 @@ def updated(f: Lowerer, args: Operands, out: Statements) -> ast.expr | None:
     table, key = f.saved(table, out, "table"), f.saved(key, out, "key")
     if not is_only_made(f, initial):
         initial = f.saved(initial, out)
-    value = _next_value(f, Scope(f, function, Source()), table, key, initial, out)
-    return f.keyed(f.py.method(table, "put", [key, value]))
+    value = _next_value(f, Scope(f, function), table, key, initial, out)
+    return f.keyed(f.py.operation(table, "put", [key, value]))
 
 
 def merged_with(f: Lowerer, args: Operands, out: Statements) -> ast.expr | None:
@@ -47,13 +46,13 @@ def merged_with(f: Lowerer, args: Operands, out: Statements) -> ast.expr | None:
     out.append(py.assign(name, first))
     table = py.name(name)
     f.module.value_types[table] = f.type_of(first)
-    scope = Scope(f, function, Source())
+    scope = Scope(f, function)
     given = scope.names[1]
     assert isinstance(given, str)
     body: Statements = []
     value = _next_value(f, scope, table, py.name(key), py.name(given), body)
-    body.append(py.assign(name, f.keyed(py.method(table, "put_owned", [py.name(key), value]))))
-    out.append(py.for_([key, given], py.method(other, "pairs", []), body))
+    body.append(py.assign(name, f.keyed(py.operation(table, "put", [py.name(key), value]))))
+    out.append(py.for_([key, given], py.operation(other, "pairs", []), body))
     return table
 
 
@@ -76,7 +75,7 @@ def _next_value(
     body = scope.body(value)
     scope.leave()
     absent = f.py.name(f.runtime("meshrt.values", "ABSENT"))
-    found = f.keyed(f.py.method(table, "get", [key, absent]))
+    found = f.keyed(f.py.operation(table, "get", [key, absent]))
     changed = only_value(body, value)
     if changed is not None:
         there = f.py.compare(f.py.walrus(before, found), "is not", absent)

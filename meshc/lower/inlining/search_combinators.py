@@ -18,7 +18,6 @@ from collections.abc import Sequence
 from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.foreign.conversions import class_of
 from meshc.lower.inlining.callbacks import InlinedCallback, Scope, again, each, only_value
-from meshc.lower.inlining.pipeline_fusion import Source
 from meshc.lower.pyast.native_types import is_plain_type
 from meshc.lower.pyast.option_result import DISTINCT, EITHER, OK, SOME
 from meshc.lower.pyast.rewriting import replace
@@ -68,7 +67,7 @@ def search(
     it."""
     py = f.py
     items = as_iterable(f, items)
-    scope = Scope(f, function, Source())
+    scope = Scope(f, function)
     holds, found = f.temporary("holds"), f.temporary("every" if question == "all" else "found")
     body = scope.body(holds)
     scope.leave()
@@ -96,7 +95,7 @@ def leading(
     many."""
     py = f.py
     items = f.saved(items, out, "items")
-    scope = Scope(f, function, Source())
+    scope = Scope(f, function)
     holds, count = f.temporary("holds"), f.temporary("count")
     body = scope.body(holds)
     scope.leave()
@@ -104,7 +103,7 @@ def leading(
     body, test = (body, py.name(holds)) if test is None else ([], test)
     body += [py.if_(py.negated(test), [py.break_()]), py.augment(count, "+", py.constant(1))]
     out += [py.assign(count, py.constant(0)), py.for_(scope.names[0], items, body)]
-    return py.method(items, method, [py.name(count)])
+    return py.operation(items, method, [py.name(count)])
 
 
 def first_found(
@@ -113,7 +112,7 @@ def first_found(
     """`find_map`: a loop that ends when the function gives something."""
     py = f.py
     items = as_iterable(f, items)
-    scope = Scope(f, function, Source())
+    scope = Scope(f, function)
     found = f.temporary("found")
     body = scope.body(found)
     scope.leave()
@@ -162,7 +161,7 @@ def chained(
             test, success, other = py.negated(test), other, success
         payload, failure = success.payload, made(f, other)
     assert payload is not None
-    scope = Scope(f, function, Source())
+    scope = Scope(f, function)
     result = f.temporary("outcome")
     inner = f.temporary("value") if name.endswith(".map") else result
     body = scope.body(inner)

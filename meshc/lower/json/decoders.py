@@ -167,7 +167,7 @@ def static_call(f: Lowerer, ref: StaticRef, type_: Type | None, values: list[ast
         if isinstance(ref.constant, str):
             return py.constant(ref.constant)
         texts = py.list_([py.constant(text) for text in ref.constant])
-        return py.method(
+        return py.operation(
             py.name(f.runtime("meshrt.values.collections.list", "List")), "adopt", [texts]
         )
     if ref.name == "from_row":

@@ -81,13 +81,15 @@ def part(
     variable = "item" if depth == 1 else f"item_{depth}"
     if type_.name == "List":
         item = text(module, type_.args[0], py.name(variable), params, depth + 1)
-        items = py.method(value, "to_python", []) if as_python(value) is value else as_python(value)
+        items = (
+            py.operation(value, "to_python", []) if as_python(value) is value else as_python(value)
+        )
         texts = items if isinstance(item, ast.Name) else py.comprehension(item, variable, items, [])
         return py.call(_runtime(module, "json_array"), [texts])
     assert type_.name == "Map", type_
     key = variable.replace("item", "key")
     item = text(module, type_.args[1], py.name(variable), params, depth + 1)
-    pairs = py.method(value, "pairs", [])
+    pairs = py.operation(value, "pairs", [])
     members = py.comprehension(py.tuple_([py.name(key), item]), [key, variable], pairs, [])
     return py.call(_runtime(module, "json_object"), [members])
 

@@ -14,9 +14,7 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.loops.parallel_assignment import only_item
-from meshc.lower.loops.transient_list_base import is_empty_list
-from meshc.lower.pyast.rewriting import as_python, is_name, rewritten
+from meshc.lower.pyast.rewriting import as_python, is_empty_list, is_name, only_item, rewritten
 from meshc.lower.stdlib_inliner import gone_through_whole
 from meshc.syntax import tree
 from meshc.syntax.walk import children
@@ -73,12 +71,12 @@ def prepend_collected(f: Lowerer, front: str, body: Statements) -> Statements:
             return node
         before = py.beside(node)
         rest, items = node.value, py.name(front)
-        if is_empty_list(f, rest):
+        if is_empty_list(rest):
             whole = f.adopted(items)
         elif as_python(rest) is not rest:
             whole = f.adopted(py.binary(items, "+", as_python(rest)))
         else:
-            whole = py.method(f.adopted(items), "concat", [rest])
+            whole = py.operation(f.adopted(items), "concat", [rest])
         made = py.return_(whole)
         py.back(before)
         return made

@@ -42,9 +42,9 @@ def _step(f: Lowerer, value: ast.expr, kind: str, of: object) -> ast.expr:
     if kind == "item":
         return value.elts[of] if isinstance(value, ast.Tuple) else py.component(value, of)
     if kind == "element":
-        start = py.attribute(value, "start")
+        start = py.storage(value, "start")
         index = py.binary(start, "+", py.constant(of)) if of else start
-        return py.subscript(py.attribute(value, "items"), index)
+        return py.subscript(py.storage(value, "items"), index)
     return py.rest(value, of)
 
 
@@ -93,7 +93,7 @@ def test_for(
 
 def _length(f: Lowerer, head: Head, value: ast.expr) -> ast.expr:
     py = f.py
-    start, stop = py.attribute(value, "start"), py.attribute(value, "stop")
+    start, stop = py.storage(value, "start"), py.storage(value, "stop")
     if head.kind == "exactly" and head.of == 0:
         return py.compare(start, "==", stop)
     if head.kind == "at least" and head.of == 1:

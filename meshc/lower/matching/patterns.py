@@ -143,7 +143,7 @@ def _literal(
 
 
 def _length(f: Lowerer, subject: ast.expr, op: str, size: int) -> ast.expr:
-    length = f.py.binary(f.py.attribute(subject, "stop"), "-", f.py.attribute(subject, "start"))
+    length = f.py.binary(f.py.storage(subject, "stop"), "-", f.py.storage(subject, "start"))
     return f.py.compare(length, op, f.py.constant(size))
 
 
@@ -153,9 +153,9 @@ def _is_list(f: Lowerer, subject: ast.expr) -> ast.expr:
 
 def _at(f: Lowerer, subject: ast.expr, index: int) -> ast.expr:
     py = f.py
-    start = py.attribute(subject, "start")
+    start = py.storage(subject, "start")
     place = py.binary(start, "+", py.constant(index)) if index else start
-    return py.subscript(py.attribute(subject, "items"), place)
+    return py.subscript(py.storage(subject, "items"), place)
 
 
 def _cons(f: Lowerer, pattern: tree.PCons, subject: ast.expr, open_: bool, into: Match) -> None:
@@ -168,7 +168,7 @@ def _cons(f: Lowerer, pattern: tree.PCons, subject: ast.expr, open_: bool, into:
     if open_:
         into.conditions.append(_is_list(f, subject))
     if len(heads) == 1:
-        start, stop = py.attribute(subject, "start"), py.attribute(subject, "stop")
+        start, stop = py.storage(subject, "start"), py.storage(subject, "stop")
         into.conditions.append(py.compare(start, "!=", stop))
     else:
         into.conditions.append(_length(f, subject, ">=", len(heads)))

@@ -8,12 +8,22 @@ from __future__ import annotations
 import ast
 import sys
 from collections.abc import Sequence
-from functools import cache
-from typing import Any, ClassVar, TypeAlias
+from typing import Any, TypeAlias
 
+from meshc.lower.pyast.facts import (
+    Changing,
+    Component,
+    Entry,
+    KeyIn,
+    KeyNotIn,
+    Method,
+    Operation,
+    Owner,
+    Storage,
+    field_of,
+)
 from meshc.source import Source
 from meshc.syntax.tree import Span
-from meshc.types.environment.refs import StructRef, VariantRef
 
 Names: TypeAlias = "str | Sequence[Names]"
 """What a value is bound to: a name, or those of its parts if there are several."""
@@ -37,54 +47,10 @@ FLOAT_COMPARISONS: dict[str, type[ast.cmpop]] = {
     op: type(kind.__name__, (kind,), {}) if op in ("<", "<=", ">", ">=") else kind
     for op, kind in COMPARISONS.items()
 }
-METHOD: type[ast.Attribute] = type("Attribute", (ast.Attribute,), {})
-"""An attribute of a value of the runtime. By the name of its class it is an ordinary one for
-`ast.unparse`; a field of the program's own type is no method, whatever it is called."""
-
-CHANGING: type[ast.Attribute] = type("Attribute", (METHOD,), {})
-"""A method of a Python list or deque that stands for a Mesh list, which it changes."""
-
-KEYED: type[ast.Attribute] = type("Attribute", (METHOD,), {})
-KEY_IN: type[ast.In] = type("In", (ast.In,), {})
-KEY_NOT_IN: type[ast.NotIn] = type("NotIn", (ast.NotIn,), {})
-"""A method of a map or set whose keys C code compares, and the question whether it has a key."""
-
-MATCHED: type[ast.Attribute] = type("Attribute", (METHOD,), {})
-"""`tail` or `drop` of a list that is known to be long enough."""
-
-SENDING: type[ast.Attribute] = type("Attribute", (METHOD,), {})
-"""The `send` of a pid."""
-
-ENTRY: type[ast.Subscript] = type("Subscript", (ast.Subscript,), {})
-KEYED_ENTRY: type[ast.Subscript] = type("Subscript", (ENTRY,), {})
-"""The value of a map under a key; under one that C code compares."""
-
-INSPECTING: type[ast.Name] = type("Name", (ast.Name,), {})
-"""A function that shows or compares all kinds of values, called with lists, maps or sets."""
-
-COMPONENT: type[ast.Subscript] = type("Subscript", (ast.Subscript,), {})
-"""A part of a tuple."""
-
-QUOTIENT: type[ast.IfExp] = type("IfExp", (ast.IfExp,), {})
-"""A division or remainder of Ints: Python's own where nothing is negative, and else a call."""
-
-Owner: TypeAlias = StructRef | VariantRef
-
-
-class Field(ast.Attribute):
-    """A field of a struct, or a part of a payload. `owner` is what the value was made by, if that
-    is known."""
-
-    owner: ClassVar[Owner | None]
-
-
-@cache
-def _field_of(owner: Owner | None) -> type[Field]:
-    return type("Attribute", (Field,), {"owner": owner})
 
 
 _PAIRS = (
-    (KEY_IN, KEY_NOT_IN),
+    (KeyIn, KeyNotIn),
     (ast.Eq, ast.NotEq),
     (ast.Lt, ast.GtE),
     (ast.Gt, ast.LtE),
@@ -147,18 +113,18 @@ class AstBuilder:
     def field(
         self, value: ast.expr, slot: str, owner: Owner | None, ctx: ast.expr_context = LOAD
     ) -> ast.expr:
-        return _field_of(owner)(value, slot, ctx, **self.place)
+        return field_of(owner)(value, slot, ctx, **self.place)
 
     def rest(self, items: ast.expr, gone: int) -> ast.expr:
         """A list without its first items, which a pattern has found there."""
         name, args = ("tail", []) if gone == 1 else ("drop", [self.constant(gone)])
-        return self.call(MATCHED(items, name, LOAD, **self.place), args)
+        return self.call(Operation(items, name, LOAD, **self.place), args)
 
     def component(self, value: ast.expr, at: int) -> ast.expr:
-        return COMPONENT(value, self.constant(at), LOAD, **self.place)
+        return Component(value, self.constant(at), LOAD, **self.place)
 
     def entry(self, table: ast.expr, key: ast.expr) -> ast.expr:
-        return ENTRY(table, key, LOAD, **self.place)
+        return Entry(table, key, LOAD, **self.place)
 
     def call(
         self,
@@ -174,11 +140,19 @@ class AstBuilder:
         )
 
     def method(self, value: ast.expr, name: str, args: list[ast.expr]) -> ast.expr:
-        return self.call(METHOD(value, name, LOAD, **self.place), args)
+        return self.call(Method(value, name, LOAD, **self.place), args)
+
+    def operation(self, collection: ast.expr, name: str, args: list[ast.expr]) -> ast.expr:
+        """Call an operation of a Mesh collection, or of its class."""
+        return self.call(Operation(collection, name, LOAD, **self.place), args)
+
+    def storage(self, collection: ast.expr, name: str) -> ast.expr:
+        """Read the `items`, `start`, `stop` or `entries` of a Mesh collection."""
+        return Storage(collection, name, LOAD, **self.place)
 
     def change(self, container: ast.expr, method: str, args: list[ast.expr]) -> ast.stmt:
         """Change a container of Python's."""
-        return self.expression(self.call(CHANGING(container, method, LOAD, **self.place), args))
+        return self.expression(self.call(Changing(container, method, LOAD, **self.place), args))
 
     def compare(self, left: ast.expr, op: str, right: ast.expr) -> ast.expr:
         return ast.Compare(left, [COMPARISONS[op]()], [right], **self.place)
@@ -363,10 +337,6 @@ class AstBuilder:
         """A list of `item`."""
         loop = ast.comprehension(self._target(names), iterable, conditions, 0)
         return ast.ListComp(item, [loop], **self.place)
-
-    def going_through(self, names: Names, iterable: ast.expr) -> ast.comprehension:
-        """A loop of a comprehension."""
-        return ast.comprehension(self._target(names), iterable, [], 0)
 
     def _target(self, names: Names) -> ast.expr:
         if isinstance(names, str):

@@ -6,7 +6,7 @@ from __future__ import annotations
 import ast
 from collections.abc import Iterable
 
-from meshc.lower.pyast.builder import METHOD
+from meshc.lower.pyast.facts import Method, Operation
 from meshc.lower.pyast.walking import parts_of, walk
 from meshrt.values.collections.list import FEW
 
@@ -144,8 +144,9 @@ def is_unnoticed(value: ast.expr) -> bool:
         node = stack.pop()
         if isinstance(node, ast.Call):
             function = node.func
-            if isinstance(function, METHOD):
-                if function.attr not in _LOOKING:
+            if isinstance(function, Method):
+                pure = _PURE_OPERATIONS if isinstance(function, Operation) else _PURE_STRING_METHODS
+                if function.attr not in pure:
                     return False
             elif _called(node) is None:
                 return False
@@ -155,10 +156,8 @@ def is_unnoticed(value: ast.expr) -> bool:
     return True
 
 
-_LOOKING = frozenset(
-    {"append", "prepend", "to_python"}
-    | {"endswith", "isascii", "isdigit", "lower", "startswith", "upper"}
-)
+_PURE_OPERATIONS = frozenset({"append", "prepend", "to_python"})
+_PURE_STRING_METHODS = frozenset({"endswith", "isascii", "isdigit", "lower", "startswith", "upper"})
 
 _QUIET = (
     ast.Name,

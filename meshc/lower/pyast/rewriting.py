@@ -10,7 +10,8 @@ import ast
 from collections.abc import Callable, Iterable
 from typing import TypeVar
 
-from meshc.lower.pyast.builder import METHOD, AstBuilder
+from meshc.lower.pyast.builder import AstBuilder
+from meshc.lower.pyast.facts import Operation
 from meshc.lower.pyast.queries import contains_yield
 from meshc.lower.pyast.walking import FIELDS, parts_of, walk
 
@@ -61,14 +62,24 @@ def is_name(node: ast.AST, name: str) -> bool:
 
 
 def as_python(items: ast.expr) -> ast.expr:
-    """The Python list that a Mesh list has just been made of; any other value as it is."""
-    if (
-        isinstance(items, ast.Call)
-        and isinstance(items.func, METHOD)
-        and items.func.attr == "adopt"
-    ):
-        return items.args[0]
+    """Return the Python list that a Mesh list has just adopted, or else `items` itself."""
+    match items:
+        case ast.Call(Operation(_, "adopt"), [buffer]):
+            return buffer
     return items
+
+
+def only_item(items: ast.expr) -> ast.expr | None:
+    """Return the item of a list literal that has exactly one."""
+    match items:
+        case ast.Call(Operation(_, "adopt"), [ast.List([item])]):
+            return item
+    return None
+
+
+def is_empty_list(value: ast.expr) -> bool:
+    """Return whether a value is `[]`."""
+    return is_name(value, "EMPTY_LIST")
 
 
 def occurrences(nodes: ast.AST | Iterable[ast.AST], names: Iterable[str]) -> int:

@@ -14,7 +14,6 @@ functions of a module. Unsupported code shares every value that it touches.
 ops                the instructions of the analysis's IR
 known_calls        the ownership semantics of known runtime calls
 cfg, cfg_builder   the control-flow graph of a function
-borrows            borrow inference
 liveness           backward analysis of the values that a function or its callers read again
 sharing            forward analysis of the values that are shared
 rewrite            rewrites updates of uniquely owned values

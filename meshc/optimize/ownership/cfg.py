@@ -18,19 +18,17 @@ class Unsupported(Exception):
 
 class Graph:
     """The part of the builder of a `flow` that knows nothing of Python. `_ends` are the steps that
-    the next one follows; it gets `_beside`."""
+    the next one follows."""
 
     def __init__(self, flow: Flow) -> None:
         self.flow = flow
         self._numbers = count()
         self._ends: list[Step] = []
         self._loops: list[tuple[Step, list[Step]]] = []
-        self._beside: frozenset[str] = frozenset()
 
     def _add(self, step: Step) -> Step:
         if len(self.flow.steps) > _MOST_STEPS:
             raise Unsupported
-        step.beside = self._beside
         self._go_to(step)
         self._ends = [step]
         self.flow.steps.append(step)
@@ -52,8 +50,7 @@ class Graph:
         return [success], [self._add(Step(None))]
 
     def _leave(self, value: str | None, *, succeeds: bool) -> None:
-        # Nothing is read any more.
-        self._add(Return(None, value, succeeds)).beside = frozenset()
+        self._add(Return(None, value, succeeds))
         self._ends = []
 
     def _repeat(self, head: Step, exits: list[Step], body: Callable[[], object]) -> None:

@@ -8,15 +8,13 @@ from itertools import permutations
 
 from meshc.lower.constructors import Constructor
 from meshc.lower.core import Statements
-from meshc.lower.pyast.builder import COMPONENT, ENTRY, KEYED, METHOD, Field
+from meshc.lower.pyast.facts import Component, Entry, Field, KeyedOperation, Operation, Storage
 from meshc.lower.pyast.option_result import succeeds, tested
 from meshc.lower.pyast.queries import is_few, loaded_names
 from meshc.lower.pyast.rewriting import stored_names
 from meshc.lower.pyast.walking import parts_of
-from meshc.optimize.ownership.borrows import infer_borrows
 from meshc.optimize.ownership.cfg import Graph, Unsupported
 from meshc.optimize.ownership.known_calls import (
-    FACTS,
     MAKING_METHODS,
     MERGES,
     READING_METHODS,
@@ -24,11 +22,8 @@ from meshc.optimize.ownership.known_calls import (
     TABLE_CHANGES,
     KnownCalls,
     certain_fields,
-    is_of_runtime,
     is_worth_adding,
     key_of,
-    missing,
-    read_at_once,
     variables,
 )
 from meshc.optimize.ownership.ops import (
@@ -38,7 +33,6 @@ from meshc.optimize.ownership.ops import (
     Flow,
     Key,
     MapGet,
-    Missing,
     Path,
     Read,
     Step,
@@ -52,15 +46,13 @@ def flow_of(function: ast.FunctionDef, known: KnownCalls) -> Flow | None:
     if function.decorator_list:
         return None
     try:
-        flow = _Builder(function, known).flow
+        return _Builder(function, known).flow
     except Unsupported:
         return None
-    infer_borrows(flow)
-    return flow
 
 
 class _Builder(Graph):
-    """`_walked` are the variables in the heads of the loops around a statement."""
+    """Builds the graph of one function."""
 
     def __init__(self, function: ast.FunctionDef, known: KnownCalls) -> None:
         parameters = [arg.arg for arg in function.args.args]
@@ -68,8 +60,6 @@ class _Builder(Graph):
         self._known = known
         self._locals = {*parameters, *stored}
         self._followed = self._locals - plain
-        self._buffers: set[str] = set()
-        self._walked: frozenset[str] = frozenset()
         super().__init__(Flow(parameters, frozenset(self._followed - stored), [], set()))
         self._add(Step(None))
         self._block(function.body)
@@ -78,12 +68,8 @@ class _Builder(Graph):
     # ------------------------------------------------------------ statements
 
     def _block(self, body: Statements) -> None:
-        outer = self._walked
         for statement in body:
-            self._beside = outer | read_at_once(statement)
-            self._walked = self._beside if isinstance(statement, ast.For) else outer
             self._statement(statement)
-        self._beside = self._walked = outer
 
     def _branch(self, test: ast.expr, *ways: Callable[[], object]) -> None:
         asked = tested(test)
@@ -94,10 +80,8 @@ class _Builder(Graph):
             self._look(path)
             starts = (self._ends, self._ends)
         ends: list[Step] = []
-        for start, way, holds in zip(starts, ways, (True, False), strict=True):
+        for start, way in zip(starts, ways, strict=True):
             self._ends = start
-            if (variable := missing(test, holds)) is not None:
-                self._add(Missing(None, variable))
             way()
             ends += self._ends
         self._ends = list(dict.fromkeys(ends))
@@ -106,14 +90,6 @@ class _Builder(Graph):
         match node:
             case ast.Assign([ast.Name(name)], value):
                 self._assign(name, value)
-            case ast.Assign(
-                [ast.Tuple([ast.Name(name), *bounds])], ast.Tuple([ast.Attribute(of) as buffer, *_])
-            ) if is_of_runtime(buffer, "items"):
-                # A cursor: the variable for the buffer stands for the list.
-                self._buffers.add(name)
-                self._assign(name, of)
-                for bound in bounds:
-                    self._store(bound, None)
             case ast.Assign([target], value):
                 self._store(target, self._stored(value))
             case ast.If(test, then, orelse):
@@ -158,9 +134,6 @@ class _Builder(Graph):
             case ast.Tuple(parts):
                 for at, part in enumerate(parts):
                     self._store(part, value and self._take(self._temporary(), (value, str(at))))
-            case ast.Subscript(ast.Name(name), key) if name in self._followed:
-                self._give(key)
-                self._add(Update(name, (name,), key_of(key), {VALUES: value}, target))
             case _:
                 self._give_parts(target)
 
@@ -316,13 +289,12 @@ class _Builder(Graph):
         return self._result(Construct(None, {})) if name in self._known.unchanging else None
 
     def _part(self, node: ast.Attribute | ast.Subscript) -> Path | None:
-        if isinstance(node, ENTRY):
+        if isinstance(node, Entry):
             return self._get(node, node.value, node.slice, ast.Constant(None))
         whole, index = node.value, node.slice if isinstance(node, ast.Subscript) else None
-        is_item = index is not None and is_of_runtime(whole, "items")
+        is_item = index is not None and isinstance(whole, Storage)
         path = self._path(whole.value if is_item else whole)  # type: ignore[attr-defined]
-        is_item |= isinstance(whole, ast.Name) and whole.id in self._buffers
-        if isinstance(node, COMPONENT) and isinstance(index, ast.Constant):
+        if isinstance(node, Component) and isinstance(index, ast.Constant):
             return path and (*path, str(index.value))
         if index is not None:
             self._give(index)
@@ -331,7 +303,7 @@ class _Builder(Graph):
             if label is not None:
                 return path and (*path, label)
             self._look(path)
-        elif is_item or is_of_runtime(node, *FACTS):
+        elif is_item or _is_header(node):
             self._look(path)
         else:
             self._take(None, path)
@@ -356,20 +328,16 @@ class _Builder(Graph):
             case ast.Name(name) if name in known.makers:
                 self._give_parts(node)
                 return self._result(Construct(None, {VALUES: None}))
-            case ast.Name("view"):
-                return self._with_arguments(args[0], args[1:])
             case ast.Name("panic"):
                 self._give_parts(node)
                 return self._result(Construct(None, {}))
-            case ast.Name("Map" | "Set") | ast.Attribute(ast.Name("Map" | "Set"), "closed"):
+            case ast.Name("Map" | "Set"):
                 entries = self._value(args[0] if args else ast.Constant(None))
                 return None if entries is None else (entries,)
-            case ast.Attribute(ast.Name("List" | "Map" | "Set" as cls), name) if (
-                name in MAKING_METHODS
-            ):
+            case Operation(ast.Name("List" | "Map" | "Set" as cls), name) if name in MAKING_METHODS:
                 self._give_parts(node)
                 return self._result(Construct(None, {VALUES: None} if cls == "Map" else {}))
-            case ast.Attribute() as method if isinstance(method, METHOD):
+            case Operation() as method:
                 return self._method(node, method)
         self._give_parts(node)
         return None
@@ -380,19 +348,19 @@ class _Builder(Graph):
             self._give(other)
         return path
 
-    def _method(self, node: ast.Call, method: ast.Attribute) -> Path | None:
-        name, args = method.attr.removesuffix("_owned"), node.args
+    def _method(self, node: ast.Call, method: Operation) -> Path | None:
+        name, args = method.attr, node.args
         if name == "get" and len(args) == 2:
             return self._get(node, method.value, *args)
         if name == "put":
             path = self._with_arguments(method.value, args[:1])
             value = self._stored(args[1])
             # Other keys may differ from themselves.
-            key = self._same_key(args[0]) if isinstance(method, KEYED) else None
+            key = self._same_key(args[0]) if isinstance(method, KeyedOperation) else None
             return path and self._result(Update(None, path, key, {VALUES: value}, node))
         path = self._with_arguments(method.value, args)
         if name == "with_values" or (
-            name in ("difference", "intersection") and isinstance(method, KEYED)
+            name in ("difference", "intersection") and isinstance(method, KeyedOperation)
         ):
             self._look(path)
             return self._result(Construct(None, {VALUES: None}))
@@ -401,10 +369,10 @@ class _Builder(Graph):
             return self._result(Construct(None, {}))
         if path is None:
             return None
-        is_added = name == "concat" and is_worth_adding(method.attr, args[0])
-        if name in TABLE_CHANGES or name in SEQUENCE_CHANGES or name == "open" or is_added:
+        is_added = name == "concat" and is_worth_adding(args[0])
+        if name in TABLE_CHANGES or name in SEQUENCE_CHANGES or is_added:
             return self._result(Update(None, path, None, {}, node))
-        if name in MERGES and isinstance(method, KEYED):
+        if name in MERGES and isinstance(method, KeyedOperation):
             return self._result(Update(None, path, None, {VALUES: None}, node))
         if name in READING_METHODS:
             self._look(path)
@@ -437,6 +405,16 @@ class _Builder(Graph):
         ]
         donors = [name for name in read if name in self._followed and made.owner.module]
         return self._result(Construct(None, parts, node, max(donors, key=read.count, default=None)))
+
+
+def _is_header(node: ast.expr) -> bool:
+    """Return whether a node reads only the class of a value, or the bounds of a list."""
+    match node:
+        case Storage(_, "start" | "stop"):
+            return True
+        case ast.Attribute(_, "__class__" | "mesh_tag"):
+            return not isinstance(node, Field)
+    return False
 
 
 def _is_temporary(path: Path) -> bool:

@@ -8,7 +8,7 @@ from itertools import chain
 
 from meshc.lower.constructors import Constructor, has_parts
 from meshc.lower.core import ModuleContext
-from meshc.lower.pyast.builder import Field
+from meshc.lower.pyast.facts import Field
 from meshc.lower.pyast.queries import loaded_names
 from meshc.lower.pyast.rewriting import as_python, is_name, stored_names
 from meshc.lower.pyast.walking import parts_of, walk
@@ -16,14 +16,11 @@ from meshc.optimize.ownership.ops import Key
 
 TABLE_CHANGES = frozenset({"add", "delete", "put", "remove"})
 MERGES = frozenset({"merge", "union"})
-SEQUENCE_CHANGES = frozenset(
-    {"append", "drop", "extended", "prepend", "push", "replaced", "rest", "tail"}
-)
-"""Methods that give another version of a collection, also with `_owned` behind their names."""
+SEQUENCE_CHANGES = frozenset({"append", "drop", "prepend", "push", "replaced", "rest", "tail"})
+"""Operations that return another version of a collection."""
 
-# What keeps nothing of a collection but keys, or items of a list. `pop` is that of a loop's own
-# dict.
-READING_METHODS = frozenset({"front", "keys", "pop", "to_python"})
+# These keep nothing of a collection but its keys, or the items of a list.
+READING_METHODS = frozenset({"front", "keys", "to_python"})
 _READING_FUNCTIONS = [("meshrt.std.list", name) for name in ("get", "head", "last")]
 
 # What gives a collection that shares nothing with its arguments but the items.
@@ -63,20 +60,10 @@ class KnownCalls:
         return type_ is not None and not has_parts(type_)
 
 
-FACTS = ("__class__", "mesh_tag", "start", "stop")
-
-
-def is_of_runtime(node: ast.expr, *names: str) -> bool:
-    """Whether it is one of these attributes, and no field of the program's."""
-    return isinstance(node, ast.Attribute) and not isinstance(node, Field) and node.attr in names
-
-
-def is_worth_adding(method: str, more: ast.expr) -> bool:
-    """Whether the second list of `concat` may be copied to the end of the first: that is no loss if
-    it has just been made. With items that are written out, the two may each do without a box,
-    unless the result is to be the first."""
-    items = as_python(more)
-    return items is not more and (method == "concat_owned" or not isinstance(items, ast.List))
+def is_worth_adding(more: ast.expr) -> bool:
+    """Return whether `concat` loses nothing by copying its second list, which has just been
+    made."""
+    return as_python(more) is not more
 
 
 def key_of(node: ast.expr) -> Key | None:
@@ -119,22 +106,3 @@ def variables(function: ast.FunctionDef) -> tuple[set[str], set[str]]:
         elif isinstance(node, ast.For | ast.comprehension):
             plain |= stored_names(node.target)
     return stored, plain
-
-
-def missing(test: ast.expr, holds: bool) -> str | None:
-    """The variable that has just been given `ABSENT` for a value of a map, if a condition holds, or
-    else if it does not."""
-    match test:
-        case ast.Compare(
-            ast.NamedExpr(ast.Name(name)), [ast.Is() | ast.IsNot() as op], [ast.Name("ABSENT")]
-        ) if isinstance(op, ast.Is) == holds:
-            return name
-    return None
-
-
-def read_at_once(statement: ast.stmt) -> set[str]:
-    """The names that a statement reads, without those in its blocks."""
-    match statement:
-        case ast.If(head) | ast.While(head) | ast.For(_, head):
-            return loaded_names(head)
-    return loaded_names(statement)

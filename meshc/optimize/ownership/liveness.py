@@ -23,7 +23,6 @@ from meshc.optimize.ownership.ops import (
     BUT,
     Branch,
     Call,
-    EndBorrow,
     Flow,
     Key,
     Path,
@@ -86,8 +85,7 @@ class Liveness:
                 live = self._at(step.after, step.target)
             used.update(step.after)
             self.behind[step] = live
-            if not isinstance(step, EndBorrow) or is_entry_live(step.path, step.key, live):
-                live = live.union(reads(step))
+            live = live.union(reads(step))
             if live != self._before.get(step):
                 self._before[step] = live
                 changed = changed or step in used

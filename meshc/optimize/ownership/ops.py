@@ -32,12 +32,10 @@ and brackets."""
 @dataclass(slots=True, eq=False)
 class Step:
     """Gives the variable `target`, if there is one, a shared value. `after` are the steps that may
-    follow. `beside` are the variables that its statement reads, and the heads of the loops around
-    that."""
+    follow."""
 
     target: str | None
     after: list[Step] = field(default_factory=list, init=False, repr=False)
-    beside: frozenset[str] = field(default=frozenset(), init=False, repr=False)
 
 
 @dataclass(slots=True, eq=False)
@@ -50,11 +48,9 @@ class Read(Step):
 
 @dataclass(slots=True, eq=False)
 class Move(Step):
-    """Gives a value to the target, or to somebody unknown. If it `is_lent`, a `EndBorrow` comes
-    before its place is read again."""
+    """Gives a value to the target, or to somebody unknown."""
 
     path: Path
-    is_lent: bool = False
 
 
 @dataclass(slots=True, eq=False)
@@ -69,34 +65,12 @@ class Construct(Step):
 
 @dataclass(slots=True, eq=False)
 class MapGet(Step):
-    """Takes the value under a key out of a map; or else that of the temporary `default`. `is_lent`
-    as in `Move`."""
+    """Takes the value under a key out of a map; or else that of the temporary `default`."""
 
     path: Path
     key: Key | None
     default: str | None
     site: ast.AST
-    is_lent: bool = False
-
-
-@dataclass(slots=True, eq=False)
-class EndBorrow(Step):
-    """The value in the variable `holder` is at a path again, if that will be read. Among the values
-    of a map it is the one under `key`. `is_early`: the holder has to be taken for being read again.
-    """
-
-    path: Path
-    key: Key | None
-    holder: str
-    is_early: bool
-
-
-@dataclass(slots=True, eq=False)
-class Missing(Step):
-    """Comes where it has turned out that a variable has no value of a map, but what says that there
-    is none."""
-
-    variable: str
 
 
 @dataclass(slots=True, eq=False)
@@ -166,8 +140,6 @@ def reads(step: Step) -> Iterable[Path]:
             return ((step.variable, SHELL),)
         case MapGet():
             return (step.path,)
-        case EndBorrow():
-            return ((step.holder,),)
         case Update():
             return ((*step.path, SHELL), other_values(step.path, step.key))
         case Call():

@@ -16,11 +16,10 @@ from __future__ import annotations
 import ast
 from collections.abc import Mapping, Sequence
 
-from meshc.lower.checks.overflow import checks_as_statements
 from meshc.lower.constructors import Constructor, constructors
 from meshc.lower.core import Lowerer, ModuleContext, Statements
-from meshc.lower.loops.transient_maps import dict_change
-from meshc.lower.pyast.builder import KEY_IN, KEY_NOT_IN, KEYED, KEYED_ENTRY, STORE, Field
+from meshc.lower.pyast.builder import STORE
+from meshc.lower.pyast.facts import Field, KeyedEntry, KeyedOperation, KeyIn, KeyNotIn, Operation
 from meshc.lower.pyast.queries import is_stable, loaded_names
 from meshc.lower.pyast.rewriting import (
     N,
@@ -34,6 +33,7 @@ from meshc.lower.pyast.rewriting import (
     with_parts,
 )
 from meshc.lower.pyast.walking import walk
+from meshc.optimize.dict_updates import dict_update
 from meshc.optimize.ownership.cfg_builder import flow_of
 from meshc.optimize.ownership.known_calls import MERGES, SEQUENCE_CHANGES, TABLE_CHANGES, KnownCalls
 from meshc.optimize.ownership.sharing import Sites, owned_sites
@@ -51,7 +51,7 @@ def change_in_place(module: ModuleContext, body: Statements) -> None:
             entries |= loaded_names(node)
     sites = owned_sites(flows, entries)
     for name, function in functions.items():
-        if sites.get(name) or contains([function], (KEYED, KEYED_ENTRY, KEY_IN, KEY_NOT_IN)):
+        if sites.get(name) or contains([function], (KeyedOperation, KeyedEntry, KeyIn, KeyNotIn)):
             writer = _Writer(module.reopened(function), classes, sites.get(name, {}))
             function.body = writer.block(function.body)
 
@@ -107,8 +107,9 @@ class _Writer:
 
     def _change(self, node: ast.AST) -> str | None:
         """The method that a node calls, if that is on a value with one owner."""
-        if node in self._sites and isinstance(node, ast.Call):
-            return getattr(node.func, "attr", "").removesuffix("_owned")
+        match node:
+            case ast.Call(Operation(_, name)) if node in self._sites:
+                return name
         return None
 
     # ------------------------------------------------------------ inside of expressions
@@ -132,23 +133,21 @@ class _Writer:
     def _direct(self, node: ast.expr, change: str | None, *, is_owned: bool) -> ast.expr:
         py = self._f.py
         match node:
-            case ast.Compare(_, [op], [table]) if isinstance(op, KEY_IN | KEY_NOT_IN):
+            case ast.Compare(_, [op], [table]) if isinstance(op, KeyIn | KeyNotIn):
                 return replace(node, comparators=[self._entries(table, is_owned)])
-            case ast.Call(ast.Attribute(table, "get") as method, args) if isinstance(method, KEYED):
+            case ast.Call(KeyedOperation(table, "get") as get, args):
                 # During a call others may run, and take the dict over for another version.
                 if is_owned or (is_stable(args[1]) and not contains(args, _CALLING)):
-                    return py.method(self._entries(table, is_owned), "get", args)
-            case ast.Subscript(table, key) if isinstance(node, KEYED_ENTRY):
+                    return replace(node, func=replace(get, value=self._entries(table, is_owned)))
+            case ast.Subscript(table, key) if isinstance(node, KeyedEntry):
                 if is_owned or not contains([key], _CALLING):
                     return py.subscript(self._entries(table, is_owned), key)
-            case ast.Call(ast.Attribute(table)) if change == "open":
-                return py.attribute(table, "entries")
-            case ast.Call(ast.Attribute()) if change in _IN_PLACE:
+            case ast.Call(Operation()) if change in _IN_PLACE:
                 return replace(node, func=replace(node.func, attr=_IN_PLACE[change]))
         return node
 
     def _entries(self, table: ast.expr, is_owned: bool) -> ast.expr:
-        entries = self._f.py.attribute(table, "entries")
+        entries = self._f.py.storage(table, "entries")
         if is_owned:
             return entries
         return self._f.py.any_of([entries, table]) if is_stable(table) else table
@@ -167,13 +166,11 @@ class _Writer:
                 result = self._reused(self._sites[node], self._classes[name], args, out)
             case ast.Call(ast.Name(), args, []):
                 result = replace(node, args=self._operands(args, out))
-            case ast.Call(ast.Attribute(table) as method, args) if (
-                change in TABLE_CHANGES and isinstance(method, KEYED)
-            ):
+            case ast.Call(KeyedOperation(table), args) if change in TABLE_CHANGES:
                 result = self._f.saved(self._hoisting(table, out), out, "table")
                 result, *values = self._operands(args, out, [result])
-                entries = self._f.py.attribute(result, "entries")
-                out += self._checked(dict_change(self._f, change, entries, values, out))
+                entries = self._f.py.storage(result, "entries")
+                out += dict_update(self._f, change, entries, values)
             case _:
                 result = self._expression(node)
         self._f.py.back(before)
@@ -195,7 +192,7 @@ class _Writer:
             for at, before in enumerate(values if more else ()):
                 if not (isinstance(before, ast.Name | ast.Constant) or _slot(before, donor)):
                     name = self._f.temporary(getattr(before, "attr", "value"))
-                    out += self._checked(self._f.py.assign(name, before))
+                    out.append(self._f.py.assign(name, before))
                     values[at] = self._f.py.name(name)
             out += more
             values.append(value)
@@ -217,17 +214,12 @@ class _Writer:
         changes.sort(key=lambda change: _is_there(change[1], donor))
         while changes and not any(_reads(value, donor, changes[0][0]) for _, value in changes[1:]):
             slot, value = changes.pop(0)
-            out += self._checked(
-                ast.Assign([py.field(own, slot, made.owner, STORE)], value, **py.place)
-            )
+            out.append(ast.Assign([py.field(own, slot, made.owner, STORE)], value, **py.place))
         if changes:
             slots = [py.field(own, slot, made.owner, STORE) for slot, _ in changes]
             together = py.tuple_([value for _, value in changes])
             out.append(ast.Assign([ast.Tuple(slots, STORE, **py.place)], together, **py.place))
         return own
-
-    def _checked(self, statement: ast.stmt) -> Statements:
-        return checks_as_statements(self._f.py, [statement])
 
 
 _CALLING = (ast.Call, ast.Compare, ast.ListComp, ast.Subscript, ast.UnaryOp)

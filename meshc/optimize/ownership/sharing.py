@@ -18,7 +18,6 @@ from meshc.optimize.ownership.ops import (
     Branch,
     Call,
     Construct,
-    EndBorrow,
     Flow,
     MapGet,
     Move,
@@ -124,8 +123,6 @@ class _Analysis:
         """Do a step: what its target gets."""
         live = self._liveness.behind[step]
         match step:
-            case Move(is_lent=True):
-                return _of(state, step.path)
             case Move():
                 return self._taken(state, step.path, live)
             case Read(site=ast.AST() as site):
@@ -139,13 +136,9 @@ class _Analysis:
             case MapGet():
                 self._decide(step.site, step.path, _of(state, step.path))
                 values = (*step.path, VALUES)
-                if not step.is_lent and is_entry_live(values, step.key, live):
+                if is_entry_live(values, step.key, live):
                     self._leak(state, values, _SHARED)
                 return _of(state, values) | _used(state, step.default)
-            case EndBorrow() if is_entry_live(step.path, step.key, live):
-                holder = (step.holder,)
-                taken = self._taken(state, holder, [holder] if step.is_early else live)
-                self._leak(state, step.path, taken)
             case Update():
                 before = self._taken(state, step.path, live)
                 if self._decide(step.site, step.path, before):

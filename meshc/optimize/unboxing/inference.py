@@ -7,7 +7,7 @@ from collections.abc import Hashable, Iterable
 
 from meshc.lower.constructors import constructors
 from meshc.lower.core import ModuleContext, Statements
-from meshc.lower.pyast.builder import Field
+from meshc.lower.pyast.facts import Field, Storage
 from meshc.lower.pyast.option_result import ERR, tested
 from meshc.lower.pyast.queries import loaded_names
 from meshc.lower.pyast.rewriting import stored_names
@@ -150,9 +150,6 @@ class _Inference(Operations):
             case ast.For(target, items, body, orelse):
                 self._store(target, self.items(items))
                 self._block([*body, *orelse])
-            case ast.Delete([ast.Subscript(whole, index)]):
-                note(self.value(whole), CHANGED)
-                escape(self.value(index))
             case ast.FunctionDef(name):
                 unite(self._variables[name], self._closure(node))
             case ast.AsyncFunctionDef():
@@ -263,11 +260,8 @@ class _Inference(Operations):
         whole = self.value(node.value)
         if isinstance(node, Field):
             return part(whole, (node.owner, node.attr)) if node.owner else escape(whole)
-        if node.attr in ("items", "entries"):
-            return self.site(node, [whole], whole)
-        if node.attr in ("start", "stop"):
-            self.site(node, [whole], None)
-            return None
+        if isinstance(node, Storage):
+            return self.site(node, [whole], whole if node.attr in ("items", "entries") else None)
         return None if node.attr in ("__class__", "mesh_tag") else escape(whole)
 
     def _subscript(self, node: ast.Subscript) -> Shape | None:

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 
 from meshc.lower.checks.bounds import item_at
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.pyast.builder import METHOD
+from meshc.lower.pyast.facts import Method, Operation, Storage
 from meshc.lower.pyast.queries import is_few, is_stable, is_unnoticed, loaded_names
 from meshc.lower.pyast.rewriting import as_python, contains, is_name, mentions, replace
 from meshc.lower.stdlib_inliner import python_list
@@ -40,11 +40,6 @@ class Lists:
         """A call of a function of `meshrt.values.collections.unboxed`."""
         return self.py.call(self.f.runtime("meshrt.values.collections.unboxed", name), [*args])
 
-    def _reversed(self, items: ast.expr) -> ast.expr:
-        return self.py.subscript(
-            items, ast.Slice(None, None, self.py.constant(-1), **self.py.place)
-        )
-
     def _sliced(self, items: ast.expr, first: ast.expr | None, last: ast.expr | None) -> ast.expr:
         if all(bound is None or _is_count(bound) for bound in (first, last)):
             return self.py.subscript(items, ast.Slice(first, last, None, **self.py.place))
@@ -66,9 +61,9 @@ class Lists:
     def emptiness(self, node: ast.Compare) -> ast.expr | None:
         """`items.start == items.stop`, or its opposite."""
         match node:
-            case ast.Compare(
-                ast.Attribute(items, "start") as start, [op], [ast.Attribute(_, "stop")]
-            ) if start in self.sites and bare_kind(self.sites[start].operands[0]):
+            case ast.Compare(Storage(items, "start") as start, [op], [Storage(_, "stop")]) if (
+                start in self.sites and bare_kind(self.sites[start].operands[0])
+            ):
                 py, own = self.py, self.expression(items)
                 if isinstance(op, ast.Eq):
                     return py.not_(own)
@@ -94,7 +89,7 @@ class Lists:
     def is_copy(self, node: ast.expr) -> int:
         """The kind of the bare collection of which a node makes a Python list, if it does."""
         match node:
-            case ast.Call(ast.Attribute(_, name)) if name in _COPIES and node in self.sites:
+            case ast.Call(Operation(_, name)) if name in _COPIES and node in self.sites:
                 return bare_kind(self.sites[node].operands[0])
         return 0
 
@@ -104,7 +99,7 @@ class Lists:
         match items:
             case ast.Call(ast.Name("enumerate" | "reversed"), [inner]):
                 return replace(items, args=[self.gone_through(inner, meanwhile)])
-            case ast.Call(ast.Attribute(whole, name)) if self.is_copy(items):
+            case ast.Call(Operation(whole, name)) if self.is_copy(items):
                 shape = self.sites[items].operands[0]
                 if not (is_changed(shape) and mentions(meanwhile, *_owners(whole))):
                     return self.contents(name, self.expression(whole))
@@ -118,8 +113,8 @@ class Lists:
     def version(self, items: ast.expr) -> ast.expr | None:
         """The Python list of another version of a list, which is made for nothing else."""
         match items:
-            case ast.Call(ast.Attribute(whole, name) as method, args) if (
-                plain_name(name) in SHARING and isinstance(method, METHOD) and items in self.sites
+            case ast.Call(Operation(whole, name), args) if (
+                plain_name(name) in SHARING and items in self.sites
             ):
                 if bare_kind(self.sites[items].operands[0]) != LIST:
                     return None
@@ -143,12 +138,6 @@ class Lists:
 
     # ------------------------------------------------------------ methods
 
-    def new_list(self, name: str, items: ast.expr) -> ast.expr:
-        own = self.expression(items)
-        if name == "of_stack":
-            return self._reversed(own)
-        return own if name == "adopt" else self.py.call("list", [own])
-
     def grown(self, name: str, whole: ast.expr, more: ast.expr, site: Site) -> ast.expr:
         """`append` and `concat`, of which the lists may each have a box or not."""
         py = self.py
@@ -156,7 +145,7 @@ class Lists:
         is_bare = bare_kind(site.operands[0])
         is_python = name == "concat" and bare_kind(site.operands[1])
         if not (is_bare or bare_kind(site.result)):
-            return py.method(own, name, [self.f.adopted(added) if is_python else added])
+            return py.operation(own, name, [self.f.adopted(added) if is_python else added])
         if not is_python:
             added = py.list_([added]) if name == "append" else python_list(self.f, added)
         made = py.binary(own if is_bare else python_list(self.f, own), "+", added)
@@ -171,37 +160,28 @@ class Lists:
                 return self.py.method(own, "copy", []) if is_kept and not is_new else own
             case "front":
                 return self.py.subscript(own, self.py.constant(0))
-            case "whole_stack":
-                return self._reversed(own)
-            case "whole_deque":
-                return self.helped("new_deque", [own])
             case _ if name in IN_PLACE:
                 return self.helped(IN_PLACE[name], [own, *values])
             case _ if name in CONSUMING and not bare_kind(site.result):
-                return self.py.method(self.f.adopted(own), name, values)
+                return self.py.operation(self.f.adopted(own), name, values)
             case "prepend_in_place":
                 made = self.helped("item_prepended", [own, *values])
             case "tail_in_place":
                 made = self.helped("without_head", [own])
             case "drop_in_place":
                 made = self.helped("items_behind", [own, *values])
-            case "replaced":
-                made = self.helped("with_item", [own, *values])
             case "take" if is_few(args[0]):
                 made = self._sliced(own, None, values[0])
-            case "take":
-                made = self.helped("first_items", [own, *values])
             case _:
-                # It is empty, and a variable.
-                made = values[0] if name == "extended" else self._reversed(values[0])
+                made = self.helped("first_items", [own, *values])
         return made if bare_kind(site.result) else self.f.adopted(made)
 
     def popped(self, pair: ast.Tuple) -> ast.expr | None:
         """The front of a queue and its rest, if a tuple is that."""
         match pair.elts:
             case [
-                ast.Call(ast.Attribute(ast.Name(name), "front")),
-                ast.Call(ast.Attribute(queue, "rest_in_place")) as rest,
+                ast.Call(Operation(ast.Name(name), "front")),
+                ast.Call(Operation(queue, "rest_in_place")) as rest,
             ] if is_name(queue, name) and rest in self.sites and bare_kind(self.sites[rest].result):
                 return replace(pair, elts=[self.py.method(queue, "popleft", []), queue])
         return None
@@ -210,15 +190,15 @@ class Lists:
         """What becomes of the value of a statement; `out` gets the change in place that it is."""
         site = self.sites.get(node)
         match node:
-            case ast.Call(ast.Attribute(ast.Name("EMPTY_LIST"))):
+            case ast.Call(Operation(ast.Name("EMPTY_LIST"))):
                 # That is no variable: it becomes a new list wherever it stands.
                 pass
-            case ast.Call(ast.Attribute(whole, "rest_in_place")) if (
+            case ast.Call(Operation(whole, "rest_in_place")) if (
                 site is not None and bare_kind(site.result) and is_stable(whole)
             ):
                 out.append(self.py.change(whole, "popleft", []))
                 return whole
-            case ast.Call(ast.Attribute(whole, name), [*index, item]) if (
+            case ast.Call(Operation(whole, name), [*index, item]) if (
                 name in IN_PLACE
                 and site is not None
                 and bare_kind(site.result)
@@ -315,7 +295,7 @@ def _owners(value: ast.expr) -> set[str]:
     match value:
         case ast.Attribute(whole) | ast.Subscript(whole):
             return _owners(whole)
-        case ast.Call(ast.Attribute(whole, "get"), [_, default]):
+        case ast.Call(Method(whole, "get"), [_, default]):
             return _owners(whole) | _owners(default)
     return loaded_names(value)
 

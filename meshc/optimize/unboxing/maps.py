@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 
+from meshc.lower.pyast.facts import Method, Operation
 from meshc.lower.pyast.queries import contains_walrus, is_stable, is_unnoticed, loaded_names
 from meshc.lower.pyast.rewriting import mentions, replace
 from meshc.optimize.unboxing.lists import Lists
@@ -32,7 +33,7 @@ class Tables(Lists):
         """A call that makes a table; None where it stays as it is."""
         py, is_bare = self.py, bare_kind(site.result)
         match node:
-            case ast.Call(ast.Attribute(ast.Name(kind), "of_list" | "from_pairs"), [items]) if (
+            case ast.Call(Operation(ast.Name(kind), "of_list" | "from_pairs"), [items]) if (
                 node.func in self.f.module.plain_makers
             ):
                 # The runtime cuts long work into pieces, between which other processes go on.
@@ -40,7 +41,7 @@ class Tables(Lists):
                     made = self._filled(kind, self.gone_through(items))
                     return made if is_bare else self.table_of(made, is_map=kind == "Map")
                 call = replace(node, args=[self.expression(items)])
-                return py.attribute(call, "entries") if is_bare else call
+                return py.storage(call, "entries") if is_bare else call
             case _ if not is_bare:
                 return None
             case ast.Call(_, [entries]):
@@ -61,7 +62,7 @@ class Tables(Lists):
     def common(self, node: ast.expr) -> ast.expr | None:
         """What has the elements of an intersection in any order, if a node is one."""
         match node:
-            case ast.Call(ast.Attribute(one, "intersection"), [other]) if (
+            case ast.Call(Operation(one, "intersection"), [other]) if (
                 node in self.sites
                 and bare_kind(self.sites[node].operands[0])
                 and not self.f.module.effects.uses_processes
@@ -76,12 +77,12 @@ class Tables(Lists):
         match value:
             case ast.Call(
                 ast.Name("item_appended"),
-                [ast.Call(ast.Attribute(table, "get"), [key, ast.List([])]), item],
+                [ast.Call(Method(table, "get"), [key, ast.List([])]), item],
             ):
                 pass
             case ast.IfExp(
                 ast.Compare(
-                    ast.NamedExpr(ast.Name(name), ast.Call(ast.Attribute(table, "get"), [key, _])),
+                    ast.NamedExpr(ast.Name(name), ast.Call(Method(table, "get"), [key, _])),
                     [ast.IsNot()],
                     [ast.Name("ABSENT")],
                 ),

@@ -6,7 +6,7 @@ import ast
 from collections.abc import Sequence
 
 from meshc.lower.core import ModuleContext
-from meshc.lower.pyast.builder import CHANGING, INSPECTING, METHOD
+from meshc.lower.pyast.facts import Changing, Inspecting, Method, Operation
 from meshc.lower.pyast.queries import is_few
 from meshc.lower.pyast.rewriting import as_python, is_name
 from meshc.optimize.unboxing.shapes import (
@@ -33,7 +33,6 @@ from meshc.optimize.unboxing.shapes import (
     on_cycles,
     part,
     sequence,
-    size_of,
     table,
     unite,
     with_all_parts,
@@ -43,13 +42,12 @@ from meshc.optimize.unboxing.stdlib_summaries import library_call, library_funct
 ASKERS = ("List.get", "List.head", "List.last")
 
 SHARING = frozenset({"append", "between", "concat", "drop", "prepend", "tail"})
-"""Methods of a list whose result shares its buffer, also with `_owned` or `_in_place` behind their
+"""Methods of a list whose result shares its buffer, also with `_in_place` behind their
 names."""
 
 IN_PLACE = {
     "append_in_place": "item_appended",
     "concat_in_place": "items_appended",
-    "extended_in_place": "items_appended",
     "push_in_place": "item_appended",
     "replaced_in_place": "item_set",
     "rest_in_place": "front_dropped",
@@ -63,14 +61,7 @@ _TABLES = {"Map": MAP, "Set": SET}
 
 
 def plain_name(method: str) -> str:
-    return method.removesuffix("_owned").removesuffix("_in_place")
-
-
-def is_of_python(method: ast.expr) -> bool:
-    """Whether it is a method of something that is Python's in any case."""
-    return isinstance(method, ast.Attribute) and (
-        isinstance(method, CHANGING) or not isinstance(method, METHOD) or method.attr == "pop"
-    )
+    return method.removesuffix("_in_place")
 
 
 class Operations:
@@ -84,14 +75,10 @@ class Operations:
         self._sites: Sites = {}
         self._following: list[tuple[Shape | None, Shape | None]] = []
         """Unless the first is bare, the second is boxed."""
-        self._extended: list[tuple[Shape | None, Shape]] = []
-        """Both are boxed, unless the first is always empty."""
         self._copied: list[tuple[Shape | None, Shape]] = []
         """The second is another version of the first, of which a box would make no more than one
         without a copy: the first is used up, or grows at its end. So to copy is as good, unless the
         first is made of the second again."""
-        self._lent: list[tuple[Shape | None, Shape]] = []
-        """If the first may be what a box has lent, the second is boxed."""
         self._compared: list[Shape | None] = []
         """Python's `==` goes through these, and through all that is in them."""
 
@@ -118,8 +105,6 @@ class Operations:
             note(shape, BOXED)
         while True:
             boxed = [made for of, made in self._following if not bare_kind(of)]
-            boxed += [made for of, made in self._lent if has(of, BOXED)]
-            boxed += [each for pair in self._extended if size_of(pair[0]) != 0 for each in pair]
             boxed = [shape for shape in boxed if shape and not has(shape, BOXED)]
             if not boxed:
                 return self._sites
@@ -186,11 +171,6 @@ class Operations:
                 return self._maker(node, table(None, _TABLES[name]))
             case (("Map" | "Set"), [entries]):
                 return self._boxed_dict(node, name, entries)
-            case "view", [items, *bounds]:
-                escape(*map(self.value, bounds))
-                own = self.value(items)
-                note(own, BOXED)
-                return own
         return self._of_library(node, name)
 
     def _of_library(self, node: ast.Call, name: str) -> Shape | None:
@@ -201,7 +181,7 @@ class Operations:
             return self.site(node, operands, part(operands[0], AT))
         if function is not None and function.name == "Queue.new":
             return self.site(node, [], sequence(None, QUEUE))
-        if isinstance(node.func, INSPECTING):
+        if isinstance(node.func, Inspecting):
             for operand in operands:
                 note(operand, SEEN)
             return self.site(node, operands, UNKNOWN)
@@ -230,17 +210,15 @@ class Operations:
     def method(self, node: ast.Call, method: ast.Attribute) -> Shape | None:
         """A call of an attribute that is no field."""
         name, args = method.attr, node.args
+        if not isinstance(method, Operation):
+            return self._python_method(node, method)
         if is_name(method.value, "List"):
             return self._new_list(node, name)
         if isinstance(method.value, ast.Name) and method.value.id in _TABLES:
             return self._new_table(node, method.value.id, name)
         if name == "to_python":
             return self._copy(node, method.value)
-        if name in ("fromkeys", "join") and len(args) == 1:
-            return escape(self.value(method.value), self.items(args[0]))
         own = self.value(method.value)
-        if is_of_python(method):
-            return self.site(node, [own], self._of_python(own, name, args))
         operands = [own, *map(self.value, args)]
         if name == "append" or (name == "concat" and isinstance(as_python(args[0]), ast.List)):
             item = operands[1] if name == "append" else part(operands[1], EACH)
@@ -257,38 +235,36 @@ class Operations:
                 return self.site(node, operands, result)
         return escape(*operands)
 
-    def _of_python(self, own: Shape | None, name: str, args: list[ast.expr]) -> Shape | None:
-        """A method of a list, a deque or a dict that is Python's in any case."""
-        note(own, CHANGED)
-        match name, args:
-            case (("append" | "appendleft"), [item]):
+    def _python_method(self, node: ast.Call, method: ast.Attribute) -> Shape | None:
+        """Return the shape of a method call on a Python object."""
+        own = self.value(method.value)
+        match method, node.args:
+            case Changing(_, "append"), [item]:
                 unite(part(own, EACH), self.value(item))
-            case (("extend" | "extendleft"), [items]):
+            case Changing(_, "extend"), [items]:
                 unite(part(own, EACH), self.items(items))
-            case (("pop" | "popleft"), _):
-                escape(*map(self.value, args))
-                return part(own, AT)
+            case Changing(_, "pop"), [key, _]:
+                escape(self.value(key))
+            case Method(_, "fromkeys" | "join"), [items]:
+                return escape(own, self.items(items))
             case _:
-                return escape(own, *map(self.value, args))
-        return None if own is None or own.found() is not UNKNOWN else UNKNOWN
+                return escape(own, *map(self.value, node.args))
+        note(own, CHANGED)
+        return self.site(node, [own], None)
 
     def _new_list(self, node: ast.Call, name: str) -> Shape | None:
-        if name not in ("adopt", "of_deque", "of_stack"):
+        if name != "adopt":
             return escape(*map(self.value, node.args))
         (items,) = node.args
         given = self.value(items)
         note(given, CHANGED)
         made = sequence(part(given, EACH), LIST)
-        if name != "adopt":
-            self._lent.append((given, made))
-        elif isinstance(items, ast.List):
+        if isinstance(items, ast.List):
             is_known = not any(isinstance(item, ast.Starred) for item in items.elts)
             made.size = len(items.elts) if is_known else ANY_SIZE
         return self.site(node, [given], made)
 
     def _new_table(self, node: ast.Call, kind: str, name: str) -> Shape | None:
-        if name == "closed":
-            return self._boxed_dict(node, kind, node.args[0])
         if name not in ("of_list", "from_pairs"):
             return escape(*map(self.value, node.args))
         item = self.items(node.args[0])
@@ -298,9 +274,7 @@ class Operations:
     def _copy(self, node: ast.Call, items: ast.expr) -> Shape | None:
         """`items.to_python()`. A version that is only made for this does not outlive it."""
         match items:
-            case ast.Call(ast.Attribute(of, name) as method, args) if (
-                isinstance(method, METHOD) and plain_name(name) in SHARING
-            ):
+            case ast.Call(Operation(of, name), args) if plain_name(name) in SHARING:
                 operands = [self.value(of), *map(self.value, args)]
                 self._put_into(plain_name(name), operands)
                 self.site(items, operands, None)
@@ -314,8 +288,6 @@ class Operations:
         own, *args = operands
         if name == "concat":
             unite(own, *args)
-        elif name == "extended":
-            unite(part(own, EACH), part(args[0], EACH))
         elif name in ("append", "prepend", "push", "replaced"):
             escape(*args[:-1])
             unite(part(own, EACH), args[-1])
@@ -324,8 +296,6 @@ class Operations:
 
     def _of_list(self, name: str, operands: list[Shape | None]) -> Shape | None:
         own = operands[0]
-        if name == "extended_in_place":
-            note(operands[1], CHANGED)
         if name in IN_PLACE:
             self._put_into(plain_name(name), operands)
             note(own, CHANGED)
@@ -339,25 +309,15 @@ class Operations:
             return made
         if name == "front":
             return part(own, EACH)
-        if plain_name(name) in SHARING or name in ("push", "replaced_owned", "rest"):
+        if plain_name(name) in SHARING or name in ("push", "replaced", "rest"):
             self._put_into(plain_name(name), operands)
             note(own, BOXED)
             return own
-        if name in ("replaced", "take"):
+        if name == "take":
             self._put_into(name, operands)
             made = sequence(part(own, EACH), LIST)
             self._following.append((own, made))
             return made
-        if name in ("extended", "prepended"):
-            note(operands[1], CHANGED)
-            made = sequence(unite(part(own, EACH), part(operands[1], EACH)), LIST)
-            self._extended.append((own, made))
-            return made
-        if name in ("stack", "deque"):
-            note(own, BOXED)
-            return sequence(part(own, EACH), BOXED)
-        if name in ("whole_stack", "whole_deque"):
-            return sequence(part(own, EACH))
         return None
 
     def _of_table(self, name: str, operands: list[Shape | None]) -> Shape | None:
@@ -386,8 +346,6 @@ class Operations:
                 unite(part(own, AT), *value)
             case (("merge" | "union"), [other]):
                 note(unite(own, other), WALKED)
-            case "open", []:
-                pass
             case _:
                 return None
         note(own, CHANGED if name.endswith("_in_place") else BOXED)
@@ -397,5 +355,9 @@ class Operations:
 def _is_python_list(node: ast.expr) -> bool:
     """Whether a loop over it is sure to run no code of the program."""
     if isinstance(node, ast.Call):
-        return isinstance(node.func, METHOD) and node.func.attr in ("pairs", "to_python", "values")
+        return isinstance(node.func, Operation) and node.func.attr in (
+            "pairs",
+            "to_python",
+            "values",
+        )
     return isinstance(node, ast.List | ast.ListComp)

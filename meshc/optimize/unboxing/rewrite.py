@@ -3,16 +3,15 @@
 from __future__ import annotations
 
 import ast
-from collections import Counter
 
 from meshc.lower.constants import module_constant
 from meshc.lower.core import Lowerer, ModuleContext, Statements
-from meshc.lower.loops.extend_idiom import as_extension
+from meshc.lower.pyast.facts import Changing, Method, Operation, Storage
 from meshc.lower.pyast.rewriting import N, is_name, replace, with_parts
 from meshc.lower.pyast.walking import parts_of, walk
+from meshc.optimize.unboxing.extend_idiom import as_extension
 from meshc.optimize.unboxing.inference import infer_shapes
 from meshc.optimize.unboxing.maps import Tables
-from meshc.optimize.unboxing.operations import is_of_python
 from meshc.optimize.unboxing.shapes import (
     LIST,
     MAP,
@@ -43,22 +42,7 @@ def unbox(module: ModuleContext, body: Statements) -> None:
     sites = infer_shapes(module, body)
     for node in body:
         if isinstance(node, ast.FunctionDef):
-            written = _Writer(module.reopened(node), sites, node.name).block(node.body)
-            if written != node.body:
-                node.body = written
-                _drop_names(node)
-
-
-def _drop_names(function: ast.FunctionDef) -> None:
-    """A list whose length is all that is asked of it needs no name any more."""
-    nodes = walk(function)
-    uses = Counter(node.id for node in nodes if isinstance(node, ast.Name))
-    for node in nodes:
-        match node:
-            case ast.Call(ast.Name("len"), [ast.NamedExpr(ast.Name(name), items)]) if (
-                uses[name] == 1
-            ):
-                node.args = [items]
+            node.body = _Writer(module.reopened(node), sites, node.name).block(node.body)
 
 
 class _Writer(Tables):
@@ -132,23 +116,19 @@ class _Writer(Tables):
         match node:
             case ast.Name():
                 return self.py.list_([]) if bare_kind(site.result) else None
-            case ast.Attribute(whole, name):
+            case Storage(whole, name):
                 return self.attribute(whole, name) if own else None
-            case ast.Call(ast.Attribute(ast.Name("List"), name), [items]):
-                return self.new_list(name, items) if bare_kind(site.result) else None
-            case ast.Call(
-                ast.Name("Map" | "Set" | "grouped") | ast.Attribute(ast.Name("Map" | "Set"))
-            ):
+            case ast.Call(Operation(ast.Name("List")), [items]):
+                return self.expression(items) if bare_kind(site.result) else None
+            case ast.Call(ast.Name("Map" | "Set" | "grouped") | Operation(ast.Name("Map" | "Set"))):
                 return self.new_table(node, site)
-            case ast.Call(ast.Attribute(whole, "pop"), [key, _]) if own and has(
+            case ast.Call(Changing(whole, "pop"), [key, _]) if own and has(
                 site.operands[0], WALKED
             ):
                 return self.helped("entry_deleted", [*map(self.expression, (whole, key))])
-            case ast.Call(method) if is_of_python(method):
-                return None
-            case ast.Call(ast.Attribute(whole, "append" | "concat" as name), [more]):
+            case ast.Call(Operation(whole, "append" | "concat" as name), [more]):
                 return self.grown(name, whole, more, site)
-            case ast.Call(ast.Attribute(whole, name)) if own:
+            case ast.Call(Operation(whole, name)) if own:
                 rule = self.of_table if own & TABLE else self.of_list
                 return rule(name, whole, node.args, site)
             case ast.Call(ast.Name(), []) if bare_kind(site.result) == QUEUE:
@@ -171,14 +151,14 @@ class _Writer(Tables):
         pairs = zip(node.args, site.operands, strict=True)
         call = replace(node, args=[self._boxed(each, bare_kind(shape)) for each, shape in pairs])
         kind = bare_kind(site.result)
-        return self.py.attribute(call, "items" if kind == LIST else "entries") if kind else call
+        return self.py.storage(call, "items" if kind == LIST else "entries") if kind else call
 
     def _boxed(self, node: ast.expr, kind: int) -> ast.expr:
         value = self.expression(node)
         if not kind:
             return value
         match node, value:
-            case ast.Call(ast.Name()), ast.Attribute(ast.Call() as made) if node in self.sites:
+            case ast.Call(ast.Name()), Storage(ast.Call() as made) if node in self.sites:
                 return made
         return self.f.adopted(value) if kind == LIST else self.table_of(value, is_map=kind == MAP)
 
@@ -197,9 +177,9 @@ class _Writer(Tables):
                 return taken
             case ast.ListComp():
                 return self._comprehension(node)
-            case ast.Call(ast.Attribute(items, "to_python"), []) if part := self.version(items):
+            case ast.Call(Operation(items, "to_python"), []) if part := self.version(items):
                 return part
-            case ast.Call(ast.Name(name) | ast.Attribute(_, name), [items]) if (
+            case ast.Call(ast.Name(name) | Method(_, name), [items]) if (
                 name in _CONSUMERS and self.is_copy(items)
             ):
                 return replace(
@@ -215,7 +195,7 @@ class _Writer(Tables):
                 return replace(node, args=[common])
             case ast.Compare() if (asked := self.emptiness(node)) is not None:
                 return asked
-            case ast.BoolOp(ast.Or(), [ast.Attribute(table, "entries") as entries, _]) if (
+            case ast.BoolOp(ast.Or(), [Storage(table, "entries") as entries, _]) if (
                 entries in self.sites and bare_kind(self.sites[entries].result)
             ):
                 return self.expression(table)
@@ -254,9 +234,9 @@ def _is_long_literal(value: ast.expr) -> bool:
             ast.Name("list" | "split_at_blanks" | "split_at_lines"), [ast.Constant(str())]
         ):
             return True
-        case ast.Call(ast.Attribute(ast.Constant(str()), "split"), [ast.Constant()]):
+        case ast.Call(Method(ast.Constant(str()), "split"), [ast.Constant()]):
             return True
-        case ast.Call(ast.Attribute(ast.Name("dict"), "fromkeys"), [items]):
+        case ast.Call(Method(ast.Name("dict"), "fromkeys"), [items]):
             return _is_long_literal(items) or isinstance(items, ast.Constant)
     return False
 

@@ -303,6 +303,14 @@ class List:
         self.stop += len(added)
         return self
 
+    def prepended_in_place(self, added: list[Any]) -> List:
+        if self.stop - self.start <= 4 * len(added):
+            return List.adopt(added[::-1] + self.to_python())
+        result = self
+        for item in added:
+            result = result.prepend_in_place(item)
+        return result
+
     def concat_in_place(self, other: List) -> List:
         return self.extended_in_place(other.items[other.start : other.stop])
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 import ast
 import dis
 import os
+from collections.abc import Collection
 from pathlib import Path
 from types import CodeType
 from typing import Any
@@ -16,9 +17,9 @@ from typing import Any
 import pytest
 
 from meshc.effects import analyse
-from meshc.lower import lower
 from meshc.modules.scope import ModuleScope
 from meshc.optimize import inline_comprehensions
+from meshc.optimize.pipeline import generate
 from meshc.source import Source
 from meshc.syntax import parse
 from meshc.types import infer
@@ -26,13 +27,13 @@ from meshc.types import infer
 EMITTED = Path(__file__).parent / "emitted"
 
 
-def emitted_module(text: str) -> ast.Module:
+def emitted_module(text: str, disabled: Collection[str] = ()) -> ast.Module:
     source = Source("test.mpl", text)
     module, problems = parse(source)
     assert problems == []
     typed, findings = infer(ModuleScope("Main", source, module, entry=True), {})
     assert [f for f in findings if f.severity == "error"] == []
-    return lower(typed, analyse([typed]))
+    return generate(typed, analyse([typed]), disabled)
 
 
 @pytest.mark.parametrize("program", sorted(EMITTED.glob("*.mpl")), ids=lambda p: p.stem)

@@ -8,14 +8,14 @@ from typing import Any
 import pytest
 
 from meshc.effects import analyse
-from meshc.lower import lower
+from meshc.optimize.pipeline import generate
 from meshrt.values import divide, wrap
 from tests.unit.lower.test_ranges_observed import typed
 
 
 def emitted(text: str) -> str:
     module = typed(text)
-    return ast.unparse(ast.fix_missing_locations(lower(module, analyse([module]))))
+    return ast.unparse(ast.fix_missing_locations(generate(module, analyse([module]))))
 
 
 def run(text: str, *args: Any) -> Any:

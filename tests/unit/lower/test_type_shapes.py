@@ -5,8 +5,8 @@ from __future__ import annotations
 import ast
 
 from meshc.effects import analyse
-from meshc.lower import lower
 from meshc.modules.scope import ModuleScope
+from meshc.optimize.pipeline import generate
 from meshc.source import Source
 from meshc.syntax import parse
 from meshc.types import infer
@@ -20,7 +20,7 @@ def shapes(text: str) -> dict[str, str]:
     typed, findings = infer(ModuleScope("Main", source, module, entry=True), {})
     assert findings == []
     found = {}
-    for node in ast.walk(lower(typed, analyse([typed]))):
+    for node in ast.walk(generate(typed, analyse([typed]))):
         if isinstance(node, ast.ClassDef):
             facts = {
                 statement.targets[0].id: statement.value.value

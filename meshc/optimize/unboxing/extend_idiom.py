@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import ast
 
-from meshc.lower.pyast.builder import CHANGING, AstBuilder
+from meshc.lower.pyast.builder import AstBuilder
+from meshc.lower.pyast.facts import Changing
 from meshc.lower.pyast.rewriting import as_python, is_name, mentions
 
 
@@ -19,7 +20,7 @@ def as_extension(py: AstBuilder, loop: ast.For) -> ast.stmt | None:
     if others or loop.orelse or not isinstance(call, ast.Call):
         return None
     function, target = call.func, loop.target
-    if not (isinstance(function, CHANGING) and function.attr == "append"):
+    if not (isinstance(function, Changing) and function.attr == "append"):
         return None
     if not (
         isinstance(target, ast.Name) and len(call.args) == 1 and is_name(call.args[0], target.id)

@@ -1,0 +1,93 @@
+"""Facts that lowering records about generated code, as subclasses of AST nodes.
+
+In Python's AST, `xs.append` looks the same whether `xs` is a Mesh list, a Python list, or a struct
+with a field of that name. Lowering knows the types, so it records the difference in the class of
+the node. The class survives copying, and passes match on it: `case Operation(items, "append")`.
+`compile()` and `ast.unparse` treat these nodes as their base classes.
+"""
+
+from __future__ import annotations
+
+import ast
+from functools import cache
+from typing import ClassVar, TypeAlias
+
+from meshc.types.environment.refs import StructRef, VariantRef
+
+Owner: TypeAlias = StructRef | VariantRef
+
+
+class _Fact:
+    def __init_subclass__(cls) -> None:
+        # `ast.unparse` dispatches on the name of the class.
+        cls.__name__ = next(base for base in cls.__mro__[1:] if issubclass(base, ast.AST)).__name__
+
+
+class Field(_Fact, ast.Attribute):
+    """A field of a struct, or a part of a variant's payload. `owner` is its constructor, if
+    known."""
+
+    owner: ClassVar[Owner | None]
+
+
+@cache
+def field_of(owner: Owner | None) -> type[Field]:
+    """Return the node class for the fields of a constructor."""
+    return type("Field", (Field,), {"owner": owner})
+
+
+class Method(_Fact, ast.Attribute):
+    """A method of a Python object, such as a string. It never runs a function of the program."""
+
+
+class Changing(Method):
+    """A method that modifies a Python list, deque or dict."""
+
+
+class Sending(Method):
+    """The `send` of a pid."""
+
+
+class Operation(Method):
+    """An operation of a Mesh list, queue, map or set, or of one of their classes."""
+
+
+class KeyedOperation(Operation):
+    """An operation of a map or set whose keys Python hashes and compares correctly."""
+
+
+class Storage(_Fact, ast.Attribute):
+    """The `items`, `start` or `stop` of a Mesh list, or the `entries` of a map or set."""
+
+
+class KeyIn(_Fact, ast.In):
+    """A membership test in a map or set whose keys Python hashes and compares correctly."""
+
+
+class KeyNotIn(_Fact, ast.NotIn):
+    """The negation of `KeyIn`."""
+
+
+class Entry(_Fact, ast.Subscript):
+    """The value of a map for a key."""
+
+
+class KeyedEntry(Entry):
+    """An `Entry` for a key that Python hashes and compares correctly."""
+
+
+class Component(_Fact, ast.Subscript):
+    """A component of a tuple."""
+
+
+class Inspecting(_Fact, ast.Name):
+    """A function that formats or compares any value, called with lists, maps or sets."""
+
+
+class Quotient(_Fact, ast.IfExp):
+    """An Int division or remainder: Python's operator if nothing is negative, otherwise a call."""
+
+
+class TailLoop(_Fact, ast.While):
+    """The loop of a function's self tail calls. It has no `break`, and the function's parameters
+    keep their types from one iteration to the next."""

@@ -1,0 +1,395 @@
+"""Loop variables: keeps the parameters of a self tail call in a cheaper form while it loops.
+
+Hand-written recursion often passes a persistent value on in each iteration. If the loop uses the
+value only in one of a few ways, the pass replaces it:
+
+    a struct that is rebuilt            one variable for each field (scalar replacement)
+    a list that only grows at one end   a Python list of the added items
+    a map or set that is updated        a dict (`PersistentDict.open`)
+    a list that is consumed by its head a `for` loop
+
+The first three follow one scheme. A prologue converts the parameter, each use and update is
+translated, and the value is rebuilt wherever the loop exits with the parameter live. Any other
+mention of the parameter leaves the loop unchanged. The pass runs after ownership analysis and
+unboxing, on the values that they left persistent, and it works for shared values too.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Mapping
+
+from meshc.lower.constructors import Constructor, constructors
+from meshc.lower.core import Lowerer, ModuleContext, Statements
+from meshc.lower.loops.parallel_assignment import assign_in_parallel
+from meshc.lower.pyast.facts import (
+    Field,
+    KeyedOperation,
+    KeyIn,
+    KeyNotIn,
+    Operation,
+    Storage,
+    TailLoop,
+)
+from meshc.lower.pyast.liveness import live_before
+from meshc.lower.pyast.rewriting import (
+    N,
+    assigned,
+    exits,
+    is_name,
+    mentions,
+    parted,
+    replace,
+    rewritten,
+    stored_names,
+)
+from meshc.lower.pyast.walking import walk
+from meshc.optimize.dict_updates import dict_update
+from meshc.types.environment.refs import StructRef
+
+_CLOSING = {
+    "append": "extended",
+    "append_in_place": "extended_in_place",
+    "prepend": "prepended",
+    "prepend_in_place": "prepended_in_place",
+}
+"""The operations that add one item to a list, and those that add a Python list of such items."""
+
+_TABLES = {"put": "Map", "delete": "Map", "add": "Set", "remove": "Set"}
+
+
+class _Escapes(Exception):
+    """The loop uses the variable in a way that its representation does not support."""
+
+
+def localize_loop_variables(module: ModuleContext, body: Statements) -> None:
+    """Rewrite the tail-call loops of all functions in `body`."""
+    classes = constructors(module)
+    for top in body:
+        if not isinstance(top, ast.FunctionDef):
+            continue
+        for function in walk(top):
+            # A decorated actor has a `terminate` clause, which reads the parameters at any time.
+            if isinstance(function, ast.FunctionDef) and not function.decorator_list:
+                for at, loop in enumerate(function.body):
+                    if isinstance(loop, TailLoop):
+                        f = module.reopened(top)
+                        before = f.py.beside(loop)
+                        function.body[at : at + 1] = _rewrite(f, function, loop, classes)
+                        f.py.back(before)
+                        break
+
+
+def _rewrite(
+    f: Lowerer, function: ast.FunctionDef, loop: TailLoop, classes: Mapping[str, Constructor]
+) -> Statements:
+    """Return the statements that replace `loop`."""
+    prologue: Statements = []
+    stored = stored_names(loop)
+    variables = [arg.arg for arg in function.args.args if arg.arg in stored]
+    body = loop.body
+    for name in variables:
+        representation = _choose(f, name, body, classes)
+        if representation is None:
+            continue
+        try:
+            body = representation.block(body)
+        except _Escapes:
+            continue
+        prologue += representation.open()
+        variables += representation.new_variables()
+    for name in variables:
+        try:
+            return [*prologue, *_Traversal(f, name).loop(body)]
+        except _Escapes:
+            continue
+    return [*prologue, replace(loop, body=body)]
+
+
+def _choose(
+    f: Lowerer, name: str, body: Statements, classes: Mapping[str, Constructor]
+) -> _Representation | None:
+    """Return the representation that the first update of a variable suggests."""
+    for statement in parted(body)[0]:
+        for node in walk(statement):
+            match node:
+                case ast.Assign([target], ast.Call(callee)) if is_name(target, name):
+                    match callee:
+                        case ast.Name(cls) if cls in classes:
+                            is_struct = isinstance(classes[cls].owner, StructRef)
+                            return _Fields(f, name, cls, classes[cls]) if is_struct else None
+                        case KeyedOperation(_, operation) if operation in _TABLES:
+                            return _Dict(f, name, _TABLES[operation])
+                        case Operation(_, operation) if operation in _CLOSING:
+                            return _AddedItems(f, name, operation)
+                    return None
+    return None
+
+
+class _Representation:
+    """Another form of the variable `name` during a loop. Subclasses define the conversions."""
+
+    def __init__(self, f: Lowerer, name: str) -> None:
+        self.f = f
+        self.py = f.py
+        self.name = name
+
+    def open(self) -> Statements:
+        """Return the statements that convert the variable before the loop."""
+        raise NotImplementedError
+
+    def close(self) -> ast.expr:
+        """Return an expression that rebuilds the value. It is evaluated at most once."""
+        raise NotImplementedError
+
+    def update(self, value: ast.expr) -> Statements:
+        """Translate `name = value`. Raises `_Escapes`."""
+        raise NotImplementedError
+
+    def read(self, node: ast.AST) -> ast.expr | None:
+        """Translate `node` if it is a supported use of the variable."""
+        return None
+
+    def new_variables(self) -> list[str]:
+        """Return the new variables that hold Mesh values, which may get representations too."""
+        return []
+
+    def block(self, body: Statements) -> Statements:
+        """Translate a part of the loop's body. Raises `_Escapes`."""
+        staying, leaving = parted(body)
+        out: Statements = []
+        for node in staying:
+            before = self.py.beside(node)
+            try:
+                out += self._statement(node)
+            finally:
+                self.py.back(before)
+        if self.name in live_before(leaving):
+            before = self.py.beside(leaving[0])
+            out.append(self.py.assign(self.name, self.close()))
+            self.py.back(before)
+        return [*out, *leaving] or [self.py.pass_()] * bool(body)
+
+    def _statement(self, node: ast.stmt) -> Statements:
+        match node:
+            case ast.Assign([target], value) if is_name(target, self.name):
+                return self.update(value)
+            case ast.If() | ast.For() | ast.While():
+                head = self.translated(replace(node, body=[], orelse=[]))
+                return [replace(head, body=self.block(node.body), orelse=self.block(node.orelse))]
+        return [self.translated(node)]
+
+    def translated(self, node: N) -> N:
+        """Translate the uses of the variable in `node`. Raises `_Escapes`."""
+
+        def rule(part: ast.AST) -> ast.AST | None:
+            if isinstance(part, ast.Name | ast.Lambda | ast.FunctionDef):
+                if mentions(part, self.name):
+                    raise _Escapes
+                return part
+            return self.read(part)
+
+        return rewritten(node, rule)
+
+
+class _Fields(_Representation):
+    """A struct as one variable for each field."""
+
+    def __init__(self, f: Lowerer, name: str, cls: str, constructor: Constructor) -> None:
+        super().__init__(f, name)
+        self._cls = cls
+        self._owner = constructor.owner
+        self._variables = {slot: f.temporary(f"{name}_{slot}") for slot in constructor.labels}
+
+    def open(self) -> Statements:
+        whole = self.py.name(self.name)
+        return [
+            self.py.assign(variable, self.py.field(whole, slot, self._owner))
+            for slot, variable in self._variables.items()
+        ]
+
+    def close(self) -> ast.expr:
+        return self.py.call(self._cls, [*map(self.py.name, self._variables.values())])
+
+    def update(self, value: ast.expr) -> Statements:
+        if not (isinstance(value, ast.Call) and is_name(value.func, self._cls)):
+            raise _Escapes
+        values = [*map(self.translated, value.args)]
+        return assign_in_parallel(self.f, [*self._variables.values()], values)
+
+    def read(self, node: ast.AST) -> ast.expr | None:
+        match node:
+            case Field(whole, slot, ast.Load()) if is_name(whole, self.name):
+                return replace(whole, id=self._variables[slot]) if slot in self._variables else None
+        return None
+
+    def new_variables(self) -> list[str]:
+        return [*self._variables.values()]
+
+
+class _AddedItems(_Representation):
+    """A list as its initial value and a Python list of the items that the loop has added."""
+
+    def __init__(self, f: Lowerer, name: str, operation: str) -> None:
+        super().__init__(f, name)
+        self._operation = operation
+        self._added = f.temporary("added")
+
+    def open(self) -> Statements:
+        return [self.py.assign(self._added, self.py.list_([]))]
+
+    def close(self) -> ast.expr:
+        py = self.py
+        return py.operation(py.name(self.name), _CLOSING[self._operation], [py.name(self._added)])
+
+    def update(self, value: ast.expr) -> Statements:
+        match value:
+            case ast.Call(Operation(items, self._operation), [item]) if is_name(items, self.name):
+                added = self.py.name(self._added)
+                return [self.py.change(added, "append", [self.translated(item)])]
+        raise _Escapes
+
+
+class _Dict(_Representation):
+    """A map or set as a dict, or as a `TransientMap` if a copy may cost more than the loop."""
+
+    def __init__(self, f: Lowerer, name: str, kind: str) -> None:
+        super().__init__(f, name)
+        self._kind = kind
+
+    def open(self) -> Statements:
+        return [self.py.assign(self.name, self.py.operation(self.py.name(self.name), "open", []))]
+
+    def close(self) -> ast.expr:
+        cls = self.f.runtime(f"meshrt.values.collections.{self._kind.lower()}", self._kind)
+        return self.py.operation(self.py.name(cls), "closed", [self.py.name(self.name)])
+
+    def update(self, value: ast.expr) -> Statements:
+        match value:
+            case ast.Call(KeyedOperation(table, operation), args) if (
+                operation in _TABLES and is_name(table, self.name)
+            ):
+                return dict_update(self.f, operation, table, [*map(self.translated, args)])
+        raise _Escapes
+
+    def read(self, node: ast.AST) -> ast.expr | None:
+        match node:
+            case ast.Call(ast.Name("len"), [table]) if is_name(table, self.name):
+                return node
+            case ast.Call(KeyedOperation(table, "get"), args) if self._is_table(table):
+                return self.py.method(self.py.name(self.name), "get", [*map(self.translated, args)])
+            case ast.Compare(key, [KeyIn() | KeyNotIn()], [table]) if self._is_table(table):
+                own = self.py.name(self.name)
+                return replace(node, left=self.translated(key), comparators=[own])
+        return None
+
+    def _is_table(self, node: ast.expr) -> bool:
+        """Return whether `node` is the variable, or `variable.entries or variable`."""
+        match node:
+            case ast.BoolOp(ast.Or(), [Storage(table, "entries"), _]):
+                node = table
+        return is_name(node, self.name)
+
+
+class _Traversal:
+    """Turns a loop that consumes the list `name`, one item in each iteration, into a `for` loop."""
+
+    def __init__(self, f: Lowerer, name: str) -> None:
+        self._f = f
+        self._name = name
+        self._item = ""
+        self._removed = {name}
+        """The variables whose assignments have been deleted."""
+
+    def loop(self, body: Statements) -> Statements:
+        """Return the statements that replace the loop around `body`. Raises `_Escapes`."""
+        py = self._f.py
+        when_empty, otherwise = self._branches(body)
+        self._item = self._f.temporary("item")
+        inner, tails = self._block(otherwise, frozenset())
+        if not exits(when_empty) or (tails is not None and self._name not in tails):
+            raise _Escapes
+        # The deleted assignments must be the only ones to their variables, and all of them dead.
+        live = live_before(inner) | (live_before(when_empty) - {self._name})
+        if not self._removed.isdisjoint(set(live).union(*map(stored_names, inner))):
+            raise _Escapes
+        target = self._item
+        match inner:
+            case [ast.Assign([ast.Name(own)], ast.Name(self._item)), *rest] if (
+                self._item not in live_before(rest)
+            ):
+                target, inner = own, rest
+        out = [py.for_(target, py.name(self._name), inner)]
+        if self._name in live_before(when_empty):
+            empty = py.name(self._f.runtime("meshrt.values", "EMPTY_LIST"))
+            out.append(py.assign(self._name, empty))
+        return [*out, *when_empty]
+
+    def _branches(self, body: Statements) -> tuple[Statements, Statements]:
+        """Return what the loop does if the list is empty, and what it does otherwise."""
+        match body:
+            case [
+                ast.If(ast.Compare(Storage(one, "start"), [op], [Storage(other, "stop")])) as test,
+                *rest,
+            ] if is_name(one, self._name) and is_name(other, self._name):
+                then, orelse = (
+                    branch if exits(branch) else [*branch, *rest]
+                    for branch in (test.body, test.orelse)
+                )
+                if isinstance(op, ast.Eq | ast.NotEq):
+                    return (then, orelse) if isinstance(op, ast.Eq) else (orelse, then)
+        raise _Escapes
+
+    def _block(
+        self, body: Statements, tails: frozenset[str]
+    ) -> tuple[Statements, frozenset[str] | None]:
+        """Translate a part of an iteration.
+
+        `tails` are the variables that hold the tail of the iteration's list before `body`. Return
+        the new statements, and those variables after `body`, or None if its end is unreachable."""
+        out: Statements = []
+        for node in body:
+            pair = assigned(node)
+            if pair is not None and self._is_tail(pair[1], tails):
+                self._removed.add(pair[0])
+                tails |= {pair[0]}
+            elif isinstance(node, ast.If):
+                then, one = self._block(node.body, tails)
+                orelse, other = self._block(node.orelse, tails)
+                before = self._f.py.beside(node)
+                out.append(self._f.py.if_(self._with_item(node.test, tails), then, orelse))
+                self._f.py.back(before)
+                if one is None and other is None:
+                    return out, None
+                if one is not None and other is not None and (one ^ other) & {self._name}:
+                    raise _Escapes
+                tails = frozenset.intersection(*(each for each in (one, other) if each is not None))
+            elif isinstance(node, ast.Continue):
+                if self._name not in tails:
+                    raise _Escapes
+                return [*out, node], None
+            else:
+                out.append(self._with_item(node, tails))
+                if isinstance(node, ast.Return | ast.Raise):
+                    return out, None
+        return out, tails
+
+    def _is_tail(self, value: ast.expr, tails: frozenset[str]) -> bool:
+        match value:
+            case ast.Call(Operation(ast.Name(self._name), "tail" | "tail_in_place"), []):
+                return self._name not in tails
+        return isinstance(value, ast.Name) and value.id in tails
+
+    def _with_item(self, node: N, tails: frozenset[str]) -> N:
+        """Replace reads of the list's head with the loop's item."""
+
+        def rule(part: ast.AST) -> ast.AST | None:
+            match part:
+                case ast.Subscript(
+                    Storage(ast.Name(self._name) as items, "items"),
+                    Storage(ast.Name(self._name), "start"),
+                ) if self._name not in tails:
+                    return replace(items, id=self._item)
+            return part if isinstance(part, ast.Lambda | ast.FunctionDef) else None
+
+        return rewritten(node, rule)

@@ -1,0 +1,99 @@
+"""The optimizer's pipeline: every optimization, by name and in order.
+
+The first passes run during lowering, because they need types. The others rewrite the Python AST of
+a whole module. Each pass can be switched off alone, and a program has the same result with any
+subset of them. Tail calls become loops in any case, because programs rely on that for their stack.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Collection
+from typing import NamedTuple
+
+from meshc.effects import Effects
+from meshc.lower import lower
+from meshc.lower.core import ModulePass, Optimization
+from meshc.optimize.inline_comprehensions import inline_comprehensions
+from meshc.optimize.inline_send import inline_sends
+from meshc.optimize.lazy_split import make_splits_lazy
+from meshc.optimize.loop_variables import localize_loop_variables
+from meshc.optimize.ownership.rewrite import change_in_place
+from meshc.optimize.unboxing.rewrite import unbox
+from meshc.optimize.unwrap_results import unwrap_results
+from meshc.types.typed import TypedModule
+
+
+class Pass(NamedTuple):
+    """An optimization. `run` is None for one that lowering applies itself."""
+
+    name: Optimization
+    summary: str
+    run: ModulePass | None = None
+
+
+PASSES = (
+    Pass("specialize", "compile a private generic function for the only type it is used with"),
+    Pass("ranges", "omit overflow and bounds checks that integer ranges rule out"),
+    Pass("typed-operations", "use Python's own operators where the types allow it"),
+    Pass("inline-stdlib", "inline standard library functions of one expression"),
+    Pass("inline-callbacks", "turn map, filter, reduce and similar calls into loops"),
+    Pass("sequence-assignments", "assign loop variables one by one, so that strings grow in place"),
+    Pass("ownership", "update values in place if they have one owner", change_in_place),
+    Pass("unboxing", "replace collections with Python lists, deques and dicts", unbox),
+    Pass("loop-variables", "keep the state of a tail call in locals", localize_loop_variables),
+    Pass("unwrap-results", "return Ok and Some payloads without the wrapper", unwrap_results),
+    Pass("lazy-split", "split a long string while a loop iterates over it", make_splits_lazy),
+    Pass("inline-comprehensions", "turn comprehensions into loops on 3.11", inline_comprehensions),
+    Pass("inline-send", "append to a mailbox without a call in loops", inline_sends),
+)
+
+ALL_PASSES: frozenset[str] = frozenset(each.name for each in PASSES)
+
+# CPython allows 20 nested blocks in a function, and a generator takes one of them.
+_MOST_BLOCKS = 19
+_NESTING_PASSES = frozenset({"inline-callbacks", "inline-comprehensions"})
+
+
+def passes_after(name: str) -> frozenset[str]:
+    """Return the names of the passes that follow the pass `name`. Raises ValueError."""
+    names: list[str] = [each.name for each in PASSES]
+    return frozenset(names[names.index(name) + 1 :])
+
+
+def generate(
+    typed: TypedModule, effects: Effects, disabled: Collection[str] = (), *, measured: bool = False
+) -> ast.Module:
+    """Lower and optimize a module, and return a Python AST that is ready for `compile()`.
+
+    Args:
+        typed: The module.
+        effects: The effects of the whole program.
+        disabled: The names of the passes to skip. `ALL_PASSES` turns the optimizer off.
+        measured: Whether the line table marks each branch, for coverage.
+
+    Raises:
+        RecursionError: The code is nested beyond the interpreter's limit.
+    """
+    passes = [each for each in PASSES if each.name not in disabled]
+    enabled = frozenset(each.name for each in passes)
+    runs = [each.run for each in passes if each.run is not None]
+    module = lower(typed, effects, enabled, runs, measured=measured)
+    if enabled & _NESTING_PASSES and _nesting(module) > _MOST_BLOCKS:
+        return generate(typed, effects, _NESTING_PASSES.union(disabled), measured=measured)
+    return module
+
+
+def _nesting(module: ast.Module) -> int:
+    """Return the greatest depth of nested loops and `try` blocks in one function."""
+    deepest = 0
+    stack = [(statement, 0) for statement in module.body]
+    while stack:
+        node, depth = stack.pop()
+        depth = 0 if isinstance(node, ast.FunctionDef) else depth
+        depth += isinstance(node, ast.For | ast.While | ast.Try)
+        deepest = max(deepest, depth)
+        stack += [
+            (inner, depth) for part in ("body", "orelse") for inner in getattr(node, part, ())
+        ]
+    return deepest
