@@ -34,7 +34,7 @@ from meshc.lower.loops.tail_modulo_cons import add_front, is_cons_step
 from meshc.lower.pyast.native_types import has_python_equality, is_plain_key, is_plain_type
 from meshc.lower.pyast.option_result import SOME
 from meshc.lower.pyast.queries import is_pure, is_stable, is_unnoticed
-from meshc.lower.pyast.rewriting import as_python, is_empty_list
+from meshc.lower.pyast.rewriting import as_python, is_empty_list, only_item
 from meshc.lower.stdlib_inliner import opened, python_list
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import tail_callees
@@ -135,10 +135,8 @@ def _concatenation(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
         return f.py.formatted([_text(v) for v in values])
     result = values[0]
     for i, value in enumerate(values[1:], 1):
-        if kind == "List" and as_python(result) is not result and as_python(value) is not value:
-            result = f.adopted(f.py.binary(as_python(result), "+", as_python(value)))
-        elif kind == "List":
-            result = f.py.operation(result, "concat", [value])
+        if kind == "List":
+            result = _joined_lists(f, result, value)
         elif open_:
             result = generic(f, "concatenate", [result, value])
         else:
@@ -148,6 +146,16 @@ def _concatenation(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
             f.save(rest, out)
             result = f.saved(result, out)
     return result
+
+
+def _joined_lists(f: Lowerer, left: ast.expr, right: ast.expr) -> ast.expr:
+    """Return `left ++ right`, without a Mesh list for an operand that is made on the spot."""
+    if f.module.is_enabled("typed-operations"):
+        if as_python(left) is not left and as_python(right) is not right:
+            return f.adopted(f.py.binary(as_python(left), "+", as_python(right)))
+        if (item := only_item(right)) is not None:
+            return f.py.operation(left, "append", [item])
+    return f.py.operation(left, "concat", [right])
 
 
 def _text(value: ast.expr) -> str | ast.expr:

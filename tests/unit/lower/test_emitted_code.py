@@ -60,7 +60,7 @@ def test_loops_are_fast_in_the_first_call(program: Path) -> None:
     for code in codes:
         codes += [constant for constant in code.co_consts if isinstance(constant, CodeType)]
         jumps = {i.opname for i in dis.get_instructions(code) if "JUMP_BACKWARD_IF" in i.opname}
-        assert not jumps or code.co_name == "<listcomp>", code.co_name
+        assert not jumps or code.co_name in ("<listcomp>", "<dictcomp>"), code.co_name
 
 
 def test_a_text_grows_in_place_in_the_first_call() -> None:

@@ -15,6 +15,7 @@ from typing import Any
 
 import pytest
 
+from meshc.optimize.pipeline import ALL_PASSES
 from meshrt.crash_report import message_of
 from meshrt.values import Panic
 from tests.support.tiers import sampled
@@ -39,19 +40,14 @@ def outcome(module: ast.Module) -> tuple[str, str, int | None]:
 
 
 @pytest.mark.parametrize("seed", sampled(SEEDS, 8))
-def test_boxes_make_no_difference(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_boxes_make_no_difference(seed: int) -> None:
     text = random_collections(seed)
-    bare = emitted_module(text)
-    for name in ("fuse_loops", "change_in_place", "unbox", "inline_comprehensions"):
-        monkeypatch.setattr(f"meshc.lower.module.{name}", lambda *_: None)
-    assert outcome(bare) == outcome(emitted_module(text)), text
+    assert outcome(emitted_module(text)) == outcome(emitted_module(text, ALL_PASSES)), text
 
 
-def test_most_programs_lose_boxes(monkeypatch: pytest.MonkeyPatch) -> None:
-    def boxes() -> list[int]:
-        modules = [emitted_module(random_collections(seed)) for seed in range(20)]
+def test_most_programs_lose_boxes() -> None:
+    def boxes(*disabled: str) -> list[int]:
+        modules = [emitted_module(random_collections(seed), disabled) for seed in range(20)]
         return [ast.unparse(module).count("List.adopt") for module in modules]
 
-    few = boxes()
-    monkeypatch.setattr("meshc.lower.module.unbox", lambda *_: None)
-    assert sum(left < before for left, before in zip(few, boxes(), strict=True)) > 10
+    assert sum(few < many for few, many in zip(boxes(), boxes("unboxing"), strict=True)) > 10

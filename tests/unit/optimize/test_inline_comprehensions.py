@@ -1,0 +1,37 @@
+"""Chains of loops print the same, and panic in the same line, with and without the optimizer.
+
+`MESH_SEEDS=0:5000` selects other seeds.
+"""
+
+from __future__ import annotations
+
+import ast
+
+import pytest
+
+from meshc.optimize import inline_comprehensions
+from meshc.optimize.pipeline import ALL_PASSES
+from tests.support.tiers import sampled
+from tests.unit.lower.random_steps import random_steps
+from tests.unit.lower.test_emitted_code import emitted_module
+from tests.unit.optimize.test_unboxing import SEEDS, outcome
+
+
+@pytest.fixture(autouse=True)
+def on_any_version(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(inline_comprehensions, "ARE_CALLED", True)
+
+
+@pytest.mark.parametrize("seed", sampled(SEEDS, 20))
+def test_the_optimizer_does_not_change_chains_of_loops(seed: int) -> None:
+    text = random_steps(seed)
+    assert outcome(emitted_module(text)) == outcome(emitted_module(text, ALL_PASSES)), text
+
+
+@pytest.mark.slow
+def test_the_pass_changes_most_programs() -> None:
+    def texts(*disabled: str) -> list[str]:
+        return [ast.unparse(emitted_module(random_steps(seed), disabled)) for seed in range(12)]
+
+    pairs = zip(texts(), texts("inline-comprehensions"), strict=True)
+    assert sum(one != other for one, other in pairs) > 6
