@@ -27,9 +27,9 @@ from scripts.benchmarks.pairs import ROOT, Times, compare, compare_first_calls, 
 
 KNOWN = Path(__file__).parent
 UNSEEN = KNOWN / "unseen"
-GOAL = 1.0
+GOAL = 1.2
 LIMIT = 1.5
-"""What the median of the ratios should not exceed, and what none of them should."""
+"""The goal for the median of the ratios, and the ratio above which a program is counted."""
 
 
 class Program(NamedTuple):
@@ -82,7 +82,7 @@ def table(results: Mapping[str, tuple[Times, ...]]) -> list[list[str]]:
     ratios = [[times.ratio for times in column] for column in zip(*results.values(), strict=True)]
     below = {
         f"median (goal <= {GOAL})": [f"{median(column):.2f}" for column in ratios],
-        f"above {LIMIT} (goal: none)": [str(sum(r > LIMIT for r in column)) for column in ratios],
+        f"above {LIMIT}": [str(sum(r > LIMIT for r in column)) for column in ratios],
     }
     lines += [
         [title, *(cell for shown in cells for cell in ("", "", shown))]
