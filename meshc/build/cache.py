@@ -2,11 +2,13 @@
 
 An entry is one file in `$XDG_CACHE_HOME/mesh-py` (or `~/.cache/mesh-py`). Its name is the
 hash of what was compiled: all source files with their paths, the manifest, the path under which
-the project was named (it is in the code objects and the warnings), the place of the compiler, and
-the Python version. In it are the files of the compiler and the runtime that had been loaded then,
-with their sizes and times of modification, and it counts only while these are the same: to look at
-all of their files would be a third of the start. Entries are written to a temporary file that is
-then renamed, which is atomic; the oldest ones are dropped when there are many.
+the project was named (it is in the code objects and the warnings), the place of the compiler, the
+disabled optimizer passes, and the Python version.
+
+An entry lists the files of the compiler and the runtime that were loaded when it was written, with
+their sizes and modification times. It is valid only while these are unchanged. Checking all of the
+compiler's files instead would take a third of the start-up time. Entries are written atomically,
+and the oldest ones are evicted when there are too many.
 
 The content is a digest and marshalled data. The digest guards `marshal` against damaged
 files. A cache that cannot be read or written is as good as none.
@@ -37,9 +39,14 @@ COMPILER = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 _STARTED = time.time_ns()
 
 
-def key_of(inputs: Inputs, package: str = "") -> str:
-    """The name of the cache entry for a program with these files; `package`: with that Python
-    package for it."""
+def key_of(inputs: Inputs, package: str = "", disabled: frozenset[str] = frozenset()) -> str:
+    """Return the name of the cache entry for a program.
+
+    Args:
+        inputs: The files of the program.
+        package: The Python package that is generated for the program, if any.
+        disabled: The optimizer passes that the compilation skips.
+    """
     digest = blake2b(digest_size=DIGEST_BYTES)
 
     def add(data: bytes) -> None:
@@ -51,6 +58,7 @@ def key_of(inputs: Inputs, package: str = "") -> str:
     add(os.fsencode(COMPILER))
     add(os.fsencode(inputs.root))
     add(package.encode())
+    add(" ".join(sorted(disabled)).encode())
     add(b"file" if inputs.single else b"directory")
     add(b"" if inputs.manifest is None else b"+" + inputs.manifest)
     for file in inputs.files:

@@ -16,12 +16,13 @@ from meshc.types.typed import TypedModule
 
 class ModuleCache:
     """Modules that are no entry modules, so far as they are known: parsed, checked, and compiled
-    for programs in which they become the same code (`needed_by_others`)."""
+    for programs in which they become the same code (`needed_by_others`). The key of `codes` also
+    holds the disabled optimizer passes."""
 
     def __init__(self) -> None:
         self.parsed: Parsed = {}
         self.checked: dict[Module, tuple[TypedModule, list[Diagnostic]]] = {}
-        self.codes: dict[tuple[TypedModule, Hashable], CodeType] = {}
+        self.codes: dict[tuple[TypedModule, Hashable, frozenset[str]], CodeType] = {}
 
 
 def needed_by_others(effects: Effects, entry: TypedModule) -> Hashable:

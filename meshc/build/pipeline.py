@@ -100,14 +100,14 @@ def _compile_all(
     needed = needed_by_others(analysis.effects, entry) if shared is not None else None
     codes: dict[str, CodeType] = {}
     for module in analysis.modules:
-        code = made.get((module, needed))
+        code = made.get((module, needed, disabled))
         if code is None:
             tree = lower_module(
                 analysis, module, disabled, measured=measured and module is not entry
             )
             code = _code(tree, module)
             if module is not entry:
-                made[module, needed] = code
+                made[module, needed, disabled] = code
         codes[python_name(module.name)] = code
     return codes
 

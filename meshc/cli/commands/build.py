@@ -12,10 +12,11 @@ from meshc.cli.compile import compile_or_report
 from meshc.cli.report import Reporter
 from meshc.discovery import Inputs, ProjectError, discover
 from meshc.modules.naming import python_name
+from meshc.optimize.pipeline import PASSES
 
 
-def build(options: argparse.Namespace) -> int:
-    """Carry out a parsed `build` command line; gives the exit status."""
+def build(options: argparse.Namespace, disabled: frozenset[str]) -> int:
+    """Build a program without the optimizer passes in `disabled`, and return the exit status."""
     reporter = Reporter(json=options.json, no_color=options.no_color)
     if options.target is not None:
         reporter.status("warning: --target is ignored: byte code runs on any machine")
@@ -24,8 +25,8 @@ def build(options: argparse.Namespace) -> int:
     try:
         inputs = discover(options.path)
         if options.emit == "python":
-            return _emit_python(inputs, reporter)
-        program = compile_or_report(inputs, reporter)
+            return _emit_python(inputs, reporter, disabled)
+        program = compile_or_report(inputs, reporter, disabled)
         if program is None:
             return 1
         output = options.output or artifact.default_output(options.path)
@@ -40,7 +41,13 @@ def build(options: argparse.Namespace) -> int:
     return 0
 
 
-def _emit_python(inputs: Inputs, reporter: Reporter) -> int:
+def list_passes() -> int:
+    """Print the name and summary of each optimizer pass in order, and return the exit status."""
+    width = max(len(each.name) for each in PASSES)
+    return print_page("".join(f"{each.name:{width}}  {each.summary}\n" for each in PASSES))
+
+
+def _emit_python(inputs: Inputs, reporter: Reporter, disabled: frozenset[str]) -> int:
     """Print the Python source of every module."""
     try:
         analysis = analyse_program(inputs)
@@ -50,6 +57,6 @@ def _emit_python(inputs: Inputs, reporter: Reporter) -> int:
     modules = [
         f"# {python_name(module.name)}: Mesh module {module.name}, {module.source.path}\n\n"
         f"{ast.unparse(tree)}\n"
-        for module, tree in lower_program(analysis)
+        for module, tree in lower_program(analysis, disabled)
     ]
     return print_page("\n\n".join(modules))

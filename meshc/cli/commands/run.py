@@ -20,15 +20,19 @@ def run(
     *,
     json: bool = False,
     no_color: bool = False,
+    disabled: frozenset[str] = frozenset(),
 ) -> int:
-    """Run the program at `path` and give its exit status, or 1 after compile errors."""
+    """Run the program at `path` and return its exit status, or 1 after compile errors.
+
+    `disabled` names the optimizer passes to skip.
+    """
     try:
         inputs = discover(path)
     except ProjectError as error:
         from meshc.cli.report import Reporter
 
         return Reporter(json=json, no_color=no_color).refusal(error)
-    key = key_of(inputs)
+    key = key_of(inputs, disabled=disabled)
     program = fetch(key)
     if program is None or (json and program.warnings[0]):
         # The warnings that are kept with it are text.
@@ -37,7 +41,7 @@ def run(
         reporter = Reporter(json=json, no_color=no_color)
         from meshc.cli.compile import compile_or_report
 
-        program = compile_or_report(inputs, reporter)
+        program = compile_or_report(inputs, reporter, disabled)
         if program is None:
             return 1
         store(key, program)

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import argparse
 
-from meshc.cli.parser import Parser, add_diagnostics
+from meshc.cli.optimizer_options import add_optimizer_options, disabled_passes, require_pass
+from meshc.cli.parser import Parser, UsageError, add_diagnostics
 
 HELP = "compile a project to one runnable file"
 DESCRIPTION = (
@@ -15,7 +16,7 @@ DESCRIPTION = (
 
 def add_options(parser: Parser) -> None:
     add_diagnostics(parser)
-    parser.add_argument("path", metavar="DIR", help="a project directory or a .mpl file")
+    parser.add_argument("path", metavar="DIR", nargs="?", help="a project directory or a .mpl file")
     parser.add_argument("-o", "--output", metavar="PATH", help="where to write the runnable file")
     parser.add_argument(
         "--emit",
@@ -23,11 +24,19 @@ def add_options(parser: Parser) -> None:
         help="print the program as Python source instead of writing files",
     )
     parser.add_argument(
+        "--after",
+        metavar="PASS",
+        help="with --emit python: run only the optimizer passes up to and including PASS",
+    )
+    add_optimizer_options(parser)
+    parser.add_argument(
         "--opt-level",
         type=_level,
-        default=0,
         metavar="N",
-        help="0 for debugging (the default), 1 or more to optimise",
+        help="0 is the same as --no-optimize; 1 or more optimizes, which is the default",
+    )
+    parser.add_argument(
+        "--list-passes", action="store_true", help="list the optimizer passes in order and exit"
     )
     parser.add_argument(
         "--target", metavar="TRIPLE", help="accepted and ignored: byte code is portable"
@@ -36,9 +45,32 @@ def add_options(parser: Parser) -> None:
 
 
 def execute(options: argparse.Namespace) -> int:
-    from meshc.cli.commands.build import build
+    from meshc.cli.commands.build import build, list_passes
 
-    return build(options)
+    if options.list_passes:
+        return list_passes()
+    if options.path is None:
+        raise UsageError("the following arguments are required: DIR")
+    return build(options, _disabled_passes(options))
+
+
+def _disabled_passes(options: argparse.Namespace) -> frozenset[str]:
+    """Return the passes to skip, including those that `--opt-level` and `--after` exclude."""
+    from meshc.optimize.pipeline import ALL_PASSES, passes_after
+
+    disabled = disabled_passes(options)
+    if options.opt_level == 0:
+        disabled = ALL_PASSES
+    elif options.opt_level is not None and options.no_optimize:
+        raise UsageError(f"--no-optimize contradicts --opt-level {options.opt_level}")
+    if options.after is None:
+        return disabled
+    if options.emit is None:
+        raise UsageError("--after requires --emit python")
+    require_pass(options.after, "--after")
+    if options.after in disabled:
+        raise UsageError(f"--after {options.after} names a pass that another option disables")
+    return disabled | passes_after(options.after)
 
 
 def _level(text: str) -> int:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 
+from meshc.cli.optimizer_options import add_optimizer_options, disabled_passes
 from meshc.cli.parser import Parser, UsageError, add_diagnostics
 
 PORT = "5678"
@@ -17,11 +18,12 @@ DESCRIPTION = (
 
 def add_options(parser: Parser) -> None:
     parser.usage = (
-        "meshc run [--halt] [--pdb | --debug [PORT] | --profile FILE] [--json] [--no-color] PATH "
-        "[-- ARGS...]"
+        "meshc run [--halt] [--pdb | --debug [PORT] | --profile FILE] [--json] [--no-color] "
+        "[--no-optimize] [--disable-pass NAME] PATH [-- ARGS...]"
     )
     parser.epilog = "Arguments after -- go to the program."
     add_diagnostics(parser)
+    add_optimizer_options(parser)
     parser.add_argument(
         "--halt",
         action="store_true",
@@ -54,6 +56,7 @@ def execute(options: argparse.Namespace) -> int:
         raise UsageError("the following arguments are required: PATH")
     if options.debug is not None and not options.debug.isdigit():
         raise UsageError(f"argument --debug: not a port: '{options.debug}'")
+    disabled = disabled_passes(options)
     if options.pdb or options.debug or options.profile:
         from meshc.cli.commands.run_debug import instrument
 
@@ -67,4 +70,5 @@ def execute(options: argparse.Namespace) -> int:
         options.halt,
         json=options.json,
         no_color=options.no_color,
+        disabled=disabled,
     )

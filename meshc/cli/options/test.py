@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 from importlib.util import find_spec
 
+from meshc.cli.optimizer_options import add_optimizer_options, disabled_passes
 from meshc.cli.parser import Parser, UsageError, add_jobs, whole_number
 from meshc.cli.report import Reporter
 
@@ -70,6 +71,7 @@ def add_options(parser: Parser) -> None:
         "--lcov", metavar="FILE", help="with --coverage: write a report in LCOV's format to FILE"
     )
     parser.add_argument("--no-color", action="store_true", help="without colours")
+    add_optimizer_options(parser)
 
 
 def execute(options: argparse.Namespace) -> int:
@@ -105,5 +107,6 @@ def execute(options: argparse.Namespace) -> int:
             strict=options.strict,
             update=options.update,
             json=options.json,
+            disabled_passes=disabled_passes(options),
         ),
     )

@@ -121,7 +121,7 @@ def _run_files(run: Runner, files: list[str], started: float) -> int:
     if run.notes:
         from meshc.cli.testing.coverage_run import covered_files, report
 
-        covered = covered_files(run.notes, run.project, files, run.shared)
+        covered = covered_files(run.notes, run.project, files, run.shared, options.disabled_passes)
         try:
             table = report(covered, options.html, options.lcov)
         except OSError as error:

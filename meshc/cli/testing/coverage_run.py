@@ -48,10 +48,15 @@ def measured(directory: str, project: Inputs) -> Iterator[None]:
 
 
 def covered_files(
-    directory: str, project: Inputs, tests: Sequence[str], shared: ModuleCache
+    directory: str,
+    project: Inputs,
+    tests: Sequence[str],
+    shared: ModuleCache,
+    disabled: frozenset[str],
 ) -> dict[str, CoveredFile]:
     """The modules of a project by their absolute paths, with what the notes in `directory` say.
-    There are none if no file of `tests` can be compiled."""
+    There are none if no file of `tests` can be compiled. `disabled` must name the optimizer passes
+    that the tests ran without, so that the line tables match."""
     hits: defaultdict[str, set[int]] = defaultdict(set)
     for name in os.listdir(directory):
         data = CoverageData(os.path.join(directory, name))
@@ -61,7 +66,7 @@ def covered_files(
     for test in tests:
         try:
             analysis = analyse_program(inputs_of(project, test), shared=shared)
-            codes = program_of(analysis, shared=shared, measured=True).codes
+            codes = program_of(analysis, disabled, shared, measured=True).codes
         except (CompilationFailed, ProjectError):
             continue
         found = {}

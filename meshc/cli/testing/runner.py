@@ -41,7 +41,9 @@ class Options:
     What is shown: only names if it is `listing`; one character a file if it is `quiet`; `json` is
     for programs, not for people; `slowest` shows which took longest. `junit` is the path of a
     report to be written. `coverage` asks for one of what was reached, `html` and `lcov` also for
-    one in a directory and in a file."""
+    one in a directory and in a file.
+
+    `disabled_passes` names the optimizer passes that every compilation skips."""
 
     only: str = ""
     listing: bool = False
@@ -62,6 +64,7 @@ class Options:
     strict: bool = False
     update: bool = False
     json: bool = False
+    disabled_passes: frozenset[str] = frozenset()
 
 
 class Runner:
@@ -118,7 +121,10 @@ class Runner:
         found: list[Diagnostic] = []
         try:
             program, found = compile_program(
-                program_of(self.project, result.file), shared=self.shared, measured=bool(self.notes)
+                program_of(self.project, result.file),
+                self.options.disabled_passes,
+                self.shared,
+                measured=bool(self.notes),
             )
         except CompilationFailed as failed:
             found = failed.diagnostics
