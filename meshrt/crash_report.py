@@ -36,6 +36,10 @@ EXAMINE: list[Callable[[BaseException], object]] = []
 # How many frames of a deep stack are shown at either end.
 _FIRST, _LAST = 20, 5
 
+# With MESH_CRASH=full, messages that start like this are followed by Python's traceback.
+_INTERNAL = "internal error"
+_PYTHON = "exception in the Python module"
+
 
 class UnhandledErr(Panic):
     """The `Err` that a process ended with. `code` is the function of the program that it ran, None
@@ -117,11 +121,7 @@ def message_of(failure: BaseException) -> str:
     let = _let_without_value(failure)
     if let is not None:
         return f"`{let}` has no value yet: top-level `let`s are evaluated in order"
-    if _is_wrong_type(failure):
-        return (
-            "a value of the wrong type: what is sent to an untyped Pid or is a Ptr is not checked"
-        )
-    return f"internal error: {type(failure).__name__}: {failure}"
+    return _unexpected(failure)
 
 
 def system_text(error: OSError | ValueError | OverflowError) -> str:
@@ -168,21 +168,55 @@ def _let_without_value(failure: BaseException) -> str | None:
     return renamed.get(name, name)
 
 
-def _is_wrong_type(failure: BaseException) -> bool:
-    """Whether a value of the program has another type than the checker counted on. That can
-    only have come as a message, through a Pid whose message type is not known, or as a `Ptr`."""
-    if not {"meshrt.process", "meshrt.sql"} & sys.modules.keys():
-        return False
-    innermost = emitted = False
+def _unexpected(failure: BaseException) -> str:
+    """Describe an exception that is not a failure of the language, with its likely cause."""
+    text = f"{type(failure).__name__}: {failure}"
+    frames = _from_last_emitted(failure)
+    if not frames:
+        return f"{_INTERNAL}: {text}"
+    for frame in frames[1:]:
+        # For example, the `__eq__` method of a Python object that the program compares.
+        module = str(frame.f_globals.get("__name__"))
+        package = module.partition(".")[0]
+        if package != "meshrt" and package not in sys.stdlib_module_names:
+            return f"{_PYTHON} `{module}`: {text}"
+    # A ValueError in emitted code unpacks a tuple of another length. Others are the library's own.
+    is_mismatch = isinstance(failure, TypeError | AttributeError | LookupError) or (
+        isinstance(failure, ValueError) and len(frames) == 1
+    )
+    if is_mismatch and _has_untyped_values(frames[0]):
+        return (
+            f"a value of the wrong type: {text} (a value that comes through an untyped Pid, a Ptr, "
+            "an Any or from another node is not type-checked)"
+        )
+    advice = "this is a bug in Mesh, please report it"
+    if "__mesh_unoptimized__" not in frames[0].f_globals:
+        advice += "; compiling with --no-optimize may avoid it"
+    return f"{_INTERNAL}: {text} ({advice})"
+
+
+def _from_last_emitted(failure: BaseException) -> list[FrameType]:
+    """Return the innermost frame of emitted code and the frames that it called, if there is one."""
+    frames: list[FrameType] = []
     step = failure.__traceback__
     while step is not None:
-        innermost = "__mesh__" in step.tb_frame.f_globals
-        emitted = emitted or innermost
+        if "__mesh__" in step.tb_frame.f_globals:
+            frames = [step.tb_frame]
+        elif frames:
+            frames.append(step.tb_frame)
         step = step.tb_next
-    if isinstance(failure, TypeError | AttributeError | LookupError):
-        return emitted
-    # A tuple of another length. Further in, a ValueError is the library's own.
-    return innermost and isinstance(failure, ValueError)
+    return frames
+
+
+def _has_untyped_values(frame: FrameType) -> bool:
+    """Return whether the compiler found untyped values in the program that `frame` belongs to.
+
+    All loaded modules count, because a value can travel far from where it lost its type.
+    """
+    return "__mesh_untyped__" in frame.f_globals or any(
+        name.startswith("mesh.") and hasattr(module, "__mesh_untyped__")
+        for name, module in list(sys.modules.items())
+    )
 
 
 @preemptible_in_callback
@@ -190,7 +224,7 @@ def _details(failure: BaseException, mailbox: object) -> str:
     """The Mesh stack and the last message; for a defect of the runtime Python's traceback."""
     if isinstance(failure, WorkerPanic):
         return failure.details
-    if message_of(failure).startswith("internal error"):
+    if message_of(failure).startswith((_INTERNAL, _PYTHON)):
         from traceback import format_exception
 
         return "".join(format_exception(failure))

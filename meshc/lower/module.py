@@ -58,6 +58,7 @@ from meshc.types.environment.refs import (
 from meshc.types.specialize import specialised
 from meshc.types.terms.print import show_result, show_signature
 from meshc.types.typed import TypedModule
+from meshc.types.untyped_values import has_untyped_values
 
 __all__ = ["lower"]
 
@@ -122,6 +123,11 @@ def lower(
         run(module, [*_constants(module), *body])
     constants = _constants(module)
     head: Statements = [python.assign("__mesh__", python.constant(typed.name))]
+    # `meshrt.crash_report` reads these two markers to explain an unexpected exception.
+    if has_untyped_values(typed):
+        head.append(python.assign("__mesh_untyped__", python.constant(True)))
+    if not enabled:
+        head.append(python.assign("__mesh_unoptimized__", python.constant(True)))
     head += _imports(module, [*constants, *body])
     portable = _portable(module, body)
     if portable:

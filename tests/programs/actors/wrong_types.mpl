@@ -45,7 +45,7 @@ fn main() do
     monitor(pid)
     send(pid, message)
     receive do
-      (:down, _, _, reason) -> println(reason)
+      (:down, _, _, reason) -> println(List.head(String.split(reason, ":")))
     end
   end
   tell(spawn(adder), "one")

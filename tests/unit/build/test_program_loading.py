@@ -76,8 +76,6 @@ def test_a_failure_is_one_line(body: str, text: str, capsys: pytest.CaptureFixtu
 
 
 def test_the_position_is_that_of_the_call_into_the_library() -> None:
-    # In an interpreter of its own: where processes or databases were used, the value could be a
-    # message of the wrong type.
     script = (
         "from meshrt.loader import install, start\n"
         'text = \'__mesh__ = "Main"\\ndef __mesh_main__():\\n\\n    int("no number")\'\n'

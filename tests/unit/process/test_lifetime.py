@@ -544,5 +544,5 @@ def main(me):
 """
     ) as ran:
         assert ran.stderr is not None
-        assert ran.stderr.read().endswith("internal error: RuntimeError: broken step\n")
+        assert "internal error: RuntimeError: broken step (this is a bug" in ran.stderr.read()
         assert ran.wait(30) == 1

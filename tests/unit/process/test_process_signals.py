@@ -476,7 +476,11 @@ class TestCrashes:
         [
             ("1 // 0", "division by zero"),
             ("raise Panic('List.head: empty list')", "List.head: empty list"),
-            ("forget", "internal error: NameError: name 'forget' is not defined"),
+            (
+                "forget",
+                "internal error: NameError: name 'forget' is not defined (this is a bug in Mesh, "
+                "please report it; compiling with --no-optimize may avoid it)",
+            ),
         ],
     )
     def test_one_line_and_the_others_live(self, program: Program, code: str, text: str) -> None:

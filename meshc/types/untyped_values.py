@@ -1,0 +1,40 @@
+"""Detection of values that escape the type checker.
+
+The runtime uses the result to explain a Python `TypeError` (see `meshrt.crash_report`). In a
+program without untyped values, such an exception is a bug in the compiler or the runtime.
+"""
+
+from __future__ import annotations
+
+from meshc.types.environment.refs import LibraryRef
+from meshc.types.terms.term import TCon, children, prune
+from meshc.types.typed import TypedModule
+
+# Without type arguments, these types say nothing about the values behind them.
+_UNTYPED = (TCon("Pid"), TCon("Ptr"), TCon("Any"))
+
+# Another node may run a different build, so its messages and arguments can have any type.
+_DISTRIBUTED = ("Node.", "Global.", "Continuity.")
+
+
+def has_untyped_values(module: TypedModule) -> bool:
+    """Return whether a module uses an untyped `Pid`, `Ptr` or `Any`, or talks to other nodes."""
+    if module.remote_starts or module.clustered_routes:
+        return True
+    if any(function.clauses[0].cluster is not None for function in module.functions):
+        return True
+    for ref in module.refs.values():
+        if isinstance(ref, LibraryRef) and ref.function.name.startswith(_DISTRIBUTED):
+            return True
+    # Types share their parts, so a walk without `seen` could take exponential time.
+    seen: set[int] = set()
+    stack = list(module.types.values())
+    while stack:
+        type_ = prune(stack.pop())
+        if id(type_) in seen:
+            continue
+        seen.add(id(type_))
+        if isinstance(type_, TCon) and type_ in _UNTYPED:
+            return True
+        stack += children(type_)
+    return False

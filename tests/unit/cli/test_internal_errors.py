@@ -1,0 +1,126 @@
+"""Reports of bugs in the compiler. Each test plants a bug as an additional optimizer pass."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from meshc.build.pipeline import analyse_program, compile_program
+from meshc.discovery import discover
+from meshc.optimize.pipeline import ALL_PASSES
+from meshc.types.untyped_values import has_untyped_values
+from meshrt.crash_report import message_of
+from meshrt.loader import install
+from tests.support.planted_pass import run_with_pass
+
+REPORT = "this is a bug in Mesh, please report it"
+NO_OPTIMIZE = "compiling with --no-optimize may avoid it"
+
+ACTOR = """\
+actor printer() do
+  receive do
+    text -> println(text <> "!")
+  end
+end
+"""
+TYPED = ACTOR + '\nfn main() = send(spawn(printer), "a")\n'
+
+
+def miscompile(expression: str) -> str:
+    """Return a pass that replaces the right operand "!" with a Python expression."""
+    return (
+        "if isinstance(node, ast.BinOp) and getattr(node.right, 'value', None) == '!': "
+        f"node.right = ast.parse('\\n' * (node.lineno - 1) + {expression!r}, mode='eval').body"
+    )
+
+
+@pytest.mark.parametrize(
+    ("expression", "exception"),
+    [
+        ("1", "TypeError: can only concatenate str"),
+        ("text.size", "AttributeError: 'str' object has no attribute 'size'"),
+        ("text[9]", "IndexError: string index out of range"),
+        ("deleted", "NameError: name 'deleted' is not defined"),
+    ],
+)
+def test_miscompiled_typed_program_reports_an_internal_error(
+    tmp_path: Path, expression: str, exception: str
+) -> None:
+    (tmp_path / "main.mpl").write_text(TYPED)
+    report = run_with_pass(miscompile(expression), tmp_path, "run", "main.mpl").stderr
+    assert report.startswith(f"Mesh panic at main.mpl:3: internal error: {exception}")
+    assert report.endswith(f"({REPORT}; {NO_OPTIMIZE})\n")
+
+
+def test_untyped_pid_in_another_module_explains_a_type_error(tmp_path: Path) -> None:
+    (tmp_path / "sender.mpl").write_text(
+        "pub fn send_number(typed :: Pid<String>) do\n"
+        "  let pid :: Pid = typed\n"
+        "  send(pid, 1)\n"
+        "end\n"
+    )
+    (tmp_path / "main.mpl").write_text(
+        f"import Sender\n{ACTOR}fn main() = Sender.send_number(spawn(printer))\n"
+    )
+    report = run_with_pass("pass", tmp_path, "run", ".").stderr
+    assert "a value of the wrong type: TypeError: " in report
+    assert "untyped Pid" in report
+    assert REPORT not in report
+
+
+def test_untyped_values_do_not_explain_a_name_error(tmp_path: Path) -> None:
+    (tmp_path / "main.mpl").write_text(TYPED + "pub fn tell(pid :: Pid) = send(pid, 1)\n")
+    report = run_with_pass(miscompile("deleted"), tmp_path, "run", "main.mpl").stderr
+    assert "internal error: NameError" in report
+
+
+@pytest.mark.parametrize(
+    ("source", "expected"),
+    [
+        (TYPED, False),
+        ("fn f(pid :: Pid<Int>) = send(pid, 1)", False),
+        ("fn f(pid :: Pid) = send(pid, 1)", True),
+        ("fn f(pids :: List<Pid>) = pids", True),
+        ("fn f(query :: Ptr) = query", True),
+        ("fn f(row :: Map<String, Any>) = row", True),
+        ('fn f() = Process.whereis("a")', True),
+        ('fn f() = Node.start("a@127.0.0.1:0", "cookie")', True),
+        ("fn main() = send(self(), 1)", True),
+    ],
+)
+def test_untyped_values_are_detected(tmp_path: Path, source: str, expected: bool) -> None:
+    (tmp_path / "main.mpl").write_text(source + "\n")
+    (module,) = analyse_program(discover(str(tmp_path)), needs_main=False).modules
+    assert has_untyped_values(module) == expected
+
+
+def message_for(directory: Path, argument: object, disabled: frozenset[str]) -> str:
+    """Return the panic message of a compiled function that gets an ill-typed argument."""
+    (directory / "main.mpl").write_text('pub fn shout(s :: String) = s <> "!"\nfn main() = ()\n')
+    names: dict[str, object] = {}
+    exec(compile_program(discover(str(directory)), disabled)[0].codes["mesh.main"], names)
+    with pytest.raises(TypeError) as caught:
+        names["shout"](argument)
+    return message_of(caught.value)
+
+
+@pytest.fixture
+def no_program() -> None:
+    """Unload the Mesh modules of earlier tests, which may have untyped values."""
+    install({})
+
+
+@pytest.mark.usefixtures("no_program")
+def test_unoptimized_code_does_not_suggest_no_optimize(tmp_path: Path) -> None:
+    assert message_for(tmp_path, 1, ALL_PASSES).endswith(f"({REPORT})")
+    assert NO_OPTIMIZE in message_for(tmp_path, 1, ALL_PASSES - {"ranges"})
+
+
+def test_exception_of_python_code_is_not_an_internal_error(tmp_path: Path) -> None:
+    class Faulty:
+        def __add__(self, other: object) -> object:
+            raise TypeError("my own bug")
+
+    message = message_for(tmp_path, Faulty(), frozenset())
+    assert message == f"exception in the Python module `{__name__}`: TypeError: my own bug"
