@@ -29,7 +29,7 @@ from meshc.lower.pyast.qualnames import with_qualnames
 from meshc.modules import Project, load, resolve
 from meshc.modules.naming import python_name
 from meshc.modules.scope import ModuleScope
-from meshc.optimize.pipeline import generate
+from meshc.optimize.pipeline import ALL_PASSES, generate
 from meshc.syntax.nesting_limit import ORIGINAL_LIMIT, TREE_LIMIT, deepest, recursion_limit
 from meshc.types import infer
 from meshc.types.main_check import missing_main
@@ -105,7 +105,8 @@ def _compile_all(
             tree = lower_module(
                 analysis, module, disabled, measured=measured and module is not entry
             )
-            code = _code(tree, module)
+            with _optimizer_hint(disabled):
+                code = _code(tree, module)
             if module is not entry:
                 made[module, needed, disabled] = code
         codes[python_name(module.name)] = code
@@ -138,7 +139,7 @@ def lower_module(
     analysis: Analysis, module: TypedModule, disabled: frozenset[str], *, measured: bool = False
 ) -> ast.Module:
     """The Python syntax tree of one module of a program; `measured` is that of `generate`."""
-    with _compiling(), _depth_of(module):
+    with _optimizer_hint(disabled), _compiling(), _depth_of(module):
         return generate(module, analysis.effects, disabled, measured=measured)
 
 
@@ -208,6 +209,19 @@ def _code(tree: ast.Module, module: TypedModule) -> CodeType:
             f"'{path}' line {error.lineno or 0} is nested too deeply for Python ({error.msg})"
         ) from None
     return with_qualnames(code, module)
+
+
+@contextmanager
+def _optimizer_hint(disabled: frozenset[str]) -> Iterator[None]:
+    """Add a note that suggests `--no-optimize` to a crash of code generation, if any pass is on."""
+    try:
+        yield
+    except (CompilationFailed, ProjectError):
+        raise
+    except Exception as defect:
+        if ALL_PASSES - disabled:
+            defect.add_note("compiling with --no-optimize may avoid it")
+        raise
 
 
 # ------------------------------------------------------------- the interpreter's settings

@@ -49,11 +49,9 @@ def _internal_error(defect: Exception) -> int:
 
     if os.environ.get("MESH_CRASH") == "full":
         raise defect
-    from meshc.cli.report import Reporter
+    from meshc.cli.report import Reporter, internal_error_text
 
-    return Reporter().failure(
-        f"internal compiler error: {type(defect).__name__}: {defect} (MESH_CRASH=full shows where)"
-    )
+    return Reporter().failure(internal_error_text(defect))
 
 
 def _plain_run(arguments: list[str]) -> tuple[str, list[str], bool] | None:

@@ -125,3 +125,13 @@ def _write(text: str) -> None:
     except (OSError, ValueError, AttributeError):
         # Nobody reads it; the exit status still tells.
         return
+
+
+def internal_error_text(defect: Exception) -> str:
+    """Describe a crash of the compiler in one line, including the notes of the exception."""
+    advice = [
+        "this is a bug in Mesh, please report it",
+        *getattr(defect, "__notes__", ()),
+        "MESH_CRASH=full shows the traceback",
+    ]
+    return f"internal compiler error: {type(defect).__name__}: {defect} ({'; '.join(advice)})"

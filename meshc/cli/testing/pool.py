@@ -9,11 +9,13 @@ from __future__ import annotations
 import os
 import pickle
 import sys
+import traceback
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from tempfile import TemporaryFile
 from typing import IO
 
+from meshc.cli.report import Reporter, internal_error_text
 from meshc.cli.testing.results import FileResult
 
 
@@ -73,6 +75,13 @@ def _begin(run: Callable[[str], FileResult], file: str) -> tuple[int, _Work]:
             sys.stdout.flush()
             sys.stderr.flush()
             status = 0
+        except OSError:
+            # For example, the disk is full. The parent reports the exit status.
+            pass
+        except Exception as defect:
+            if os.environ.get("MESH_CRASH") == "full":
+                traceback.print_exc()
+            Reporter().failure(internal_error_text(defect))
         finally:
             os._exit(status)
     return pid, work

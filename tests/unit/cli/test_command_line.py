@@ -287,7 +287,8 @@ def test_a_defect_of_the_compiler_is_one_line(project: Path) -> None:
     )
     assert done.returncode == 1
     assert done.stderr == (
-        "error: internal compiler error: KeyError: 'x' (MESH_CRASH=full shows where)\n"
+        "error: internal compiler error: KeyError: 'x' (this is a bug in Mesh, please report it; "
+        "MESH_CRASH=full shows the traceback)\n"
     )
 
 

@@ -7,7 +7,9 @@ from pathlib import Path
 import pytest
 
 from meshc.build.pipeline import analyse_program, compile_program
+from meshc.cli.report import internal_error_text
 from meshc.discovery import discover
+from meshc.optimize import pipeline
 from meshc.optimize.pipeline import ALL_PASSES
 from meshc.types.untyped_values import has_untyped_values
 from meshrt.crash_report import message_of
@@ -124,3 +126,38 @@ def test_exception_of_python_code_is_not_an_internal_error(tmp_path: Path) -> No
 
     message = message_for(tmp_path, Faulty(), frozenset())
     assert message == f"exception in the Python module `{__name__}`: TypeError: my own bug"
+
+
+@pytest.mark.parametrize(
+    ("bug", "arguments", "exception"),
+    [
+        ("raise KeyError('x')", "run main.mpl", "KeyError: 'x'"),
+        ("raise KeyError('x')", "build main.mpl --emit python", "KeyError: 'x'"),
+        ("raise KeyError('x')", "test -j 2", "KeyError: 'x'"),
+        # Python's `compile()` rejects the AST that this pass leaves.
+        ("node.id = None", "run main.mpl", "ValueError"),
+    ],
+)
+def test_crash_of_a_pass_suggests_no_optimize(
+    tmp_path: Path, bug: str, arguments: str, exception: str
+) -> None:
+    (tmp_path / "main.mpl").write_text(TYPED)
+    for name in "ab":
+        (tmp_path / f"{name}.test.mpl").write_text('test("t") do\n  assert(true)\nend\n')
+    done = run_with_pass(bug, tmp_path, *arguments.split())
+    assert done.returncode == 1
+    assert done.stderr.startswith(f"error: internal compiler error: {exception}")
+    assert f"({REPORT}; {NO_OPTIMIZE}; " in done.stderr
+
+
+def test_crash_without_the_optimizer_does_not_suggest_no_optimize(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def crash(*_: object, **__: object) -> None:
+        raise KeyError("x")
+
+    monkeypatch.setattr(pipeline, "lower", crash)
+    (tmp_path / "main.mpl").write_text(TYPED)
+    with pytest.raises(KeyError) as caught:
+        compile_program(discover(str(tmp_path)), ALL_PASSES)
+    assert NO_OPTIMIZE not in internal_error_text(caught.value)
