@@ -204,7 +204,9 @@ def _code(tree: ast.Module, module: TypedModule) -> CodeType:
         with _depth_of(module), recursion_limit(ORIGINAL_LIMIT):
             code = compile(tree, path, "exec", dont_inherit=True)
     except SyntaxError as error:
-        # What a valid tree can still run into: twenty loops inside one another.
+        # A valid tree can only exceed the limit on nested blocks. Anything else is our bug.
+        if "nested" not in error.msg:
+            raise
         raise ProjectError(
             f"'{path}' line {error.lineno or 0} is nested too deeply for Python ({error.msg})"
         ) from None
