@@ -24,10 +24,10 @@ the program.
 One of those that only looks at the world outside, or only takes its time, says `reads=True`
 besides: a guard may call it.
 
-A function that gives a value for all arguments, and does nothing else, may say `total=True`: loops
-that call it can take turns with others (`meshc.optimize.loop_fusion`). One that is written out in
-emitted code need not, unless it parks: then it is written out only so, and what it calls has to say
-`parks` itself.
+The compiler does not inline a function with `parks=True` unless it also says `total=True`. Such a
+function must return a value for all arguments and have no side effects. Inlining removes its stack
+frame, so the code that it calls must be marked with `parks` too. `total` has no effect on a
+function that does not park.
 
 Parameters with a default are behind those that programs write. The compiler passes what bounds of
 the types ask for: `encode` for `T: ToJson`, `decode` for `T: FromJson` (docs/architecture.md,

@@ -34,7 +34,7 @@ def frequencies(items: List) -> Map:
         return Map(frequencies_of(values))
     result = Map()
     for item in values:
-        result = result.put_owned(item, result.get(item, 0) + 1)
+        result = result.put_in_place(item, result.get(item, 0) + 1)
     return result
 
 
@@ -68,7 +68,7 @@ def grouped(values: list[Any], keys: list[Any]) -> Map:
     for own, item in zip(keys, values, strict=True):
         group = found.get(own, None)
         if group is None:
-            found = found.put_owned(own, [item])
+            found = found.put_in_place(own, [item])
         else:
             group.append(item)
     return found.with_values([List.adopt(group) for group in found.values()])
@@ -109,7 +109,7 @@ def uniq_by(items: List, key: Callable[[Any], Any]) -> List:
     result = []
     for own, item in pairs:
         if own not in seen:
-            seen = seen.add_owned(own)
+            seen = seen.put_in_place(own)
             result.append(item)
     return List.adopt(result)
 

@@ -177,7 +177,7 @@ def merge_with(entries: Map, others: Map, function: Callable[[Any, Any], Any]) -
     for key, value in others.pairs():
         before = merged.get(key, ABSENT)
         both = value if before is ABSENT else function(before, value)
-        merged = merged.put_owned(key, both)
+        merged = merged.put(key, both)
     return merged
 
 

@@ -121,7 +121,7 @@ def to_lower(text: str) -> str:
     return text.lower()
 
 
-@mesh("String.replace", "(String, String, String) -> String", total=True)
+@mesh("String.replace", "(String, String, String) -> String")
 def replace(text: str, old: str, new: str) -> str:
     """Every occurrence of `old` replaced, from left to right. An empty `old` occurs before
     every scalar and at the end.
@@ -131,7 +131,7 @@ def replace(text: str, old: str, new: str) -> str:
     return text.replace(old, new)
 
 
-@mesh("String.split", "(String, String) -> List<String>", total=True)
+@mesh("String.split", "(String, String) -> List<String>")
 def split(text: str, separator: str) -> List:
     """The pieces between the occurrences of `separator`, empty ones included. An empty
     separator stands before every scalar and at the end.
@@ -234,7 +234,7 @@ def split_at_blanks(text: str) -> list[str]:
     return text.split()
 
 
-@mesh("String.chars", "(String) -> List<String>", total=True)
+@mesh("String.chars", "(String) -> List<String>")
 def chars(text: str) -> List:
     """Each Unicode scalar value as a text of its own.
 
@@ -297,7 +297,7 @@ def repeat(text: str, times: int) -> str:
     return text * times
 
 
-@mesh("String.split_once", "(String, String) -> Option<(String, String)>", total=True)
+@mesh("String.split_once", "(String, String) -> Option<(String, String)>")
 def split_once(text: str, separator: str) -> Variant:
     """What stands before and behind the first `separator`; None if there is none.
 
@@ -310,7 +310,7 @@ def split_once(text: str, separator: str) -> Variant:
     )
 
 
-@mesh("String.index_of", "(String, String) -> Option<Int>", total=True)
+@mesh("String.index_of", "(String, String) -> Option<Int>")
 def index_of(text: str, part: str) -> Variant:
     """Where `part` first occurs, counted in Unicode scalar values.
 
@@ -328,7 +328,7 @@ def scalar_at(text: str, index: int) -> Variant:
     return Some(text[index]) if 0 <= index < len(text) else NONE
 
 
-@mesh("String.count", "(String, String) -> Int", total=True)
+@mesh("String.count", "(String, String) -> Int")
 def count(text: str, part: str) -> int:
     """How often `part` occurs, without overlaps. The empty text occurs before every scalar and at
     the end.

@@ -100,14 +100,6 @@ class SetVersions(RuleBasedStateMachine):
         assert sets.contains(elements, item) == (item in model)
         self.versions.append((sets.add(elements, item), {**model, item: None}))
 
-    @rule(position=at, more=st.lists(items, max_size=6))
-    def add_owned(self, position: int, more: list[int]) -> None:
-        """The first version belongs to `versions` too, the next ones have one owner."""
-        elements, model = self.pick(position)
-        for item in more:
-            elements = elements.add_owned(item)
-        self.versions.append((elements, {**model, **dict.fromkeys(more)}))
-
     @rule(position=at, item=items)
     def remove(self, position: int, item: int) -> None:
         elements, model = self.pick(position)

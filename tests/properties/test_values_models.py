@@ -99,11 +99,10 @@ class ListVersions(RuleBasedStateMachine):
         assert [item for item, _ in zip(items, range(count), strict=False)] == model[:count]
 
     @rule(position=at, index=keys, item=keys)
-    def replaced_owned(self, position: int, index: int, item: int) -> None:
+    def replaced(self, position: int, index: int, item: int) -> None:
         items, model = self.pick(position)
         if index < len(model):
-            mine = items.drop(1).prepend(model[0])
-            mine = mine.replaced_owned(index, item)
+            mine = items.replaced(index, item)
             self.versions.append((mine, [*model[:index], item, *model[index + 1 :]]))
 
     @rule(position=at, count=st.integers(-1, 20))
@@ -111,31 +110,6 @@ class ListVersions(RuleBasedStateMachine):
         items, model = self.pick(position)
         self.versions.append((items.take(count), model[: max(count, 0)]))
         self.versions.append((items.drop(count), model[max(count, 0) :]))
-
-    @rule(position=at, dropped=st.integers(0, 3), more=st.lists(keys, max_size=5))
-    def grow_owned(self, position: int, dropped: int, more: list[int]) -> None:
-        """A new view on a buffer that others share, with one owner: grown in place."""
-        items, model = self.pick(position)
-        mine = items.drop(dropped)
-        for item in more:
-            mine = mine.append_owned(item)
-        self.versions.append((mine, model[dropped:] + more))
-
-    @rule(position=at, other=at)
-    def concat_owned(self, position: int, other: int) -> None:
-        items, model = self.pick(position)
-        more, more_model = self.pick(other)
-        if len(model) + len(more_model) < 300:
-            mine = items.drop(1)
-            mine = mine.concat_owned(more)
-            self.versions.append((mine, (model[1:] if model else []) + more_model))
-
-    @rule(position=at, item=keys)
-    def not_owned(self, position: int, item: int) -> None:
-        """`items` is in `versions` too."""
-        items, model = self.pick(position)
-        items = items.append_owned(item)
-        self.versions.append((items, [*model, item]))
 
     @rule(position=at)
     def read(self, position: int) -> None:
@@ -176,28 +150,11 @@ class MapVersions(RuleBasedStateMachine):
         entries, model = self.pick(position)
         self.versions.append((entries.put(key, value), {**model, key: value}))
 
-    @rule(position=at, changes=st.lists(st.tuples(keys, keys), max_size=6))
-    def put_owned(self, position: int, changes: list[tuple[int, int]]) -> None:
-        """The first version belongs to `versions` too, the next ones have one owner."""
-        entries, model = self.pick(position)
-        for key, value in changes:
-            entries = entries.put_owned(key, value)
-        self.versions.append((entries, {**model, **dict(changes)}))
-
     @rule(position=at, key=keys)
     def delete(self, position: int, key: int) -> None:
         entries, model = self.pick(position)
         rest = {other: value for other, value in model.items() if other != key}
         self.versions.append((entries.delete(key), rest))
-
-    @rule(position=at, changes=st.lists(keys, max_size=6))
-    def delete_owned(self, position: int, changes: list[int]) -> None:
-        entries, model = self.pick(position)
-        rest = dict(model)
-        for key in changes:
-            entries = entries.delete_owned(key)
-            rest.pop(key, None)
-        self.versions.append((entries, rest))
 
     @rule(position=at, own=st.booleans(), changes=st.lists(st.tuples(keys, st.booleans())))
     def changed_in_a_loop(self, position: int, own: bool, changes: list[tuple[int, bool]]) -> None:
@@ -218,21 +175,6 @@ class MapVersions(RuleBasedStateMachine):
                 mine[key] = -3
             assert (key in opened, len(opened)) == (not deleted, len(mine))
         entries = Map.closed(opened)
-        self.versions.append((entries, mine))
-
-    @rule(position=at, key=keys, changes=st.lists(st.tuples(keys, st.booleans()), max_size=9))
-    def changed_in_place(self, position: int, key: int, changes: list[tuple[int, bool]]) -> None:
-        """A version of its own, with the past of one that others share."""
-        entries, model = self.pick(position)
-        entries = entries.put(key, -1)
-        mine = {**model, key: -1}
-        for other, deleted in changes:
-            if deleted:
-                entries = entries.delete_owned(other)
-                mine.pop(other, None)
-            else:
-                entries = entries.put_owned(other, -2)
-                mine[other] = -2
         self.versions.append((entries, mine))
 
     @rule(position=at, other=at)

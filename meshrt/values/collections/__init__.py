@@ -8,8 +8,7 @@ may be preempted, so moving a function between modules can change where a proces
     list_prefix                    prefix chunks that make prepending to a shared list cheap
     persistent_dict, undo_log      the versioned dict under Map and Set
     custom_keys                    keys with a user-defined Hash or Eq
-    transient_list, transient_map  mutable views of shared collections, for loops
-    uniqueness                     the reference-count test that allows in-place updates
+    transient_map                  a mutable view of a shared map or set, for loops
     unboxed                        operations on Python lists and dicts that replace Mesh
                                    collections
     sorting, sort_keys             sorting

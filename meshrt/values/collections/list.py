@@ -28,13 +28,11 @@ between reading two of them that have to fit together: others may use the list m
 
 from __future__ import annotations
 
-from _collections import deque  # type: ignore[import-not-found]
 from _operator import eq
 from itertools import chain, islice
 
 from meshrt.values.collections.chunked import joined
 from meshrt.values.collections.list_prefix import GAP, ListPrefix
-from meshrt.values.collections.uniqueness import OWNED, OWNED_PART, references
 from meshrt.values.native import is_plain
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible, preemptible_in_callback
@@ -103,22 +101,6 @@ class List:
         made.stop = len(items)
         return made
 
-    def append_owned(self, item: Any) -> List:
-        """`append`, where the caller gives this version up
-        (`meshrt.values.collections.uniqueness`)."""
-        items = self.items
-        start = self.start
-        stop = self.stop
-        if (
-            references(self) == OWNED
-            and stop == len(items)
-            and (start <= 64 or start <= 64 + 2 * (stop - start))
-        ):
-            items.append(item)
-            self.stop = stop + 1
-            return self
-        return self.append(item)
-
     def prepend(self, item: Any) -> List:
         """`item :: self`."""
         items = self.items
@@ -173,21 +155,6 @@ class List:
         items[index] = item
         return view(items, 0, len(items))
 
-    def replaced_owned(self, index: int, item: Any) -> List:
-        """`replaced`, where the caller gives this version up
-        (`meshrt.values.collections.uniqueness`)."""
-        items = self.items
-        if (
-            references(self) == OWNED
-            # No other list is a view of the same buffer, and nobody is going through it.
-            and references(items) == OWNED_PART
-            and items.__class__ is list
-            and 0 <= index < self.stop - self.start
-        ):
-            items[self.start + index] = item
-            return self
-        return self.replaced(index, item)
-
     def concat(self, other: List) -> List:
         """`self ++ other`: amortised O(shorter one), where the longer one is the newest version
         at the end that grows."""
@@ -208,24 +175,6 @@ class List:
             start = 0
         items += other.items[other.start : other.stop]
         return view(items, start, len(items))
-
-    def concat_owned(self, other: List) -> List:
-        """`concat`, where the caller gives this version up
-        (`meshrt.values.collections.uniqueness`)."""
-        items = self.items
-        start = self.start
-        stop = self.stop
-        added = other.stop - other.start
-        if (
-            references(self) == OWNED
-            and stop == len(items)
-            and 4 * (stop - start) >= added
-            and (start <= 64 or start <= 64 + 2 * (stop - start))
-        ):
-            items += other.items[other.start : other.stop]
-            self.stop = stop + added
-            return self
-        return self.concat(other)
 
     def extended(self, added: list[Any]) -> List:
         """This list with the items of `added` behind it, which the caller gives up."""
@@ -313,50 +262,6 @@ class List:
 
     def concat_in_place(self, other: List) -> List:
         return self.extended_in_place(other.items[other.start : other.stop])
-
-    # ------------------------------------------------------------------ lent to a loop
-
-    def stack(self) -> Any:
-        """A Python list whose last item is the first of this one, for a loop that takes items off
-        and puts others there. Where a copy may cost more than the loop it is a `TransientStack`."""
-        if self.stop - self.start <= _SHORT:
-            return self.whole_stack()
-        from meshrt.values.collections.transient_list import TransientStack
-
-        return TransientStack(self)
-
-    def whole_stack(self) -> list[Any]:
-        """A Python list of the items, the first one last, for a loop that goes on until there are
-        none."""
-        return self.to_python()[::-1]
-
-    @staticmethod
-    def of_stack(stack: Any) -> List:
-        """The list of what `stack` gave, which the caller gives up."""
-        if stack.__class__ is not list:
-            return stack.closed()  # type: ignore[no-any-return]
-        stack.reverse()
-        return List.adopt(stack)
-
-    def deque(self) -> Any:
-        """A `collections.deque` of the items, for a loop that changes both ends. Where a copy may
-        cost more than the loop it is a `TransientDeque`."""
-        if self.stop - self.start <= _SHORT:
-            return self.whole_deque()
-        from meshrt.values.collections.transient_list import TransientDeque
-
-        return TransientDeque(self)
-
-    def whole_deque(self) -> Any:
-        """A `collections.deque` of the items, for a loop that goes on until there are none."""
-        return deque(self.items[self.start : self.stop])
-
-    @staticmethod
-    def of_deque(items: Any) -> List:
-        """The list of what `deque` gave, which the caller gives up."""
-        if items.__class__ is deque:
-            return List.adopt(list(items))
-        return items.closed()  # type: ignore[no-any-return]
 
     # `a <> b` where the checker left open whether they are lists or strings.
     __add__ = concat

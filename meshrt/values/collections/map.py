@@ -7,7 +7,6 @@ from meshrt.values.collections.iter import CURSORS
 from meshrt.values.collections.list import List
 from meshrt.values.collections.persistent_dict import PersistentDict
 from meshrt.values.collections.undo_log import ABSENT
-from meshrt.values.collections.uniqueness import OWNED, references
 from meshrt.values.native import are_plain, is_plain
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible, preemptible_in_callback
@@ -16,7 +15,7 @@ from meshrt.values.to_string import display
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
+    from collections.abc import Iterable, Iterator, Sequence
     from typing import Any, ClassVar
 
 
@@ -66,19 +65,6 @@ class Map(PersistentDict):
         if value is ABSENT:
             raise KeyNotFound.of(key)
         return value
-
-    @preemptible_in_callback
-    def update_owned(self, key: Any, initial: Any, function: Callable[[Any], Any]) -> Map:
-        """`function` applied to the value under `key`, or `initial` there if there is none, where
-        the caller gives this version up."""
-        before = self.get(key, ABSENT)
-        value = initial if before is ABSENT else function(before)
-        entries = self.entries or self.own_entries()
-        # The function may have got hold of the map.
-        if references(self) == OWNED and key.__class__ in (str, int):
-            self._change_in_place(entries, key, value)
-            return self
-        return self.put(key, value)
 
     def with_values(self, values: list[Any]) -> Map:
         """This map with other values under its keys, in their order."""

@@ -37,7 +37,6 @@ from itertools import chain, filterfalse, islice
 from meshrt.values.collections.chunked import PIECE, mapped
 from meshrt.values.collections.transient_map import TransientMap
 from meshrt.values.collections.undo_log import ABSENT, UndoLog
-from meshrt.values.collections.uniqueness import OWNED, references
 from meshrt.values.native import are_plain
 from meshrt.values.preemption_marks import (
     preemptible,
@@ -161,22 +160,14 @@ class PersistentDict:
         return self._successor(self._token(key, number), value)
 
     @preemptible_in_callback
-    def _put_owned_computed(self, key: Any, value: Any) -> Self:
-        undo_log = self._undo_log
-        owners = references(self)
+    def _put_computed_in_place(self, key: Any, value: Any) -> Self:
+        if self._undo_log is None or self._undo_log.tokens is None:
+            return self._put_computed(key, value)
         number, found = self._find(key)
         entries = self.entries or self.own_entries()
-        if (
-            undo_log is None
-            or undo_log.tokens is None
-            # The program's code has got hold of the table: a function in the key has it.
-            or self._undo_log is not undo_log
-            or references(self) != owners
-        ):
-            return self._put_computed(key, value)
         if found is None:
             found = self._token(key, number)
-        self._change_in_place(entries, found, value)
+        self._undo_log.apply(entries, (found, value, None))
         return self
 
     # ------------------------------------------------------------------ versions
@@ -262,25 +253,13 @@ class PersistentDict:
         self.entries = None
         return newer
 
-    def _change_in_place(self, entries: dict[Any, Any], key: Any, value: Any) -> None:
-        """As `_successor`, in this version, which nobody else has."""
-        undo_log = self._undo_log
-        if undo_log is not None and undo_log.places is not None:
-            undo_log.apply(entries, (key, value, None))
-        elif value is ABSENT:
-            del entries[key]
-        else:
-            entries[key] = value
-
     # ------------------------------------------------------------------ in a loop
 
     def open(self) -> dict[Any, Any] | TransientMap:
-        """What a loop may change and read as a dict, if the caller gives this version up; its keys
-        are plain. `closed` makes a table of it."""
-        entries = self.entries or self.own_entries()
-        if references(self) == OWNED:
-            return self.ordered()
-        return self.copied() if len(entries) <= _SHORT else TransientMap(self)
+        """Return a mutable mapping of the entries for a loop. The keys must be plain.
+
+        This version stays unchanged. `closed` converts the mapping back to a table."""
+        return self.copied() if len(self) <= _SHORT else TransientMap(self)
 
     @classmethod
     def closed(cls, entries: dict[Any, Any] | TransientMap) -> Self:
@@ -316,24 +295,6 @@ class PersistentDict:
         entries[key] = value
         return newer
 
-    # More than `put` of a map: that of a set is interruptible like the program's code.
-    @preemptible_in_callback
-    def put_owned(self, key: Any, value: Any = None) -> Self:
-        """`put`, where the caller gives this version up (`meshrt.values.collections.uniqueness`).
-        An older version would refer to this one, so if nothing does, the entries are not shared."""
-        entries = self.entries or self.own_entries()
-        if references(self) != OWNED:
-            return self.put(key, value)
-        if key.__class__ is float:
-            key = distinct(key)
-        elif OWN_EQUALITY and key.__class__ not in PLAIN and is_computed(key):
-            return self._put_owned_computed(key, value)
-        if self._undo_log is None:
-            entries[key] = value
-        else:
-            self._change_in_place(entries, key, value)
-        return self
-
     @preemptible_passthrough
     def delete(self, key: Any) -> Self:
         """This table without `key`."""
@@ -347,23 +308,11 @@ class PersistentDict:
 
     remove = delete
 
-    @preemptible_passthrough
-    def delete_owned(self, key: Any) -> Self:
-        """`delete`, where the caller gives this version up."""
-        entries = self.entries or self.own_entries()
-        if references(self) != OWNED or (
-            OWN_EQUALITY and key.__class__ not in PLAIN and is_computed(key)
-        ):
-            return self.delete(key)
-        if key == key and key in entries:
-            self._change_in_place(entries, key, ABSENT)
-        return self
-
     @preemptible_in_callback
     def put_in_place(self, key: Any, value: Any = None) -> Self:
         """`put`, by the only owner of a table whose plain keys never had other versions."""
         if OWN_EQUALITY and key.__class__ not in PLAIN and is_computed(key):
-            return self._put_owned_computed(key, value)
+            return self._put_computed_in_place(key, value)
         self.entries[distinct(key) if key.__class__ is float else key] = value  # type: ignore[index]
         return self
 

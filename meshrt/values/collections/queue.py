@@ -52,19 +52,6 @@ class Queue:
         self.items.start += 1
         return self
 
-    def deque(self) -> Any:
-        """As `List.deque`."""
-        return self.items.deque()
-
-    def whole_deque(self) -> Any:
-        """As `List.whole_deque`."""
-        return self.items.whole_deque()
-
-    @staticmethod
-    def of_deque(items: Any) -> Queue:
-        """The queue of what `deque` gave, which the caller gives up."""
-        return Queue(List.of_deque(items))
-
     def __len__(self) -> int:
         items = self.items
         return items.stop - items.start

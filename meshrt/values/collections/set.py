@@ -46,9 +46,6 @@ class Set(PersistentDict):
 
     add = put
 
-    add_owned = PersistentDict.put_owned
-    """`add`, where the caller gives this version up (`meshrt.values.collections.uniqueness`)."""
-
     def union(self, other: Set) -> Set:
         """The elements of this set, then the new ones of `other`."""
         return self.merge(other)

@@ -62,15 +62,6 @@ def item_prepended(items: list[Any], item: Any) -> list[Any]:
     return [item, *items]
 
 
-def with_item(items: list[Any], index: int, item: Any) -> list[Any]:
-    """`List.set`, in a copy."""
-    if not 0 <= index < len(items):
-        no_item(items, index)
-    items = items.copy()
-    items[index] = item
-    return items
-
-
 def item_set(items: list[Any], index: int, item: Any) -> list[Any]:
     """`List.set`, in place."""
     if not 0 <= index < len(items):

@@ -100,10 +100,9 @@ def changed(value, model, wrap, choose, other):
 mark)]),
                     {**model, n: mark})
         if kind == 3:
-            # Given up where it is made: changed in place.
-            mine = value.put(key, mark)
-            mine = mine.put_owned(wrap(Key(n, mark + 1)), 7)
-            mine = mine.put_owned(wrap(Key(mark % 12, mark + 2)), 8)
+            mine = Map.from_pairs(value.pairs())
+            mine = mine.put_in_place(wrap(Key(n, mark + 1)), 7)
+            mine = mine.put_in_place(wrap(Key(mark % 12, mark + 2)), 8)
             return mine, {**model, n: 7, mark % 12: 8}
         return value.put(key, mark), {**model, n: mark}
     if value.__class__ is Set:
@@ -120,7 +119,7 @@ mark)]),
             return value.difference(other[0]), [k for k in mine if k not in theirs]
         if kind == 4:
             new = value.add(key)
-            return new.add_owned(wrap(Key(n, mark + 1))), added
+            return new.add(wrap(Key(n, mark + 1))), added
         return value.add(key), added
     if len(model) > 20:
         return value.drop(5), model[5:]

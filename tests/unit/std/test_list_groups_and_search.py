@@ -113,21 +113,6 @@ def test_panics(function: Any, arguments: tuple[Any, ...], message: str) -> None
         function(*arguments)
 
 
-def test_a_list_is_changed_in_place_only_where_nobody_else_has_it() -> None:
-    items = List.from_iterable(range(3))
-    buffer = items.items
-    del buffer
-    other = items.tail()
-    items = items.replaced_owned(1, 9)
-    assert (items, other) == (List.of(0, 9, 2), List.of(1, 2))
-    going = iter(items)
-    items = items.replaced_owned(2, 7)
-    assert list(going) == [0, 9, 2]
-    kept = items
-    items = items.replaced_owned(0, 5)
-    assert (items, kept) == (List.of(5, 9, 7), List.of(0, 9, 7))
-
-
 @given(st.lists(st.tuples(st.integers(0, 4), st.integers(0, 9))))
 def test_maps(pairs: list[tuple[int, int]]) -> None:
     counts = Map()
@@ -148,15 +133,3 @@ def test_maps(pairs: list[tuple[int, int]]) -> None:
     odd = maps.filter_entries(counts, lambda key, value: (key + value) % 2 == 1)
     assert odd.pairs() == [(k, v) for k, v in expected.items() if (k + v) % 2 == 1]
     assert maps.take(counts, List.of(3, 1, 7)).keys() == [k for k in expected if k in (1, 3)]
-
-
-def test_an_update_of_a_map_that_its_function_keeps() -> None:
-    counts = Map.from_pairs([("a", 1)])
-    kept: list[Map] = []
-
-    def keep(number: int) -> int:
-        kept.append(counts)
-        return number + 1
-
-    counts = counts.update_owned("a", 0, keep)
-    assert (counts.pairs(), kept[0].pairs()) == ([("a", 2)], [("a", 1)])
