@@ -1,5 +1,6 @@
 """List, Map and Set against Python's list and dict, with every old version checked again."""
 
+import pickle
 from collections.abc import Iterator
 
 import pytest
@@ -7,6 +8,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, invariant, rule, run_state_machine_as_test
 
+from meshrt.std.list_search import place_in
 from meshrt.values import EMPTY_LIST, List, Map, Set, equal, hash_value, order
 from tests.properties.nested_values import to_mesh
 from tests.support.tiers import examples
@@ -17,6 +19,9 @@ def small_collections() -> Iterator[None]:
     """What happens to large lists and maps happens to those of these tests too."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr("meshrt.values.collections.list._SHORT", 2)
+        patch.setattr("meshrt.values.collections.list_overlay._BITS", 1)
+        patch.setattr("meshrt.values.collections.list_overlay._WIDTH", 2)
+        patch.setattr("meshrt.values.collections.list_overlay._MASK", 1)
         patch.setattr("meshrt.values.collections.persistent_dict._FIRST_CHUNK", 1)
         patch.setattr("meshrt.values.collections.persistent_dict._LARGE_CHUNK", 4)
         patch.setattr("meshrt.values.collections.persistent_dict._SMALL", 2)
@@ -246,6 +251,66 @@ def test_stacks_share_what_is_below(steps: list[tuple[int, int, list[int], int]]
     for items, model in versions:
         assert list(items) == model
         assert items.to_python() == model
+
+
+@settings(max_examples=examples(60))
+@given(st.lists(st.tuples(st.integers(0, 7), at, at), min_size=30, max_size=150))
+def test_updates_of_long_lists_leave_all_versions_unchanged(
+    steps: list[tuple[int, int, int]],
+) -> None:
+    versions = [(List.from_iterable(range(60)), list(range(60)))]
+    for item, (operation, position, index) in enumerate(steps, 100):
+        items, model = versions[-1 if position % 3 else position % len(versions)]
+        more = [item + 1000 * n for n in range(index % 7)]
+        if operation == 0:
+            items, model = items.append(item), [*model, item]
+        elif operation == 1:
+            items, model = items.prepend(item), [item, *model]
+        elif operation == 2:
+            items, model = items.extended(more[:]), model + more
+        elif operation == 3:
+            items, model = items.prepended(more[:]), more[::-1] + model
+        elif operation == 4:
+            items, model = items.drop(len(more)), model[len(more) :]
+        elif model:
+            index %= len(model)
+            items, model = items.replaced(index, item), [*model[:index], item, *model[index + 1 :]]
+            assert place_in(items, item) == index
+            assert items.between(index, index + 5).to_python() == model[index : index + 5]
+        versions.append((items, model))
+    for items, model in versions:
+        assert [items.items[slot] for slot in range(items.start, items.stop)] == model
+        assert list(items) == items.to_python() == model
+        assert place_in(items, -1) == -1
+    items, model = versions[-1]
+    assert pickle.loads(pickle.dumps(items)).items == model
+
+
+@given(st.lists(st.tuples(st.integers(0, 7), st.integers(0, 200)), max_size=60))
+def test_in_place_operations_keep_a_python_list_as_the_buffer(steps: list[tuple[int, int]]) -> None:
+    items, model = List.from_iterable(range(300)), list(range(300))
+    for item, (operation, count) in enumerate(steps, 1000):
+        more = list(range(count))
+        if operation == 0:
+            items, model = items.append_in_place(item), [*model, item]
+        elif operation == 1:
+            items, model = items.prepend_in_place(item), [item, *model]
+        elif operation == 2:
+            items, model = items.extended_in_place(more[:]), model + more
+        elif operation == 3:
+            items, model = items.prepended_in_place(more[:]), more[::-1] + model
+        elif operation == 4:
+            other = List.from_iterable([-1, *more]).replaced(0, item)
+            items, model = items.concat_in_place(other), [*model, item, *more]
+        elif operation == 5:
+            items, model = items.drop_in_place(count), model[count:]
+        elif operation == 6 and model:
+            items, model = items.tail_in_place(), model[1:]
+        elif count < len(model):
+            items, model[count] = items.replaced_in_place(count, item), item
+        assert items.items.__class__ is list
+        assert items.items[items.start :] == items.to_python() == model
+    assert (EMPTY_LIST.items, EMPTY_LIST.start, EMPTY_LIST.stop) == ([], 0, 0)
 
 
 def test_maps_are_persistent() -> None:

@@ -5,7 +5,7 @@ may be preempted, so moving a function between modules can change where a proces
 
     list, map, set, queue, range   the collection types
     iter                           iterators
-    list_prefix                    prefix chunks that make prepending to a shared list cheap
+    list_overlay                   the buffer that makes updates of a shared list cheap
     persistent_dict, undo_log      the versioned dict under Map and Set
     custom_keys                    keys with a user-defined Hash or Eq
     transient_map                  a mutable view of a shared map or set, for loops

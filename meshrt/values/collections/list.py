@@ -1,29 +1,26 @@
-"""`List`: an immutable sequence as a view on a shared, growing buffer.
+"""`List`: an immutable sequence, stored as a view on a shared buffer.
 
-A list is `items[start:stop]` of a Python list that it may share with other versions. Nobody
-changes a slot that some version can see; two kinds of free slots may be filled:
+A list is `items[start:stop]`. The buffer `items` is a Python list or an `Overlay`, and other
+versions may share it. A slot that some version covers never changes. A Python list has two kinds of
+free slots, which take a new item in O(1):
 
-* behind the last item: a version whose `stop` is the end of the buffer is the newest at
-  that end, and appending to it appends to the buffer, in amortised O(1). Appending to a
-  version that is not the newest copies.
-* before the first item: a slot that holds `GAP` belongs to no version yet, so `x :: xs`
-  stores `x` there. Where the buffer begins with the list, it is copied to one with a gap as long
-  as the list itself: amortised O(1) again. Where the slot is taken, as in `x :: rest` after
-  `old :: rest`, a short list is copied, and a long one gets a `ListPrefix`, which stands for a
-  buffer.
+* The end. A version whose `stop` is the length of the buffer appends to the buffer.
+* A gap at the front. `x :: xs` stores `x` in the slot before `xs` if that slot holds `GAP`.
 
-`tail` and `drop` only move `start`. A view keeps its whole buffer alive: appending to a
-list whose dead prefix is much longer than itself copies it, so that a list used as a queue
-stays small, and `take` copies always.
+Every other write copies a short list, and puts an overlay on the buffer of a long list in O(log n).
+Reads from an overlay are slower, so a growing list moves to a new Python list when `_may_copy`
+finds that earlier operations have paid for the copy. No cost depends on the number of owners.
 
-Check and change of a buffer must not be separated by another actor that shares it: this
-module does not allow pre-emption. Equality and hashing of elements may be code of the program;
-what calls it changes nothing, and works on values of its own.
+`tail` and `drop` only move `start`, so a view keeps its whole buffer alive. A list that is much
+shorter than its dead prefix moves when it grows, which keeps a queue small. `take` always copies.
 
-Reading `start`, `stop` and `items` from emitted code is fine: `xs.start == xs.stop` is the
-quickest test for emptiness and `xs.items[xs.start]` the quickest `head`. But there must be no call
-between reading two of them that have to fit together: others may use the list meanwhile, and
-`prepend` may move it to another buffer.
+This module is not preemptible, because no other process may run between the check of a free slot
+and the write. Equality and hashing may run the program's code. The functions that call them change
+nothing and work on copies.
+
+Generated code may read `start`, `stop` and `items`: `xs.start == xs.stop` tests for emptiness, and
+`xs.items[xs.start]` is the head. `items` supports only indexes and slices with both bounds. `start`
+may be negative in an overlay.
 """
 
 from __future__ import annotations
@@ -32,7 +29,7 @@ from _operator import eq
 from itertools import chain, islice
 
 from meshrt.values.collections.chunked import joined
-from meshrt.values.collections.list_prefix import GAP, ListPrefix
+from meshrt.values.collections.list_overlay import GAP, patched, patched_range
 from meshrt.values.native import is_plain
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import preemptible, preemptible_in_callback
@@ -44,10 +41,9 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
     from typing import Any, ClassVar, Final
 
-# Up to so many elements a list is copied in the time that a `ListPrefix` takes.
+# Copying a list of up to this length is about as fast as a write to an overlay.
 _SHORT: Final = 128
 FEW: Final = 32
-_ROOM: Final = (GAP,) * (_SHORT + 4)
 
 # Elements of these classes agree under Python's list comparison, which takes an object as
 # equal to itself: true of all but NaN.
@@ -87,93 +83,97 @@ class List:
     # ------------------------------------------------------------------ growing
 
     def append(self, item: Any) -> List:
-        """This list with `item` behind it."""
+        """Return this list with `item` at the end."""
         items = self.items
         start = self.start
         stop = self.stop
-        if stop != len(items) or start == stop or (start > 64 and start > 64 + 2 * (stop - start)):
+        if (
+            items.__class__ is list
+            and stop == len(items)
+            and start != stop
+            and (start <= 64 or start <= 64 + 2 * (stop - start))
+        ):
+            items.append(item)
+        elif stop - start <= _SHORT or _may_copy(items, 1, stop - start, stop):
             items = items[start:stop]
+            items.append(item)
+            stop -= start
             start = 0
-        items.append(item)
+        else:
+            items = patched(items, stop, item)
         made = List()
         made.items = items
         made.start = start
-        made.stop = len(items)
+        made.stop = stop + 1
         return made
 
     def prepend(self, item: Any) -> List:
-        """`item :: self`."""
+        """Return `item :: self`."""
         items = self.items
         start = self.start
         stop = self.stop
         if start == stop:
             items = [item]
-            start = 0
-            stop = 1
+            start = stop = 1
+        elif items.__class__ is not list:
+            if stop - start <= _SHORT or items.earns_copy(1, stop - start):
+                return _with_gap([item], items[start:stop])
+            items = patched(items, start - 1, item)
+        elif not start:
+            return self._behind([item])
         elif (slot := items[start - 1]) is GAP:
-            start -= 1
-            items[start] = item
-        elif slot is item and start > 0:
-            # What was taken off is put back.
-            start -= 1
-        elif stop - start <= _SHORT:
-            if start > 2:
-                # Slots before the list are copied too, for the item and two more.
-                items = items[start - 3 : stop]
-                items[0] = items[1] = GAP
-                items[2] = item
-                start = 2
-            else:
-                room = stop - start + 4
-                items = [*_ROOM[:room], item, *items[start:stop]]
-                start = room
+            items[start - 1] = item
+        elif slot is item:
+            pass  # The caller puts back the item that it took off.
+        elif stop - start <= _SHORT and start > 2:
+            # Three more slots are copied, for the item and a small gap.
+            items = items[start - 3 : stop]
+            items[0] = items[1] = GAP
+            items[2] = item
+            start = 3
             stop = len(items)
-        elif items.__class__ is list and (not start or start > 64 + 2 * (stop - start)):
-            self._make_room()
-            return self.prepend(item)
         else:
-            items = ListPrefix(item, start, items)
-            start -= 1
+            return self._behind([item])
         made = List()
         made.items = items
-        made.start = start
+        made.start = start - 1
         made.stop = stop
         return made
 
-    def _make_room(self) -> None:
-        """Move this list, so that whatever is put before it, it need not be copied again."""
-        size = self.stop - self.start
-        self.items = [GAP] * (size + 4) + self.items[self.start : self.stop]
-        self.start = size + 4
-        self.stop = size + self.start
-
     def replaced(self, index: int, item: Any) -> List:
-        """This list with `item` at `index`; a panic if there is nothing."""
-        if not 0 <= index < self.stop - self.start:
+        """Return this list with `item` at `index`, in O(log n). Panics if out of bounds."""
+        start = self.start
+        stop = self.stop
+        if not 0 <= index < stop - start:
             raise Panic(f"List.set: index {index} out of bounds (len {len(self)})")
-        items = self.to_python()
+        if stop - start > _SHORT:
+            return view(patched(self.items, start + index, item), start, stop)
+        items = self.items[start:stop]
         items[index] = item
-        return view(items, 0, len(items))
+        return view(items, 0, stop - start)
 
     def concat(self, other: List) -> List:
-        """`self ++ other`: amortised O(shorter one), where the longer one is the newest version
-        at the end that grows."""
+        """Return `self ++ other`, in amortized time proportional to the shorter list."""
         start = self.start
         stop = self.stop
         if start == stop:
             return other
-        if other.start == other.stop:
+        count = other.stop - other.start
+        if not count:
             return self
         size = stop - start
         items = self.items
         if size == 1:
             return other.prepend(items[start])
-        if 4 * size < other.stop - other.start:
+        if 4 * size < count:
             return other._behind(items[start:stop])
-        if stop != len(items) or start > 64 + 2 * size:
+        added = other.items[other.start : other.stop]
+        if items.__class__ is not list or stop != len(items) or start > 64 + 2 * size:
+            if size > _SHORT and size > 4 * count and not _may_copy(items, count, size, stop):
+                return view(patched_range(items, stop, added), start, stop + count)
             items = items[start:stop]
             start = 0
-        items += other.items[other.start : other.stop]
+        items += added
         return view(items, start, len(items))
 
     def extended(self, added: list[Any]) -> List:
@@ -189,39 +189,41 @@ class List:
         return List.adopt(added) if self.start == self.stop else self._behind(added)
 
     def _behind(self, first: list[Any]) -> List:
-        """`first ++ self`. The caller gives `first` up."""
+        """Return `first ++ self`, where this list is not empty."""
         items = self.items
         start = self.start
         stop = self.stop
         size = stop - start
         count = len(first)
-        if size and items.__class__ is list and start >= count and items[start - 1] is GAP:
-            # So are all slots before that one.
+        is_flat = items.__class__ is list
+        if is_flat and start >= count and items[start - 1] is GAP:
+            # All slots before that one are free too.
             items[start - count : start] = first
             return view(items, start - count, stop)
         if size > _SHORT and size > 4 * count:
-            rest = self
-            while first:
-                rest = rest.prepend(first.pop())
-            return rest
-        gap = size + count
-        return view([GAP] * gap + first + items[start:stop], gap, 2 * gap)
+            # A copy would not help a stack whose top is replaced again and again.
+            is_taken = is_flat and count <= start <= 64 + 2 * size
+            if is_taken or not _may_copy(items, count, size, stop):
+                return view(patched_range(items, start - count, first), start - count, stop)
+        return _with_gap(first, items[start:stop])
 
     # ------------------------------------------------------------------ by the only owner
-    # The compiler has shown that nobody will look at this version, or at another one of its buffer,
-    # again. An empty list may be anybody's.
+    # The compiler has proved that no other code uses this version or its buffer again. An empty
+    # list may still be shared. The buffer is a Python list that ends at `stop`, and each method
+    # must return such a list. A method therefore calls a persistent operation only to panic or
+    # where the result cannot be an overlay.
 
     def append_in_place(self, item: Any) -> List:
         start, stop = self.start, self.stop
         if start == stop or (start > 64 and start > 64 + 2 * (stop - start)):
-            return self.append(item)
+            return List.adopt([*self.items[start:stop], item])
         self.items.append(item)
         self.stop = stop + 1
         return self
 
     def prepend_in_place(self, item: Any) -> List:
         if not self.start:
-            return self.prepend(item)
+            return _with_gap([item], self.to_python())
         self.start = start = self.start - 1
         self.items[start] = item
         return self
@@ -246,8 +248,10 @@ class List:
         return self
 
     def extended_in_place(self, added: list[Any]) -> List:
-        if self.start == self.stop or self.start > 64:
-            return self.extended(added)
+        if self.start == self.stop:
+            return List.adopt(added)
+        if self.start > 64 + 2 * (self.stop - self.start):
+            return List.adopt(self.to_python() + added)
         self.items += added
         self.stop += len(added)
         return self
@@ -413,6 +417,29 @@ def view(items: Any, start: int, stop: int) -> List:
     made.start = start
     made.stop = stop
     return made
+
+
+def _with_gap(first: list[Any], rest: list[Any]) -> List:
+    """Return `first ++ rest` in a new buffer that has room to prepend as many items again."""
+    size = len(first) + len(rest)
+    items = [GAP] * (size + 3)
+    items += first
+    items += rest
+    return view(items, size + 3, len(items))
+
+
+def _may_copy(items: Any, added: int, size: int, stop: int) -> bool:
+    """Return whether a list that grows by `added` items may move to a new buffer.
+
+    The list has `size` items and ends at slot `stop` of `items`. The cost of creating a Python list
+    pays for one copy, which goes to a version that reaches its end. A `GAP` at the end records that
+    copy: no version reaches the end afterwards."""
+    if items.__class__ is not list:
+        return items.earns_copy(added, size)  # type: ignore[no-any-return]
+    if stop != len(items):
+        return False
+    items.append(GAP)
+    return True
 
 
 EMPTY_LIST: Final = List.adopt([])

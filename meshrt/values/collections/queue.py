@@ -16,7 +16,7 @@ _new = object.__new__
 
 
 class Queue:
-    """An immutable Mesh queue: `push` and `pop` of the newest version are amortised O(1)."""
+    """An immutable Mesh queue: `push` and `pop` cost as much as `List.append` and `List.tail`."""
 
     __slots__ = ("items",)
 

@@ -52,7 +52,7 @@ def count_copies(step: Any, times: int) -> int:
     for number in range(times):
         longer = step(items, number)
         assert len(longer) == len(items) + 1
-        if longer.items is not items.items:
+        if longer.items is not items.items and longer.items.__class__ is list:
             copied += len(items)
         items = longer
     return copied
@@ -107,6 +107,56 @@ def test_many_lists_share_a_long_tail() -> None:
         tracemalloc.stop()
     assert memory < 1_000_000
     assert [items.take(3).to_python() for items in lists] == [[-n, n, 0] for n in range(1_000)]
+
+
+def _retained_bytes(step: Any, size: int) -> int:
+    """Return the memory that `size` steps on a list of `size` items retain in their results."""
+    versions = [List.from_iterable(range(size))] * 2
+    tracemalloc.start()
+    try:
+        for number in range(size):
+            versions.append(step(versions, number * 7919 % (size - 1)))
+        return tracemalloc.get_traced_memory()[0]
+    finally:
+        tracemalloc.stop()
+
+
+def _prepend_to_previous_version(versions: list[List], number: int) -> List:
+    longer = versions[-1].append(number)
+    versions.append(versions[-1].prepend(number))
+    return longer
+
+
+SHARED_UPDATES = {
+    "set on the newest": lambda v, n: v[-1].replaced(n, -n),
+    "set on the original": lambda v, n: v[0].replaced(n, -n),
+    "set on a new tail": lambda v, n: v[0].tail().replaced(n, -n),
+    "set on two versions in turn": lambda v, n: v[-2].replaced(n, -n),
+    "set between growth": lambda v, n: v[-1].append(n).replaced(n, v[-1][n]).prepend(n),
+    "append to the original": lambda v, n: v[0].append(n),
+    "append after set": lambda v, n: v[0].replaced(n, -n).append(n),
+    "append to a new suffix": lambda v, n: v[0].drop(len(v[0]) * 4 // 5).append(n),
+    "prepend to the original": lambda v, n: v[0].prepend(n),
+    "prepend to a new suffix": lambda v, n: v[0].drop(len(v[0]) * 4 // 5).prepend(-n),
+    "prepend to the previous version": _prepend_to_previous_version,
+    "concat after the original": lambda v, n: v[0].concat(List.of(n, n)),
+    "concat before the original": lambda v, n: List.of(n, n).concat(v[0]),
+}
+
+
+@pytest.mark.parametrize("name", SHARED_UPDATES)
+def test_updates_of_a_shared_list_do_not_copy_it(name: str) -> None:
+    # A copy in each step makes the ratio 16.
+    step = SHARED_UPDATES[name]
+    assert _retained_bytes(step, 4_000) < 8 * _retained_bytes(step, 1_000)
+
+
+def test_a_long_queue_on_an_overlay_releases_its_old_items() -> None:
+    items = List.from_iterable(range(500)).replaced(0, 0)
+    for number in range(10_000):
+        items = items.append(number).tail()
+    assert items.start < 2_000
+    assert items.to_python() == list(range(9_500, 10_000))
 
 
 def test_lists_of_different_lengths_are_not_gone_through() -> None:

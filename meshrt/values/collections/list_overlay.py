@@ -1,0 +1,155 @@
+"""`Overlay`: an immutable list buffer that replaces some slots of a Python list.
+
+An overlay numbers its slots like its base list, so `xs.items[xs.start + i]` works on both. It may
+also have slots before 0 and past the end of the base. Only the slots that a `List` covers have a
+defined value, and those never change in the base.
+
+The slots are grouped into leaves of 32. A write copies one leaf, and reads of the other leaves fall
+through to the base. The copied leaves live in a path-copying trie (Bagwell, "Ideal Hash Trees",
+2001). Each node is a dict of at most 32 children, keyed by the high bits of the leaf number. The
+last written leaf, the *focus*, stays outside the trie (Stucki et al., "RRB Vector", 2015), so that
+consecutive writes to nearby slots take O(1). Other reads and writes take O(log n).
+
+The base is always a Python list, so overlays never form chains.
+"""
+
+from __future__ import annotations
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from typing import Any, Final, TypeAlias
+
+    # The base, the root, the shift of each level's keys from the root down, and a counter.
+    Trie: TypeAlias = tuple[list[Any], dict[int, Any], tuple[int, ...], list[int]]
+
+# The value of a slot that belongs to no list.
+GAP: Final = type("Gap", (), {"__slots__": ()})()
+
+_BITS = 5
+_WIDTH = 1 << _BITS
+_MASK = _WIDTH - 1
+
+
+class Overlay:
+    """The read-only part of a Python list's interface that `List` needs. See `patched`."""
+
+    __slots__ = ("focus", "leaf", "trie")
+
+    focus: int
+    """The number of `leaf`. The trie may hold an outdated leaf with this number."""
+    leaf: list[Any]
+    trie: Trie
+
+    def __getitem__(self, index: Any) -> Any:
+        if index.__class__ is slice:
+            return self._slice(index.start, index.stop)
+        number = index >> _BITS
+        if number == self.focus:
+            return self.leaf[index & _MASK]
+        base, root, shifts, _ = self.trie
+        node: Any = root
+        for shift in shifts:
+            node = node.get(number >> shift)
+            if node is None:
+                return base[index]
+        return node[index & _MASK]
+
+    def _slice(self, start: int, stop: int) -> list[Any]:
+        slots: list[Any] = []
+        if start < stop:
+            for number in range(start >> _BITS, (stop + _MASK) >> _BITS):
+                slots += self.leaf if number == self.focus else _leaf(self.trie, number)
+            del slots[(start & _MASK) + stop - start :]
+            del slots[: start & _MASK]
+        return slots
+
+    def pieces(self, start: int, stop: int) -> Iterator[list[Any]]:
+        """Yield the slots in slices of growing size, so that a caller can stop early."""
+        size = 16
+        while start < stop:
+            yield self._slice(start, min(start + size, stop))
+            start += size
+            size = min(2 * size, 4096)
+
+    def index(self, item: Any, start: int, stop: int) -> int:
+        """Return the first slot in the range that equals `item`. Raises ValueError."""
+        for piece in self.pieces(start, stop):
+            if item in piece:
+                return start + piece.index(item)
+            start += len(piece)
+        raise ValueError(item)
+
+    def earns_copy(self, added: int, size: int) -> bool:
+        """Count `added` new items, and return whether they pay for a copy of `size` items.
+
+        All overlays that derive from the same first write share the counter, and a copy resets it.
+        The copies therefore take amortized O(1) per item, whichever versions a program uses."""
+        counter = self.trie[3]
+        counter[0] += added
+        if 2 * counter[0] < size:
+            return False
+        counter[0] = 0
+        return True
+
+
+def patched(buffer: Any, index: int, item: Any) -> Overlay:
+    """Return an overlay like `buffer`, a Python list or an overlay, with `item` in slot `index`."""
+    made = Overlay()
+    made.focus = number = index >> _BITS
+    if buffer.__class__ is list:
+        made.trie = (buffer, {}, (0,), [0])
+        leaf = _leaf(made.trie, number)
+    elif buffer.focus == number:
+        made.trie = buffer.trie
+        leaf = buffer.leaf
+    else:
+        made.trie = _with_leaf(buffer.trie, buffer.focus, buffer.leaf)
+        leaf = _leaf(made.trie, number)
+    made.leaf = leaf = leaf.copy()
+    leaf[index & _MASK] = item
+    return made
+
+
+def patched_range(buffer: Any, start: int, items: list[Any]) -> Any:
+    """Return a buffer like `buffer` with `items` in the slots from `start` on."""
+    done = 0
+    while done < len(items):
+        offset = (start + done) & _MASK
+        piece = items[done : done + _WIDTH - offset]
+        buffer = patched(buffer, start + done, GAP)
+        buffer.leaf[offset : offset + len(piece)] = piece  # The leaf is not shared yet.
+        done += len(piece)
+    return buffer
+
+
+def _leaf(trie: Trie, number: int) -> list[Any]:
+    """Return a leaf of the trie, or else of its base. The caller must not change it."""
+    base, root, shifts, _ = trie
+    node: Any = root
+    for shift in shifts:
+        node = node.get(number >> shift)
+        if node is None:
+            node = base[number << _BITS : (number + 1) << _BITS] if number >= 0 else []
+            if len(node) < _WIDTH:
+                node += [GAP] * (_WIDTH - len(node))
+            break
+    return node  # type: ignore[no-any-return]
+
+
+def _with_leaf(trie: Trie, number: int, leaf: list[Any]) -> Trie:
+    """Return a trie that has `leaf` under `number`. Only the path to the leaf is copied."""
+    base, root, shifts, counter = trie
+    node = root = root.copy()
+    for shift in shifts[:-1]:
+        child = node.get(number >> shift)
+        node[number >> shift] = child = {} if child is None else child.copy()
+        node = child
+    node[number] = leaf
+    while len(root) > _WIDTH:
+        parents: dict[int, Any] = {}
+        for key, child in root.items():
+            parents.setdefault(key >> _BITS, {})[key] = child
+        root = parents
+        shifts = (shifts[0] + _BITS, *shifts)
+    return base, root, shifts, counter
