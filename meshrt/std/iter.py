@@ -25,6 +25,8 @@ __mesh_preemptible__ = True
 def from_items(source: Any) -> Iter:
     """An iterator at the start of a collection; of a map, over its pairs.
 
+    Cost: O(1), then amortized O(1) for each element.
+
     Example: List.collect(Iter.from(%{"a" => 1})) == [("a", 1)]
     """
     return source if source.__class__ is Iter else Iter(cursor_of(source))
@@ -34,6 +36,8 @@ def from_items(source: Any) -> Iter:
 def iter_of(source: Any) -> Iter:
     """An iterator at the start of a collection.
 
+    Cost: O(1), then amortized O(1) for each element.
+
     Example: [1, 2].iter().count() == 2
     """
     return from_items(source)
@@ -42,6 +46,8 @@ def iter_of(source: Any) -> Iter:
 @mesh("Iterator.next", "(C) -> Option<T> where C: Iterable<T>")
 def next_of(source: Any) -> Variant:
     """The next element of an iterator; `None` when there are no more.
+
+    Cost: O(1), plus the work of the adapters for one element.
 
     Example: Iter.from([7, 8]).next() == Some(7)
     """
@@ -58,6 +64,8 @@ def next_of(source: Any) -> Variant:
 def map_items(source: Any, function: Callable[[Any], Any]) -> Iter:
     """What the function gives for each element.
 
+    Cost: O(1), then O(1) for each element that it reads.
+
     Example: Iter.sum(Iter.map([1, 2], fn n -> n * 2 end)) == 6
     """
     return Iter(_mapped(cursor_of(source), function), depth_of(source) + 1)
@@ -71,6 +79,8 @@ def _mapped(cursor: Iterator[Any], function: Callable[[Any], Any]) -> Iterator[A
 @mesh("Iter.filter", "(C, (T) -> Bool) -> Iter<T> where C: Iterable<T>")
 def filter_items(source: Any, predicate: Callable[[Any], bool]) -> Iter:
     """The elements for which the predicate holds.
+
+    Cost: O(1), then O(1) for each element that it reads.
 
     Example: Iter.count(Iter.filter([1, 2, 3], fn n -> n > 1 end)) == 2
     """
@@ -86,6 +96,8 @@ def _filtered(cursor: Iterator[Any], predicate: Callable[[Any], bool]) -> Iterat
 @mesh("Iter.take", "(C, Int) -> Iter<T> where C: Iterable<T>")
 def take(source: Any, count: int) -> Iter:
     """The first `count` elements, or as many as there are; more are not pulled.
+
+    Cost: O(1), then O(1) for each element that it reads.
 
     Example: List.collect(Iter.take(Iter.from([7, 8, 9]), 2)) == [7, 8]
     """
@@ -106,6 +118,8 @@ def _taken(cursor: Iterator[Any], count: int) -> Iterator[Any]:
 def skip(source: Any, count: int) -> Iter:
     """All but the first `count` elements, which are dropped at the first pull.
 
+    Cost: O(1), then O(1) for each element that it reads.
+
     Example: List.collect(Iter.skip(Iter.from([7, 8, 9]), 2)) == [9]
     """
     return Iter(_skipped(cursor_of(source), count), depth_of(source) + 1)
@@ -123,6 +137,8 @@ def _skipped(cursor: Iterator[Any], count: int) -> Iterator[Any]:
 def enumerate_items(source: Any) -> Iter:
     """Every element behind its number, counted from 0.
 
+    Cost: O(1), then O(1) for each element that it reads.
+
     Example: Map.collect(Iter.enumerate(Iter.from([9, 8]))) == %{0 => 9, 1 => 8}
     """
     return Iter(enumerate(cursor_of(source)), depth_of(source) + 1)
@@ -131,6 +147,8 @@ def enumerate_items(source: Any) -> Iter:
 @mesh("Iter.zip", "(C, D) -> Iter<(T, U)> where C: Iterable<T>, D: Iterable<U>")
 def zip_items(source: Any, other: Any) -> Iter:
     """Pairs of the elements of both, until one of them ends.
+
+    Cost: O(1), then O(1) for each element that it reads.
 
     Example: List.collect(Iter.zip(Iter.from([1, 2]), ["a"])) == [(1, "a")]
     """
@@ -151,6 +169,8 @@ def _zipped(cursor: Iterator[Any], other: Iterator[Any]) -> Iterator[Any]:
 def count(source: Any) -> int:
     """The number of elements that are left.
 
+    Cost: O(n).
+
     Example: Iter.count(Iter.from(["a", "b"])) == 2
     """
     number = 0
@@ -162,6 +182,8 @@ def count(source: Any) -> int:
 @mesh("Iter.sum", "(C) -> T where C: Iterable<T>, T: Number")
 def total(source: Any) -> Any:
     """The sum of the elements that are left, Ints, Floats or Decimals; 0 if there are none.
+
+    Cost: O(n).
 
     Example: Iter.sum(Iter.from([1, 2, 3])) == 6
     """
@@ -189,6 +211,8 @@ def _sum(source: Any, start: Any) -> Any:
 def any_item(source: Any, predicate: Callable[[Any], bool]) -> bool:
     """Whether the predicate holds for some element; it is not asked further.
 
+    Cost: O(n).
+
     Example: Iter.any(Iter.from([1, 2]), fn n -> n > 1 end) == true
     """
     for item in cursor_of(source):  # noqa: SIM110 - callbacks are called from Python
@@ -200,6 +224,8 @@ def any_item(source: Any, predicate: Callable[[Any], bool]) -> bool:
 @mesh("Iter.all", "(C, (T) -> Bool) -> Bool where C: Iterable<T>")
 def all_items(source: Any, predicate: Callable[[Any], bool]) -> bool:
     """Whether the predicate holds for every element; it is not asked further.
+
+    Cost: O(n).
 
     Example: Iter.all(Iter.from([1, 2]), fn n -> n > 1 end) == false
     """
@@ -213,6 +239,8 @@ def all_items(source: Any, predicate: Callable[[Any], bool]) -> bool:
 def find(source: Any, predicate: Callable[[Any], bool]) -> Variant:
     """The first element for which the predicate holds; no more are pulled.
 
+    Cost: O(n).
+
     Example: Iter.find(Iter.from([1, 2, 3]), fn n -> n > 1 end) == Some(2)
     """
     for item in cursor_of(source):
@@ -224,6 +252,8 @@ def find(source: Any, predicate: Callable[[Any], bool]) -> Variant:
 @mesh("Iter.reduce", "(C, U, (U, T) -> U) -> U where C: Iterable<T>")
 def reduce(source: Any, initial: Any, function: Callable[[Any, Any], Any]) -> Any:
     """The function applied from left to right, to what it gave before and an element.
+
+    Cost: O(n).
 
     Example: Iter.reduce(Iter.from([1, 2]), "", fn(acc, n) -> "${acc}${n}" end) == "12"
     """
@@ -237,6 +267,8 @@ def reduce(source: Any, initial: Any, function: Callable[[Any, Any], Any]) -> An
 def collect(source: Any) -> List:
     """`List.collect`.
 
+    Cost: O(n).
+
     Example: Iter.collect(Iter.from([1, 2])) == [1, 2]
     """
     return List.adopt(list(cursor_of(source)))
@@ -245,6 +277,8 @@ def collect(source: Any) -> List:
 @mesh("Iter.flat_map", "(C, (T) -> D) -> Iter<U> where C: Iterable<T>, D: Iterable<U>")
 def flat_map(source: Any, function: Callable[[Any], Any]) -> Iter:
     """The elements of what the function gives for each element, one after another.
+
+    Cost: O(1), then O(1) for each element that it reads or yields.
 
     Example: List.collect(Iter.flat_map([1, 2], fn n -> [n, n * 10] end)) == [1, 10, 2, 20]
     """
@@ -261,6 +295,8 @@ def take_while(source: Any, predicate: Callable[[Any], bool]) -> Iter:
     """The elements before the first for which the predicate does not hold. That one has been
     pulled.
 
+    Cost: O(1), then O(1) for each element that it reads.
+
     Example: Iter.sum(Iter.take_while([1, 2, 9, 1], fn n -> n < 5 end)) == 3
     """
     return Iter(_taken_while(cursor_of(source), predicate), depth_of(source) + 1)
@@ -276,6 +312,8 @@ def _taken_while(cursor: Iterator[Any], predicate: Callable[[Any], bool]) -> Ite
 @mesh("Iter.chunk", "(C, Int) -> Iter<List<T>> where C: Iterable<T>")
 def chunk(source: Any, size: int) -> Iter:
     """Lists of `size` elements; the last one may be shorter. Panics if `size` is less than 1.
+
+    Cost: O(1), then O(1) for each element that it reads.
 
     Example: List.collect(Iter.chunk(0..5, 2)) == [[0, 1], [2, 3], [4]]
     """
@@ -298,6 +336,8 @@ def _chunks(cursor: Iterator[Any], size: int) -> Iterator[List]:
 @mesh("Iter.iterate", "(T, (T) -> T) -> Iter<T>")
 def iterate(first: Any, function: Callable[[Any], Any]) -> Iter:
     """The value, what the function gives for it, for that, and so on without end.
+
+    Cost: O(1), then O(1) for each element.
 
     Example: List.collect(Iter.take(Iter.iterate(1, fn n -> n * 2 end), 4)) == [1, 2, 4, 8]
     """

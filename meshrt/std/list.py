@@ -29,6 +29,8 @@ __mesh_preemptible__ = True
 def new() -> List:
     """The empty list.
 
+    Cost: O(1).
+
     Example: List.length(List.new()) == 0
     """
     return EMPTY_LIST
@@ -37,6 +39,8 @@ def new() -> List:
 @mesh("List.length", "(List<T>) -> Int")
 def length(items: List) -> int:
     """The number of elements.
+
+    Cost: O(1).
 
     Example: List.length(["a", "b"]) == 2
     """
@@ -47,6 +51,9 @@ def length(items: List) -> int:
 def append(items: List, item: Any) -> List:
     """The list with the element at its end.
 
+    Cost: amortized O(1) on a list that only grows, amortized O(log n) otherwise, O(n) in the worst
+    case.
+
     Example: List.append([1, 2], 3) == [1, 2, 3]
     """
     return items.append(item)
@@ -56,6 +63,8 @@ def append(items: List, item: Any) -> List:
 def concat(items: List, more: List) -> List:
     """The elements of both, like `++`.
 
+    Cost: amortized O(min(n, m)) for lists of n and m elements, O(n + m) in the worst case.
+
     Example: List.concat([1, 2], [3]) == [1, 2, 3]
     """
     return items.concat(more)
@@ -64,6 +73,8 @@ def concat(items: List, more: List) -> List:
 @mesh("List.head", "(List<T>) -> T")
 def head(items: List) -> Any:
     """The first element; panics on an empty list.
+
+    Cost: O(1), or O(log n) after an update of a shared list.
 
     Example: List.head([7, 8]) == 7
     """
@@ -76,6 +87,8 @@ def head(items: List) -> Any:
 def tail(items: List) -> List:
     """All but the first element; panics on an empty list.
 
+    Cost: O(1).
+
     Example: List.tail([7, 8, 9]) == [8, 9]
     """
     return items.tail()
@@ -84,6 +97,8 @@ def tail(items: List) -> List:
 @mesh("List.last", "(List<T>) -> T")
 def last(items: List) -> Any:
     """The last element; panics on an empty list.
+
+    Cost: O(1), or O(log n) after an update of a shared list.
 
     Example: List.last([7, 8]) == 8
     """
@@ -95,6 +110,8 @@ def last(items: List) -> Any:
 @mesh("List.get", "(List<T>, Int) -> T")
 def get(items: List, index: int) -> Any:
     """The element at `index`, counted from 0; panics when there is none.
+
+    Cost: O(1), or O(log n) after an update of a shared list.
 
     Example: List.get(["a", "b"], 1) == "b"
     """
@@ -108,6 +125,8 @@ def get(items: List, index: int) -> Any:
 def nth(items: List, index: int) -> Any:
     """`List.get`.
 
+    Cost: O(1), or O(log n) after an update of a shared list.
+
     Example: List.nth(["a", "b"], 0) == "a"
     """
     at = items.start + index
@@ -120,6 +139,8 @@ def nth(items: List, index: int) -> Any:
 def reverse(items: List) -> List:
     """The elements in reverse order.
 
+    Cost: O(n).
+
     Example: List.reverse([1, 2, 3]) == [3, 2, 1]
     """
     return List.adopt(items.to_python()[::-1])
@@ -128,6 +149,8 @@ def reverse(items: List) -> List:
 @mesh("List.map", "(List<T>, (T) -> U) -> List<U>")
 def map_items(items: List, function: Callable[[Any], Any]) -> List:
     """What the function gives for each element.
+
+    Cost: O(n).
 
     Example: List.map([1, 2], fn n -> n * 2 end) == [2, 4]
     """
@@ -138,6 +161,8 @@ def map_items(items: List, function: Callable[[Any], Any]) -> List:
 def filter_items(items: List, predicate: Callable[[Any], bool]) -> List:
     """The elements for which the predicate holds.
 
+    Cost: O(n).
+
     Example: List.filter([1, 2, 3], fn n -> n > 1 end) == [2, 3]
     """
     return List.adopt([item for item in items.to_python() if predicate(item)])
@@ -146,6 +171,8 @@ def filter_items(items: List, predicate: Callable[[Any], bool]) -> List:
 @mesh("List.reduce", "(List<T>, U, (U, T) -> U) -> U")
 def reduce(items: List, initial: Any, function: Callable[[Any, Any], Any]) -> Any:
     """The function applied from left to right, to what it gave before and an element.
+
+    Cost: O(n).
 
     Example: List.reduce(["a", "b"], "", fn(acc, s) -> acc <> s end) == "ab"
     """
@@ -159,6 +186,8 @@ def reduce(items: List, initial: Any, function: Callable[[Any, Any], Any]) -> An
 def sort(items: List, comparison: Callable[[Any, Any], Any]) -> List:
     """Sorted by a comparison that gives a negative Int, 0 or a positive one (or an
     Ordering). Elements that compare equal keep their order.
+
+    Cost: O(n log n).
 
     Example: List.sort([3, 1, 2], fn(a, b) -> b - a end) == [3, 2, 1]
     """
@@ -175,6 +204,8 @@ def sort(items: List, comparison: Callable[[Any, Any], Any]) -> List:
 def sort_ascending(items: List) -> List:
     """Sorted, the smallest element first.
 
+    Cost: O(n log n).
+
     Example: List.sort([3, 1, 2]) == [1, 2, 3]
     """
     return List.adopt(ascending(items.to_python()))
@@ -183,6 +214,8 @@ def sort_ascending(items: List) -> List:
 @mesh("List.sort_by", "(List<T>, (T) -> U) -> List<T> where U: Ord")
 def sort_by(items: List, key: Callable[[Any], Any]) -> List:
     """Sorted by what the function gives for each element, which it is asked once.
+
+    Cost: O(n log n).
 
     Example: List.sort_by(["ccc", "a", "bb"], String.length) == ["a", "bb", "ccc"]
     """
@@ -193,6 +226,8 @@ def sort_by(items: List, key: Callable[[Any], Any]) -> List:
 @mesh("List.find", "(List<T>, (T) -> Bool) -> Option<T>")
 def find(items: List, predicate: Callable[[Any], bool]) -> Variant:
     """The first element for which the predicate holds; it is not asked further.
+
+    Cost: O(n).
 
     Example: List.find([1, 2, 3], fn n -> n > 1 end) == Some(2)
     """
@@ -206,6 +241,8 @@ def find(items: List, predicate: Callable[[Any], bool]) -> Variant:
 def any_item(items: List, predicate: Callable[[Any], bool]) -> bool:
     """Whether the predicate holds for some element.
 
+    Cost: O(n).
+
     Example: List.any([1, 2], fn n -> n > 1 end) == true
     """
     for item in items:  # noqa: SIM110 - see the module
@@ -217,6 +254,8 @@ def any_item(items: List, predicate: Callable[[Any], bool]) -> bool:
 @mesh("List.all", "(List<T>, (T) -> Bool) -> Bool")
 def all_items(items: List, predicate: Callable[[Any], bool]) -> bool:
     """Whether the predicate holds for every element.
+
+    Cost: O(n).
 
     Example: List.all([], fn n -> n > 0 end) == true
     """
@@ -230,6 +269,8 @@ def all_items(items: List, predicate: Callable[[Any], bool]) -> bool:
 def contains(items: List, item: Any) -> bool:
     """Whether some element equals the value.
 
+    Cost: O(n).
+
     Example: List.contains([(1, "a"), (2, "b")], (2, "b")) == true
     """
     return item in items
@@ -238,6 +279,8 @@ def contains(items: List, item: Any) -> bool:
 @mesh("List.zip", "(List<T>, List<U>) -> List<(T, U)>")
 def zip_items(items: List, others: List) -> List:
     """Pairs of the elements of both, as many as the shorter one has.
+
+    Cost: O(min(n, m)) for lists of n and m elements.
 
     Example: List.zip([1, 2, 3], ["a", "b"]) == [(1, "a"), (2, "b")]
     """
@@ -248,6 +291,8 @@ def zip_items(items: List, others: List) -> List:
 def enumerate_items(items: List) -> List:
     """Every element behind its index.
 
+    Cost: O(n).
+
     Example: List.enumerate(["a", "b"]) == [(0, "a"), (1, "b")]
     """
     return List.adopt(listed(enumerate(items), len(items)))
@@ -256,6 +301,8 @@ def enumerate_items(items: List) -> List:
 @mesh("List.flat_map", "(List<T>, (T) -> List<U>) -> List<U>")
 def flat_map(items: List, function: Callable[[Any], List]) -> List:
     """The lists that the function gives for each element, one after another.
+
+    Cost: O(n + k) for a result of k elements.
 
     Example: List.flat_map([1, 2], fn n -> [n, n * 10] end) == [1, 10, 2, 20]
     """
@@ -269,6 +316,8 @@ def flat_map(items: List, function: Callable[[Any], List]) -> List:
 def flatten(lists: List) -> List:
     """The elements of the lists, one after another.
 
+    Cost: O(n + k) for a result of k elements.
+
     Example: List.flatten([[1], [], [2, 3]]) == [1, 2, 3]
     """
     flat: list[Any] = []
@@ -281,6 +330,8 @@ def flatten(lists: List) -> List:
 def take(items: List, count: int) -> List:
     """The first `count` elements, or as many as there are.
 
+    Cost: O(k) for a result of k elements.
+
     Example: List.take([7, 8, 9], 2) == [7, 8]
     """
     return items.take(count)
@@ -289,6 +340,8 @@ def take(items: List, count: int) -> List:
 @mesh("List.drop", "(List<T>, Int) -> List<T>")
 def drop(items: List, count: int) -> List:
     """All but the first `count` elements.
+
+    Cost: O(1).
 
     Example: List.drop([7, 8, 9], 2) == [9]
     """
@@ -299,6 +352,8 @@ def drop(items: List, count: int) -> List:
 def collect(source: Any) -> List:
     """The elements that an iterator still has.
 
+    Cost: O(n).
+
     Example: List.collect(Iter.take(Iter.from([7, 8, 9]), 2)) == [7, 8]
     """
     return List.adopt(list(cursor_of(source)))
@@ -307,6 +362,8 @@ def collect(source: Any) -> List:
 @mesh("List.join", "(List<String>, String) -> String")
 def join(pieces: List, separator: str) -> str:
     """`String.join`.
+
+    Cost: O(n + k) for a result of k characters.
 
     Example: ["a", "b"].join(", ") == "a, b"
     """

@@ -27,6 +27,8 @@ _FEW = 8
 def frequencies(items: List) -> Map:
     """How often each element occurs, in the order of their first occurrence.
 
+    Cost: O(n).
+
     Example: List.frequencies(["b", "a", "b"]) == %{"b" => 2, "a" => 1}
     """
     values = items.to_python()
@@ -54,6 +56,8 @@ def frequencies_of(values: Iterable[Any]) -> dict[Any, int]:
 def group_by(items: List, key: Callable[[Any], Any]) -> Map:
     """The elements under what the function gives for them, each group in their order.
 
+    Cost: O(n).
+
     Example: List.group_by([3, 1, 2, 5], fn n -> n % 2 end) == %{1 => [3, 1, 5], 0 => [2]}
     """
     values = items.to_python()
@@ -78,6 +82,8 @@ def grouped(values: list[Any], keys: list[Any]) -> Map:
 def uniq(items: List) -> List:
     """The elements without repetitions; of equal ones the first stays.
 
+    Cost: O(n).
+
     Example: List.uniq([3, 1, 3, 2, 1]) == [3, 1, 2]
     """
     return List.adopt(unique(items.to_python()))
@@ -93,6 +99,8 @@ def unique(values: list[Any]) -> list[Any]:
 @mesh("List.uniq_by", "(List<T>, (T) -> K) -> List<T>")
 def uniq_by(items: List, key: Callable[[Any], Any]) -> List:
     """The elements for which the function gives what it has not given before.
+
+    Cost: O(n).
 
     Example: List.uniq_by(["ab", "cd", "e"], String.length) == ["ab", "e"]
     """
@@ -118,6 +126,8 @@ def uniq_by(items: List, key: Callable[[Any], Any]) -> List:
 def dedup(items: List) -> List:
     """The elements without repetitions in a row.
 
+    Cost: O(n).
+
     Example: List.dedup([1, 1, 2, 1]) == [1, 2, 1]
     """
     values = items.to_python()
@@ -134,6 +144,8 @@ def dedup(items: List) -> List:
 def partition(items: List, predicate: Callable[[Any], bool]) -> tuple[List, List]:
     """The elements for which the predicate holds, and the others.
 
+    Cost: O(n).
+
     Example: List.partition([1, 2, 3, 4], fn n -> n > 2 end) == ([3, 4], [1, 2])
     """
     chosen: list[Any] = []
@@ -147,6 +159,8 @@ def partition(items: List, predicate: Callable[[Any], bool]) -> tuple[List, List
 def chunk(items: List, size: int) -> List:
     """Pieces of `size` elements; the last one may be shorter. Panics if `size` is less than 1.
 
+    Cost: O(n).
+
     Example: List.chunk([1, 2, 3, 4, 5], 2) == [[1, 2], [3, 4], [5]]
     """
     _check("List.chunk", size)
@@ -156,6 +170,8 @@ def chunk(items: List, size: int) -> List:
 @mesh("List.windows", "(List<T>, Int) -> List<List<T>>")
 def windows(items: List, size: int) -> List:
     """Every `size` neighbours; none if there are fewer elements. Panics if `size` is less than 1.
+
+    Cost: O(n).
 
     Example: List.windows([1, 2, 3, 4], 3) == [[1, 2, 3], [2, 3, 4]]
     """
@@ -168,6 +184,8 @@ def windows(items: List, size: int) -> List:
 @mesh("List.unzip", "(List<(A, B)>) -> (List<A>, List<B>)")
 def unzip(pairs: List) -> tuple[List, List]:
     """Two lists: of what comes first in the pairs, and second.
+
+    Cost: O(n).
 
     Example: List.unzip([(1, "a"), (2, "b")]) == ([1, 2], ["a", "b"])
     """

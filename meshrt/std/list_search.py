@@ -19,6 +19,8 @@ __mesh_preemptible__ = True
 def is_empty(items: List) -> bool:
     """Whether there are no elements.
 
+    Cost: O(1).
+
     Example: List.is_empty([]) == true
     """
     return items.start == items.stop
@@ -27,6 +29,8 @@ def is_empty(items: List) -> bool:
 @mesh("List.at", "(List<T>, Int) -> Option<T>")
 def at(items: List, index: int) -> Variant:
     """The element at `index`, counted from 0; `None` if there is none.
+
+    Cost: O(1), or O(log n) after an update of a shared list.
 
     Example: List.at([7, 8], 2) == None
     """
@@ -37,6 +41,9 @@ def at(items: List, index: int) -> Variant:
 def prepend(items: List, item: Any) -> List:
     """`item :: items`.
 
+    Cost: amortized O(1) on a list that only grows, amortized O(log n) otherwise, O(n) in the worst
+    case.
+
     Example: List.prepend([2, 3], 1) == [1, 2, 3]
     """
     return items.prepend(item)
@@ -45,6 +52,8 @@ def prepend(items: List, item: Any) -> List:
 @mesh("List.slice", "(List<T>, Int, Int) -> List<T>")
 def slice_items(items: List, start: int, stop: int) -> List:
     """The elements from index `start` up to, not including, `stop`, as far as there are such.
+
+    Cost: O(k) for a result of k elements, or O(1) if it extends to the end of the list.
 
     Example: List.slice([5, 6, 7, 8], 1, 3) == [6, 7]
     """
@@ -55,6 +64,8 @@ def slice_items(items: List, start: int, stop: int) -> List:
 def set_item(items: List, index: int, item: Any) -> List:
     """The list with another element at `index`; panics when there is none.
 
+    Cost: O(log n).
+
     Example: List.set([7, 8], 1, 9) == [7, 9]
     """
     return items.replaced(index, item)
@@ -64,6 +75,8 @@ def set_item(items: List, index: int, item: Any) -> List:
 def repeat(item: Any, count: int) -> List:
     """The value `count` times.
 
+    Cost: O(k) for a result of k elements.
+
     Example: List.repeat("a", 3) == ["a", "a", "a"]
     """
     return List.adopt([item] * count)
@@ -72,6 +85,8 @@ def repeat(item: Any, count: int) -> List:
 @mesh("List.count", "(List<T>, (T) -> Bool) -> Int")
 def count(items: List, predicate: Callable[[Any], bool]) -> int:
     """For how many elements the predicate holds.
+
+    Cost: O(n).
 
     Example: List.count([1, 2, 3], fn n -> n > 1 end) == 2
     """
@@ -85,6 +100,8 @@ def count(items: List, predicate: Callable[[Any], bool]) -> int:
 @mesh("List.index_of", "(List<T>, T) -> Option<Int> where T: Eq")
 def index_of(items: List, item: Any) -> Variant:
     """Where the first element is that equals the value.
+
+    Cost: O(n).
 
     Example: List.index_of(["a", "b", "b"], "b") == Some(1)
     """
@@ -111,6 +128,8 @@ def place_in(items: Any, item: Any) -> int:
 def find_index(items: List, predicate: Callable[[Any], bool]) -> Variant:
     """Where the first element is for which the predicate holds; it is not asked further.
 
+    Cost: O(n).
+
     Example: List.find_index([5, 6, 7], fn n -> n > 5 end) == Some(1)
     """
     for place, item in enumerate(items):
@@ -123,6 +142,8 @@ def find_index(items: List, predicate: Callable[[Any], bool]) -> Variant:
 def filter_map(items: List, function: Callable[[Any], Any]) -> List:
     """The values that the function gives, where it gives one.
 
+    Cost: O(n).
+
     Example: List.filter_map(["1", "x", "3"], String.to_int) == [1, 3]
     """
     values = items.to_python()
@@ -132,6 +153,8 @@ def filter_map(items: List, function: Callable[[Any], Any]) -> List:
 @mesh("List.find_map", "(List<T>, (T) -> Option<U>) -> Option<U>")
 def find_map(items: List, function: Callable[[Any], Variant]) -> Variant:
     """The first value that the function gives; it is not asked further.
+
+    Cost: O(n).
 
     Example: List.find_map(["x", "2", "3"], String.to_int) == Some(2)
     """
@@ -146,6 +169,8 @@ def find_map(items: List, function: Callable[[Any], Variant]) -> Variant:
 def take_while(items: List, predicate: Callable[[Any], bool]) -> List:
     """The elements before the first for which the predicate does not hold.
 
+    Cost: O(k) for a result of k elements.
+
     Example: List.take_while([1, 2, 9, 1], fn n -> n < 5 end) == [1, 2]
     """
     return items.take(_first_without(items, predicate))
@@ -154,6 +179,8 @@ def take_while(items: List, predicate: Callable[[Any], bool]) -> List:
 @mesh("List.drop_while", "(List<T>, (T) -> Bool) -> List<T>")
 def drop_while(items: List, predicate: Callable[[Any], bool]) -> List:
     """The elements from the first on for which the predicate does not hold.
+
+    Cost: O(k) for k dropped elements.
 
     Example: List.drop_while([1, 2, 9, 1], fn n -> n < 5 end) == [9, 1]
     """
@@ -174,6 +201,8 @@ def _first_without(items: List, predicate: Callable[[Any], bool]) -> int:
 def total(items: List) -> Any:
     """The sum of the elements, which are Ints, Floats or Decimals; 0 if there are none. Ints wrap.
 
+    Cost: O(n).
+
     Example: List.sum([1, 2, 3]) == 6
     """
     # Of Floats that are known to be such it is that of `Iter.sum`: Python adds them otherwise, with
@@ -191,6 +220,8 @@ def total(items: List) -> Any:
 def least(items: List) -> Variant:
     """The least element; `None` of an empty list. NaN only if there is nothing else.
 
+    Cost: O(n).
+
     Example: List.min([3, 1, 2]) == Some(1)
     """
     values = items.to_python()
@@ -200,6 +231,8 @@ def least(items: List) -> Variant:
 @mesh("List.max", "(List<T>) -> Option<T> where T: Ord")
 def greatest(items: List) -> Variant:
     """The greatest element; `None` of an empty list. NaN only if there is nothing else.
+
+    Cost: O(n).
 
     Example: List.max(["b", "c", "a"]) == Some("c")
     """
@@ -211,6 +244,8 @@ def greatest(items: List) -> Variant:
 def least_by(items: List, key: Callable[[Any], Any]) -> Variant:
     """The element for which the function gives the least; the first of several.
 
+    Cost: O(n).
+
     Example: List.min_by(["bb", "c", "a"], String.length) == Some("c")
     """
     return _by(items, key, min)
@@ -219,6 +254,8 @@ def least_by(items: List, key: Callable[[Any], Any]) -> Variant:
 @mesh("List.max_by", "(List<T>, (T) -> U) -> Option<T> where U: Ord")
 def greatest_by(items: List, key: Callable[[Any], Any]) -> Variant:
     """The element for which the function gives the greatest; the first of several.
+
+    Cost: O(n).
 
     Example: List.max_by(["bb", "cc", "a"], String.length) == Some("bb")
     """

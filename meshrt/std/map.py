@@ -24,6 +24,8 @@ __mesh_preemptible__ = True
 def new() -> Map:
     """The empty map.
 
+    Cost: O(1).
+
     Example: Map.size(Map.new()) == 0
     """
     return Map()
@@ -32,6 +34,8 @@ def new() -> Map:
 @mesh("Map.put", "(Map<K, V>, K, V) -> Map<K, V>")
 def put(entries: Map, key: Any, value: Any) -> Map:
     """The map with the value under the key. A key that is there keeps its place.
+
+    Cost: amortized O(1) on the version used last, O(n) in the worst case.
 
     Example: Map.put(%{"a" => 1}, "a", 2) == %{"a" => 2}
     """
@@ -42,6 +46,8 @@ def put(entries: Map, key: Any, value: Any) -> Map:
 def get(entries: Map, key: Any) -> Any:
     """The value under the key. Where it is absent: 0, 0.0 or false if the values are Ints,
     Floats or Bools (the compiler then calls `Map.get_or`), otherwise a panic.
+
+    Cost: O(1) on the version used last, up to O(n) on another version.
 
     Example: Map.get(%{"a" => "x"}, "a") == "x"
     """
@@ -59,6 +65,8 @@ def get_or_zero(entries: Map, key: Any, zero: Any) -> Any:
 def get_or(entries: Map, key: Any, default: Any) -> Any:
     """The value under the key, or the default.
 
+    Cost: O(1) on the version used last, up to O(n) on another version.
+
     Example: Map.get_or(%{"a" => 1}, "b", 7) == 7
     """
     return entries.get(key, default)
@@ -67,6 +75,8 @@ def get_or(entries: Map, key: Any, default: Any) -> Any:
 @mesh("Map.find", "(Map<K, V>, K) -> Option<V>")
 def find(entries: Map, key: Any) -> Variant:
     """The value under the key, or None.
+
+    Cost: O(1) on the version used last, up to O(n) on another version.
 
     Example: Map.find(%{"a" => 1}, "a") == Some(1)
     """
@@ -77,6 +87,8 @@ def find(entries: Map, key: Any) -> Variant:
 def has_key(entries: Map, key: Any) -> bool:
     """Whether the key is there.
 
+    Cost: O(1) on the version used last, up to O(n) on another version.
+
     Example: Map.has_key(%{"a" => 1}, "a") == true
     """
     return key in entries
@@ -85,6 +97,8 @@ def has_key(entries: Map, key: Any) -> bool:
 @mesh("Map.contains", "(Map<K, V>, K) -> Bool")
 def contains(entries: Map, key: Any) -> bool:
     """`Map.has_key`.
+
+    Cost: O(1) on the version used last, up to O(n) on another version.
 
     Example: Map.contains(%{"a" => 1}, "b") == false
     """
@@ -96,6 +110,8 @@ def update(entries: Map, key: Any, initial: Any, function: Callable[[Any], Any])
     """The map with what the function makes of the value under the key; `initial` is put there if
     there is none.
 
+    Cost: amortized O(1) on the version used last, O(n) in the worst case.
+
     Example: Map.update(%{"a" => 1}, "a", 5, fn n -> n + 1 end) == %{"a" => 2}
     """
     before = entries.get(key, ABSENT)
@@ -106,6 +122,8 @@ def update(entries: Map, key: Any, initial: Any, function: Callable[[Any], Any])
 def delete(entries: Map, key: Any) -> Map:
     """The map without the key; the same map where it is absent.
 
+    Cost: amortized O(1) on the version used last, O(n) in the worst case.
+
     Example: Map.delete(%{"a" => 1, "b" => 2}, "a") == %{"b" => 2}
     """
     return entries.delete(key)
@@ -114,6 +132,8 @@ def delete(entries: Map, key: Any) -> Map:
 @mesh("Map.size", "(Map<K, V>) -> Int")
 def size(entries: Map) -> int:
     """The number of keys.
+
+    Cost: O(1) on the version used last, up to O(n) on another version.
 
     Example: Map.size(%{"a" => 1}) == 1
     """
@@ -124,6 +144,8 @@ def size(entries: Map) -> int:
 def keys(entries: Map) -> List:
     """The keys, in order.
 
+    Cost: O(n).
+
     Example: Map.keys(Map.put(%{"b" => 1}, "a", 2)) == ["b", "a"]
     """
     return List.adopt(entries.keys())
@@ -133,6 +155,8 @@ def keys(entries: Map) -> List:
 def values(entries: Map) -> List:
     """The values, in order.
 
+    Cost: O(n).
+
     Example: Map.values(Map.put(%{"b" => 1}, "a", 2)) == [1, 2]
     """
     return List.adopt(entries.values())
@@ -141,6 +165,8 @@ def values(entries: Map) -> List:
 @mesh("Map.to_list", "(Map<K, V>) -> List<(K, V)>")
 def to_list(entries: Map) -> List:
     """The keys with their values, in order.
+
+    Cost: O(n).
 
     Example: Map.to_list(%{"a" => 1}) == [("a", 1)]
     """
@@ -152,6 +178,8 @@ def from_list(pairs: List) -> Map:
     """The map of the pairs. Of several with one key the last counts, in the place of the
     first.
 
+    Cost: O(n).
+
     Example: Map.from_list([("a", 1), ("b", 2), ("a", 3)]) == %{"a" => 3, "b" => 2}
     """
     return Map.of_list(pairs.to_python())
@@ -161,6 +189,8 @@ def from_list(pairs: List) -> Map:
 def merge(entries: Map, others: Map) -> Map:
     """The entries of both; the second map counts, its new keys come behind.
 
+    Cost: amortized O(m) for a second map of m entries, O(n + m) in the worst case.
+
     Example: Map.merge(%{1 => "x"}, %{2 => "y", 1 => "z"}) == %{1 => "z", 2 => "y"}
     """
     return entries.merge(others)
@@ -169,6 +199,8 @@ def merge(entries: Map, others: Map) -> Map:
 @mesh("Map.merge_with", "(Map<K, V>, Map<K, V>, (V, V) -> V) -> Map<K, V>")
 def merge_with(entries: Map, others: Map, function: Callable[[Any, Any], Any]) -> Map:
     """As `Map.merge`; where both have a key, the function makes one value of their two.
+
+    Cost: amortized O(m) for a second map of m entries, O(n + m) in the worst case.
 
     Example: Map.merge_with(%{"a" => 1}, %{"b" => 3, "a" => 2}, fn x, y -> x + y end)
         == %{"a" => 3, "b" => 3}
@@ -185,6 +217,8 @@ def merge_with(entries: Map, others: Map, function: Callable[[Any, Any], Any]) -
 def filter_entries(entries: Map, predicate: Callable[[Any, Any], bool]) -> Map:
     """The entries for whose key and value the predicate holds.
 
+    Cost: O(n).
+
     Example: Map.filter(%{"a" => 1, "b" => 2}, fn _, v -> v > 1 end) == %{"b" => 2}
     """
     return Map.from_pairs([pair for pair in entries.pairs() if predicate(*pair)])
@@ -194,6 +228,8 @@ def filter_entries(entries: Map, predicate: Callable[[Any, Any], bool]) -> Map:
 def map_values(entries: Map, function: Callable[[Any], Any]) -> Map:
     """The same keys with what the function makes of their values.
 
+    Cost: O(n).
+
     Example: Map.map_values(%{"a" => 1}, fn n -> n * 2 end) == %{"a" => 2}
     """
     return entries.with_values([function(value) for value in entries.values()])
@@ -202,6 +238,8 @@ def map_values(entries: Map, function: Callable[[Any], Any]) -> Map:
 @mesh("Map.take", "(Map<K, V>, List<K>) -> Map<K, V>")
 def take(entries: Map, wanted: List) -> Map:
     """The entries with one of these keys.
+
+    Cost: O(n + m) for a list of m keys.
 
     Example: Map.take(%{"a" => 1, "b" => 2}, ["b", "c"]) == %{"b" => 2}
     """
@@ -213,6 +251,8 @@ def take(entries: Map, wanted: List) -> Map:
 def is_empty(entries: Map) -> bool:
     """Whether there are no entries.
 
+    Cost: O(1) on the version used last, up to O(n) on another version.
+
     Example: Map.is_empty(%{}) == true
     """
     return not len(entries)
@@ -221,6 +261,8 @@ def is_empty(entries: Map) -> bool:
 @mesh("Map.collect", "(C) -> Map<K, V> where C: Iterable<(K, V)>")
 def collect(source: Any) -> Map:
     """The map of the pairs that an iterator still has, as `Map.from_list` makes it.
+
+    Cost: O(n).
 
     Example: Map.collect(Iter.zip(Iter.from(["a", "b"]), [1, 2])) == %{"a" => 1, "b" => 2}
     """

@@ -67,6 +67,8 @@ def compare(a: Any, b: Any) -> Variant:
 def map_list(items: List, function: Callable[[Any], Any]) -> List:
     """`List.map`.
 
+    Cost: O(n).
+
     Example: map([1, 2], fn n -> n * 2 end) == [2, 4]
     """
     return lists.map_items(items, function)
@@ -75,6 +77,8 @@ def map_list(items: List, function: Callable[[Any], Any]) -> List:
 @mesh("filter", "(List<T>, (T) -> Bool) -> List<T>")
 def filter_list(items: List, predicate: Callable[[Any], bool]) -> List:
     """`List.filter`.
+
+    Cost: O(n).
 
     Example: filter([1, 2, 3], fn n -> n > 1 end) == [2, 3]
     """
@@ -85,6 +89,8 @@ def filter_list(items: List, predicate: Callable[[Any], bool]) -> List:
 def reduce_list(items: List, initial: Any, function: Callable[[Any, Any], Any]) -> Any:
     """`List.reduce`.
 
+    Cost: O(n).
+
     Example: reduce([1, 2, 3], 10, fn(acc, n) -> acc - n end) == 4
     """
     return lists.reduce(items, initial, function)
@@ -94,6 +100,8 @@ def reduce_list(items: List, initial: Any, function: Callable[[Any, Any], Any]) 
 def head(items: List) -> Any:
     """`List.head`.
 
+    Cost: O(1), or O(log n) after an update of a shared list.
+
     Example: head([7, 8]) == 7
     """
     return lists.head(items)
@@ -102,6 +110,8 @@ def head(items: List) -> Any:
 @mesh("tail", "(List<T>) -> List<T>")
 def tail(items: List) -> List:
     """`List.tail`.
+
+    Cost: O(1).
 
     Example: tail([7, 8]) == [8]
     """

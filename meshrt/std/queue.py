@@ -17,6 +17,8 @@ __mesh_preemptible__ = True
 def new() -> Queue:
     """An empty queue.
 
+    Cost: O(1).
+
     Example: Queue.size(Queue.new()) == 0
     """
     return Queue()
@@ -25,6 +27,9 @@ def new() -> Queue:
 @mesh("Queue.push", "(Queue<T>, T) -> Queue<T>")
 def push(queue: Queue, item: Any) -> Queue:
     """The queue with the item at its back.
+
+    Cost: amortized O(1) if no version is pushed to twice, amortized O(log n) otherwise, O(n) in the
+    worst case.
 
     Example: Queue.peek(Queue.push(Queue.push(Queue.new(), 4), 9)) == 4
     """
@@ -35,6 +40,8 @@ def push(queue: Queue, item: Any) -> Queue:
 def pop(queue: Queue) -> tuple[Any, Queue]:
     """The front and the rest; panics on an empty queue.
 
+    Cost: O(1), or O(log n) after two pushes to the same version.
+
     Example: Tuple.first(Queue.pop(Queue.push(Queue.new(), 4))) == 4
     """
     return (queue.front(), queue.rest()) if queue else panic("Queue.pop: empty queue")
@@ -43,6 +50,8 @@ def pop(queue: Queue) -> tuple[Any, Queue]:
 @mesh("Queue.try_pop", "(Queue<T>) -> Option<(T, Queue<T>)>")
 def try_pop(queue: Queue) -> Variant:
     """The front and the rest, or None.
+
+    Cost: O(1), or O(log n) after two pushes to the same version.
 
     Example: Queue.try_pop(Queue.push(Queue.new(), 4)) == Some((4, Queue.new()))
     """
@@ -53,6 +62,8 @@ def try_pop(queue: Queue) -> Variant:
 def peek(queue: Queue) -> Any:
     """The front; panics on an empty queue.
 
+    Cost: O(1), or O(log n) after two pushes to the same version.
+
     Example: Queue.peek(Queue.push(Queue.new(), 4)) == 4
     """
     return queue.front() if queue else panic("Queue.peek: empty queue")
@@ -62,6 +73,8 @@ def peek(queue: Queue) -> Any:
 def size(queue: Queue) -> int:
     """The number of items.
 
+    Cost: O(1).
+
     Example: Queue.size(Queue.push(Queue.new(), 4)) == 1
     """
     return len(queue)
@@ -70,6 +83,8 @@ def size(queue: Queue) -> int:
 @mesh("Queue.is_empty", "(Queue<T>) -> Bool")
 def is_empty(queue: Queue) -> bool:
     """Whether there is no item.
+
+    Cost: O(1).
 
     Example: Queue.is_empty(Queue.new()) == true
     """

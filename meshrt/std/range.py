@@ -18,6 +18,8 @@ __mesh_preemptible__ = True
 def new(start: int, stop: int) -> Range:
     """From `start` up to, not including, `stop`.
 
+    Cost: O(1).
+
     Example: Range.to_list(Range.new(2, 5)) == [2, 3, 4]
     """
     return Range(start, stop)
@@ -26,6 +28,8 @@ def new(start: int, stop: int) -> Range:
 @mesh("Range.to_list", "(Range) -> List<Int>")
 def to_list(numbers: Range) -> List:
     """All the numbers.
+
+    Cost: O(n).
 
     Example: Range.to_list(Range.new(5, 2)) == []
     """
@@ -36,6 +40,8 @@ def to_list(numbers: Range) -> List:
 def map_numbers(numbers: Range, function: Callable[[int], Any]) -> List:
     """What the function gives for each number.
 
+    Cost: O(n).
+
     Example: Range.map(Range.new(0, 3), fn n -> n * n end) == [0, 1, 4]
     """
     return List.adopt([function(number) for number in numbers])
@@ -44,6 +50,8 @@ def map_numbers(numbers: Range, function: Callable[[int], Any]) -> List:
 @mesh("Range.filter", "(Range, (Int) -> Bool) -> List<Int>")
 def filter_numbers(numbers: Range, predicate: Callable[[int], bool]) -> List:
     """The numbers for which the predicate holds.
+
+    Cost: O(n).
 
     Example: Range.filter(Range.new(0, 5), fn n -> n > 2 end) == [3, 4]
     """
@@ -54,6 +62,8 @@ def filter_numbers(numbers: Range, predicate: Callable[[int], bool]) -> List:
 def length(numbers: Range) -> int:
     """How many numbers; of a range that has more than the largest Int, that Int.
 
+    Cost: O(1).
+
     Example: Range.length(Range.new(5, 2)) == 0
     """
     return min(numbers.size(), INT_MAX)
@@ -63,6 +73,8 @@ def length(numbers: Range) -> int:
 def is_empty(numbers: Range) -> bool:
     """Whether there are no numbers.
 
+    Cost: O(1).
+
     Example: Range.is_empty(5..5) == true
     """
     return numbers.start >= numbers.stop
@@ -71,6 +83,8 @@ def is_empty(numbers: Range) -> bool:
 @mesh("Range.step", "(Range, Int) -> List<Int>")
 def step(numbers: Range, by: int) -> List:
     """Every `by`-th number; from the last one down if `by` is negative. Panics if it is 0.
+
+    Cost: O(k) for a result of k elements.
 
     Example: Range.step(0..10, 3) == [0, 3, 6, 9]
     """

@@ -17,6 +17,8 @@ __mesh_preemptible__ = True
 def new() -> Set:
     """The empty set.
 
+    Cost: O(1).
+
     Example: Set.size(Set.new()) == 0
     """
     return Set()
@@ -25,6 +27,8 @@ def new() -> Set:
 @mesh("Set.add", "(Set<T>, T) -> Set<T>")
 def add(elements: Set, element: Any) -> Set:
     """The set with the element. One that is there keeps its place.
+
+    Cost: amortized O(1) on the version used last, O(n) in the worst case.
 
     Example: Set.to_list(Set.add(Set.from_list([2, 1]), 2)) == [2, 1]
     """
@@ -35,6 +39,8 @@ def add(elements: Set, element: Any) -> Set:
 def insert(elements: Set, element: Any) -> Set:
     """`Set.add`.
 
+    Cost: amortized O(1) on the version used last, O(n) in the worst case.
+
     Example: Set.to_list(Set.insert(Set.new(), 2)) == [2]
     """
     return elements.add(element)
@@ -43,6 +49,8 @@ def insert(elements: Set, element: Any) -> Set:
 @mesh("Set.remove", "(Set<T>, T) -> Set<T>")
 def remove(elements: Set, element: Any) -> Set:
     """The set without the element.
+
+    Cost: amortized O(1) on the version used last, O(n) in the worst case.
 
     Example: Set.to_list(Set.remove(Set.from_list([2, 1]), 2)) == [1]
     """
@@ -53,6 +61,8 @@ def remove(elements: Set, element: Any) -> Set:
 def contains(elements: Set, element: Any) -> bool:
     """Whether the element is there.
 
+    Cost: O(1) on the version used last, up to O(n) on another version.
+
     Example: Set.contains(Set.from_list([2, 1]), 1) == true
     """
     return element in elements
@@ -61,6 +71,8 @@ def contains(elements: Set, element: Any) -> bool:
 @mesh("Set.size", "(Set<T>) -> Int")
 def size(elements: Set) -> int:
     """The number of elements.
+
+    Cost: O(1) on the version used last, up to O(n) on another version.
 
     Example: Set.size(Set.from_list([2, 1, 2])) == 2
     """
@@ -71,6 +83,8 @@ def size(elements: Set) -> int:
 def union(elements: Set, others: Set) -> Set:
     """The elements of the first set, then the new ones of the second.
 
+    Cost: amortized O(m) for a second set of m elements, O(n + m) in the worst case.
+
     Example: Set.to_list(Set.union(Set.from_list([2, 1]), Set.from_list([3, 1]))) == [2, 1, 3]
     """
     return elements.union(others)
@@ -79,6 +93,8 @@ def union(elements: Set, others: Set) -> Set:
 @mesh("Set.intersection", "(Set<T>, Set<T>) -> Set<T>")
 def intersection(elements: Set, others: Set) -> Set:
     """The elements that are in both, in the order of the first set.
+
+    Cost: O(n) for a first set of n elements.
 
     Example: Set.to_list(Set.intersection(Set.from_list([2, 1]), Set.from_list([1, 3]))) == [1]
     """
@@ -89,6 +105,8 @@ def intersection(elements: Set, others: Set) -> Set:
 def difference(elements: Set, others: Set) -> Set:
     """The elements of the first set that are not in the second.
 
+    Cost: O(n) for a first set of n elements.
+
     Example: Set.to_list(Set.difference(Set.from_list([5, 6]), Set.from_list([6]))) == [5]
     """
     return elements.difference(others)
@@ -97,6 +115,8 @@ def difference(elements: Set, others: Set) -> Set:
 @mesh("Set.to_list", "(Set<T>) -> List<T>")
 def to_list(elements: Set) -> List:
     """The elements, in order.
+
+    Cost: O(n).
 
     Example: Set.to_list(Set.from_list([2, 1, 2])) == [2, 1]
     """
@@ -107,6 +127,8 @@ def to_list(elements: Set) -> List:
 def from_list(items: List) -> Set:
     """The set of the elements; the first of equal ones fixes the place.
 
+    Cost: O(n).
+
     Example: Set.from_list([2, 1, 2]) == Set.from_list([2, 1])
     """
     return Set.of_list(items.to_python())
@@ -115,6 +137,8 @@ def from_list(items: List) -> Set:
 @mesh("Set.collect", "(C) -> Set<T> where C: Iterable<T>")
 def collect(source: Any) -> Set:
     """The set of the elements that an iterator still has.
+
+    Cost: O(n).
 
     Example: Set.to_list(Set.collect(Iter.from([2, 1, 2]))) == [2, 1]
     """
@@ -125,6 +149,8 @@ def collect(source: Any) -> Set:
 def is_subset(elements: Set, others: Set) -> bool:
     """Whether the second set has all elements of the first.
 
+    Cost: O(n) for a first set of n elements.
+
     Example: Set.is_subset(Set.from_list([1]), Set.from_list([2, 1])) == true
     """
     return len(elements) <= len(others) and all(element in others for element in elements)
@@ -133,6 +159,8 @@ def is_subset(elements: Set, others: Set) -> bool:
 @mesh("Set.is_empty", "(Set<T>) -> Bool")
 def is_empty(elements: Set) -> bool:
     """Whether there are no elements.
+
+    Cost: O(1) on the version used last, up to O(n) on another version.
 
     Example: Set.is_empty(Set.new()) == true
     """
