@@ -11,7 +11,6 @@ from meshc.lower.core import Lowerer, Statements
 from meshc.lower.pyast.facts import Method, Operation, Storage
 from meshc.lower.pyast.queries import is_few, is_stable, is_unnoticed, loaded_names
 from meshc.lower.pyast.rewriting import as_python, contains, is_name, mentions, replace
-from meshc.lower.stdlib_inliner import python_list
 from meshc.optimize.unboxing.operations import CONSUMING, IN_PLACE, SHARING, plain_name
 from meshc.optimize.unboxing.shapes import LIST, Shape, Site, Sites, bare_kind, is_changed, size_of
 from meshc.ranges.intervals import FULL
@@ -137,19 +136,6 @@ class Lists:
         return self.helped("item_prepended", [own, *values])
 
     # ------------------------------------------------------------ methods
-
-    def grown(self, name: str, whole: ast.expr, more: ast.expr, site: Site) -> ast.expr:
-        """`append` and `concat`, of which the lists may each have a box or not."""
-        py = self.py
-        own, added = self.expression(whole), self.expression(more)
-        is_bare = bare_kind(site.operands[0])
-        is_python = name == "concat" and bare_kind(site.operands[1])
-        if not (is_bare or bare_kind(site.result)):
-            return py.operation(own, name, [self.f.adopted(added) if is_python else added])
-        if not is_python:
-            added = py.list_([added]) if name == "append" else python_list(self.f, added)
-        made = py.binary(own if is_bare else python_list(self.f, own), "+", added)
-        return made if bare_kind(site.result) else self.f.adopted(made)
 
     def of_list(self, name: str, whole: ast.expr, args: list[ast.expr], site: Site) -> ast.expr:
         own, values = self.expression(whole), [*map(self.expression, args)]

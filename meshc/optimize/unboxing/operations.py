@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from meshc.lower.core import ModuleContext
 from meshc.lower.pyast.facts import Changing, Inspecting, Method, Operation
 from meshc.lower.pyast.queries import is_few
-from meshc.lower.pyast.rewriting import as_python, is_name
+from meshc.lower.pyast.rewriting import is_name
 from meshc.optimize.unboxing.shapes import (
     ANY_SIZE,
     AT,
@@ -77,8 +77,8 @@ class Operations:
         """Unless the first is bare, the second is boxed."""
         self._copied: list[tuple[Shape | None, Shape]] = []
         """The second is another version of the first, of which a box would make no more than one
-        without a copy: the first is used up, or grows at its end. So to copy is as good, unless the
-        first is made of the second again."""
+        without a copy: the first is used up. So to copy is as good, unless the first is made of
+        the second again."""
         self._compared: list[Shape | None] = []
         """Python's `==` goes through these, and through all that is in them."""
 
@@ -220,11 +220,6 @@ class Operations:
             return self._copy(node, method.value)
         own = self.value(method.value)
         operands = [own, *map(self.value, args)]
-        if name == "append" or (name == "concat" and isinstance(as_python(args[0]), ast.List)):
-            item = operands[1] if name == "append" else part(operands[1], EACH)
-            made = sequence(unite(part(own, EACH), item), LIST)
-            self._copied.append((own, made))
-            return self.site(node, operands, made)
         if name == "take" and len(args) == 1 and not is_few(args[0]):
             # It may give the list itself, which takes no time however long that is.
             escape(operands[1])

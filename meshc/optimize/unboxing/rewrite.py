@@ -126,8 +126,6 @@ class _Writer(Tables):
                 site.operands[0], WALKED
             ):
                 return self.helped("entry_deleted", [*map(self.expression, (whole, key))])
-            case ast.Call(Operation(whole, "append" | "concat" as name), [more]):
-                return self.grown(name, whole, more, site)
             case ast.Call(Operation(whole, name)) if own:
                 rule = self.of_table if own & TABLE else self.of_list
                 return rule(name, whole, node.args, site)
