@@ -1,4 +1,4 @@
-"""Random input by the million: ./scripts/fuzz [cluster | programs] [--inputs N] [--seed S]"""
+"""The fuzz command: ./scripts/fuzz [cluster | programs | optimizer] [--inputs N] [--seed S]"""
 
 from __future__ import annotations
 
@@ -17,6 +17,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from tests.differential import compare
 from tests.fuzz import decoders, programs, states
 from tests.support.command_arguments import positive
 from tests.support.cpu_time import scaled
@@ -28,8 +29,11 @@ TARGETS: dict[str, Target] = {
     "handshake": decoders.handshake,
     "states": states.states,
 }
-PROGRAMS = "programs"
-"""The target that is no part of the cluster: it may compile and execute."""
+COMPILER_TARGETS: dict[str, Target] = {
+    "programs": programs.programs,
+    "optimizer": compare.check_random_program,
+}
+"""Targets that compile and run code, which the audit hook forbids for the cluster's targets."""
 ROOT = Path(__file__).parents[2]
 BATCH = 500
 LONGEST = 5.0
@@ -77,13 +81,13 @@ def feed(seed: int, target: str) -> str:
     rng = random.Random(seed)
     begin = time.process_time()
     try:
-        _watching = target != PROGRAMS
-        programs.programs(rng) if target == PROGRAMS else TARGETS[target](rng)
+        _watching = target in TARGETS
+        (TARGETS.get(target) or COMPILER_TARGETS[target])(rng)
     except Exception as failure:
         _watching = False
         where = traceback.extract_tb(failure.__traceback__)[-1]
         place = f" ({os.path.basename(where.filename)}:{where.lineno})"
-        longest = 10_000 if target == PROGRAMS else 500
+        longest = 20_000 if target in COMPILER_TARGETS else 500
         return f"{type(failure).__name__}: {str(failure)[:longest]}{place}"
     finally:
         _watching = False
@@ -130,6 +134,7 @@ def fuzz(options: argparse.Namespace) -> int:
     batches = (Batch(first, min(BATCH, end - first), options.target) for first in starts)
     begin = told = time.monotonic()
     done, grown, slowest, failed, status = 0, 0, (0.0, options.seed), 0, 0
+    rejected = 0
     try:
         print(f"{options.inputs:,} inputs from seed {options.seed}", flush=True)
         for outcome in outcomes(batches, options.jobs):
@@ -137,8 +142,9 @@ def fuzz(options: argparse.Namespace) -> int:
             grown, slowest = max(grown, outcome.grown), max(slowest, outcome.slowest)
             for seed, target, failure in itertools.islice(outcome.failures, ENOUGH - failed):
                 failed += 1
+                rejected += failure.startswith(compare.Rejected.__name__)
                 status = 1
-                chosen = PROGRAMS if target == PROGRAMS else f"--target {target}"
+                chosen = target if target in COMPILER_TARGETS else f"--target {target}"
                 again = f"./scripts/fuzz {chosen} --inputs 1 --seed {seed}"
                 print(f"FAILED {target}: {failure}\n  replay: {again}", flush=True)
             if failed == ENOUGH:
@@ -158,6 +164,8 @@ def fuzz(options: argparse.Namespace) -> int:
         f"failed; the slowest took {1000 * slowest[0]:.0f} ms (seed {slowest[1]}); "
         f"memory grew by {grown:,} KiB at most"
     )
+    if options.target == "optimizer":
+        print(f"the type checker rejected {rejected} of the programs")
     return status
 
 
@@ -180,9 +188,12 @@ def main(arguments: list[str]) -> int:
         description="Mutated and random input for what the cluster reads from strangers and "
         "peers: decoders and state machines. Or random programs, "
         "whose output is compared with what "
-        "the rules of the language say. An input is made from its seed alone.",
+        "the rules of the language say. `optimizer` runs random programs with and without the "
+        "optimizer and compares the results. An input depends only on its seed.",
     )
-    parser.add_argument("what", nargs="?", choices=("cluster", PROGRAMS), default="cluster")
+    parser.add_argument(
+        "what", nargs="?", choices=("cluster", *COMPILER_TARGETS), default="cluster"
+    )
     parser.add_argument("--inputs", type=positive, default=1_000_000, metavar="N", help="1000000")
     parser.add_argument("--seed", type=positive, metavar="S", help="of the first; a random one")
     parser.add_argument("--target", choices=TARGETS, help="one of them instead of all in turn")
@@ -194,8 +205,8 @@ def main(arguments: list[str]) -> int:
     options = parser.parse_args(arguments)
     if options.seed is None:
         options.seed = random.SystemRandom().randrange(1, 10**9)
-    if options.what == PROGRAMS:
-        options.target = PROGRAMS
+    if options.what in COMPILER_TARGETS:
+        options.target = options.what
         return fuzz(options)
     if options.guided:
         return guided(options.inputs, options.seed)
