@@ -77,6 +77,8 @@ class ExpressionGenerator(ABC):
         self.structs: dict[Type, Struct] = {}
         self.favorites: list[Type] = []
         """A few types that the program uses often, so that values can replace one another."""
+        self.is_plain = self.chance(0.5)
+        """Whether loops mostly use the common operations, which the optimizer supports best."""
         self._names = 0
         self._implemented: set[tuple[str, Type]] = set()
         self._allowed: frozenset[str] = frozenset()
@@ -130,7 +132,8 @@ class ExpressionGenerator(ABC):
         return self.rng.choices([INT, STRING, of("Tuple", INT, INT)], [8, 2, 1])[0]
 
     def _new_struct(self, depth: int) -> Type:
-        methods = self.rng.sample(_METHOD_NAMES, self.rng.choice([0, 0, 0, 1, 2]))
+        common = _METHOD_NAMES[: self.rng.choice([2, 4, len(_METHOD_NAMES)])]
+        methods = self.rng.sample(common, self.rng.choice([0, 0, 0, 1, 1, 2]))
         names = [name for name in _FIELD_NAMES if name not in methods]
         fields = {
             name: self.new_type(self.rng.randrange(depth))
@@ -343,11 +346,12 @@ class ExpressionGenerator(ABC):
 
     def update(self, text: str, type_: Type, scope: Scope, depth: int) -> str:
         """Return a new version of the value `text`."""
-        if depth > 0 and not scope.in_impl and self.has_room() and self.chance(0.12):
+        depth = 0 if self.is_plain and self.chance(0.7) else depth
+        if depth > 0 and not scope.in_impl and self.has_room() and self.chance(0.15):
             return f"{self._function([type_, INT], type_, scope).name}({text}, {self.index(scope)})"
         if type_ in self.structs:
             struct = self.structs[type_]
-            if struct.methods and self.chance(0.7):
+            if struct.methods and (self.is_plain or self.chance(0.6)):
                 return f"{text}.{self.rng.choice(struct.methods)}({self.leaf(INT, scope)})"
             names = self.rng.sample([*struct.fields], self.rng.randint(1, len(struct.fields)))
             values = (self.successor(f"{text}.{n}", struct.fields[n], scope, depth) for n in names)
@@ -370,7 +374,8 @@ class ExpressionGenerator(ABC):
         ]
         if not candidates:
             return self.expression(type_, scope, 1)
-        ((operation, bindings),) = self.rng.choices(candidates, [c.weight for c, _ in candidates])
+        weights = [each.weight ** (2 if self.is_plain else 1) for each, _ in candidates]
+        ((operation, bindings),) = self.rng.choices(candidates, weights)
         return self._apply(operation, bindings, scope, depth if self.chance(0.4) else 0, text)
 
     def successor(self, text: str, type_: Type, scope: Scope, depth: int) -> str:
@@ -435,7 +440,7 @@ class ExpressionGenerator(ABC):
     def _callback(self, type_: Type, scope: Scope, depth: int) -> str:
         *types, result = type_.args
         inner = replace(scope, loops=scope.loops + 1, returns=None)
-        if types == [result] and result in _PYTHON and self.chance(0.25):
+        if types == [result] and result in _PYTHON and self.chance(0.1):
             return self._python(result)
         if scope.named(type_) and self.chance(0.5):
             return self.rng.choice(scope.named(type_))
@@ -548,7 +553,7 @@ class ExpressionGenerator(ABC):
     def block(self, scope: Scope, value: Branch) -> str:
         """Return a few statements, or none, followed by the expression that `value` generates."""
         lines = []
-        while scope.variables and self.chance(0.25):
+        while scope.variables and self.chance(0.05 if self.is_plain else 0.3):
             text, type_, growing = self.rng.choice(scope.variables)
             if self.chance(0.3):
                 lines.append(self.show([Variable(text, type_)]))

@@ -54,8 +54,8 @@ class _ProgramGenerator(ExpressionGenerator):
         if self._is_long or self.chance(0.4):
             type_ = self.rng.choice(self.favorites)
             let(type_, self._large(type_, scope), growing=False)
-        while not any(each.growing for each in shown) or self._size(lines) < 330:
-            if self.chance(0.7):
+        while not any(each.growing for each in shown) or self._size(lines) < 200:
+            if self.is_plain or self.chance(0.6):
                 count = self.rng.choice([1, 1, 2, 2, 2, 3])
                 types = [self.rng.choice([*self.favorites * 4, INT]) for _ in range(count)]
                 type_ = of("Tuple", *types) if count > 1 else types[0]
@@ -211,12 +211,13 @@ class _ProgramGenerator(ExpressionGenerator):
         return self.block(scope, value) if depth == 2 or self.chance(0.4) else value(scope)
 
     def _next_state(self, state: Sequence[Variable], scope: Scope) -> list[str]:
-        values = []
+        values, rare = [], 0.2 if self.is_plain else 1
         for text, type_, _ in state:
-            other = self.rng.choice(scope.named(type_))
+            others = [name for name in scope.named(type_) if name != text]
+            other = self.rng.choice(others or [text])
             (kind,) = self.rng.choices(
                 ["keep", "update", "take", "update other", "reset", "join", "any"],
-                [4 if len(state) > 1 else 1, 8, 3, 1.5, 1, 1, 1.5],
+                [4 if len(state) > 1 else 1, 8, 3, 1.5 * rare, 1.5, rare, 1.5 * rare],
             )
             if kind == "keep":
                 values.append(text)
