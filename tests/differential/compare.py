@@ -64,12 +64,11 @@ def check_program(text: str, configurations: Iterable[Collection[str]] = ((),)) 
     """
     with _without_gc():
         typed = type_check(text)
-        effects = analyse([typed])
         expected = None
         for disabled in (ALL_PASSES, *configurations):
             label = "all" if disabled is ALL_PASSES else ", ".join(sorted(disabled)) or "none"
             try:
-                actual = run(compile(generate(typed, effects, disabled), _PATH, "exec"))
+                actual = run(compile_typed(typed, disabled))
             except Exception as error:
                 trace = traceback.format_exc(limit=-3)
                 raise Mismatch(f"internal error (disabled: {label})\n{text}{trace}") from error
@@ -91,6 +90,11 @@ def type_check(text: str) -> TypedModule:
         if not errors:
             return typed
     raise Rejected(f"{render(errors[0])}\n{text}")
+
+
+def compile_typed(typed: TypedModule, disabled: Collection[str]) -> CodeType:
+    """Compile a program without the passes in `disabled`."""
+    return compile(generate(typed, analyse([typed]), disabled), _PATH, "exec", dont_inherit=True)
 
 
 def run(code: CodeType) -> Outcome:
