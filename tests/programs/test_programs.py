@@ -12,7 +12,8 @@ Below `tests/programs`, in any directory:
 * a directory with `main.mpl` and `expected.out`, `expected.err`, `expected.status`,
   `expected.args`, `expected.in` or `expected.codes`: the same for a project of several files.
 
-One in each directory is run a second time, from the code cache.
+One in each directory is run a second time, from the code cache. With `--all`, every program
+also runs with `--no-optimize`.
 """
 
 from __future__ import annotations
@@ -120,28 +121,41 @@ def _cases() -> list[object]:
     ]
 
 
-@pytest.mark.parametrize("program", _cases(), ids=_name)
-def test_program(program: Path, tmp_path: Path) -> None:
-    output = _expected(program, ".out")
-    errors = _expected(program, ".err")
-    status = int(_expected(program, ".status") or 0)
+def _run(
+    program: Path, options: list[str], cache_home: Path, *, forked: bool
+) -> subprocess.CompletedProcess[str]:
     arguments = (_expected(program, ".args") or "").splitlines()
     given = _expected(program, ".in") or ""
-    command = ["run", program.name, "--", *arguments]
-    for run in ("compiled", "from the cache") if program in {TELLS, *ALONE} else ("compiled",):
-        if program != TELLS and run == "compiled":
-            environment = _environment(tmp_path)
-            done = forking.meshc(command, program.parent, environment, given)
-        else:
-            done = _meshc(command, program.parent, tmp_path, given)
-        assert done.stdout == output, (run, done.stderr)
-        if errors is None:
-            assert done.stderr == "", run
-        else:
-            for line in errors.splitlines():
-                assert line in done.stderr, run
-        assert done.returncode == status, run
-        assert "Traceback" not in done.stderr, run
+    command = ["run", *options, program.name, "--", *arguments]
+    if forked:
+        return forking.meshc(command, program.parent, _environment(cache_home), given)
+    return _meshc(command, program.parent, cache_home, given)
+
+
+def _check_run(program: Path, done: subprocess.CompletedProcess[str], run: str) -> None:
+    errors = _expected(program, ".err")
+    assert done.stdout == _expected(program, ".out"), (run, done.stderr)
+    if errors is None:
+        assert done.stderr == "", run
+    else:
+        for line in errors.splitlines():
+            assert line in done.stderr, run
+    assert done.returncode == int(_expected(program, ".status") or 0), run
+    assert "Traceback" not in done.stderr, run
+
+
+@pytest.mark.parametrize("program", _cases(), ids=_name)
+def test_program(program: Path, tmp_path: Path) -> None:
+    _check_run(program, _run(program, [], tmp_path, forked=program != TELLS), "compiled")
+    if program in {TELLS, *ALONE}:
+        _check_run(program, _run(program, [], tmp_path, forked=False), "from the cache")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("program", _programs(".out"), ids=_name)
+def test_program_behaves_the_same_without_the_optimizer(program: Path, tmp_path: Path) -> None:
+    done = _run(program, ["--no-optimize"], tmp_path, forked=program != TELLS)
+    _check_run(program, done, "not optimized")
 
 
 def _place(program: Path, report: dict[str, Any]) -> str:
