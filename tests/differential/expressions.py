@@ -32,6 +32,8 @@ from tests.differential.operations import A, B, K, Operation, producing, unify
 _METHOD_NAMES = ["append", "prepend", "put", "add", "push", "get", "tail", "set", "delete"]
 _FIELD_NAMES = [*_METHOD_NAMES, "keys", "items", "start", "stop", "entries", "to_python", "open"]
 _LARGE = ["9223372036854775807", "(-9223372036854775807)", "4611686018427387904", "3037000500"]
+_EMPTY = {"List": "[]", "Map": "%{}", "Set": "Set.new()", "Queue": "Queue.new()"}
+_EMPTY |= {"Option": "None", "Result": 'Err("e")'}
 _PYTHON = {
     INT: ["operator.neg", "x % 7", "x * x"],
     FLOAT: ["math.fabs", "x / 2"],
@@ -197,6 +199,9 @@ class ExpressionGenerator(ABC):
         def value(scope: Scope) -> str:
             if result in types and self.chance(0.6):
                 return self.update(params[types.index(result)].text, result, scope, 1)
+            if result.name in ("Option", "Result") and self.chance(0.6):
+                test, payload = self.expression(BOOL, scope, 1), self.literal(result, scope, 1)
+                return f"if {test} do\n{payload}\nelse\n{_EMPTY[result.name]}\nend"
             return self.expression(result, scope, 2)
 
         function = Function(self.fresh("f"), tuple(types), result, scope.loops)
@@ -337,11 +342,9 @@ class ExpressionGenerator(ABC):
         return f"{type_} {{ {fields} }}"
 
     def initial(self, type_: Type, scope: Scope) -> str:
-        """Return a value, often an empty one, for a place whose type is declared."""
-        empty = {"List": "[]", "Map": "%{}", "Set": "Set.new()", "Queue": "Queue.new()"}
-        empty |= {"Option": "None", "Result": 'Err("e")'}
-        if type_.name in empty and self.chance(0.4):
-            return empty[type_.name]
+        """Return a variable or a literal, which is often empty."""
+        if type_.name in _EMPTY and self.chance(0.4):
+            return _EMPTY[type_.name]
         return self.leaf(type_, scope)
 
     def update(self, text: str, type_: Type, scope: Scope, depth: int) -> str:
@@ -466,6 +469,8 @@ class ExpressionGenerator(ABC):
 
     def _try(self, type_: Type, scope: Scope, depth: int) -> str:
         assert scope.returns is not None
+        if self.has_room() and self.chance(0.5):
+            return f"{self._call(of(scope.returns.name, type_), scope, depth)}?"
         if scope.returns.name == "Result" and self.chance(0.7):
             return f'Option.ok_or({self._operation(of("Option", type_), scope, depth)}, "no")?'
         return f"{self._operation(of(scope.returns.name, type_), scope, depth)}?"
@@ -524,7 +529,10 @@ class ExpressionGenerator(ABC):
         """Return an `if` or a `case` whose branches `branch` generates."""
         kinds = ("List", "Queue", "Map", "Option", "Result")
         subjects = [each for each in scope.variables if each.type.name in kinds]
-        if not subjects or scope.named(T) or self.chance(0.65):
+        if not scope.in_impl and not scope.named(T) and self.has_room() and self.chance(0.12):
+            wrapped = of(self.rng.choice(["Option", "Result"]), self.known_type(scope))
+            subjects = [Variable(self._call(wrapped, scope, 0), wrapped)]
+        elif not subjects or scope.named(T) or self.chance(0.65):
             test = self.expression(BOOL, scope, 1)
             return f"if {test} do\n{branch(scope)}\nelse\n{branch(scope)}\nend"
         text, type_, growing = self.rng.choice(subjects)
