@@ -433,7 +433,8 @@ class ExpressionGenerator(ABC):
         """Fill in the arguments, and choose between a qualified call, a method call and a pipe."""
         if call := _METHOD_CALL.fullmatch(code):
             module, name, rest = call.groups("")
-            is_typed = module == "Sized" or not scope.named(T)
+            # Where the receiver's type is not inferred yet, `.add` means the method of `Add`.
+            is_typed = module == "Sized" or not (scope.named(T) or (name == "add" and scope.loops))
             if re.fullmatch(r"v[\w.]+", args[0]) and is_typed and self.chance(0.8):
                 code = f"$0.{name}({rest})"
             elif self.chance(0.3):
