@@ -14,6 +14,7 @@ from collections import Counter
 
 from meshc.lower.core import ModuleContext, Statements
 from meshc.lower.pyast.facts import Method
+from meshc.lower.pyast.liveness import live_before
 from meshc.lower.pyast.rewriting import assigned, is_name, replace
 from meshc.lower.pyast.walking import walk
 
@@ -45,6 +46,9 @@ def _in_variables(module: ModuleContext, block: Statements, once: set[str]) -> N
     """The same for pieces that have a name, by which only a loop of the same block asks for
     them."""
     gone_through = {name for statement in block if (name := _source(statement)) in once}
+    if gone_through:
+        # A variable that is live on entry is read before it is assigned, so perhaps more than once.
+        gone_through -= live_before(block)
     for at, statement in enumerate(block):
         pair = assigned(statement)
         if pair is not None and pair[0] in gone_through:
