@@ -109,7 +109,7 @@ def _link(
         return _float(f, link, left, right), FULL
     if f.type_name(link) == "Decimal":
         return f.py.binary(left, link.op, right), FULL
-    if is_open(f, link):
+    if not _is_int(f, link):
         return generic(f, _GENERIC[link.op], [left, right]), FULL
     if link.op not in _RING:
         return (
@@ -240,7 +240,9 @@ def unary(f: Lowerer, node: tree.Unary, out: Statements) -> ast.expr:
         return f.py.not_(operand)
     if isinstance(ref, FunctionRef):
         return call_function(f, ref, [operand], f.passed(node))
-    return generic(f, "negate", [operand]) if is_open(f, node) else f.py.negative(operand)
+    if f.type_name(node) in ("Float", "Decimal"):
+        return f.py.negative(operand)
+    return generic(f, "negate", [operand])
 
 
 def of_numbers(f: Lowerer, callee: tree.Expr, name: str, values: list[ast.expr]) -> ast.expr | None:
