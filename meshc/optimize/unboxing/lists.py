@@ -191,7 +191,10 @@ class Lists:
                 and is_stable(whole)
             ):
                 if isinstance(whole, ast.Name) or not contains([item], (ast.Call,)):
+                    # A panic must name the line of the call, not that of the statement.
+                    before = self.py.beside(node)
                     change = self._change(name, whole, index, item)
+                    self.py.back(before)
                     if change is not None:
                         out.append(change)
                         return whole
