@@ -112,6 +112,8 @@ def feed_all(batch: Batch) -> Outcome:
     outcome.grown = peak - _baseline[0]
     if outcome.grown > MOST_GROWTH:
         outcome.failures.append((batch.first, "memory", f"grown by {outcome.grown:,} KiB"))
+        # The peak never falls, so later batches would report the same growth again.
+        _baseline[0] = peak
     return outcome
 
 
