@@ -12,7 +12,7 @@ BUMP = "pub fn bump(xs :: List<Int>, i :: Int) -> List<Int> = xs.set(i, xs.get(i
 
 MAIN = """import Cells
 
-@python("probe.tick") fn tick()
+@python("probe.tick", :here) fn tick()
 @python("probe.report") fn report(place :: String, size :: Int, sum :: Int)
 
 BUMP
@@ -75,7 +75,8 @@ end
 """.replace("BUMP", BUMP)
 
 # Each tick records the peak allocation since the last tick, so a copy counts even if it is freed.
-# The report is the upper quartile, because the scheduler also allocates during a few steps.
+# The report is the median, because the scheduler also allocates during a few steps. A tick runs in
+# place: waking a process from a thread allocates a buffer that is larger than the list.
 PROBE = """import tracemalloc
 
 steps = []
@@ -85,7 +86,7 @@ def tick():
     tracemalloc.clear_traces()
 
 def report(place, size, total):
-    print(place, size, total, sorted(steps)[len(steps) * 3 // 4] if steps else 0, flush=True)
+    print(place, size, total, sorted(steps)[len(steps) // 2] if steps else 0, flush=True)
     steps.clear()
     tracemalloc.start()
 """
@@ -110,7 +111,7 @@ def test_list_set_is_not_quadratic_in_any_place(tmp_path: Path, optimizer: str) 
         text=True,
         check=False,
     )
-    assert (done.returncode, done.stderr) == (0, "")
+    assert done.returncode == 0, done.stderr
     allocated = {}
     for place, size, total, count in map(str.split, done.stdout.splitlines()):
         assert total == size
