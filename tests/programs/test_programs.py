@@ -151,8 +151,18 @@ def test_program(program: Path, tmp_path: Path) -> None:
         _check_run(program, _run(program, [], tmp_path, forked=False), "from the cache")
 
 
+NEED_THE_OPTIMIZER = {
+    "optimizer/stepped_range_is_not_built.mpl",
+    "recursion/callbacks_in_lists.mpl",
+    "recursion/closures.mpl",
+}
+"""Programs that test how little memory or stack optimized code needs. Other code exhausts it."""
+
+
 @pytest.mark.slow
-@pytest.mark.parametrize("program", _programs(".out"), ids=_name)
+@pytest.mark.parametrize(
+    "program", [p for p in _programs(".out") if _name(p) not in NEED_THE_OPTIMIZER], ids=_name
+)
 def test_program_behaves_the_same_without_the_optimizer(program: Path, tmp_path: Path) -> None:
     done = _run(program, ["--no-optimize"], tmp_path, forked=program != TELLS)
     _check_run(program, done, "not optimized")
@@ -223,5 +233,5 @@ def test_rejected_by_the_command(name: str, tmp_path: Path) -> None:
 
 def test_there_are_programs() -> None:
     assert len(_programs(".out")) >= 40
-    assert {_name(program) for program in _programs(".out")} >= SLOW
+    assert {_name(program) for program in _programs(".out")} >= SLOW | NEED_THE_OPTIMIZER
     assert len(_programs(".codes")) >= 180

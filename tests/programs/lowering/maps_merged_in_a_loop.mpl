@@ -19,12 +19,4 @@ fn main() do
   println("${%{[1] => "x"}.merge_with(%{[1] => "y", [] => "z"}, fn a, _ -> a <> a end)}")
   let empty = Tally { sums: %{} }
   println("${[one, other].reduce(empty, sums).sums} ${empty.sums} ${one}")
-  # It ends before all of these could be made.
-  let first = for n in (0..4_000_000_000_000).step(-7) do
-    if n < 3_999_999_999_980 do
-      break
-    end
-    n % 100
-  end
-  println("${first}")
 end
