@@ -147,8 +147,10 @@ class Sockets:
 
     def look(self):
         # What a request does: it wakes the process that waits for it.
-        self.looked += 1
-        waiting.answer(self, self.looked)
+        # The dispatcher may poll again before that process has run.
+        if waiting.awaiting is self:
+            self.looked += 1
+            waiting.answer(self, self.looked)
 
 def busy(me):
     while True: pass
