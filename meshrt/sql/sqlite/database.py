@@ -84,8 +84,18 @@ class Database:
         self._connection.close()
 
     def interrupt(self) -> None:
-        """End the statement that runs in another thread."""
+        """Stop the statement that another thread is running or is about to run.
+
+        The interrupt stays in effect until `clear_interrupt` is called.
+        """
+        # sqlite3_interrupt has no effect on a statement that has not started yet. The expired
+        # deadline makes the progress handler stop such a statement.
+        self._until = -inf
         self._connection.interrupt()
+
+    def clear_interrupt(self) -> None:
+        """Let statements run again after `interrupt`."""
+        self._until = inf
 
     @property
     def lost(self) -> bool:

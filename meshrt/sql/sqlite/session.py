@@ -123,6 +123,8 @@ class _Worker:
             result = outcome.capture(request.call, *request.arguments) if wanted else None
             with self._lock:
                 self._running = None
+                if self.database is not None:
+                    self.database.clear_interrupt()
             try:
                 self._token.run_sync_soon(scheduler.hooks.in_turn, self._answer, request, result)
             except trio.RunFinishedError:

@@ -80,6 +80,36 @@ def test_the_query_of_a_killed_process_is_stopped(in_process: InProcess) -> None
     assert display(in_process(main)) == "Ok([%{n => 1}])"
 
 
+def test_query_is_stopped_if_its_caller_is_killed_before_sqlite_starts_it(
+    in_process: InProcess,
+) -> None:
+    taken, killed, finished = threading.Event(), threading.Event(), []
+    # The bound only makes a failure of this test finite.
+    long_query = ENDLESS_SELECT.replace("FROM n)", "FROM n WHERE i < 1000000)", 1)
+
+    def caller(me: Any, db: Handle) -> Any:
+        def select_late() -> None:
+            taken.set()
+            killed.wait(30)
+            finished.append(db.session._database.select(long_query, []))
+
+        yield from db.session._worker.ask(me, select_late, stoppable=True)
+
+    def main(me: Any) -> Any:
+        db = yield from opened(me)
+        process = spawn(caller, db)
+        while not taken.is_set():
+            yield from me.sleep(1)
+        process.interrupt(KILLED)
+        while process.alive:
+            yield from me.sleep(1)
+        killed.set()
+        return (yield from db.query(me, long_query.replace("1000000", "5000"), []))
+
+    assert display(in_process(main)) == "Ok([%{count(*) => 5000}])"
+    assert finished == [Err("interrupted")]
+
+
 def test_what_a_killed_process_has_begun_to_write_is_written(in_process: InProcess) -> None:
     held, begun = threading.Event(), threading.Event()
 
