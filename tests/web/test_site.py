@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from meshrt.web.http import static_files
 from tests.cluster.mesh_programs import Program, killing_programs
 from tests.web.http_client import Client, port_of, request
 from tests.web.websocket_client import Peer, handshake
@@ -30,6 +31,11 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     (folder / ".secret").write_text("secret")
     (folder.parent / "outside.txt").write_text("secret")
     (folder / "link.txt").symlink_to(folder.parent / "outside.txt")
+    (folder / "leak").mkdir()
+    (folder / "leak" / "index.html").symlink_to("../../outside.txt")
+    (folder / "up").symlink_to("..")
+    (folder / "alias").mkdir()
+    (folder / "alias" / "index.html").symlink_to("../grün.css")
     return folder
 
 
@@ -91,12 +97,28 @@ def test_files(site: int, target: str, type_: str, body: str) -> None:
         *("/files/none", "/files/../outside.txt", "/files/%2e%2e/outside.txt", "/files/.secret"),
         *("/files/link.txt", "/files/..%2foutside.txt", "/files/a%00b", "/files/%ff"),
         *("/files/%5c..%5coutside.txt", "/files//etc/passwd", "/files/sub%20dir/../.secret"),
+        *("/files/leak/", "/files/leak", "/files/leak/index.html", "/files/up/outside.txt"),
+        *("/files/up/", "/files/data.bin/"),
     ],
 )
 def test_files_that_are_not_for_everybody(site: int, target: str) -> None:
     with Client(site) as client:
         answer = client.ask(target)
         assert (answer.status, answer.body) == (404, "Not Found")
+
+
+def test_link_inside_the_folder_is_followed(site: int) -> None:
+    with Client(site) as client:
+        assert client.ask("/files/alias/").body == "p {}"
+        assert client.ask("/files/alias").fields["location"] == "/files/alias/"
+
+
+@pytest.mark.parametrize("resolved", ["link.txt", "up/outside.txt"])
+def test_link_created_after_the_path_was_resolved_is_not_followed(
+    folder: Path, resolved: str
+) -> None:
+    with pytest.raises(OSError, match=r"symbolic links|Not a directory"):
+        static_files._open(str(folder / resolved), str(folder))
 
 
 def test_a_folder_without_a_slash(site: int) -> None:

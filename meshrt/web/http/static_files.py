@@ -28,6 +28,12 @@ if TYPE_CHECKING:
 # How much is read at a time.
 _PIECE: Final = 1 << 18
 
+# Without O_NONBLOCK, opening a named pipe that has no writer would block.
+_READ: Final = os.O_RDONLY | os.O_NONBLOCK
+
+# O_PATH (Linux) does not need permission to list the directory.
+_SEARCH: Final = os.O_DIRECTORY | getattr(os, "O_PATH", os.O_RDONLY)
+
 # Files that are compressed for clients who like that, up to a size that does not take long.
 TEXTS: Final = ("text/", "application/json", "image/svg+xml")
 _PACKED_AT_MOST: Final = 4 << 20
@@ -64,13 +70,18 @@ def content_type(path: str) -> str:
 
 
 class FileResponse(Deferred):
-    """The file at `path`."""
+    """A response whose body is the file at `path`.
 
-    __slots__ = ("_packed", "_path")
+    If `root` is given, `path` is a resolved path inside that directory, and no symbolic link
+    below `root` is followed when the file is opened.
+    """
 
-    def __init__(self, path: str, fields: tuple[tuple[str, str], ...] = ()) -> None:
-        super().__init__(200, "", fields)
+    __slots__ = ("_packed", "_path", "_root")
+
+    def __init__(self, path: str, root: str | None = None) -> None:
+        super().__init__(200, "", ())
         self._path = path
+        self._root = root
         self._packed = False
 
     def compressed(self) -> FileResponse:
@@ -90,7 +101,9 @@ class FileResponse(Deferred):
     ) -> Generator[Any, Any, object]:
         """Send as much of it as the client wants. 404 if there is none."""
         try:
-            file, size, changed = yield from me.trio(to_thread.run_sync, _open, self._path)
+            file, size, changed = yield from me.trio(
+                to_thread.run_sync, _open, self._path, self._root
+            )
         except (OSError, ValueError):
             missing = plain(404)
             connection.respond(
@@ -146,15 +159,37 @@ class FileResponse(Deferred):
             yield from connection.sent(me)
 
 
-def _open(path: str) -> tuple[BinaryIO, int, int]:
-    """The file, its size, and when it was changed, in ns since 1970."""
-    # A pipe that nobody writes would block.
-    file = os.fdopen(os.open(path, os.O_RDONLY | getattr(os, "O_NONBLOCK", 0)), "rb", buffering=0)
-    status = os.fstat(file.fileno())
+def _open(path: str, root: str | None) -> tuple[BinaryIO, int, int]:
+    """Open a regular file. Return it, its size, and its modification time in ns since 1970.
+
+    Raises:
+        OSError: The file cannot be opened, or `root` is given and the path below it has a link.
+        ValueError: The path does not name a regular file.
+    """
+    descriptor = os.open(path, _READ) if root is None else _open_below(root, path)
+    status = os.fstat(descriptor)
     if not stat.S_ISREG(status.st_mode):
-        file.close()
-        raise ValueError("no regular file")
-    return file, status.st_size, status.st_mtime_ns
+        os.close(descriptor)
+        raise ValueError("not a regular file")
+    return os.fdopen(descriptor, "rb", buffering=0), status.st_size, status.st_mtime_ns
+
+
+def _open_below(root: str, path: str) -> int:
+    """Return a file descriptor for `path`, following no symbolic link below `root`.
+
+    The path had no links when it was resolved, but a user who can write to the directory may have
+    replaced a component since then.
+    """
+    *directories, name = os.path.relpath(path, root).split(os.sep)
+    parent = os.open(root, _SEARCH)
+    try:
+        for directory in directories:
+            child = os.open(directory, _SEARCH | os.O_NOFOLLOW, dir_fd=parent)
+            os.close(parent)
+            parent = child
+        return os.open(name, _READ | os.O_NOFOLLOW, dir_fd=parent)
+    finally:
+        os.close(parent)
 
 
 def _pack(file: BinaryIO) -> bytes:
@@ -222,29 +257,33 @@ class Folder:
         # Names that begin with a dot are the system's, or secrets.
         if "\0" in name or "\\" in name or any(part.startswith(".") for part in parts):
             return plain(404)
-        path = yield from me.trio(to_thread.run_sync, self._find, parts)
-        if path is None:
+        found = yield from me.trio(to_thread.run_sync, self._find, parts)
+        if found is None:
             return plain(404)
+        path, is_index = found
         # The route knows its prefix in one spelling only.
         own = self._prefix + _one_spelling(below)
-        if os.path.basename(path) == "index.html" and not own.endswith(("/", "index.html")):
-            # Or the links in it would mean something else.
+        if is_index and not own.endswith("/"):
+            # Relative links in the page must resolve against its directory.
             own += "/"
         if own != request.head.path:
             # Routes and middleware compare paths as they are written, and may keep some from the
             # client.
             target = f"{own}?{request.head.query}" if request.head.query else own
             return Response(301, "", (("Location", quote(target, safe=f"{_PLAIN}?%")),))
-        return FileResponse(path)
+        return FileResponse(path, self._root)
 
-    def _find(self, parts: list[str]) -> str | None:
-        path = os.path.realpath(os.path.join(self._root, *parts))
-        if os.path.commonpath((path, self._root)) != self._root:
-            # By a link that leads out of the folder.
+    def _find(self, parts: list[str]) -> tuple[str, bool] | None:
+        """Return the resolved path of the requested file, and whether it is a directory's index.
+
+        Return None if there is no such file, or if a symbolic link leads out of the root.
+        """
+        requested = os.path.join(self._root, *parts)
+        is_index = os.path.isdir(requested)
+        if is_index:
+            requested = os.path.join(requested, "index.html")
+        path = os.path.realpath(requested)
+        # `realpath` drops a trailing slash, so `isfile` checks the path as it was requested.
+        if os.path.commonpath((path, self._root)) != self._root or not os.path.isfile(requested):
             return None
-        if os.path.isdir(path):
-            path = os.path.join(path, "index.html")
-        elif not parts[-1]:
-            # A file with a slash behind its name.
-            return None
-        return path if os.path.isfile(path) else None
+        return path, is_index
