@@ -1,0 +1,78 @@
+"""Redaction of the credentials in URLs."""
+
+import pytest
+
+from meshrt.system.redaction import redact_url
+
+
+@pytest.mark.parametrize(
+    "password",
+    [
+        "secret",
+        "a@b",
+        "a/b",
+        "a#b",
+        "a?b",
+        "a:b",
+        "12/3",
+        "a b c",
+        "a://b",
+        "a@b/c@d",
+        '"',
+        "[",
+        "",
+    ],
+)
+@pytest.mark.parametrize("scheme", ["postgres", "https", "git+ssh", ""])
+def test_password_is_hidden_whatever_it_contains(scheme: str, password: str) -> None:
+    text = f"cannot open `{scheme}://ann:{password}@db:5432/shop`: refused"
+    assert redact_url(text) == f"cannot open `{scheme}://***@db:5432/shop`: refused"
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("https://token@host/a.git", "https://***@host/a.git"),
+        ("git+HTTPS://token@host", "git+HTTPS://***@host"),
+        ("wss://token@host", "wss://***@host"),
+        ("https://token:x-oauth-basic@host", "https://***@host"),
+        ("postgres://ann@corp:secret@db", "postgres://***@db"),
+        ("postgres://ann.lee:1234@db", "postgres://***@db"),
+        ("postgres:///ann:secret@db", "postgres:///***@db"),
+        ("postgres:/ann:secret@db", "***@db"),
+        ("postgres//ann:secret@db", "postgres//***@db"),
+        ("bad URL 'ann:secret@db/shop'", "bad URL '***@db/shop'"),
+        ("http://a:b@c and\nhttp://d:e@f", "http://***@c and\nhttp://***@f"),
+        ('["http://a/","http://d:e@f"]', '["http://a/","http://***@f"]'),
+        ("postgres://db?password=secret&port=1", "postgres://db?password=***&port=1"),
+        ("postgres://db:1/x?a=1&sslpassword=a@b#c&d", "postgres://db:1/x?a=1&sslpassword=***"),
+        ('"http://a:b@c/?Access_Token=d"e": 404', '"http://***@c/?Access_Token=***": 404'),
+    ],
+)
+def test_credentials_are_hidden(text: str, expected: str) -> None:
+    assert redact_url(text) == expected
+    assert redact_url(expected) == expected
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "postgres://ann@db:5432/shop",
+        "ssh://git@host/a.git",
+        "git@host:team/a.git",
+        "https://host/@scope/name",
+        "http://localhost:8080/users/ann@example.org",
+        "http://[::1]:8080/@ann",
+        "http://host:8080 belongs to ann@example.org",
+        "node a@127.0.0.1:9000",
+        "let password = read()",
+    ],
+)
+def test_text_without_credentials_is_unchanged(text: str) -> None:
+    assert redact_url(text) == text
+
+
+@pytest.mark.parametrize("unit", ["a", "/", "//a:", "//a:b ", "a.", "?token", "&", "@", "//a"])
+def test_long_hostile_text_does_not_cause_backtracking(unit: str) -> None:
+    # A quadratic search would not finish within the timeout of the test.
+    assert redact_url(unit * 50_000 + "\nhttp://a:b@c").endswith("\nhttp://***@c")
