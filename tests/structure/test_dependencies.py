@@ -91,7 +91,7 @@ def test_packages_whose_private_apis_are_used_have_upper_bounds() -> None:
         for requirement in map(Requirement, published_requirements())
         if any(bound.operator == "<" for bound in requirement.specifier)
     }
-    assert capped == {"debugpy", "google-re2", "httpx2", "parsimonious", "trio"}
+    assert capped == {"debugpy", "google-re2", "h11", "httpx2", "parsimonious", "trio"}
 
 
 def test_constraints_contain_only_exact_versions() -> None:

@@ -7,6 +7,7 @@ with the new version. They never skip: a missing package is a failure.
 from __future__ import annotations
 
 import pickle
+import re
 import subprocess
 import sys
 import types
@@ -14,6 +15,7 @@ from collections import defaultdict
 from collections.abc import Generator
 from typing import Any
 
+import h11
 import httpx2
 import outcome
 import pytest
@@ -25,7 +27,7 @@ from trio.testing import wait_all_tasks_blocked
 from meshc.syntax import peg_engine
 from meshc.syntax.token_kinds import ALPHABET
 from meshrt.regex import re2_binding
-from meshrt.web.client import trailing_bytes
+from meshrt.web.client import h11_limits, trailing_bytes
 
 
 class SteppedTask:
@@ -138,6 +140,24 @@ def test_httpx2_exposes_the_parser_of_a_connection(trailing: bytes, connections:
 
     run_with_timeout(main)
     assert len(accepted) == connections
+
+
+def test_h11_uses_the_names_that_are_replaced(monkeypatch: pytest.MonkeyPatch) -> None:
+    def parse(response: bytes) -> None:
+        connection = h11.Connection(h11.CLIENT)
+        connection.send(h11.Request(method="GET", target="/", headers=[("Host", "a")]))
+        connection.receive_data(b"HTTP/1.1 200 OK\r\n" + response)
+        while connection.next_event() is not h11.NEED_DATA:
+            pass
+
+    h11_limits.install()
+    with pytest.raises(h11.RemoteProtocolError, match="more than 1000 header lines"):
+        parse(b"a: b\r\n" * 1001 + b"\r\n")
+    chunked = b"Transfer-Encoding: chunked\r\n\r\n1;a=b \r\n"
+    parse(chunked)
+    monkeypatch.setattr("h11._readers.chunk_header_re", re.compile(b"never"))
+    with pytest.raises(h11.RemoteProtocolError, match="illegal chunk header"):
+        parse(chunked)
 
 
 def test_parsimonious_expressions_survive_a_class_change_and_pickling() -> None:
