@@ -214,6 +214,9 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
         LibraryType("Router", ("meshrt.web.http.routes.Router",), unsendable="a router"),
         LibraryType("HttpResponse", ("meshrt.values.structs.http_response.HttpResponse",)),
         LibraryType(
+            "HttpBytesResponse", ("meshrt.values.structs.http_response.HttpBytesResponse",)
+        ),
+        LibraryType(
             "SqliteConn",
             # The second is that of programs without processes.
             ("meshrt.sql.handle.Handle", "meshrt.sql.sqlite.database.Database"),

@@ -57,6 +57,20 @@ def body(request: int, text: str) -> int:
     return request
 
 
+@mesh("Http.body_bytes", "(Int, Bytes) -> Int")
+def body_bytes(request: int, data: bytes) -> int:
+    """Sets a binary request body, replacing any previous body.
+
+    Example: Http.body_bytes(7, Bytes.from_list([137, 80])) == 7
+    """
+    from meshrt.web.client.requests import REQUESTS
+
+    known = REQUESTS.get(request)
+    if known is not None:
+        known.body = data
+    return request
+
+
 @mesh("Http.json", "(Int, String) -> Int")
 def json(request: int, text: str) -> int:
     """Gives a request a body that is JSON, such as a `json { … }` value, and says so in its
@@ -103,24 +117,61 @@ def timeout(request: int, ms: int) -> int:
     return request
 
 
+@mesh("Http.follow_redirects", "(Int, Bool) -> Int")
+def follow_redirects(request: int, follow: bool) -> int:
+    """Sets whether the request follows redirects, which it does by default. With `false`, the
+    caller gets the redirect response and its `location` header.
+
+    Example: Http.follow_redirects(7, false) == 7
+    """
+    from meshrt.web.client.requests import REQUESTS
+
+    known = REQUESTS.get(request)
+    if known is not None:
+        known.follows_redirects = follow
+    return request
+
+
 @mesh("Http.send", "(Int) -> Result<HttpResponse, String>", suspends=True)
 def send(me: Process, request: int) -> Generator[Any, Any, Variant]:
-    """Sends a request and waits for the answer, which has the fields `status`, `body` and
-    `headers`. Any status is `Ok`. An error begins with `TIMEOUT: `, `DNS_FAILURE: ` or
-    `TLS_ERROR: ` where it is one of these. Up to 10 redirects are followed; a body may have 64 MiB.
-    `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY` are heeded.
+    """Sends a request and returns the response, which has the fields `status`, `body` and
+    `headers`. Any status is `Ok`. A body that is invalid in its charset or larger than 64 MiB is an
+    `Err`. A network error may start with `TIMEOUT: `, `DNS_FAILURE: ` or `TLS_ERROR: `. The
+    client follows up to 10 redirects, and honours `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY`.
 
     Example: Http.send(7) == Err("invalid request handle")
     """
+    return (yield from _send(me, None, request, is_binary=False))
+
+
+@mesh("Http.send_bytes", "(Int) -> Result<HttpBytesResponse, String>", suspends=True)
+def send_bytes(me: Process, request: int) -> Generator[Any, Any, Variant]:
+    """Sends a request like `Http.send`, but the `body` of the response is `Bytes`. The body is
+    decompressed and otherwise unchanged.
+
+    Example: Http.send_bytes(7) == Err("invalid request handle")
+    """
+    return (yield from _send(me, None, request, is_binary=True))
+
+
+def _send(
+    me: Process, client: int | None, request: int, *, is_binary: bool
+) -> Generator[Any, Any, Variant]:
     from meshrt.values import Err
+    from meshrt.web.client import errors, exchange
+    from meshrt.web.client.pool import POOLS
     from meshrt.web.client.requests import REQUESTS
 
+    if client is not None and client not in POOLS:
+        return Err("invalid client handle")
+    pool = exchange.one_shot() if client is None else POOLS[client]
+    if pool is None:
+        return Err(errors.CLOSED)
     known = REQUESTS.take(request)
     if known is None:
-        return Err("invalid request handle")
-    from meshrt.web.client.exchange import one_shot, send
-
-    outcome: Variant = yield from me.trio(send, one_shot(), known)
+        return Err(errors.INVALID_HANDLE)
+    function = exchange.send_bytes if is_binary else exchange.send
+    outcome: Variant = yield from me.trio(function, pool, known)
     return outcome
 
 
@@ -138,26 +189,20 @@ def client() -> int:
 
 @mesh("Http.send_with", "(Int, Int) -> Result<HttpResponse, String>", suspends=True)
 def send_with(me: Process, client: int, request: int) -> Generator[Any, Any, Variant]:
-    """As `Http.send`, over a connection that the client has open, if it has one.
+    """Sends a request like `Http.send`, reusing an open connection of the client if there is one.
 
     Example: Http.send_with(7, Http.build(:get, "http://localhost")) == Err("invalid client handle")
     """
-    from meshrt.values import Err
-    from meshrt.web.client.pool import POOLS
-    from meshrt.web.client.requests import REQUESTS
+    return (yield from _send(me, client, request, is_binary=False))
 
-    if client not in POOLS:
-        return Err("invalid client handle")
-    pool = POOLS[client]
-    if pool is None:
-        return Err("client is closed")
-    known = REQUESTS.take(request)
-    if known is None:
-        return Err("invalid request handle")
-    from meshrt.web.client.exchange import send
 
-    outcome: Variant = yield from me.trio(send, pool, known)
-    return outcome
+@mesh("Http.send_bytes_with", "(Int, Int) -> Result<HttpBytesResponse, String>", suspends=True)
+def send_bytes_with(me: Process, client: int, request: int) -> Generator[Any, Any, Variant]:
+    """Sends a request like `Http.send_with`, but the `body` of the response is `Bytes`.
+
+    Example: Http.send_bytes_with(Http.client(), 7) == Err("invalid request handle")
+    """
+    return (yield from _send(me, client, request, is_binary=True))
 
 
 @mesh("Http.client_close", "(Int) -> ()", suspends=True)
@@ -176,12 +221,30 @@ def client_close(me: Process, client: int) -> Generator[Any, Any, None]:
 
 @mesh("Http.stream", "(Int, (String) -> String) -> Int", suspends=True)
 def stream(me: Process, request: int, function: Callable[..., Any]) -> Generator[Any, Any, int]:
-    """Sends a request, and calls the function with one piece of the body after the other, of at
-    most 8192 bytes, until it gives "stop". That is done by a process of its own, which keeps the
-    program alive; the result is a handle for `Http.cancel`, or 0 if there was no answer.
+    """Sends a request, and passes the body to the function in pieces of at most 8192 bytes until
+    the function returns "stop". The function runs in a new process, which keeps the program alive.
+    Returns a handle for `Http.cancel`, or 0 if no response arrived. If the body is truncated or
+    invalid in its charset, the stream stops and reports the error on standard error.
 
     Example: Http.stream(7, fn _ -> "ok" end) == 0
     """
+    return (yield from _stream(me, request, function, is_binary=False))
+
+
+@mesh("Http.stream_binary", "(Int, (Bytes) -> String) -> Int", suspends=True)
+def stream_binary(
+    me: Process, request: int, function: Callable[..., Any]
+) -> Generator[Any, Any, int]:
+    """Streams a body like `Http.stream`, but passes the pieces as `Bytes`.
+
+    Example: Http.stream_binary(7, fn _ -> "ok" end) == 0
+    """
+    return (yield from _stream(me, request, function, is_binary=True))
+
+
+def _stream(
+    me: Process, request: int, function: Callable[..., Any], *, is_binary: bool
+) -> Generator[Any, Any, int]:
     from meshrt.web.client.requests import REQUESTS
 
     known = REQUESTS.take(request)
@@ -189,14 +252,14 @@ def stream(me: Process, request: int, function: Callable[..., Any]) -> Generator
         return 0
     from meshrt.web.client.streams import start
 
-    return (yield from start(me, known, function))
+    return (yield from start(me, known, function, is_binary))
 
 
 @mesh("Http.stream_bytes", "(Int, (String) -> String) -> Int", suspends=True)
 def stream_bytes(
     me: Process, request: int, function: Callable[..., Any]
 ) -> Generator[Any, Any, int]:
-    """The same as `Http.stream`.
+    """Streams a body as text, exactly like `Http.stream`. For `Bytes`, use `Http.stream_binary`.
 
     Example: Http.stream_bytes(7, fn _ -> "ok" end) == 0
     """

@@ -40,13 +40,7 @@ def post(me: Process, url: str, body: str) -> Generator[Any, Any, Variant]:
 
 
 def _fetch(me: Process, request: Request) -> Generator[Any, Any, Variant]:
-    from meshrt.values import Err, Ok
-    from meshrt.web.client.exchange import one_shot, send
+    from meshrt.web.client.exchange import fetch_text
 
-    outcome: Variant = yield from me.trio(send, one_shot(), request)
-    if not isinstance(outcome, Ok):
-        return outcome
-    response = outcome._0
-    if response.status >= 400:
-        return Err(f"http status: {response.status}")
-    return Ok(response.body)
+    outcome: Variant = yield from me.trio(fetch_text, request)
+    return outcome

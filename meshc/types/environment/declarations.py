@@ -292,6 +292,10 @@ BUILT_IN_STRUCTS: dict[str, StructInfo] = {
     "HttpResponse": _built_in_struct(
         "HttpResponse", {"status": INT, "body": STRING, "headers": map_of(STRING, STRING)}
     ),
+    "HttpBytesResponse": _built_in_struct(
+        "HttpBytesResponse",
+        {"status": INT, "body": TCon("Bytes"), "headers": map_of(STRING, STRING)},
+    ),
     "ContinuityRecord": _built_in_struct(
         "ContinuityRecord",
         {

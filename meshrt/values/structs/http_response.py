@@ -1,4 +1,4 @@
-"""`HttpResponse`: what a server has answered to `Http.send`."""
+"""`HttpResponse` and `HttpBytesResponse`: the responses of the HTTP client."""
 
 from __future__ import annotations
 
@@ -19,6 +19,21 @@ class HttpResponse(Struct):
     mesh_derives = frozenset({"Eq", "Hash", "Debug"})
 
     def __init__(self, status: int, body: str, headers: Map) -> None:
+        self.status = status
+        self.body = body
+        self.headers = headers
+
+
+class HttpBytesResponse(Struct):
+    """An `HttpResponse` whose body is `Bytes`."""
+
+    __slots__ = ("status", "body", "headers")  # noqa: RUF023 - in order
+
+    mesh_type = "HttpBytesResponse"
+    mesh_name = "HttpBytesResponse"
+    mesh_derives = HttpResponse.mesh_derives
+
+    def __init__(self, status: int, body: bytes, headers: Map) -> None:
         self.status = status
         self.body = body
         self.headers = headers

@@ -1,13 +1,23 @@
-"""Text of bytes, as a server names its encoding."""
+"""Strict decoding of response bodies in the charset that `Content-Type` names."""
 
 from __future__ import annotations
 
 import codecs
+import re
 from typing import Final
 
-# What Python counts among the encodings of text, and no page on the web is written in. Some of
-# them fail on bad bytes whatever one says, or take time that grows with the square of the text.
-_NO_CHARSETS: Final = frozenset(
+from meshrt.web.client.errors import RequestError
+
+# The parser in `email`, which `httpx2` uses, takes quadratic time on hostile headers. The first
+# alternative skips the quoted value of another parameter. Names have at most 40 characters
+# (RFC 2978, section 2.3).
+_CHARSET: Final = re.compile(
+    r'"(?:[^"\\]|\\.)*+"?|;[ \t]*+charset[ \t]*+=[ \t]*+["\']?([\w.:+-]{1,40})', re.I | re.ASCII
+)
+
+# Python's text codecs that are not charsets of the web. Some take quadratic time, and some produce
+# lone surrogates.
+_NOT_CHARSETS: Final = frozenset(
     {
         "idna",
         "punycode",
@@ -20,30 +30,49 @@ _NO_CHARSETS: Final = frozenset(
     }
 )
 
-_MARKS: Final = {
+_BYTE_ORDER_MARKS: Final = {
+    "utf-8-sig": (codecs.BOM_UTF8,),
     "utf-16": (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE),
     "utf-32": (codecs.BOM_UTF32_LE, codecs.BOM_UTF32_BE),
 }
+_WITHOUT_MARK: Final = {"utf-8-sig": "utf-8", "utf-16": "utf-16-le", "utf-32": "utf-32-le"}
 
 
-def decoder(charset: str | None, beginning: bytes) -> codecs.IncrementalDecoder:
-    """Makes text of bytes that come in pieces; what is wrong becomes U+FFFD. UTF-8 if the charset
-    is not known. `beginning` are the first bytes."""
+class TextDecoder:
+    """Decodes a body that arrives in pieces. A missing or unknown charset means UTF-8."""
+
+    def __init__(self, content_type: str) -> None:
+        self._charset = _find_codec(content_type)
+        self._decoder: codecs.IncrementalDecoder | None = None
+        self._start = b""
+
+    def decode(self, data: bytes, is_last: bool) -> str:
+        """Return the characters that `data` completes. Raises RequestError for invalid bytes."""
+        if self._decoder is None:
+            name = self._charset
+            if marks := _BYTE_ORDER_MARKS.get(name):
+                data = self._start = self._start + data
+                if len(data) < len(marks[0]) and not is_last:
+                    return ""
+                if not data.startswith(marks):
+                    name = _WITHOUT_MARK[name]
+            self._decoder = codecs.getincrementaldecoder(name)()
+        try:
+            return self._decoder.decode(data, is_last)
+        # The ISO-2022 codecs raise RuntimeError for some escape sequences.
+        except (UnicodeError, RuntimeError):
+            raise RequestError(
+                f"the body is not valid {self._charset}; "
+                "use Http.send_bytes or Http.stream_binary for binary data"
+            ) from None
+
+
+def _find_codec(content_type: str) -> str:
+    label = next(filter(None, _CHARSET.findall(content_type)), "utf-8")
     try:
-        info = codecs.lookup(charset or "utf-8")
-    except (LookupError, ValueError):
-        info = codecs.lookup("utf-8")
-    # Python has codecs that make no text of bytes, such as `hex`; `bytes.decode` refuses them too.
-    is_text: bool = info._is_text_encoding
-    if not is_text or info.name.replace("_", "-") in _NO_CHARSETS:
-        info = codecs.lookup("utf-8")
-    if info.name in _MARKS and not beginning.startswith(_MARKS[info.name]):
-        info = codecs.lookup(f"{info.name}-le")
-    make = info.incrementaldecoder
-    assert make is not None
-    return make("replace")
-
-
-def text_of(body: bytes, charset: str | None) -> str:
-    """The text of a whole body."""
-    return decoder(charset, body[:4]).decode(body, True)
+        info = codecs.lookup(label)
+    except LookupError:
+        return "utf-8"
+    # Codecs such as `hex` and `zlib` do not produce text.
+    is_charset = info._is_text_encoding and info.name.replace("_", "-") not in _NOT_CHARSETS
+    return info.name if is_charset else "utf-8"

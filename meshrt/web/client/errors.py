@@ -11,13 +11,34 @@ import ssl
 from collections.abc import Iterator
 
 from meshrt.crash_report import system_text
+from meshrt.system.redaction import redact_url
 
 INVALID_HANDLE = "invalid request handle"
 CLOSED = "client is closed"
+INVALID_PROXY = "invalid proxy URL in an environment variable such as HTTPS_PROXY"
+
+
+MAX_URL = 65536
+"""The maximum length of a URL, in characters."""
+
+
+class RequestError(Exception):
+    """A request has failed. The argument is the error message for the program."""
+
+
+def invalid_url(url: str) -> str:
+    """Return the error message for an invalid URL, without its credentials.
+
+    The messages of URL parsers are not used, because they can quote a part of the password."""
+    if len(url) > MAX_URL:
+        return f"invalid URL: longer than {MAX_URL} characters"
+    return f"invalid URL: {redact_url(url)}"
 
 
 def text_of(failure: BaseException) -> str:
-    """The error text of a request that ended with `failure`."""
+    """Return the error message for a request that raised `failure`, without credentials."""
+    if isinstance(failure, RequestError):
+        return str(failure)
     for cause in _causes(failure):
         if isinstance(cause, TimeoutError):
             return f"TIMEOUT: {system_text(cause)}"
@@ -31,7 +52,7 @@ def text_of(failure: BaseException) -> str:
             return system_text(cause)
     # What a server has sent stands behind the reason, as Python writes bytes.
     text = str(failure).partition(": bytearray(")[0]
-    return text or "the connection failed"
+    return redact_url(text) or "the connection failed"
 
 
 def timed_out(ms: int) -> str:

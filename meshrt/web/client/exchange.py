@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable
 from contextlib import aclosing
 from functools import cache
+from io import BytesIO
 from typing import Any, Final
 
 import httpx2
@@ -12,14 +13,19 @@ import trio
 
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.collections.map import Map
-from meshrt.values.structs.http_response import HttpResponse
+from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
 from meshrt.web.client import errors
-from meshrt.web.client.charsets import text_of
-from meshrt.web.client.pool import Pool, Refused
+from meshrt.web.client.body import BodyReader
+from meshrt.web.client.charsets import TextDecoder
+from meshrt.web.client.errors import RequestError
+from meshrt.web.client.pool import Pool
 from meshrt.web.client.requests import Request
 
 MOST_BODY: Final = 64 << 20
 """Bytes of a body that is read as a whole, once it has been decompressed."""
+
+# Bytes that are decoded to text between two checkpoints.
+_TEXT_STEP: Final = 1 << 20
 
 
 @cache
@@ -29,24 +35,36 @@ def one_shot() -> Pool:
 
 
 async def send(pool: Pool, request: Request) -> Variant:
-    """`Ok(HttpResponse)` whatever the status is, or `Err(text)`."""
+    """Return `Ok(HttpResponse)` for any status, or `Err(message)`."""
 
     async def exchange() -> HttpResponse:
-        response = await pool.open(request)
-        try:
-            body = await _read(response)
-        finally:
-            await response.aclose()
-        headers = Map.from_pairs(response.headers.multi_items())
-        text = text_of(body, response.charset_encoding)
-        return HttpResponse(response.status_code, text, headers)
+        response = await _receive(pool, request)
+        return HttpResponse(response.status, await _decode(response), response.headers)
 
     return await attempt(pool, request.timeout, exchange)
 
 
+async def send_bytes(pool: Pool, request: Request) -> Variant:
+    """Return `Ok(HttpBytesResponse)` for any status, or `Err(message)`."""
+    return await attempt(pool, request.timeout, lambda: _receive(pool, request))
+
+
+async def fetch_text(request: Request) -> Variant:
+    """Return `Ok(body)`, or `Err(message)`. A status of 400 or more is an error."""
+
+    async def exchange() -> str:
+        response = await _receive(one_shot(), request)
+        if response.status >= 400:
+            raise RequestError(f"http status: {response.status}")
+        return await _decode(response)
+
+    return await attempt(one_shot(), request.timeout, exchange)
+
+
 async def attempt(pool: Pool, ms: int, action: Callable[[], Awaitable[Any]]) -> Variant:
-    """`Ok(await action())`, or `Err(text)` of what went wrong or took longer than `ms`
-    milliseconds; no limit if that is negative."""
+    """Return `Ok(await action())`, or `Err(message)` if the action fails or times out.
+
+    The timeout is `ms` milliseconds. A negative value disables it."""
     if pool.is_closed:
         return Err(errors.CLOSED)
     if ms == 0:
@@ -55,12 +73,11 @@ async def attempt(pool: Pool, ms: int, action: Callable[[], Awaitable[Any]]) -> 
         with trio.move_on_after(ms / 1000 if ms > 0 else float("inf")):
             return Ok(await action())
         return Err(errors.timed_out(ms))
-    except httpx2.InvalidURL as error:
-        return Err(f"invalid URL: {error}")
     except (
         httpx2.HTTPError,
+        httpx2.InvalidURL,
         httpx2.StreamError,
-        Refused,
+        RequestError,
         OSError,
         ValueError,
         ImportError,
@@ -68,13 +85,35 @@ async def attempt(pool: Pool, ms: int, action: Callable[[], Awaitable[Any]]) -> 
         return Err(errors.CLOSED if pool.is_closed else errors.text_of(error))
 
 
-async def _read(response: httpx2.Response) -> bytes:
-    pieces: list[bytes] = []
-    left = MOST_BODY
-    async with aclosing(response.aiter_bytes()) as body:
-        async for piece in body:
-            left -= len(piece)
-            if left < 0:
-                raise Refused(f"the body is larger than {MOST_BODY >> 20} MiB")
-            pieces.append(piece)
-    return b"".join(pieces)
+async def _receive(pool: Pool, request: Request) -> HttpBytesResponse:
+    body = BytesIO()
+    async with (
+        aclosing(await pool.open(request)) as response,
+        aclosing(BodyReader(response)) as reader,
+    ):
+        while piece := await reader.read():
+            if body.tell() + len(piece) > MOST_BODY:
+                raise RequestError(f"the body is larger than {MOST_BODY >> 20} MiB")
+            body.write(piece)
+    return HttpBytesResponse(response.status_code, body.getvalue(), _combine(response.headers))
+
+
+def _combine(headers: httpx2.Headers) -> Map:
+    """Join the values of repeated headers (RFC 9110, section 5.3)."""
+    combined = dict(headers.items())
+    if "set-cookie" in combined:
+        # A cookie may contain commas.
+        combined["set-cookie"] = "\n".join(headers.get_list("set-cookie"))
+    return Map.from_pairs(combined.items())
+
+
+async def _decode(response: HttpBytesResponse) -> str:
+    headers = dict(response.headers.items())
+    decoder = TextDecoder(headers.get("content-type", ""))
+    pieces = []
+    for start in range(0, len(response.body), _TEXT_STEP):
+        end = start + _TEXT_STEP
+        pieces.append(decoder.decode(response.body[start:end], end >= len(response.body)))
+        if end > _TEXT_STEP:
+            await trio.lowlevel.checkpoint()
+    return "".join(pieces)

@@ -1,16 +1,21 @@
-"""Connections, TLS and redirects."""
+"""Connection pools and TLS."""
 
 from __future__ import annotations
 
 import re
 import ssl
-from http.cookiejar import CookieJar, DefaultCookiePolicy
+from base64 import b64encode
+from http.cookiejar import CookieJar
 from typing import Any, Final
+from urllib.parse import unquote_to_bytes
 
 import httpx2
 
 from meshrt.process.core.scheduler import scheduler
-from meshrt.web.client.errors import CLOSED
+from meshrt.web.client import h11_limits
+from meshrt.web.client.content_codings import ACCEPT_ENCODING
+from meshrt.web.client.errors import CLOSED, INVALID_PROXY, RequestError, invalid_url
+from meshrt.web.client.redirects import redirect
 from meshrt.web.client.requests import NUMBERS, Request
 from meshrt.web.client.trailing_bytes import CheckedBody
 
@@ -26,8 +31,11 @@ _LAST_PORT: Final = 65535
 _OWN_FIELDS: Final = frozenset({"content-length", "transfer-encoding"})
 
 
-class Refused(Exception):
-    """A request that cannot be sent as it is; its text is for the program."""
+class _NoCookies(CookieJar):
+    """A jar that stays empty: requests share no cookies, and `Set-Cookie` is never parsed."""
+
+    def extract_cookies(self, response: object, request: object) -> None:
+        """Ignore the cookies of a response."""
 
 
 class Pool:
@@ -36,33 +44,30 @@ class Pool:
     There is no limit to how many are busy: who waits for a long answer keeps nobody out."""
 
     def __init__(self, kept: int) -> None:
+        h11_limits.install()
         self._limits = httpx2.Limits(max_connections=None, max_keepalive_connections=kept)
         self._clients: dict[str, httpx2.AsyncClient] = {}
         self.is_closed = False
 
     async def open(self, request: Request) -> httpx2.Response:
-        """Send a request, and follow redirects: the answer without its body. To be closed.
+        """Send a request and return the response with its body unread. The caller closes it.
 
-        Raises Refused, httpx2.HTTPError, httpx2.InvalidURL."""
+        Redirects are followed unless the request disables that. Raises RequestError and
+        httpx2.HTTPError."""
         message = _message(self._client("http"), request)
         for _ in range(MOST_REDIRECTS + 1):
             if self.is_closed:
-                raise Refused(CLOSED)
-            port = message.url.port
-            if port is not None and not 0 <= port <= _LAST_PORT:
-                raise Refused(f"invalid URL: there is no port {port}")
-            client = self._client(message.url.scheme)
-            response = await client.send(message, stream=True)
+                raise RequestError(CLOSED)
+            _move_credentials(message)
+            response = await self._client(message.url.scheme).send(message, stream=True)
             assert isinstance(response.stream, httpx2.AsyncByteStream)
             response.stream = CheckedBody(response.stream)
-            following = response.next_request
-            if following is None:
+            if response.next_request is None or not request.follows_redirects:
                 return response
             await response.aclose()
-            if "cookie" in message.headers and _origin(following) == _origin(message):
-                following.headers["Cookie"] = message.headers["Cookie"]
-            message = following
-        raise Refused(f"more than {MOST_REDIRECTS} redirects")
+            url = _parse_url(str(response.next_request.url))
+            message = redirect(message, response.status_code, url)
+        raise RequestError(f"more than {MOST_REDIRECTS} redirects")
 
     async def close(self) -> None:
         """Close all connections; requests under way fail."""
@@ -71,19 +76,21 @@ class Pool:
             await client.aclose()
 
     def _client(self, scheme: str) -> httpx2.AsyncClient:
-        client = self._clients.get(scheme)
-        if client is None:
-            client = self._clients[scheme] = httpx2.AsyncClient(
-                # To read the certificates of the system takes 40 ms, which plain HTTP does without.
-                # A context that was never told of any trusts nobody.
-                verify=trusted() if scheme == "https" else ssl.SSLContext(_CLIENT),
-                limits=self._limits,
-                timeout=None,
-                # One request does not hear of another's cookies.
-                cookies=CookieJar(DefaultCookiePolicy(allowed_domains=[])),
-                headers={"User-Agent": "Mesh"},
-            )
-        return client
+        if scheme not in self._clients:
+            # Loading the system's certificates takes 40 ms, which plain HTTP can save. A context
+            # without certificates trusts no server.
+            context = trusted() if scheme == "https" else ssl.SSLContext(_CLIENT)
+            try:
+                self._clients[scheme] = httpx2.AsyncClient(
+                    verify=context,
+                    limits=self._limits,
+                    timeout=None,
+                    cookies=_NoCookies(),
+                    headers={"User-Agent": "Mesh", "Accept-Encoding": ACCEPT_ENCODING},
+                )
+            except (httpx2.InvalidURL, ValueError):
+                raise RequestError(INVALID_PROXY) from None
+        return self._clients[scheme]
 
 
 POOLS: Final[dict[int, Pool | None]] = {}
@@ -122,27 +129,45 @@ def trusted() -> ssl.SSLContext:
     return _contexts[0]
 
 
+def _parse_url(text: str) -> httpx2.URL:
+    try:
+        url = httpx2.URL(text)
+        if url.scheme in ("http", "https") and url.host and 0 <= (url.port or 0) <= _LAST_PORT:
+            return url
+    except (httpx2.InvalidURL, ValueError):
+        pass
+    raise RequestError(invalid_url(text))
+
+
 def _message(client: httpx2.AsyncClient, request: Request) -> httpx2.Request:
-    url = httpx2.URL(request.url)
-    if url.scheme not in ("http", "https") or not url.host:
-        raise Refused(f"invalid URL: {request.url}")
+    url = _parse_url(request.url)
     for name, value in request.headers:
         if _NAME.fullmatch(name) is None:
-            raise Refused(f'"{_on_one_line(name)}" is no name of a header')
+            raise RequestError(f'"{_on_one_line(name)}" is no name of a header')
         if _CONTROL.search(value):
-            raise Refused(f"the header {name} has a line break or a control character in its value")
-    fields: list[Any] = [
-        (name.encode(errors="replace"), value.strip(" \t").encode(errors="replace"))
-        for name, value in request.headers
-        if name.lower() not in _OWN_FIELDS
-    ]
-    content = request.body.encode(errors="replace")
+            raise RequestError(
+                f"the header {name} has a line break or a control character in its value"
+            )
+    try:
+        fields: list[Any] = [
+            (name.encode(), value.strip(" \t").encode())
+            for name, value in request.headers
+            if name.lower() not in _OWN_FIELDS
+        ]
+        content = request.body if isinstance(request.body, bytes) else request.body.encode()
+    except UnicodeEncodeError:
+        raise RequestError("a header or the body of the request is not valid Unicode") from None
     return client.build_request(request.method, url, headers=fields, content=content or None)
+
+
+def _move_credentials(message: httpx2.Request) -> None:
+    """Move `user:password@` from the URL to a header (RFC 7617), because `httpx2` logs the URL."""
+    if message.url.userinfo:
+        user, _, password = message.url.userinfo.partition(b":")
+        credentials = b64encode(unquote_to_bytes(user + b":" + password))
+        message.headers["Authorization"] = f"Basic {credentials.decode()}"
+        message.url = message.url.copy_with(userinfo=b"")
 
 
 def _on_one_line(text: str) -> str:
     return _CONTROL.sub(" ", text)
-
-
-def _origin(message: httpx2.Request) -> tuple[str, str, int | None]:
-    return message.url.scheme, message.url.host, message.url.port

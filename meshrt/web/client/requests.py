@@ -10,6 +10,8 @@ from itertools import count
 from typing import Final
 from urllib.parse import quote
 
+from meshrt.web.client.errors import MAX_URL
+
 DEFAULT_TIMEOUT: Final = 30_000
 """Milliseconds."""
 
@@ -24,15 +26,18 @@ _SMALL: Final = 1000
 
 
 class Request:
-    """`timeout` is in milliseconds, for the whole exchange; negative: none."""
+    """A request under construction.
 
-    __slots__ = ("body", "headers", "method", "timeout", "url")
+    `timeout` is in milliseconds and covers the whole exchange. A negative value disables it."""
+
+    __slots__ = ("body", "follows_redirects", "headers", "method", "timeout", "url")
 
     def __init__(self, method: str, url: str) -> None:
         self.method = method if method in METHODS else "GET"
         self.url = url
         self.headers: list[tuple[str, str]] = []
-        self.body = ""
+        self.body: str | bytes = ""
+        self.follows_redirects = True
         self.timeout = DEFAULT_TIMEOUT
 
     def put_json(self, text: str) -> None:
@@ -44,6 +49,9 @@ class Request:
     def add_query(self, name: str, value: str) -> None:
         """Append `name=value` to the URL, escaped. What follows a `#` is never sent."""
         url = self.url.partition("#")[0]
+        if len(url) > MAX_URL:
+            # Sending fails anyway, and each further parameter would copy the URL.
+            return
         self.url = f"{url}{'&' if '?' in url else '?'}{escape(name)}={escape(value)}"
 
     @property
@@ -53,8 +61,15 @@ class Request:
 
 
 def escape(text: str) -> str:
-    """A text as a part of a query: all but ASCII letters, digits and `-_.~` as `%XX`."""
-    return quote(text, safe="", errors="replace")
+    """Percent-encode all characters but ASCII letters, digits and `-_.~`.
+
+    Text that cannot be part of a valid URL is returned unchanged, so that sending fails."""
+    if len(text) > MAX_URL:
+        return text
+    try:
+        return quote(text, safe="")
+    except UnicodeEncodeError:
+        return text
 
 
 class Requests:

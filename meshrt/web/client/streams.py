@@ -7,9 +7,8 @@ function that fails ends its stream alone, and one that is slow slows down the s
 from __future__ import annotations
 
 import os
-from codecs import IncrementalDecoder
-from collections.abc import AsyncIterator, Callable, Generator
-from contextlib import suppress
+from collections.abc import Callable, Generator
+from contextlib import aclosing, suppress
 from typing import Any, Final
 
 import httpx2
@@ -21,8 +20,9 @@ from meshrt.process.core.run_state import per_run
 from meshrt.system.stdio import write_error
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
-from meshrt.web.client.charsets import decoder
-from meshrt.web.client.errors import text_of
+from meshrt.web.client.body import BodyReader
+from meshrt.web.client.charsets import TextDecoder
+from meshrt.web.client.errors import RequestError, text_of
 from meshrt.web.client.exchange import attempt, one_shot
 from meshrt.web.client.requests import NUMBERS, Request
 
@@ -43,25 +43,29 @@ async def _open(request: Request) -> Variant:
 
 
 class Stream:
-    """A body on its way to a function. `starter` waits until it begins."""
+    """A body that is passed to a function, as Bytes if `is_binary` and otherwise as Strings.
 
-    def __init__(self, starter: Process) -> None:
+    `starter` is the process that waits until the body begins."""
+
+    def __init__(self, starter: Process, is_binary: bool) -> None:
         self.handle = next(NUMBERS)
         self._starter = starter
+        self._is_binary = is_binary
         self._response: httpx2.Response | None = None
-        self._body: AsyncIterator[bytes] | None = None
-        self._decoder: IncrementalDecoder | None = None
-        self._bytes = b""
+        self._reader: BodyReader | None = None
+        self._decoder: TextDecoder | None = None
         self._waiting: trio.CancelScope | None = None
         self._is_cancelled = False
 
     async def open(self, request: Request) -> bool:
-        """Send the request; whether there is an answer."""
+        """Send the request, and return whether a response arrived."""
         outcome = await _open(request)
         if not isinstance(outcome, Ok):
             return False
-        self._response = outcome._0
-        self._body = outcome._0.aiter_bytes()
+        self._response = response = outcome._0
+        self._reader = BodyReader(response)
+        if not self._is_binary:
+            self._decoder = TextDecoder(response.headers.get("content-type", ""))
         return True
 
     def begin(self) -> None:
@@ -69,36 +73,26 @@ class Stream:
         _STREAMS[self.handle] = self
         self._starter.answer(self, self.handle)
 
-    async def read(self) -> str:
-        """The next piece of the text; empty at its end, whatever that is."""
-        text = ""
-        while not text and not self._is_cancelled:
-            if not self._bytes:
-                self._bytes = await self._receive()
-            is_end = not self._bytes
-            part, self._bytes = self._bytes[:_PIECE], self._bytes[_PIECE:]
-            text = self._decode(part, is_end)
-            if is_end:
-                break
-        return "" if self._is_cancelled else text
+    async def read(self) -> str | bytes:
+        """Return the next piece. It is empty at the end, after a failure and after `cancel`."""
+        piece: str | bytes = ""
+        if not self._is_cancelled:
+            with trio.CancelScope() as self._waiting:
+                try:
+                    piece = await self._read_piece()
+                except (httpx2.HTTPError, httpx2.StreamError, RequestError) as failure:
+                    # The function has no parameter for an error.
+                    message = f"[mesh-rt] Http.stream broke off: {text_of(failure)}\n"
+                    write_error(message, report=True)
+        return "" if self._is_cancelled else piece
 
-    async def _receive(self) -> bytes:
-        """What comes next; nothing at the end, after a failure, and when the stream is
-        cancelled."""
-        assert self._body is not None
-        with trio.CancelScope() as self._waiting:
-            try:
-                return await anext(self._body, b"")
-            except (httpx2.HTTPError, httpx2.StreamError) as failure:
-                # The function cannot be told.
-                write_error(f"[mesh-rt] Http.stream broke off: {text_of(failure)}\n", report=True)
-        return b""
-
-    def _decode(self, part: bytes, is_end: bool) -> str:
-        if self._decoder is None:
-            assert self._response is not None
-            self._decoder = decoder(self._response.charset_encoding, part[:4])
-        return self._decoder.decode(part, is_end)
+    async def _read_piece(self) -> str | bytes:
+        assert self._reader is not None
+        while True:
+            data = await self._reader.read(_PIECE)
+            piece = data if self._decoder is None else self._decoder.decode(data, not data)
+            if piece or not data:
+                return piece
 
     def cancel(self) -> None:
         """No piece comes after the one that the function is looking at."""
@@ -107,17 +101,25 @@ class Stream:
             self._waiting.cancel()
 
     def ended(self, _process: Process) -> None:
-        """Its process has ended."""
+        """Release the stream after its process has exited."""
         _STREAMS.pop(self.handle, None)
         self._starter.answer(self, 0)
         if self._response is not None and not self._response.is_closed:
-            scheduler.nursery.start_soon(self._response.aclose)
+            scheduler.nursery.start_soon(self._close)
+
+    async def _close(self) -> None:
+        assert self._response is not None and self._reader is not None
+        await self._reader.aclose()
+        await self._response.aclose()
 
 
-def start(me: Process, request: Request, function: Callable[..., Any]) -> Generator[Any, Any, int]:
-    """Send a request and, when its answer has begun, leave the body to a process that calls the
-    function with one piece after the other: a handle for `cancel`, or 0 if there is no answer."""
-    stream = Stream(me)
+def start(
+    me: Process, request: Request, function: Callable[..., Any], is_binary: bool
+) -> Generator[Any, Any, int]:
+    """Send a request, and start a process that passes the pieces of the body to `function`.
+
+    Returns a handle for `cancel` when the response begins, or 0 if none arrives."""
+    stream = Stream(me, is_binary)
     process = spawn(_run, stream, request, function)
     process.at_exit(stream.ended)
     me.awaiting = stream
@@ -136,11 +138,11 @@ def _run(
     if not (yield from me.trio(stream.open, request)):
         return
     stream.begin()
-    while text := (yield from me.trio(stream.read)):
+    while piece := (yield from me.trio(stream.read)):
         if function.__class__ is Suspending:
-            result = yield from function.generator(me, text)
+            result = yield from function.generator(me, piece)
         else:
-            result = function(text)
+            result = function(piece)
         if result == "stop":
             return
 
@@ -173,8 +175,11 @@ async def _save(response: httpx2.Response, path: str) -> int:
     unfinished = f"{path}.{os.getpid()}-{next(NUMBERS)}"
     size = 0
     try:
-        async with await trio.open_file(unfinished, "wb") as file:
-            async for piece in response.aiter_bytes():
+        async with (
+            aclosing(BodyReader(response)) as reader,
+            await trio.open_file(unfinished, "wb") as file,
+        ):
+            while piece := await reader.read():
                 size += await file.write(piece)
         os.replace(unfinished, path)
     except BaseException:

@@ -34,7 +34,7 @@ from meshrt.values import (
 from meshrt.values.collections.iter import Iter
 from meshrt.values.decimal import decimal_of
 from meshrt.values.structs.bootstrap_status import BootstrapStatus
-from meshrt.values.structs.http_response import HttpResponse
+from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
 from meshrt.web.http.response import Response
 from meshrt.web.http.routes import Router
 
@@ -63,6 +63,7 @@ VALUES: dict[str, Any] = {
     "Response": Response(200, "", EMPTY),
     "Router": Router(),
     "HttpResponse": HttpResponse(200, "", EMPTY),
+    "HttpBytesResponse": HttpBytesResponse(200, b"", EMPTY),
     "SqliteConn": Database(":memory:"),
     "Query": Query("a"),
     "Expr": Expression("a"),

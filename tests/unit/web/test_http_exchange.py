@@ -4,11 +4,15 @@ from __future__ import annotations
 
 import errno
 import gzip
+import logging
 import os
 import socket
+import zlib
 from collections.abc import Iterator
 from pathlib import Path
+from time import thread_time
 
+import httpx2
 import pytest
 import trio
 from hypothesis import given as for_all
@@ -17,10 +21,11 @@ from hypothesis import strategies as st
 
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.structs.http_response import HttpResponse
-from meshrt.web.client import exchange, pool
+from meshrt.web.client import exchange, pool, redirects
 from meshrt.web.client.pool import Pool
 from meshrt.web.client.requests import Request
 from tests.support.certificates import TestAuthority
+from tests.support.cpu_time import scaled
 from tests.support.scripted_server import (
     Answer,
     Connection,
@@ -116,15 +121,59 @@ def test_a_port_that_is_too_large_reaches_no_other() -> None:
     with Server(lambda _request: answer()) as server:
         base, _, port = server.url.rpartition(":")
         larger = int(port.rstrip("/")) + 65536
-        assert failure(Request("GET", f"{base}:{larger}/")) == (
-            f"invalid URL: there is no port {larger}"
-        )
+        assert failure(Request("GET", f"{base}:{larger}/")) == f"invalid URL: {base}:{larger}/"
     assert server.requests == []
 
 
 def test_a_redirect_to_a_port_that_is_too_large() -> None:
     with Server(lambda _request: redirect(302, "http://localhost:65536/")) as server:
-        assert failure(Request("GET", server.url)) == "invalid URL: there is no port 65536"
+        assert failure(Request("GET", server.url)) == "invalid URL: http://localhost:65536/"
+
+
+@pytest.mark.parametrize(
+    "url",
+    [
+        "htps://ci:secret@localhost/",
+        "ci:secret@localhost/",
+        "http://ci:secret/x@localhost/",
+        "http://ci:secret#@localhost/",
+        "http://ci:secret@[::1/",
+        "http://ci:secret@localhost:99999/",
+        "http://ci:secret@localhost/\0",
+    ],
+)
+def test_errors_hide_the_password(url: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    message = failure(Request("GET", url))
+    assert message.startswith("invalid URL: ") and "secret" not in message
+    if "\0" not in url:
+        monkeypatch.setenv("HTTP_PROXY", url)
+        assert "secret" not in failure(Request("GET", "http://localhost:1/"))
+
+
+def test_credentials_in_the_url_are_sent_but_not_logged(caplog: pytest.LogCaptureFixture) -> None:
+    caplog.set_level(logging.INFO)
+    with Server(lambda r: redirect(302, "/b") if r.target == "/" else answer()) as server:
+        response(Request("GET", server.url.replace("//", "//ci:secret%40@")))
+    assert [r.header("authorization") for r in server.requests] == ["Basic Y2k6c2VjcmV0QA=="] * 2
+    assert server.url in caplog.text and "secret" not in caplog.text
+
+
+def test_lone_surrogates_are_rejected_instead_of_replaced() -> None:
+    with Server(lambda _request: answer()) as server:
+        body, header, query = (Request("POST", server.url) for _ in range(3))
+        body.body = "\udcff"
+        header.headers.append(("a", "\udcff"))
+        query.add_query("a", "\udcff")
+        assert "not valid Unicode" in failure(body)
+        assert "not valid Unicode" in failure(header)
+        assert failure(query).startswith("invalid URL: ")
+    assert server.requests == []
+
+
+def test_a_url_that_is_too_long_is_not_quoted() -> None:
+    request = Request("GET", "http://localhost/")
+    request.add_query("a", "ä" * 70_000)
+    assert failure(request) == "invalid URL: longer than 65536 characters"
 
 
 _BREAK = "the header a has a line break or a control character in its value"
@@ -159,8 +208,14 @@ def test_an_answer() -> None:
     assert isinstance(outcome, Ok)
     found = outcome._0
     assert (found.status, found.body) == (404, "gone")
-    assert found.headers.get("x-two") == "2"
+    assert found.headers.get("x-two") == "1, 2"
     assert found.headers.get("content-type") == "text/plain"
+
+
+def test_every_cookie_is_kept() -> None:
+    outcome = fetch(answer(200, "", "Set-Cookie: a=1; Expires=Mon, 1 Jan", "Set-Cookie: b=2"))
+    assert isinstance(outcome, Ok)
+    assert outcome._0.headers.get("set-cookie") == "a=1; Expires=Mon, 1 Jan\nb=2"
 
 
 def test_bodies_in_chunks_compressed_and_up_to_the_end_of_the_connection() -> None:
@@ -184,7 +239,7 @@ def test_bodies_in_chunks_compressed_and_up_to_the_end_of_the_connection() -> No
     ("charset", "body", "text"),
     [
         ("", "ä€".encode(), "ä€"),
-        ("", b"a\xffb", "a�b"),
+        ('; a=";charset=utf-16"; CHARSET=latin1', b"\xe4", "ä"),
         ("; charset=ISO-8859-1", b"\xe4", "ä"),
         ('; charset="windows-1252"', b"\x80", "€"),
         ("; charset=no-such-thing", "ä".encode(), "ä"),
@@ -197,6 +252,43 @@ def test_charsets(charset: str, body: bytes, text: str) -> None:
     outcome = fetch(answer(200, body, f"Content-Type: text/plain{charset}"))
     assert isinstance(outcome, Ok)
     assert outcome._0.body == text
+
+
+@pytest.mark.parametrize(
+    ("charset", "body", "codec"),
+    [
+        ("utf-8", b"a\xffb", "utf-8"),
+        ("utf-8", b"a\xc3", "utf-8"),
+        ("unknown", b"\xe4", "utf-8"),
+        ("us-ascii", b"\xe4", "ascii"),
+        ("utf-16", b"a", "utf-16"),
+        ("utf-8-sig", b"\xef", "utf-8-sig"),
+        ("iso-2022-jp-2", b"\x1b.J\x1bNa", "iso2022_jp_2"),
+    ],
+)
+def test_a_body_that_is_invalid_in_its_charset_is_an_error(
+    charset: str, body: bytes, codec: str
+) -> None:
+    outcome = fetch(answer(200, body, f"Content-Type: text/plain; charset={charset}"))
+    assert isinstance(outcome, Err)
+    assert outcome._0.startswith(f"the body is not valid {codec}; ")
+
+
+@pytest.mark.parametrize(
+    ("coding", "body", "message"),
+    [
+        ("gzip", gzip.compress(b"tea")[:-1], "truncated gzip data in the body"),
+        ("deflate", zlib.compress(b"tea")[:-1], "truncated deflate data in the body"),
+        ("deflate", zlib.compress(b"tea") + b"x", "invalid deflate data in the body"),
+        ("br", b"tea", "unsupported content coding: br"),
+        ("gzip, gzip, gzip", b"tea", "the body has more than 2 content codings"),
+    ],
+    ids=["gzip", "deflate", "trailing", "brotli", "nested"],
+)
+def test_a_body_that_cannot_be_decompressed_is_an_error(
+    coding: str, body: bytes, message: str
+) -> None:
+    assert fetch(answer(200, body, f"Content-Encoding: {coding}")) == Err(message)
 
 
 @pytest.mark.parametrize(
@@ -267,6 +359,39 @@ def test_time_limits() -> None:
     assert failure(request) == "TIMEOUT: no answer within 0 ms"
 
 
+def test_the_timeout_interrupts_decompression() -> None:
+    # 50 KB that arrive in one read and contain a million empty gzip members.
+    members = gzip.compress(gzip.compress(b"") * 10_000) * 100
+    with Server(lambda _request: answer(200, members, "Content-Encoding: gzip, gzip")) as server:
+        request = Request("GET", server.url)
+        request.timeout = 50
+        start = thread_time()
+        assert failure(request) == "TIMEOUT: no answer within 50 ms"
+        assert thread_time() - start < scaled(0.5)
+
+
+_OK = b"HTTP/1.1 200 OK\r\n"
+_END = b"\r\nContent-Length: 1\r\n\r\na"
+
+
+@pytest.mark.parametrize(
+    ("given", "expected"),
+    [
+        (_OK + b"a:" + b" " * 30_000 + b"\0" + _END, "illegal header line"),
+        (chunks()[:-5] + b"1;" + b" " * 60_000 + b"\nx\r\n", "illegal chunk header"),
+        (_OK + b"a:\n" * 30_000 + b"b:" + _END, "more than 1000 header lines"),
+        (_OK + b'Content-Type: a; b="' + b";" * 90_000 + _END, "a"),
+        (_OK + b"Content-Type: a; charset*=punycode''a-" + b"b" * 90_000 + _END, "a"),
+    ],
+    ids=["header spaces", "chunk spaces", "header lines", "parameters", "punycode"],
+)
+def test_hostile_headers_take_linear_time(given: bytes, expected: str) -> None:
+    start = thread_time()
+    outcome = fetch(given)
+    assert thread_time() - start < scaled(0.5)
+    assert (outcome._0.body if isinstance(outcome, Ok) else outcome._0) == expected
+
+
 def test_no_time_limit() -> None:
     with Server(lambda _request: answer(200, "late")) as server:
         request = Request("GET", server.url)
@@ -329,8 +454,34 @@ def test_what_redirects_make_of_a_post(status: int, method: str, body: bytes) ->
     assert (server.requests[1].method, server.requests[1].body) == (method, body)
 
 
+@pytest.mark.parametrize("status", [301, 302])
+def test_a_redirect_does_not_turn_a_put_into_a_get(status: int) -> None:
+    with Server(lambda r: redirect(status, "/b") if r.target == "/a" else answer()) as server:
+        request = Request("PUT", f"{server.url}/a")
+        request.body = "x"
+        response(request)
+    assert (server.requests[1].method, server.requests[1].body) == ("PUT", b"x")
+
+
+@pytest.mark.parametrize(
+    ("target", "is_forwarded"),
+    [
+        ("http://A.example:80/b", True),
+        ("https://a.example/", False),
+        ("http://a.example:81/", False),
+        ("http://b.a.example/", False),
+    ],
+)
+def test_only_the_same_origin_gets_custom_headers(target: str, is_forwarded: bool) -> None:
+    first = httpx2.Request("GET", "http://a.example/", headers={"X-Key": "k", "Range": "bytes=1-"})
+    second = redirects.redirect(first, 307, httpx2.URL(target))
+    assert ("x-key" in second.headers) is is_forwarded
+    assert second.headers["range"] == "bytes=1-"
+    assert second.headers["host"] == second.url.netloc.decode()
+
+
 def test_credentials_stay_with_their_host() -> None:
-    secrets = [("Authorization", "Bearer x"), ("Cookie", "id=1")]
+    secrets = [("Authorization", "Bearer x"), ("Cookie", "id=1"), ("X-Api-Key", "k")]
     with (
         Server(lambda _request: answer(200, "b", "Set-Cookie: other=2")) as other,
         Server(lambda r: redirect(302, "/b" if r.target == "/a" else f"{other.url}/c")) as server,
@@ -340,8 +491,8 @@ def test_credentials_stay_with_their_host() -> None:
         response(request)
         response(Request("GET", other.url))
     same, elsewhere = server.requests[1], other.requests[0]
-    assert [same.header(name) for name, _ in secrets] == ["Bearer x", "id=1"]
-    assert [elsewhere.header(name) for name, _ in secrets] == [None, None]
+    assert [same.header(name) for name, _ in secrets] == ["Bearer x", "id=1", "k"]
+    assert [elsewhere.header(name) for name, _ in secrets] == [None, None, None]
     assert other.requests[1].header("cookie") is None
 
 
@@ -369,6 +520,16 @@ def test_tls(authority: TestAuthority) -> None:
         assert response(Request("GET", server.url)).body == "safe"
         with Server(lambda _request: redirect(302, server.url)) as plain:
             assert response(Request("GET", plain.url)).body == "safe"
+
+
+def test_a_redirect_from_https_to_http_is_refused(authority: TestAuthority) -> None:
+    with (
+        Server(lambda _request: answer()) as plain,
+        Server(lambda _request: redirect(307, plain.url), authority.files("localhost")) as server,
+    ):
+        message = failure(Request("POST", server.url))
+    assert message == f"refused a redirect from HTTPS to {plain.url}"
+    assert plain.requests == []
 
 
 def test_certificates_that_prove_nothing(authority: TestAuthority, tmp_path: Path) -> None:

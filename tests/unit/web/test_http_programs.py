@@ -254,6 +254,33 @@ end
         assert run(program, server, errors="(received 2 bytes, expected 3)\n") == "cu\n"
 
 
+def test_binary_bodies_round_trip_and_are_not_text(run: Run) -> None:
+    program = """
+fn show(response :: HttpBytesResponse) = println("${response.status} ${Hex.encode(response.body)}")
+
+fn main() do
+  let request = Http.build(:put, "URL/") |> Http.body_bytes(Bytes.from_hex("89504eff")?)
+  show(Http.send_bytes(request)?)
+  show(Http.send_bytes_with(Http.client(), request)?)
+  println("${Result.is_err(Http.send(request))} ${HTTP.get("URL/missing")}")
+  let moved = Http.build(:get, "URL/moved") |> Http.follow_redirects(false) |> Http.send()
+  println(Map.get(moved?.headers, "location"))
+  Http.stream(request, fn _ -> panic("not text") end)
+  Http.stream_binary(request, fn piece ->
+    println(Hex.encode(piece))
+    "ok"
+  end)
+  Ok(())
+end
+"""
+    answers = {"/moved": redirect(302, "/new"), "/missing": answer(404, b"\xff")}
+    with Server(lambda r: answers.get(r.target, answer(200, r.body))) as server:
+        output = run(program, server, errors="Http.stream broke off: the body is not valid utf-8")
+    *lines, streamed = output.split("\n", 4)
+    assert lines == [*["200 89504eff"] * 2, "true Err(http status: 404)", "/new"]
+    assert streamed.replace("\n", "") == "89504eff"
+
+
 def test_downloads(run: Run, tmp_path: Path) -> None:
     program = """
 fn main() do

@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+import gzip
 import re
+import zlib
 from urllib.parse import parse_qsl, urlsplit
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from meshrt.web.client.charsets import decoder, text_of
+from meshrt.web.client.charsets import TextDecoder
+from meshrt.web.client.content_codings import Decompressor
+from meshrt.web.client.errors import RequestError
 from meshrt.web.client.requests import Request, Requests, escape
 
 TEXTS = st.text(st.characters(exclude_categories=["Cs"]))
@@ -74,10 +79,48 @@ CHARSETS = st.sampled_from(
 )
 
 
+def decode(charset: str, body: bytes, size: int) -> str | None:
+    """Decode `body` in pieces of `size` bytes. Return None if it is invalid."""
+    decoder = TextDecoder(f"text/plain; charset={charset}")
+    try:
+        parts = [decoder.decode(body[at : at + size], False) for at in range(0, len(body), size)]
+        return "".join(parts) + decoder.decode(b"", True)
+    except RequestError:
+        return None
+
+
 @given(CHARSETS | st.text(), st.binary(), st.integers(1, 5))
-def test_any_bytes_are_text_in_any_charset(charset: str, body: bytes, size: int) -> None:
-    text = text_of(body, charset)
-    text.encode()  # no lone surrogates
-    pieces = decoder(charset, body[:4])
-    parts = [pieces.decode(body[at : at + size]) for at in range(0, len(body), size)]
-    assert "".join(parts) + pieces.decode(b"", True) == text
+def test_decoding_does_not_depend_on_the_pieces(charset: str, body: bytes, size: int) -> None:
+    text = decode(charset, body, len(body) + 1)
+    assert decode(charset, body, size) == text
+    assert text is None or not re.search("[\ud800-\udfff]", text)
+
+
+def test_a_byte_order_mark_may_be_split() -> None:
+    assert decode("utf-16", b"\xfe\xff\x00\xe4", 1) == "ä"
+
+
+@pytest.mark.parametrize(
+    ("coding", "body"),
+    [
+        ("GZIP", gzip.compress(b"green tea")),
+        ("deflate", zlib.compress(b"green tea")),
+        ("deflate", zlib.compress(b"green tea", wbits=-15)),
+        ("deflate, identity, x-gzip", gzip.compress(zlib.compress(b"green tea"))),
+    ],
+    ids=["gzip", "zlib", "raw deflate", "nested"],
+)
+def test_every_truncation_of_a_compressed_body_is_detected(coding: str, body: bytes) -> None:
+    decompressor = Decompressor(coding)
+    output = b""
+    for at in range(len(body) - 1):
+        output += b"".join(decompressor.feed(body[at : at + 1]))
+        with pytest.raises(RequestError, match="truncated"):
+            decompressor.finish()
+    assert output + b"".join(decompressor.feed(body[-1:])) == b"green tea"
+    decompressor.finish()
+
+
+def test_gzip_may_have_several_members_and_padding() -> None:
+    body = gzip.compress(b"green ") + gzip.compress(b"tea") + bytes(9)
+    assert b"".join(Decompressor("gzip").feed(body)) == b"green tea"
