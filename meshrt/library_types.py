@@ -212,6 +212,11 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
             unsendable="a response",
         ),
         LibraryType("Router", ("meshrt.web.http.routes.Router",), unsendable="a router"),
+        LibraryType(
+            "WsOptions",
+            ("meshrt.web.websocket.options.Options",),
+            unsendable="a set of WebSocket options",
+        ),
         LibraryType("HttpResponse", ("meshrt.values.structs.http_response.HttpResponse",)),
         LibraryType(
             "HttpBytesResponse", ("meshrt.values.structs.http_response.HttpBytesResponse",)

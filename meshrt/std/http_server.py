@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     from meshrt.values import Map
     from meshrt.values.structs.http_response import HttpResponse
     from meshrt.web.http.routes import Router
+    from meshrt.web.websocket.options import Options
 
 
 @mesh("HTTP.router", "() -> Router", process=True)
@@ -108,10 +109,35 @@ def ws_route(
         fn conn, text -> Ws.send(conn, text) end, fn conn -> 1 end), "GET", "/live", "").status
         == 400
     """
+    from meshrt.web.websocket.options import DEFAULTS
+
+    return ws_route_with(router, pattern, on_connect, on_message, on_close, DEFAULTS)
+
+
+@mesh(
+    "HTTP.ws_route/6",
+    "(Router, String, C, (Int, String) -> B, L, WsOptions) -> Router where C: (Int) -> A or "
+    "(Int, String, Map<String, String>) -> A, L: (Int) -> D or (Int, Int, String) -> D",
+    process=True,
+)
+def ws_route_with(
+    router: Router,
+    pattern: str,
+    on_connect: Callable[..., Any],
+    on_message: Callable[..., Any],
+    on_close: Callable[..., Any],
+    options: Options,
+) -> Router:
+    """Adds a WebSocket route like `HTTP.ws_route`, with options from `Ws.options`.
+
+    Example: HTTP.dispatch(HTTP.ws_route(HTTP.router(), "/live", fn conn -> 1 end,
+        fn conn, text -> 1 end, fn conn -> 1 end, Ws.options()), "GET", "/live", "").status == 400
+    """
     from meshrt.web.websocket.connection import Callbacks
     from meshrt.web.websocket.route import handler
 
-    return router.with_route("GET", pattern, handler(Callbacks(on_connect, on_message, on_close)))
+    callbacks = Callbacks(on_connect, on_message, on_close, options)
+    return router.with_route("GET", pattern, handler(callbacks))
 
 
 @mesh("HTTP.static", "(Router, String, String) -> Router", process=True)

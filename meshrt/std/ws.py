@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from meshrt.library import mesh
-from meshrt.web.websocket.connection_ids import PEERS
+from meshrt.values import NONE, Some
+from meshrt.web.websocket.connection_ids import PEERS, encode
 from meshrt.web.websocket.connection_ids import send as say
 
 TYPE_CHECKING = False
@@ -12,11 +13,68 @@ if TYPE_CHECKING:
     from typing import Any
 
     from meshrt.process import Process
+    from meshrt.values import List, Variant
+    from meshrt.web.websocket.options import Options
 
 _CALLBACKS = (
     "where C: (Int) -> A or (Int, String, Map<String, String>) -> A, "
     "L: (Int) -> D or (Int, Int, String) -> D"
 )
+
+
+@mesh("Ws.options", "() -> WsOptions", process=True)
+def default_options() -> Options:
+    """Returns the default options for the last argument of `Ws.serve`, `Ws.serve_tls`,
+    `HTTP.ws_route` and `Ws.connect`: no binary messages, no other origins and no subprotocols.
+
+    Example: "${Ws.options()}" == "#WsOptions"
+    """
+    from meshrt.web.websocket.options import DEFAULTS
+
+    return DEFAULTS
+
+
+@mesh("Ws.on_bytes", "(WsOptions, (Int, Bytes) -> B) -> WsOptions", process=True)
+def on_bytes(options: Options, callback: Callable[..., Any]) -> Options:
+    """Returns options that pass each binary message to the callback, with its connection. Without
+    such a callback, a binary message closes the connection with code 1003.
+
+    Example: "${Ws.on_bytes(Ws.options(), fn conn, data -> Ws.send_bytes(conn, data) end)}"
+        == "#WsOptions"
+    """
+    return options.with_on_bytes(callback)
+
+
+@mesh("Ws.allow_origin", "(WsOptions, String) -> WsOptions", process=True)
+def allow_origin(options: Options, origin: str) -> Options:
+    """Returns options with which a server also accepts pages from this origin, written as
+    `scheme://host` or `scheme://host:port`. `"null"` allows local files and sandboxed pages of any
+    site, and `"*"` allows every origin. Panics if the origin is malformed.
+
+    Example: "${Ws.allow_origin(Ws.options(), "https://app.example.com")}" == "#WsOptions"
+    """
+    return options.with_origin(origin)
+
+
+@mesh("Ws.protocols", "(WsOptions, List<String>) -> WsOptions", process=True)
+def protocols(options: Options, names: List) -> Options:
+    """Returns options with these subprotocols (RFC 6455, section 1.9). A client offers them, and a
+    server selects the first of its own that the client offers. Panics if a name is not an HTTP
+    token.
+
+    Example: "${Ws.protocols(Ws.options(), ["chat.v2", "chat.v1"])}" == "#WsOptions"
+    """
+    return options.with_protocols(tuple(names))
+
+
+@mesh("Ws.protocol", "(Int) -> Option<String>", process=True)
+def protocol(conn: int) -> Variant:
+    """Returns the subprotocol of a connection, or `None` if it has none or is closed.
+
+    Example: Ws.protocol(0) == None
+    """
+    peer = PEERS.get(conn)
+    return NONE if peer is None or peer.protocol is None else Some(peer.protocol)
 
 
 @mesh("Ws.serve", f"(C, (Int, String) -> B, L, Int) -> () {_CALLBACKS}", process=True)
@@ -26,18 +84,35 @@ def serve(
     on_close: Callable[..., Any],
     port: int,
 ) -> None:
-    """Listens on a port from now on, and keeps the program alive. For each connection a process
-    calls `on_connect` with its number (and, if the function takes them, the request's target and
-    headers; it refuses the connection by giving 0), `on_message` with the number and each text in
-    order, and `on_close` with the number (and a code and a reason).
+    """Starts a server on a port and returns. The server keeps the program alive. Each connection
+    has a process that calls `on_connect` with the connection, `on_message` with each text message,
+    and finally `on_close`. `on_connect` may also take the request's target and headers, and then
+    rejects the client by returning 0. `on_close` may also take a code and a reason. The server
+    rejects binary messages and pages from other origins, unless options allow them.
 
     Example: Ws.serve(fn conn -> 1 end, fn conn, text -> Ws.send(conn, text) end,
         fn conn -> 1 end, 65536) == ()
     """
+    serve_with(on_connect, on_message, on_close, port, default_options())
+
+
+@mesh("Ws.serve/5", f"(C, (Int, String) -> B, L, Int, WsOptions) -> () {_CALLBACKS}", process=True)
+def serve_with(
+    on_connect: Callable[..., Any],
+    on_message: Callable[..., Any],
+    on_close: Callable[..., Any],
+    port: int,
+    options: Options,
+) -> None:
+    """Starts a server like `Ws.serve`, with options from `Ws.options`.
+
+    Example: (if Env.args() == ["serve"] do Ws.serve(fn conn -> 1 end, fn conn, text -> 1 end,
+        fn conn -> 1 end, 8080, Ws.options()) end) == ()
+    """
     from meshrt.web.websocket.connection import Callbacks
     from meshrt.web.websocket.server import serve
 
-    serve(Callbacks(on_connect, on_message, on_close), port)
+    serve(Callbacks(on_connect, on_message, on_close, options), port)
 
 
 @mesh(
@@ -59,13 +134,35 @@ def serve_tls(
     Example: Ws.serve_tls(fn conn -> 1 end, fn conn, text -> 1 end,
         fn conn -> 1 end, 0, "none", "none") == ()
     """
+    serve_tls_with(on_connect, on_message, on_close, port, certificate, key, default_options())
+
+
+@mesh(
+    "Ws.serve_tls/7",
+    f"(C, (Int, String) -> B, L, Int, String, String, WsOptions) -> () {_CALLBACKS}",
+    process=True,
+)
+def serve_tls_with(
+    on_connect: Callable[..., Any],
+    on_message: Callable[..., Any],
+    on_close: Callable[..., Any],
+    port: int,
+    certificate: str,
+    key: str,
+    options: Options,
+) -> None:
+    """Starts a server like `Ws.serve_tls`, with options from `Ws.options`.
+
+    Example: (if Env.args() == ["serve"] do Ws.serve_tls(fn conn -> 1 end, fn conn, text -> 1 end,
+        fn conn -> 1 end, 443, "chain.pem", "key.pem", Ws.options()) end) == ()
+    """
     from meshrt.sockets.tls import context
     from meshrt.web.websocket.connection import Callbacks
     from meshrt.web.websocket.server import serve
 
     tls = context(certificate, key)
     if tls is not None:
-        serve(Callbacks(on_connect, on_message, on_close), port, tls)
+        serve(Callbacks(on_connect, on_message, on_close, options), port, tls)
 
 
 @mesh("Ws.send", "(Int, String) -> Int", process=True, parks=True)
@@ -81,13 +178,22 @@ def send(conn: int, text: str) -> int:
     return 0 if peer.say(text) else -1
 
 
+@mesh("Ws.send_bytes", "(Int, Bytes) -> Int", process=True, parks=True)
+def send_bytes(conn: int, data: bytes) -> int:
+    """Sends a binary message. Waits and returns like `Ws.send`.
+
+    Example: Ws.send_bytes(0, Bytes.from_list([137, 80])) == -1
+    """
+    return say(conn, data)
+
+
 @mesh("Ws.send_binary", "(Int, String) -> Int", process=True, parks=True)
 def send_binary(conn: int, text: str) -> int:
-    """As `Ws.send`, but the client gets the bytes of the text.
+    """Sends the UTF-8 of a text as a binary message, like `Ws.send_bytes`.
 
     Example: Ws.send_binary(0, "anybody there?") == -1
     """
-    return say(conn, text, True)
+    return say(conn, encode(text))
 
 
 @mesh("Ws.close", "(Int) -> Int", process=True)
@@ -148,3 +254,25 @@ def broadcast_except(room: str, text: str, conn: int) -> int:
     from meshrt.web.websocket.rooms import broadcast
 
     return broadcast(room, text, but=conn)
+
+
+@mesh("Ws.broadcast_bytes", "(String, Bytes) -> Int", process=True, parks=True)
+def broadcast_bytes(room: str, data: bytes) -> int:
+    """Sends a binary message to a room. Waits and returns like `Ws.broadcast`.
+
+    Example: Ws.broadcast_bytes("an empty room", Bytes.from_list([137, 80])) == 0
+    """
+    from meshrt.web.websocket.rooms import broadcast
+
+    return broadcast(room, data)
+
+
+@mesh("Ws.broadcast_bytes_except", "(String, Bytes, Int) -> Int", process=True, parks=True)
+def broadcast_bytes_except(room: str, data: bytes, conn: int) -> int:
+    """Sends a binary message like `Ws.broadcast_bytes`, but skips one connection.
+
+    Example: Ws.broadcast_bytes_except("an empty room", Bytes.from_list([137, 80]), 0) == 0
+    """
+    from meshrt.web.websocket.rooms import broadcast
+
+    return broadcast(room, data, but=conn)

@@ -12,6 +12,7 @@ if TYPE_CHECKING:
 
     from meshrt.process import Process
     from meshrt.values import Variant
+    from meshrt.web.websocket.options import Options
 
 
 @mesh(
@@ -23,15 +24,38 @@ if TYPE_CHECKING:
 def connect(
     me: Process, url: str, on_message: Callable[..., Any], on_close: Callable[..., Any]
 ) -> Generator[Any, Any, Variant]:
-    """Connects to a server, by a URL that begins with `ws://` or `wss://`: a number for `Ws.send`,
-    `Ws.join` and `Ws.close`. A process of its own calls `on_message` with the number and each text
-    in order, and at last `on_close` with the number (and a code and a reason; 1006 if the
-    connection was lost). The program stays alive meanwhile. Errors begin as those of `Http.send`
-    do.
+    """Connects to a `ws://` or `wss://` URL, and returns a connection for `Ws.send`, `Ws.join` and
+    `Ws.close`. A new process calls `on_message` with each text message, and finally `on_close`,
+    which may also take a code and a reason. The open connection keeps the program alive. Errors
+    have the same prefixes as those of `Http.send`.
 
     Example: Ws.connect("file.txt", fn conn, text -> 1 end, fn conn -> 1 end)
         == Err("invalid URL: file.txt")
     """
+    from meshrt.web.websocket.options import DEFAULTS
+
+    return (yield from connect_with(me, url, on_message, on_close, DEFAULTS))
+
+
+@mesh(
+    "Ws.connect/4",
+    "(String, (Int, String) -> B, L, WsOptions) -> Result<Int, String> "
+    "where L: (Int) -> D or (Int, Int, String) -> D",
+    suspends=True,
+)
+def connect_with(
+    me: Process,
+    url: str,
+    on_message: Callable[..., Any],
+    on_close: Callable[..., Any],
+    options: Options,
+) -> Generator[Any, Any, Variant]:
+    """Connects like `Ws.connect`, with options from `Ws.options`. Allowed origins have no effect on
+    a client.
+
+    Example: Ws.connect("file.txt", fn conn, text -> 1 end, fn conn -> 1 end, Ws.options())
+        == Err("invalid URL: file.txt")
+    """
     from meshrt.web.websocket.client import start
 
-    return (yield from start(me, url, on_message, on_close))
+    return (yield from start(me, url, on_message, on_close, options))

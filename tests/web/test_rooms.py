@@ -6,6 +6,7 @@ from hashlib import sha256
 from pathlib import Path
 
 from tests.cluster.mesh_programs import Member, Program, killing_programs
+from tests.support.websocket_frames import client_frame
 from tests.web.http_client import port_of
 from tests.web.websocket_client import Peer
 
@@ -21,7 +22,8 @@ def test_a_broadcast_reaches_the_room_on_other_nodes() -> None:
         bystander = Member("bystander")
         programs[0].write(bystander.name)
         programs[0].expect("connected 0")
-        with Peer(port_of(programs[0])) as here, Peer(port_of(programs[1])) as there:
+        ports = [port_of(program) for program in programs]
+        with Peer(ports[0]) as here, Peer(ports[1]) as there:
             # From here on both are in the room.
             assert [here.heard(), there.heard()] == ["welcome", "welcome"]
             for number in range(20):
@@ -37,3 +39,14 @@ def test_a_broadcast_reaches_the_room_on_other_nodes() -> None:
                 assert text == "x" * 100_000
             there.say("three")
             assert here.heard() == "three"
+            here.send(client_frame(2, b"\xff\x00"))
+            assert [there.frame(), there.frame()] == [(2, b"\xff\x00"), (2, b"\xff")]
+            assert here.frame() == (2, b"\xff")
+            # The sender and the other node's listener both pause within a broadcast of this size.
+            large = bytes(5 << 20)
+            with Peer(ports[0]) as near, Peer(ports[1]) as far:
+                assert [near.heard(), far.heard()] == ["welcome", "welcome"]
+                with Peer(ports[0]) as sender:
+                    sender.send(b"\x82\xff" + len(large).to_bytes(8, "big") + bytes(4) + large)
+                    for peer in (there, far, here, near):
+                        assert peer.frame() == (2, large)

@@ -12,7 +12,7 @@ import pytest
 from tests.cluster.mesh_programs import Program, killing_programs
 from tests.support.certificates import TestAuthority
 from tests.web.http_client import Client, port_of, request
-from tests.web.websocket_client import Peer
+from tests.web.websocket_client import Peer, handshake
 
 PROGRAM = Path(__file__).parent / "programs" / "secure.mpl"
 
@@ -50,6 +50,17 @@ def test_websockets(ports: tuple[int, int], context: ssl.SSLContext) -> None:
         for size in (5, 500_000):
             peer.say("a" * size)
             assert peer.heard() == "a" * size
+
+
+def test_origins_are_checked_by_servers_and_routes(
+    ports: tuple[int, int], context: ssl.SSLContext
+) -> None:
+    expected = {"https://x": 101, "https://app.example": 101, "http://x": 403, "https://y": 403}
+    for port in ports:
+        for origin, status in expected.items():
+            with Client(port, context) as client:
+                client.send(handshake("/live", Origin=origin))
+                assert client.head()[0] == status
 
 
 def test_who_does_not_finish_the_handshake_holds_up_nobody(

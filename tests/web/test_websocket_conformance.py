@@ -21,9 +21,8 @@ from tests.web.http_client import port_of
 PROGRAM = Path(__file__).parent / "programs" / "echo.mpl"
 KEPT = Path(__file__).parents[2] / ".programs" / "autobahn"
 
-# Messages, pings, reserved bits, opcodes, fragments, UTF-8, closing. The binary ones (1.2) are sent
-# back as text, and those of 9 measure speed.
-CASES = ["1.1.*", "2.*", "3.*", "4.*", "5.*", "6.*", "7.*", "10.*"]
+# Messages, pings, reserved bits, opcodes, fragments, UTF-8 and closing. Section 9 measures speed.
+CASES = ["1.*", "2.*", "3.*", "4.*", "5.*", "6.*", "7.*", "10.*"]
 
 RIGHT = {"OK", "INFORMATIONAL"}
 

@@ -42,7 +42,7 @@ def test_who_speaks_waits_for_clients_that_read(server: Program) -> None:
         peer.say("once")
         assert peer.heard() == LONG * 400
         assert peer.heard() == "done"
-    server.expect("left 1000 []")
+    server.expect("left 1006 []")
 
 
 @pytest.mark.slow

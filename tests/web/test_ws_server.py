@@ -8,6 +8,8 @@ from contextlib import suppress
 from pathlib import Path
 
 import pytest
+from websockets.sync.client import connect
+from websockets.typing import Origin, Subprotocol
 
 from tests.cluster.mesh_programs import Program, killing_programs
 from tests.support.websocket_frames import client_frame
@@ -43,9 +45,8 @@ def test_talking(server: Program, port: int) -> None:
         assert (peer.heard(), peer.heard()) == ("echo grün", "echo " + "b" * 100_000)
         peer.say("binary")
         assert peer.frame() == (2, "grün".encode())
-        peer.send(client_frame(9, b"are you there") + client_frame(2, b"a\xff"))
+        peer.send(client_frame(9, b"are you there"))
         assert peer.frame() == (10, b"are you there")
-        assert peer.heard() == "echo a\ufffd"
         peer.send(client_frame(8, b"\x0f\xa0enough"))
         assert peer.closed() == b"\x0f\xa0"
     server.expect("left 4000 [enough] -1")
@@ -64,7 +65,7 @@ def test_ipv6(port: int) -> None:
 def test_ends(server: Program, port: int) -> None:
     with Peer(port) as peer:
         pass
-    server.expect("left 1000 [] -1")
+    server.expect("left 1006 [] -1")
     with Peer(port) as peer:
         peer.say("panic")
         assert peer.closed() == b"\x03\xf3internal error"
@@ -87,7 +88,7 @@ def test_who_is_not_let_in(server: Program, port: int, target: str, payload: byt
     server.expect(f"joined {target} x")
     with Peer(port) as peer:
         assert peer.heard() == "welcome"
-    server.expect("left 1000 [] -1")
+    server.expect("left 1006 [] -1")
 
 
 def test_rooms(port: int) -> None:
@@ -113,20 +114,50 @@ def test_short_callbacks(server: Program, ports: tuple[int, int]) -> None:
     server.expect("short left")
 
 
+def test_options_enable_bytes_origins_and_subprotocols(ports: tuple[int, int]) -> None:
+    with connect(
+        f"ws://127.0.0.1:{ports[1]}/",
+        origin=Origin("https://app.example"),
+        subprotocols=[Subprotocol("v1"), Subprotocol("v2")],
+        proxy=None,
+    ) as client:
+        assert client.subprotocol == "v2"
+        client.send([b"\x89PNG", b"\xff"])
+        assert [client.recv(SECONDS) for _ in range(3)] == ["short", b"\x89PNG\xff", "Some(v2)"]
+
+
+def test_another_origin_is_forbidden(server: Program, port: int) -> None:
+    with Client(port) as client:
+        client.send(handshake(Origin="https://app.example"))
+        assert client.answer().status == 403
+    server.error("WS upgrade failed: origin https://app.example is not allowed")
+
+
+def test_a_broken_connection_gets_no_status_code(server: Program, port: int) -> None:
+    with Peer(port, "/broken") as peer:
+        server.expect("joined /broken x")
+        assert peer.heard() == "welcome"
+        peer.socket.shutdown(socket.SHUT_WR)
+        assert peer.frame() == (8, b"")
+    server.expect("left 1006 [] -1")
+
+
 @pytest.mark.parametrize(
     ("data", "payload"),
     [
         (b"\x81\x01a", PROTOCOL_ERROR),
         (client_frame(1, b"\xff"), b"\x03\xefinvalid UTF-8"),
+        (client_frame(2, b"a"), b"\x03\xebbinary messages are not accepted"),
         (client_frame(1, b"a", last=False) + client_frame(1, b"b"), PROTOCOL_ERROR),
         (b"\x81\xff" + (1 << 40).to_bytes(8, "big"), b"\x03\xf1message too big"),
     ],
 )
-def test_what_breaks_the_protocol(port: int, data: bytes, payload: bytes) -> None:
+def test_what_breaks_the_protocol(server: Program, port: int, data: bytes, payload: bytes) -> None:
     with Peer(port) as peer:
         peer.send(client_frame(1, b"before") + data + client_frame(1, b"after"))
         assert (peer.heard(), peer.heard()) == ("welcome", "echo before")
         assert peer.closed() == payload
+    server.expect(f"left {int.from_bytes(payload[:2])} [{payload[2:].decode()}] -1")
 
 
 def test_a_flood_of_pings(port: int) -> None:

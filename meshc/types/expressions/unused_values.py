@@ -18,7 +18,7 @@ LEAVING = TCon("<leaving>")
 
 
 # To make such a value does nothing else, so nobody does it for nothing.
-_MADE_TO_BE_USED = frozenset({"Response", "Router", "Query", "Changeset"})
+_MADE_TO_BE_USED = frozenset({"Response", "Router", "Query", "Changeset", "WsOptions"})
 
 
 # What these modules offer only gives a value, unless it calls a function that may do more.

@@ -1,6 +1,8 @@
-"""WebSocket (RFC 6455), version 13, without extensions or subprotocols.
+"""WebSocket (RFC 6455), version 13, without extensions.
 
 frames          encoding and parsing of frames, without I/O
+origins         checks of the Origin header
+options         the options of servers, routes and clients
 handshake       the HTTP upgrade handshake
 backpressure    backpressure for sends to a slow peer
 connection_ids  the Int identifiers of connections

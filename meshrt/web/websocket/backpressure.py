@@ -11,6 +11,8 @@ from collections.abc import Generator, Sequence
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final, Protocol
 
+import trio
+
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.suspending import Suspending
 from meshrt.process.scheduling.parking import parkable
@@ -69,14 +71,17 @@ class Reader(Protocol):
 
 
 class Peer(Reader, Protocol):
-    """The other end of a connection, of a server's or a client's. `unsent` is true while there is
-    something that it has yet to take."""
+    """The other end of a server's or a client's connection.
+
+    `unsent` is true while data waits to be written. `protocol` is the negotiated subprotocol."""
+
+    protocol: str | None
 
     @property
     def unsent(self) -> object: ...
 
-    def say(self, text: str, binary: bool = False) -> bool:
-        """Send a message: whether the connection could take it."""
+    def say(self, message: str | bytes) -> bool:
+        """Send a text or binary message, and return whether the connection accepted it."""
 
     def leave(self, code: int, reason: str) -> None:
         """End the connection."""
@@ -108,6 +113,12 @@ def wait_for_all(peers: Sequence[Reader]) -> None:
         _wait_for_all(peers)
 
 
+def let_others_run() -> None:
+    """Let other processes and Trio's tasks run, if the running process can be parked."""
+    if parkable() is not None:
+        checkpoint()
+
+
 def _limit(peer: Reader) -> None:
     if peer.behind > UNSENT:
         peer.give_up()
@@ -136,6 +147,9 @@ def catching_up(me: Process, peers: Sequence[Reader]) -> Generator[Any, Any, Non
     finally:
         scheduler.timers.cancel(timer)
 
+
+checkpoint: Final = Suspending(lambda me: me.trio(trio.lowlevel.checkpoint))
+"""Parks the running process for one turn of Trio's loop."""
 
 _wait: Final = Suspending(_steps)
 _wait_for_all: Final = Suspending(catching_up)

@@ -9,12 +9,23 @@ from __future__ import annotations
 import logging
 import ssl
 from collections.abc import Callable, Generator
+from functools import partial
 from time import monotonic
 from typing import Any, Final
+from urllib.parse import urlsplit
 
 import trio
-from websockets.exceptions import ConnectionClosed, InvalidStatus, InvalidURI
+from websockets.exceptions import (
+    ConnectionClosed,
+    InvalidProxy,
+    InvalidStatus,
+    InvalidURI,
+    TooManyFragments,
+)
+from websockets.proxy import get_proxy, parse_proxy
 from websockets.trio.client import ClientConnection, connect
+from websockets.typing import Subprotocol
+from websockets.uri import parse_uri
 
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
@@ -26,13 +37,20 @@ from meshrt.web.client import errors
 from meshrt.web.websocket import rooms, shutdown
 from meshrt.web.websocket.backpressure import GIVEN_UP, PATIENCE, Backlog, tell
 from meshrt.web.websocket.connection import QUIET, close_reason, message_loop, parameters
-from meshrt.web.websocket.connection_ids import AHEAD, PEERS, enter
-from meshrt.web.websocket.frames import MESSAGE, CloseFrame
+from meshrt.web.websocket.connection_ids import AHEAD, PEERS, encode, enter
+from meshrt.web.websocket.frames import LOST, MESSAGE, CloseFrame, Inbox, memory_size
+from meshrt.web.websocket.options import Options
 
 HANDSHAKE: Final = 30.0
 """Seconds until a server must have agreed."""
 
 _HOLD: Final = "WebSocket connection"
+
+# `websockets` parses all frames of one read without a checkpoint, and a frame may have 2 bytes.
+_READ_SIZE: Final = 4096
+
+# The longest DNS name (RFC 1035). The IDNA encoding of a longer one would stall the node.
+_MAX_HOST: Final = 255
 
 # `websockets` tells the log of connections that were lost. `on_close` tells the program.
 _silent: Final = logging.Logger("mesh")
@@ -44,16 +62,19 @@ class OutboundConnection:
     know it; 0 before the handshake and after the end. `inbox` is what its process has not taken,
     `unsent` how much is to be written; `departing` says that it takes no further message."""
 
-    def __init__(self, starter: Process, on_message: Any, on_close: Any) -> None:
+    def __init__(self, starter: Process, on_message: Any, on_close: Any, options: Options) -> None:
         self.number = 0
-        self.inbox: list[str | CloseFrame] = []
+        self.options = options
+        self.protocol: str | None = None
+        self.inbox: Inbox = []
         self._size = 0
         self._taken = trio.Event()
-        self._outbox: list[str | bytes | CloseFrame] = []
+        # Each message is a payload, and whether it is text.
+        self._outbox: list[tuple[bytes, bool] | CloseFrame] = []
         self.unsent = 0
         self.backlog = Backlog()
         self.departing = False
-        self._failure = CloseFrame(1006, "", b"")
+        self._failure = LOST
         self._written = trio.Event()
         self._is_leaving = False
         self._starter = starter
@@ -64,20 +85,20 @@ class OutboundConnection:
     # The tasks.
 
     async def run(self, url: str) -> None:
-        """The life of the connection."""
+        """Connect to `url`, and exchange messages until the connection closes."""
         scheduler.hold(_HOLD)
         ending: CloseFrame | None = None
         failure = "cancelled"
         try:
             with self.scope:
-                async with _connect(url) as socket, trio.open_nursery() as nursery:
+                async with _connect(url, self.options) as socket, trio.open_nursery() as nursery:
+                    self.protocol = socket.subprotocol
                     self._begin()
                     nursery.start_soon(self._write, socket)
-                    await self._read(socket)
-                    # Without a status there was a close frame nevertheless.
-                    code = 1000 if socket.close_code == 1005 else socket.close_code or 1006
-                    ending = CloseFrame(code, socket.close_reason or "", b"")
-                    nursery.cancel_scope.cancel()
+                    ending = await self._read(socket)
+                    # After an invalid message with a full queue behind it, the reader task of
+                    # `websockets` stays paused and would never exit by itself.
+                    self.scope.cancel()
         except Exception as error:
             failure = _text_of(error)
         finally:
@@ -95,20 +116,22 @@ class OutboundConnection:
         self._process = spawn(_talk, self, *self._callbacks)
         self._starter.answer(self, Ok(self.number))
 
-    async def _read(self, socket: ClientConnection) -> None:
+    async def _read(self, socket: ClientConnection) -> CloseFrame:
         try:
             while True:
                 message = await socket.recv()
-                text = message if isinstance(message, str) else message.decode(errors="replace")
-                self._size += len(text)
-                self._deliver(text)
+                if not self.number:
+                    # The process takes no more messages, and the close frame is behind them.
+                    continue
+                self._size += memory_size(message)
+                self._deliver(message)
                 while self._size > MESSAGE:
                     self._taken = trio.Event()
                     await self._taken.wait()
-        except ConnectionClosed:
-            pass
+        except ConnectionClosed as closed:
+            return _closing(closed)
 
-    def _deliver(self, message: str | CloseFrame) -> None:
+    def _deliver(self, message: str | bytes | CloseFrame) -> None:
         self.inbox.append(message)
         if self._process is not None:
             self._process.answer(self, None)
@@ -121,13 +144,14 @@ class OutboundConnection:
                     if isinstance(message, CloseFrame):
                         await socket.aclose(message.code, message.reason)
                         return
+                    payload, is_text = message
                     # The library does not notice a server that stops reading meanwhile.
-                    with trio.move_on_after(PATIENCE * (1 + len(message) // AHEAD)) as patience:
-                        await socket.send(message)
+                    with trio.move_on_after(PATIENCE * (1 + len(payload) // AHEAD)) as patience:
+                        await socket.send(payload, text=is_text)
                     if patience.cancelled_caught:
                         self.give_up()
                         return
-                    self.unsent -= len(message)
+                    self.unsent -= len(payload)
                     if not self.unsent:
                         self.backlog.clear()
                 if not self._outbox:
@@ -138,21 +162,21 @@ class OutboundConnection:
 
     # The program's side.
 
-    def say(self, text: str, binary: bool = False) -> bool:
-        """Send a message: whether the connection could take it."""
+    def say(self, message: str | bytes) -> bool:
+        """Send a text or binary message, and return whether the connection accepted it."""
         if self._is_leaving:
             return False
-        message = text.encode(errors="replace") if binary else text
+        payload = encode(message) if isinstance(message, str) else message
         if not self.unsent:
             self.backlog.since = monotonic()
-        self.unsent += len(message)
-        self._outbox.append(message)
+        self.unsent += len(payload)
+        self._outbox.append((payload, isinstance(message, str)))
         self._written.set()
         return True
 
     @property
     def behind(self) -> int:
-        """How much the server has yet to take, in characters or bytes."""
+        """The number of bytes that wait to be written."""
         return self.unsent
 
     def give_up(self) -> None:
@@ -176,7 +200,7 @@ class OutboundConnection:
             self._outbox.append(CloseFrame(code, reason, b""))
             self._written.set()
 
-    def taken(self) -> list[str | CloseFrame]:
+    def taken(self) -> Inbox:
         """What has come. From now on more may."""
         messages, self.inbox = self.inbox, []
         self._size = 0
@@ -184,15 +208,53 @@ class OutboundConnection:
         return messages
 
     def end(self, code: int, reason: str) -> None:
-        """It is over for the program."""
+        """Unregister the connection, and close it after the pending messages."""
         if self.number:
             del PEERS[self.number]
             rooms.leave_all(self.number)
             self.number = 0
+            self.taken()
         self.leave(code, reason)
 
 
-def _connect(url: str) -> connect:
+def _closing(closed: ConnectionClosed) -> CloseFrame:
+    """Return the code and the reason that the program gets for a closed connection."""
+    # The server's close frame may already have arrived when an earlier message is rejected.
+    if isinstance(closed.__cause__, UnicodeDecodeError):
+        return CloseFrame(1007, "invalid UTF-8", b"")
+    if isinstance(closed.__cause__, TooManyFragments):
+        return CloseFrame(1009, "too many fragments", b"")
+    if closed.rcvd is not None:
+        # 1005 stands for a close frame without a code.
+        code = 1000 if closed.rcvd.code == 1005 else int(closed.rcvd.code)
+        return CloseFrame(code, closed.rcvd.reason, b"")
+    if closed.sent is not None and closed.sent.code in (1002, 1007, 1009):
+        return CloseFrame(int(closed.sent.code), closed.sent.reason, b"")
+    return LOST
+
+
+def _check_url(url: str) -> None:
+    """Reject an invalid URL or proxy before `websockets` quotes its password in an error."""
+    try:
+        if len(url) > errors.MAX_URL or len(urlsplit(url).hostname or "") > _MAX_HOST:
+            raise InvalidURI(url, "too long")
+        parsed = parse_uri(url)
+    except (InvalidURI, ValueError):
+        raise errors.RequestError(errors.invalid_url(url)) from None
+    try:
+        if proxy := get_proxy(parsed):
+            parse_proxy(proxy)
+    except (InvalidProxy, ValueError):
+        raise errors.RequestError(errors.INVALID_PROXY) from None
+
+
+def _create_connection(nursery: trio.Nursery, stream: Any, *rest: Any, **options: Any) -> Any:
+    stream.receive_some = partial(stream.receive_some, _READ_SIZE)
+    return ClientConnection(nursery, stream, *rest, **options)
+
+
+def _connect(url: str, options: Options) -> connect:
+    _check_url(url)
     context: ssl.SSLContext | None = None
     if url[:4].lower() == "wss:":
         from meshrt.web.client.pool import trusted
@@ -201,6 +263,8 @@ def _connect(url: str) -> connect:
     return connect(
         url,
         ssl=context,
+        subprotocols=[Subprotocol(name) for name in options.protocols] or None,
+        create_connection=_create_connection,  # type: ignore[arg-type]
         # Without compression a frame is as large as it says.
         compression=None,
         user_agent_header="Mesh",
@@ -215,17 +279,21 @@ def _connect(url: str) -> connect:
 
 def _text_of(error: Exception) -> str:
     if isinstance(error, InvalidURI):
-        return f"invalid URL: {error.uri}"
+        return errors.invalid_url(error.uri)
     if isinstance(error, InvalidStatus):
         return f"http status: {error.response.status_code}"
     return errors.text_of(error)
 
 
 def start(
-    me: Process, url: str, on_message: Callable[..., Any], on_close: Callable[..., Any]
+    me: Process,
+    url: str,
+    on_message: Callable[..., Any],
+    on_close: Callable[..., Any],
+    options: Options,
 ) -> Generator[Any, Any, Variant]:
     """Connect to a server: `Ok` with the number of the connection, or `Err(text)`."""
-    link = OutboundConnection(me, on_message, on_close)
+    link = OutboundConnection(me, on_message, on_close, options)
     scheduler.nursery.start_soon(link.run, url)
     me.awaiting = link
     try:
@@ -246,7 +314,7 @@ def _talk(
     number = link.number
     shutdown.begin(link)
     try:
-        ending = yield from message_loop(me, link, number, on_message)
+        ending = yield from message_loop(me, link, number, on_message, link.options)
         link.end(ending.code, ending.reason)
         if parameters(on_close) == 1:
             yield from call(me, on_close, number)

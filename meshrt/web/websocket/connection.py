@@ -19,28 +19,33 @@ from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import Suspending, call
 from meshrt.sockets.connection import CHUNK, Connection
 from meshrt.sockets.reactor import READ
+from meshrt.sockets.tls import EncryptedSocket
 from meshrt.system.stdio import write_error
 from meshrt.values import Map
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.request_parser import NOWHERE, Head, HttpError, RequestParser
 from meshrt.web.http.response_writer import protocol_error_response
-from meshrt.web.websocket import rooms, shutdown
+from meshrt.web.websocket import handshake, rooms, shutdown
 from meshrt.web.websocket.backpressure import GIVEN_UP, PATIENCE, Backlog, tell
-from meshrt.web.websocket.connection_ids import PEERS, enter
+from meshrt.web.websocket.connection_ids import PEERS, encode, enter
 from meshrt.web.websocket.frames import (
     BINARY,
+    LOST,
     MESSAGE,
     PING,
     SHORT_TEXT,
     TEXT,
     CloseFrame,
     Decoder,
+    Inbox,
     ProtocolError,
     close_frame,
+    failure,
     frame,
+    memory_size,
     short_text,
 )
-from meshrt.web.websocket.handshake import accept_response, refusal, validation_error
+from meshrt.web.websocket.options import DEFAULTS, Options
 
 if TYPE_CHECKING:
     from meshrt.sockets.reactor import Reactor
@@ -57,12 +62,15 @@ _LITTLE: Final = 448
 
 
 class Callbacks:
-    """The functions of the program. `connect` takes the connection, or also the target and the
-    headers; `close` the connection, or also code and reason."""
+    """The program's callbacks and options for a server or a route.
 
-    __slots__ = ("close", "connect", "message", "short_close", "short_connect")
+    `connect` takes the connection, and optionally the target and the headers. `close` takes the
+    connection, and optionally a code and a reason."""
 
-    def __init__(self, connect: Any, message: Any, close: Any) -> None:
+    __slots__ = ("close", "connect", "message", "options", "short_close", "short_connect")
+
+    def __init__(self, connect: Any, message: Any, close: Any, options: Options = DEFAULTS) -> None:
+        self.options = options
         self.connect = connect
         self.message = message
         self.close = close
@@ -82,6 +90,11 @@ def parameters(function: Callable[..., Any]) -> int:
     )
 
 
+def report_refusal(reason: str) -> None:
+    """Report a rejected handshake on standard error."""
+    write_error(f"[mesh-rt] WS upgrade failed: {reason}\n", report=True)
+
+
 class Server:
     """What the connections of a server have in common."""
 
@@ -95,7 +108,7 @@ class Server:
 
 class WebSocketConnection(Connection):
     """A client that speaks WebSocket. `number` is by which programs know it; 0 before the handshake
-    and after the end. `inbox` is what its process has not taken, of `size` characters; `departing`
+    and after the end. `inbox` is what its process has not taken, of about `size` bytes; `departing`
     says that it takes no further message."""
 
     __slots__ = (
@@ -109,6 +122,7 @@ class WebSocketConnection(Connection):
         "inbox",
         "number",
         "process",
+        "protocol",
         "server",
         "size",
     )
@@ -121,7 +135,8 @@ class WebSocketConnection(Connection):
         self.server = server
         self.process = None
         self.number = 0
-        self.inbox: list[str | CloseFrame] = []
+        self.protocol: str | None = None
+        self.inbox: Inbox = []
         self.size = 0
         self.backlog = Backlog()
         self.departing = False
@@ -187,8 +202,7 @@ class WebSocketConnection(Connection):
             decoder.read(data, inbox)
             self._inside = decoder.inside
         except ProtocolError as broken:
-            answer = broken.code.to_bytes(2, "big") + broken.reason.encode()
-            inbox.append(CloseFrame(1000, "", answer))
+            inbox.append(failure(broken.code, broken.reason))
         if decoder.pongs:
             self.send(decoder.pongs)
             decoder.pongs = b""
@@ -199,7 +213,7 @@ class WebSocketConnection(Connection):
             self._ping = b""
             self.due = monotonic() + QUIET
         if len(inbox) > before:
-            self.size += len(data)
+            self.size += sum(map(memory_size, inbox[before:]))
             if self.size > MESSAGE or inbox[-1].__class__ is CloseFrame:
                 self.watch(False)
             process.answer(self, None)
@@ -213,22 +227,24 @@ class WebSocketConnection(Connection):
         if found is None:
             return
         head, end = found
-        reason = validation_error(head)
-        if reason:
-            self._refuse(reason, refusal(reason))
+        is_tls = isinstance(self.socket, EncryptedSocket)
+        refusal = handshake.check(head, self.server.callbacks.options, is_tls)
+        if refusal is not None:
+            self._refuse(refusal.reason, refusal.response())
             return
         self.buffer = self.buffer[end:]
         self.begin(head)
         self.process = spawn(run_connection, self, head)
 
     def begin(self, head: Head) -> None:
-        """The request was a handshake: from now on there are frames."""
-        self.send(accept_response(head))
+        """Accept the handshake `head`. Frames follow."""
+        self.protocol = handshake.select_protocol(head, self.server.callbacks.options)
+        self.send(handshake.accept_response(head, self.protocol))
         self.due = monotonic() + QUIET
         self.number = enter(self)
 
     def _refuse(self, reason: str, answer: bytes) -> None:
-        write_error(f"[mesh-rt] WS upgrade failed: {reason}\n", report=True)
+        report_refusal(reason)
         self.send(answer)
         self.finish()
 
@@ -245,16 +261,16 @@ class WebSocketConnection(Connection):
         self.backlog.clear()
 
     def finished(self) -> None:
-        """The client is gone without a word."""
+        """Handle the end of the client's data, which came without a close frame."""
         if self.process is None:
             self.close()
         else:
-            self.inbox.append(CloseFrame(1000, "", b""))
+            self.inbox.append(LOST)
             self._wake()
 
     def lost(self) -> None:
         """The socket is closed."""
-        self.inbox.append(CloseFrame(1000, "", b""))
+        self.inbox.append(LOST)
         self._wake()
         self.backlog.clear()
 
@@ -273,7 +289,7 @@ class WebSocketConnection(Connection):
             else:
                 self._fall_behind()
         elif self._ping and self.reading:
-            self.inbox.append(CloseFrame(1000, "", b"\x03\xe9pong timeout"))
+            self.inbox.append(CloseFrame(LOST.code, "pong timeout", b"\x03\xe9pong timeout"))
             self.due = now + PATIENCE
             self._wake()
         elif self.reading:
@@ -297,17 +313,17 @@ class WebSocketConnection(Connection):
 
     # The program's side.
 
-    def say(self, text: str, binary: bool = False) -> bool:
-        """Send a message: whether the connection could take it."""
+    def say(self, message: str | bytes) -> bool:
+        """Send a text or binary message, and return whether the connection accepted it."""
         if self._leaving or self._events < 0:
             return False
-        try:
-            payload = text.encode()
-        except UnicodeEncodeError:
-            payload = text.encode("utf-8", "replace")
+        if isinstance(message, str):
+            kind, payload = TEXT, encode(message)
+        else:
+            kind, payload = BINARY, message
         size = len(payload)
-        if size >= 126 or binary or self.unsent:
-            data = frame(BINARY if binary else TEXT, payload)
+        if size >= 126 or kind == BINARY or self.unsent:
+            data = frame(kind, payload)
         else:
             data = SHORT_TEXT[size] + payload
             transmit = self.transmit
@@ -349,7 +365,7 @@ class WebSocketConnection(Connection):
             self._leaving = True
             self.due = monotonic() + PATIENCE
 
-    def taken(self) -> list[str | CloseFrame]:
+    def taken(self) -> Inbox:
         """What has come. From now on more may."""
         messages, self.inbox = self.inbox, []
         self.size = 0
@@ -389,14 +405,16 @@ def run_connection(
                 target = f"{head.path}?{head.query}" if head.query else head.path
                 headers = Map.from_pairs(head.fields.items())
                 accepted = yield from call(me, callbacks.connect, number, target, headers)
-        except Exception as failure:
-            report(failure, title="[mesh-rt] WS on_connect panicked")
+        except Exception as error:
+            report(error, title="[mesh-rt] WS on_connect panicked")
             connection.end(b"\x03\xf3internal error")
             return
         if accepted.__class__ is int and accepted == 0:
             connection.end(b"\x03\xf0rejected")
             return
-        ending = yield from message_loop(me, connection, number, callbacks.message)
+        ending = yield from message_loop(
+            me, connection, number, callbacks.message, callbacks.options
+        )
         connection.end(ending.answer)
         if callbacks.short_close:
             yield from call(me, callbacks.close, number)
@@ -424,18 +442,18 @@ class Messages(Protocol):
     """What a connection has for its process. One that waits is answered with a message, or with
     None when there is something in `inbox`. `departing`: no further message is to be taken."""
 
-    inbox: list[str | CloseFrame]
+    inbox: Inbox
     departing: bool
 
-    def taken(self) -> list[str | CloseFrame]:
+    def taken(self) -> Inbox:
         """What has come."""
 
 
 @preemptible_in_callback
 def message_loop(
-    me: Process, connection: Messages, number: int, on_message: Callable[..., Any]
+    me: Process, connection: Messages, number: int, on_message: Callable[..., Any], options: Options
 ) -> Generator[Any, Any, CloseFrame]:
-    """Give the program one message after the other: how the connection ends."""
+    """Pass each message to its callback, in order, and return how the connection closes."""
     waits = on_message.__class__ is Suspending
     try:
         while True:
@@ -451,12 +469,16 @@ def message_loop(
             for message in connection.taken():
                 if message.__class__ is CloseFrame:
                     return message
-                if waits:
+                if message.__class__ is bytes:
+                    if options.on_bytes is None:
+                        return failure(1003, "binary messages are not accepted")
+                    yield from call(me, options.on_bytes, number, message)
+                elif waits:
                     yield from call(me, on_message, number, message)
                 else:
                     on_message(number, message)
                 if connection.departing:
                     break
-    except Exception as failure:
-        report(failure, title="[mesh-rt] WS on_message panicked")
-        return CloseFrame(1011, "internal error", b"\x03\xf3internal error")
+    except Exception as error:
+        report(error, title="[mesh-rt] WS on_message panicked")
+        return failure(1011, "internal error")

@@ -6,6 +6,7 @@ from __future__ import annotations
 from itertools import count
 
 from meshrt.process.core.run_state import per_run
+from meshrt.values import Panic
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -27,9 +28,18 @@ def enter(peer: Peer) -> int:
     return number
 
 
-def send(number: int, text: str, binary: bool = False) -> int:
-    """Send a message, when the other side has read enough of what came before: 0, or -1 if there is
-    no such connection."""
+def encode(text: str) -> bytes:
+    """Return the UTF-8 of a message. Panics if `text` contains a lone surrogate."""
+    try:
+        return text.encode()
+    except UnicodeEncodeError:
+        raise Panic("a WebSocket text message must be valid Unicode; use Ws.send_bytes") from None
+
+
+def send(number: int, message: str | bytes) -> int:
+    """Send a text or binary message, waiting while the peer is behind.
+
+    Returns 0, or -1 if the connection is closed."""
     peer = PEERS.get(number)
     if peer is None:
         return -1
@@ -37,4 +47,4 @@ def send(number: int, text: str, binary: bool = False) -> int:
         from meshrt.web.websocket.backpressure import wait
 
         wait(peer)
-    return 0 if peer.say(text, binary) else -1
+    return 0 if peer.say(message) else -1

@@ -18,10 +18,6 @@ CONTINUATION, TEXT, BINARY, CLOSE, PING, PONG = 0, 1, 2, 8, 9, 10
 
 _KINDS: Final = {CONTINUATION, TEXT, BINARY, CLOSE, PING, PONG}
 
-# How many fragments are kept apart: empty ones would cost memory without end.
-_FRAGMENTS: Final = 1024
-
-
 _UTF8: Final = getincrementaldecoder("utf-8")
 
 
@@ -34,7 +30,10 @@ class ProtocolError(Exception):
 
 
 class CloseFrame:
-    """The peer ends the connection. `answer`: what its close frame is answered with."""
+    """The closing of a connection.
+
+    `code` and `reason` are for the program. `answer` is the payload of the close frame that the
+    peer gets."""
 
     __slots__ = ("answer", "code", "reason")
 
@@ -42,6 +41,23 @@ class CloseFrame:
         self.code = code
         self.reason = reason
         self.answer = answer
+
+
+def failure(code: int, reason: str) -> CloseFrame:
+    """Return a closing that tells the peer and the program the same code and reason."""
+    return CloseFrame(code, reason, code.to_bytes(2, "big") + reason.encode())
+
+
+LOST: Final = CloseFrame(1006, "", b"")
+"""The connection broke without a close frame. The code is never sent (section 7.4.1)."""
+
+Inbox = list[str | bytes | CloseFrame]
+"""Text messages, binary messages and the closing, in order of arrival."""
+
+
+def memory_size(message: str | bytes | CloseFrame) -> int:
+    """Estimate the bytes that an entry of an inbox occupies. An empty message counts too."""
+    return 64 if isinstance(message, CloseFrame) else 64 + len(message)
 
 
 def short_text(data: bytes) -> str | None:
@@ -59,18 +75,17 @@ class Decoder:
     """Reads the frames of a client. `pongs` are answers to its pings, to be sent and taken away;
     `pong` is what its last pong said."""
 
-    __slots__ = ("_held", "_kind", "_missing", "_parts", "_size", "_text", "pong", "pongs")
+    __slots__ = ("_fragments", "_held", "_kind", "_missing", "_validator", "pong", "pongs")
 
     def __init__(self) -> None:
-        # The beginning of a frame, and how many bytes it lacks, as far as that is known.
-        self._held: list[bytes] = []
+        # The start of an incomplete frame, and a lower bound of the bytes that it lacks. With
+        # bytearrays, neither time nor memory depends on how finely the client splits its data.
+        self._held = bytearray()
         self._missing = 0
-        # The message whose fragments are coming, if one is: its kind, what they say, and their
-        # size.
+        # The opcode and the payload so far of a fragmented message, or 0.
         self._kind = 0
-        self._parts: list[str] = []
-        self._size = 0
-        self._text: IncrementalDecoder | None = None
+        self._fragments = bytearray()
+        self._validator: IncrementalDecoder | None = None
         self.pongs = b""
         self.pong = b""
 
@@ -79,16 +94,17 @@ class Decoder:
         """Whether a frame, or a message of several, has begun and not ended."""
         return bool(self._held or self._kind)
 
-    def read(self, data: bytes, messages: list[str | CloseFrame]) -> None:
-        """Put what the frames in `data` say into `messages`. Raises `ProtocolError`; what came
-        before that is in `messages`."""
+    def read(self, data: bytes, messages: Inbox) -> None:
+        """Append the messages that `data` completes to `messages`.
+
+        Raises `ProtocolError`, after appending the messages that precede the error."""
         if self._held:
-            self._held.append(data)
+            self._held += data
             self._missing -= len(data)
             if self._missing > 0:
                 return
-            data = b"".join(self._held)
-            self._held = []
+            data = bytes(self._held)
+            self._held.clear()
         at = 0
         have = len(data)
         self._missing = 1
@@ -109,7 +125,7 @@ class Decoder:
                 size = int.from_bytes(data[at + 2 : begin], "big")
                 if size < shortest or size >> 63:
                     raise ProtocolError(1002, "protocol error")
-            if size + self._size > MESSAGE:
+            if kind < CLOSE and size + len(self._fragments) > MESSAGE:
                 raise ProtocolError(1009, "message too big")
             end = begin + 4 + size
             if have < end:
@@ -125,39 +141,37 @@ class Decoder:
                 messages.append(_closing(payload))
                 return
             else:
-                text = self._message(kind, first >= 128, payload)
-                if text is not None:
-                    messages.append(text)
+                message = self._message(kind, first >= 128, payload)
+                if message is not None:
+                    messages.append(message)
         if at < have:
-            self._held.append(data[at:] if at else data)
+            self._held += data[at:]
 
-    def _message(self, kind: int, last: bool, payload: bytes) -> str | None:
-        """The message that is whole with this frame, if it is."""
+    def _message(self, kind: int, last: bool, payload: bytes) -> str | bytes | None:
+        """Return the message that this frame completes, or None."""
         if (kind == CONTINUATION) != bool(self._kind):
             raise ProtocolError(1002, "protocol error")
-        kind = kind or self._kind
-        if last and self._text is None:
-            return _text(payload) if kind == TEXT else payload.decode("utf-8", "replace")
-        if self._text is None:
-            self._text = _UTF8("strict" if kind == TEXT else "replace")
-        # What is no text is refused with the fragment that has it, not when all have come.
-        try:
-            self._parts.append(self._text.decode(payload, last))
-        except UnicodeDecodeError:
-            raise ProtocolError(1007, "invalid UTF-8") from None
+        if kind != CONTINUATION:
+            if last:
+                return _text(payload) if kind == TEXT else payload
+            self._kind = kind
+            self._validator = _UTF8() if kind == TEXT else None
+        self._fragments += payload
         if last:
-            text = "".join(self._parts)
-            self._parts, self._text = [], None
-            self._kind = self._size = 0
-            return text
-        self._kind = kind
-        self._size += len(payload)
-        if len(self._parts) >= _FRAGMENTS:
-            self._parts = ["".join(self._parts)]
+            message = _text(self._fragments) if self._kind == TEXT else bytes(self._fragments)
+            self._fragments.clear()
+            self._kind = 0
+            return message
+        if self._validator is not None:
+            # Invalid text fails with its fragment, not at the end of the message.
+            try:
+                self._validator.decode(payload)
+            except UnicodeDecodeError:
+                raise ProtocolError(1007, "invalid UTF-8") from None
         return None
 
 
-def _text(payload: bytes) -> str:
+def _text(payload: bytes | bytearray) -> str:
     try:
         return payload.decode()
     except UnicodeDecodeError:

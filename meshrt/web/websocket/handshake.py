@@ -5,10 +5,14 @@ from __future__ import annotations
 import re
 from base64 import b64encode
 from hashlib import sha1
-from typing import TYPE_CHECKING, Final
+from http import HTTPStatus
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from meshrt.web.websocket import origins
 
 if TYPE_CHECKING:
     from meshrt.web.http.request_parser import Head
+    from meshrt.web.websocket.options import Options
 
 _GUID: Final = b"258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
 
@@ -16,8 +20,40 @@ _GUID: Final = b"258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
 _KEY: Final = re.compile(r"[A-Za-z0-9+/]{22}==")
 
 
-def validation_error(head: Head) -> str:
-    """Why the request is no handshake; empty if it is one."""
+class Refusal(NamedTuple):
+    """The reason why a server rejects a handshake. `reason` is safe to log."""
+
+    status: HTTPStatus
+    reason: str
+
+    @property
+    def body(self) -> str:
+        """The body of the response."""
+        return f"{self.status.phrase}: {self.reason}"
+
+    def response(self) -> bytes:
+        """Return the complete HTTP response."""
+        return (
+            f"HTTP/1.1 {self.status.value} {self.status.phrase}\r\nContent-Type: text/plain\r\n"
+            f"Connection: close\r\nContent-Length: {len(self.body)}\r\n\r\n{self.body}"
+        ).encode("ascii")
+
+
+def check(head: Head, options: Options, is_tls: bool) -> Refusal | None:
+    """Return why the request must be rejected, or None if it is an acceptable handshake."""
+    if reason := _syntax_error(head):
+        return Refusal(HTTPStatus.BAD_REQUEST, reason)
+    origin = head.fields.get("origin")
+    host = head.fields.get("host", "")
+    # Browsers always send the header. Other clients could put anything into it.
+    if origin is None or origins.is_allowed(origin, host, is_tls, options.origins):
+        return None
+    name = origins.normalize(origin)
+    reason = f"origin {name} is not allowed (see Ws.allow_origin)" if name else "malformed Origin"
+    return Refusal(HTTPStatus.FORBIDDEN, reason)
+
+
+def _syntax_error(head: Head) -> str:
     fields = head.fields
     if head.method != "GET" or head.length:
         return "method must be GET"
@@ -36,19 +72,19 @@ def _options(value: str) -> list[str]:
     return [option.strip(" \t").lower() for option in value.split(",")]
 
 
-def accept_response(head: Head) -> bytes:
-    """The answer to a handshake."""
+def select_protocol(head: Head, options: Options) -> str | None:
+    """Return the server's first subprotocol that the client offers, or None."""
+    offered = {
+        name.strip(" \t") for name in head.fields.get("sec-websocket-protocol", "").split(",")
+    }
+    return next((name for name in options.protocols if name in offered), None)
+
+
+def accept_response(head: Head, protocol: str | None) -> bytes:
+    """Return the response that accepts a handshake with the subprotocol `protocol`."""
     key = head.fields["sec-websocket-key"].encode()
+    selected = f"Sec-WebSocket-Protocol: {protocol}\r\n" if protocol else ""
     return (
         b"HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
-        b"Sec-WebSocket-Accept: %b\r\n\r\n"
-    ) % b64encode(sha1(key + _GUID).digest())
-
-
-def refusal(reason: str) -> bytes:
-    """The answer to what is no handshake."""
-    body = b"Bad Request: " + reason.encode()
-    return (
-        b"HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n"
-        b"Content-Length: %d\r\n\r\n%b"
-    ) % (len(body), body)
+        b"Sec-WebSocket-Accept: %b\r\n%b\r\n"
+    ) % (b64encode(sha1(key + _GUID).digest()), selected.encode())

@@ -8,7 +8,7 @@ who says much asks them to answer when their members have kept up.
 from __future__ import annotations
 
 import sys
-from collections.abc import Generator
+from collections.abc import Callable, Generator
 from itertools import count
 from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
@@ -18,11 +18,20 @@ from meshrt.process.core.process import NULL_PID, Process
 from meshrt.process.core.reason import SHUTDOWN
 from meshrt.process.core.run_state import per_run
 from meshrt.process.core.spawning import spawn
-from meshrt.web.websocket.backpressure import Backlog, catching_up, wait_for_all
+from meshrt.web.websocket.backpressure import (
+    Backlog,
+    catching_up,
+    checkpoint,
+    let_others_run,
+    wait_for_all,
+)
 from meshrt.web.websocket.connection_ids import AHEAD, PEERS
 
 if TYPE_CHECKING:
     from meshrt.web.websocket.backpressure import Peer
+
+# Each member gets its own copy of a message. After this many bytes, other processes may run.
+_COPIED_AT_ONCE: Final = 4 << 20
 
 
 class _Question:
@@ -107,19 +116,20 @@ def _take_out(number: int, room: str) -> None:
         del _rooms[room]
 
 
-def broadcast(room: str, text: str, *, but: int = 0) -> int:
-    """Send a message to all in a room, on all nodes, but one: how many of this node did not get
-    it."""
+def broadcast(room: str, message: str | bytes, *, but: int = 0) -> int:
+    """Send a text or binary message to the members of a room on all nodes, except to `but`.
+
+    Returns the number of this node's members that did not get it."""
     _listen()
     if _relay.known_as:
         api = sys.modules["meshrt.node.api"]
         for node in api.nodes():
-            api.whereis(_name_at(node)).send((room, text))
-        _relay.said += len(text)
+            api.whereis(_name_at(node)).send((room, message))
+        _relay.said += len(message)
         if _relay.said > AHEAD:
             _relay.said = 0
             _wait_for_others(room)
-    return _broadcast_here(room, text, but)
+    return _broadcast_here(room, message, but, let_others_run)
 
 
 def _wait_for_others(room: str) -> None:
@@ -149,11 +159,18 @@ def _behind(room: str, but: int = 0) -> list[Peer]:
     return [peer for peer in _members(room, but) if peer.unsent and peer.behind > AHEAD]
 
 
-def _broadcast_here(room: str, text: str, but: int = 0) -> int:
+def _broadcast_here(room: str, message: str | bytes, but: int, pause: Callable[[], None]) -> int:
     behind = _behind(room, but)
     if behind:
         wait_for_all(behind)
-    return sum(not peer.say(text) for peer in _members(room, but))
+    failed = copied = 0
+    for peer in _members(room, but):
+        if copied > _COPIED_AT_ONCE:
+            copied = 0
+            pause()
+        failed += not peer.say(message)
+        copied += len(message)
+    return failed
 
 
 def _members(room: str, but: int) -> list[Peer]:
@@ -190,7 +207,7 @@ def _go_on() -> None:
 
 
 def _hear(me: Process, node: str) -> Generator[Any, Any, None]:
-    """What that process does."""
+    """Register the listener of this node, and handle the messages of other nodes."""
     register = sys.modules["meshrt.node.api"].register
     undecided = 2
     code = yield from register(me, _name_at(node), me)
@@ -199,8 +216,8 @@ def _hear(me: Process, node: str) -> Generator[Any, Any, None]:
         code = yield from register(me, _name_at(node), me)
     while True:
         match (yield from me.receive()):
-            case (str(room), str(text)):
-                _broadcast_here(room, text)
+            case (str(room), str() | bytes() as message):
+                _broadcast_here(room, message, 0, checkpoint)
             case (str(room), Pid() as asking, int(number)):
                 spawn(_answer, room, asking, number)
             case int(number) if number in _questions:

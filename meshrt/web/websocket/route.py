@@ -3,13 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Generator
+from http import HTTPStatus
 from typing import TYPE_CHECKING, Any
 
 from meshrt.sockets.reactor import current_reactor
+from meshrt.sockets.tls import EncryptedSocket
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import Deferred, Response
-from meshrt.web.websocket.connection import Callbacks, Server, WebSocketConnection, run_connection
-from meshrt.web.websocket.handshake import validation_error
+from meshrt.web.websocket import handshake
+from meshrt.web.websocket.connection import (
+    Callbacks,
+    Server,
+    WebSocketConnection,
+    report_refusal,
+    run_connection,
+)
 
 if TYPE_CHECKING:
     from meshrt.process.core.process import Process
@@ -44,13 +52,17 @@ class Upgrade(Deferred):
 
 
 def handler(callbacks: Callbacks) -> Callable[[Request], Response]:
-    """What a route does with a request that is to be a handshake."""
+    """Return a request handler that upgrades acceptable handshakes and rejects other requests."""
 
     def upgrade(request: Request) -> Response:
-        reason = validation_error(request.head)
-        if reason:
-            plain = (("Content-Type", "text/plain"),)
-            return Response(400, f"Bad Request: {reason}", plain)
-        return Upgrade(callbacks)
+        # A request from `HTTP.dispatch` has no socket.
+        is_tls = isinstance(getattr(request.origin, "socket", None), EncryptedSocket)
+        refusal = handshake.check(request.head, callbacks.options, is_tls)
+        if refusal is None:
+            return Upgrade(callbacks)
+        if refusal.status == HTTPStatus.FORBIDDEN:
+            # A browser does not show the response to the developer of the page.
+            report_refusal(refusal.reason)
+        return Response(refusal.status.value, refusal.body, (("Content-Type", "text/plain"),))
 
     return upgrade

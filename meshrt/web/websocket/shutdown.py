@@ -12,7 +12,7 @@ import trio
 
 from meshrt.process.core.run_state import RunLocal, per_run
 from meshrt.process.core.scheduler import scheduler
-from meshrt.web.websocket.frames import CloseFrame
+from meshrt.web.websocket.frames import CloseFrame, Inbox, failure
 
 if TYPE_CHECKING:
     from typing import Protocol
@@ -50,11 +50,10 @@ def over(conversation: Conversation) -> None:
         _ended.value.set()
 
 
-def last(inbox: list[str | CloseFrame]) -> list[str | CloseFrame]:
-    """What is left to be taken of an inbox when the program ends: how the connection does."""
-    if inbox and inbox[-1].__class__ is CloseFrame:
-        return inbox[-1:]
-    return [CloseFrame(AWAY, "", AWAY.to_bytes(2, "big"))]
+def last(inbox: Inbox) -> Inbox:
+    """Return the inbox of a connection whose program stops: only its closing remains."""
+    closings = (entry for entry in inbox if entry.__class__ is CloseFrame)
+    return [next(closings, failure(AWAY, ""))]
 
 
 async def _finish() -> None:

@@ -37,6 +37,7 @@ from meshrt.values.structs.bootstrap_status import BootstrapStatus
 from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
 from meshrt.web.http.response import Response
 from meshrt.web.http.routes import Router
+from meshrt.web.websocket.options import Options
 
 EMPTY = Map.from_pairs([])
 VALUES: dict[str, Any] = {
@@ -62,6 +63,7 @@ VALUES: dict[str, Any] = {
     "DateTime": 1,
     "Response": Response(200, "", EMPTY),
     "Router": Router(),
+    "WsOptions": Options(),
     "HttpResponse": HttpResponse(200, "", EMPTY),
     "HttpBytesResponse": HttpBytesResponse(200, b"", EMPTY),
     "SqliteConn": Database(":memory:"),

@@ -6,6 +6,7 @@ import socket
 from collections.abc import Iterator
 from time import monotonic
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 
@@ -16,6 +17,7 @@ from meshrt.web.http.routes import Router, Routes
 from meshrt.web.websocket.backpressure import GIVEN_UP, PATIENCE
 from meshrt.web.websocket.connection import Callbacks, WebSocketConnection
 from meshrt.web.websocket.connection import Server as WebSocketServer
+from tests.support.websocket_frames import client_frame
 
 
 class QuietHub:
@@ -74,6 +76,22 @@ def test_a_request_that_trickles(ends: tuple[Any, socket.socket], beginning: byt
     assert not connection.closed
     connection.overdue(connection.due)
     assert connection.closed
+
+
+def test_unhandled_websocket_messages_pause_reading(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("meshrt.web.websocket.connection.MESSAGE", 1000)
+    ours, client = socket.socketpair()
+    hub: Any = QuietHub()
+    callbacks = Callbacks(lambda _: 1, lambda _number, _text: 1, lambda _: 1)
+    with ours, client:
+        connection = WebSocketConnection(WebSocketServer(hub, callbacks), ours)
+        connection.process = Mock()
+        # The whole message counts, not only the read that completes it.
+        message = client_frame(1, b"a" * 600)
+        for is_reading in (True, False):
+            connection.came(message[:-1])
+            connection.came(message[-1:])
+            assert connection.reading is is_reading
 
 
 def test_a_websocket_client_has_to_read(capfd: pytest.CaptureFixture[str]) -> None:

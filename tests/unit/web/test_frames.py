@@ -2,14 +2,21 @@
 
 from __future__ import annotations
 
+import tracemalloc
+from codecs import utf_8_decode
+from random import Random
+
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
+from websockets.frames import Frame, Opcode
+from websockets.protocol import Protocol, Side
 
 from meshrt.web.websocket.frames import (
     MESSAGE,
     CloseFrame,
     Decoder,
+    Inbox,
     ProtocolError,
     frame,
     short_text,
@@ -19,7 +26,7 @@ from tests.support.websocket_frames import client_frame
 
 def read(pieces: list[bytes]) -> tuple[list[object], bytes]:
     decoder = Decoder()
-    found: list[str | CloseFrame] = []
+    found: Inbox = []
     for piece in pieces:
         short = None if decoder.inside else short_text(piece)
         if short is None:
@@ -115,16 +122,97 @@ def test_a_character_may_be_split_over_fragments() -> None:
     assert read([data]) == (["ü"], b"")
 
 
-def test_binary_messages_become_text() -> None:
-    assert read([client_frame(2, b"a\xffb")]) == (["a\ufffdb"], b"")
+def test_binary_messages_are_unchanged() -> None:
+    fragments = client_frame(2, b"\xc3", last=False) + client_frame(0, b"\xff")
+    assert read([client_frame(2, b"a\xffb"), fragments]) == ([b"a\xffb", b"\xc3\xff"], b"")
 
 
-def test_empty_fragments_cost_no_memory() -> None:
+def test_a_ping_does_not_count_towards_the_message_size(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("meshrt.web.websocket.frames.MESSAGE", 3)
+    data = client_frame(1, b"tea", last=False) + client_frame(9, b"?") + client_frame(0, b"")
+    assert read([data]) == (["tea"], frame(10, b"?"))
+
+
+def test_small_pieces_neither_copy_the_message_nor_add_overhead() -> None:
     decoder = Decoder()
-    decoder.read(client_frame(1, b"", last=False), [])
-    for _ in range(5000):
-        decoder.read(client_frame(0, b"", last=False), [])
-    assert len(decoder._parts) < 1100
+    # The mask is zero. The second fragment makes the buffer reserve room to grow.
+    large = b"\x01\xff" + (1 << 20).to_bytes(8, "big") + bytes(4 + (1 << 20))
+    decoder.read(large + client_frame(0, b"a", last=False), [])
+    fragments = client_frame(0, b"a", last=False) * 3000
+    incomplete = b"\x00\xfe\xff\xff" + bytes(20_000)
+    tracemalloc.start()
+    try:
+        decoder.read(fragments, [])
+        for at in range(0, len(incomplete), 2):
+            decoder.read(incomplete[at : at + 2], [])
+        _, peak = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+    assert peak < 100_000
+
+
+def read_with_websockets(data: bytes) -> tuple[list[object], bytes, int | None]:
+    """Return the messages, the pongs and the close code that `websockets` finds in `data`."""
+    protocol = Protocol(Side.SERVER)
+    protocol.receive_data(data)
+    messages: list[object] = []
+    pongs = b""
+    for event in protocol.events_received():
+        assert isinstance(event, Frame)
+        if event.opcode is Opcode.PING:
+            pongs += Frame(Opcode.PONG, event.data).serialize(mask=False)
+        elif event.opcode < Opcode.CLOSE:
+            if event.opcode is not Opcode.CONT:
+                is_text, payload = event.opcode is Opcode.TEXT, b""
+            payload += event.data
+            try:
+                text = utf_8_decode(payload, "strict", event.fin)[0] if is_text else None
+            except UnicodeDecodeError:
+                return messages, pongs, 1007
+            if event.fin:
+                messages.append(payload if text is None else text)
+    close = protocol.close_sent
+    return messages, pongs, close and (1000 if close.code == 1005 else close.code)
+
+
+def test_the_decoder_agrees_with_websockets() -> None:
+    random = Random(6455)
+    payloads = [b"", b"a", b"\xc3", b"\xbc", b"\xff", "grün".encode(), b"a" * 125, b"a" * 126]
+    codes = [999, 1000, 1003, 1004, 1005, 1006, 1007, 1014, 1015, 2999, 3000, 4999, 5000]
+    outcomes = set()
+    for _ in range(2000):
+        data = b""
+        is_fragmented = False
+        for _ in range(random.randint(1, 5)):
+            kind = random.choice([0, 1, 2, 9] * 4 + [8, 8, 10, 3, 11, 0x41, 0x12])
+            if kind == 8 and is_fragmented:
+                # `websockets` rejects this, although RFC 6455 allows it (section 5.4).
+                continue
+            payload = random.choice(payloads)
+            if kind == 8 and random.random() < 0.8:
+                # With an invalid code and an invalid reason, either error would be right.
+                status = random.choice(codes)
+                payload = status.to_bytes(2, "big") + (payload if status == 1000 else b"")
+            is_last = random.random() < 0.8
+            data += client_frame(kind, payload, last=is_last)
+            if kind < 8:
+                is_fragmented = not is_last
+        decoder = Decoder()
+        inbox: Inbox = []
+        code = None
+        step = random.choice([1, 7, len(data)])
+        try:
+            for at in range(0, len(data), step):
+                decoder.read(data[at : at + step], inbox)
+                if inbox and isinstance(closing := inbox[-1], CloseFrame):
+                    code = closing.code
+                    del inbox[-1]
+                    break
+        except ProtocolError as error:
+            code = error.code
+        assert (inbox, decoder.pongs, code) == read_with_websockets(data), data
+        outcomes.add(code)
+    assert {None, 1000, 1002, 1007, 4999} <= outcomes
 
 
 def test_a_close_frame() -> None:

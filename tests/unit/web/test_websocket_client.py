@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import os
+import subprocess
+import sys
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from threading import Thread
 
@@ -12,6 +14,8 @@ import pytest
 from websockets.exceptions import ConnectionClosed
 from websockets.sync.server import ServerConnection, serve
 
+from meshrt.web.client.errors import RequestError
+from meshrt.web.websocket import client
 from tests.support import forking
 from tests.support.certificates import TestAuthority
 from tests.support.scripted_server import Server, answer, reset
@@ -48,9 +52,9 @@ end
 def run(tmp_path: Path) -> Callable[..., tuple[list[str], str]]:
     """What the program prints when it connects to a URL, and its errors."""
 
-    def run(url: str, **variables: str) -> tuple[list[str], str]:
+    def run(url: str, program: str = PROGRAM, **variables: str) -> tuple[list[str], str]:
         path = tmp_path / "program.mpl"
-        path.write_text(PROGRAM.replace("URL", url))
+        path.write_text(program.replace("URL", url))
         kept = {name: value for name, value in os.environ.items() if "proxy" not in name.lower()}
         environment = {**kept, "XDG_CACHE_HOME": str(tmp_path / "cache"), **variables}
         done = forking.meshc(["run", "--no-color", str(path)], tmp_path, environment)
@@ -77,7 +81,7 @@ def test_a_conversation(run: Run) -> None:
 
     def converse(connection: ServerConnection) -> None:
         heard.append(connection.recv())
-        for message in ("tea", "ä".encode(), "x" * 100_000):
+        for message in ("tea", "ä", "x" * 100_000):
             connection.send(message)
             heard.append(connection.recv())
         connection.close(4000, "enough")
@@ -135,6 +139,92 @@ def test_a_lost_connection(run: Run) -> None:
 
     with listening(vanish) as port:
         assert run(f"ws://localhost:{port}/") == (["closed 1006  -1"], "")
+
+
+def test_binary_messages_and_subprotocols(run: Run) -> None:
+    program = """
+fn main() do
+  let options = Ws.options()
+    |> Ws.protocols(["v2", "v1"])
+    |> Ws.on_bytes(fn _, data -> println(Hex.encode(data)) end)
+  let conn = Ws.connect("URL", fn _, _ -> 1 end, fn _, code, _ -> println("${code}") end, options)?
+  println("${Ws.protocol(conn)}")
+  Ws.send_bytes(conn, Bytes.from_hex("89ff")?)
+  Ok(())
+end
+"""
+
+    def echo(connection: ServerConnection) -> None:
+        connection.send(connection.recv())
+
+    with listening(echo, subprotocols=["v1"]) as port:
+        assert run(f"ws://localhost:{port}/", program) == (["Some(v1)", "89ff", "1000"], "")
+
+
+@pytest.mark.parametrize(
+    ("frames", "closing"),
+    [
+        (b"\x82\x01a", "1003 binary messages are not accepted"),
+        (b"\x81\x01\xff\x88\x02\x03\xe8", "1007 invalid UTF-8"),
+    ],
+)
+def test_a_message_that_is_not_text_closes_the_connection(
+    run: Run, frames: bytes, closing: str
+) -> None:
+    def converse(connection: ServerConnection) -> None:
+        connection.recv()
+        connection.socket.sendall(frames)
+        with suppress(ConnectionClosed):
+            connection.recv()
+
+    with listening(converse) as port:
+        assert run(f"ws://localhost:{port}/") == ([f"closed {closing} -1"], "")
+
+
+def test_a_connection_closes_although_the_server_sent_more(run: Run) -> None:
+    def flood(connection: ServerConnection) -> None:
+        connection.recv()
+        # The client stops at the first message, and the others exceed the limit of its inbox.
+        large = b"\x82\x7f" + (9 << 20).to_bytes(8, "big") + bytes(9 << 20)
+        with connection.protocol_mutex:
+            connection.socket.sendall(b"\x82\x00" + large * 2)
+        with suppress(ConnectionClosed):
+            connection.recv()
+
+    with listening(flood) as port:
+        lines, _ = run(f"ws://localhost:{port}/")
+    assert lines == ["closed 1003 binary messages are not accepted -1"]
+
+
+@pytest.mark.slow
+def test_on_close_runs_when_frames_are_queued_behind_invalid_text(tmp_path: Path) -> None:
+    def converse(connection: ServerConnection) -> None:
+        connection.recv()
+        connection.socket.sendall(b"\x81\x01\xff" + b"\x81\x01a" * 100)
+        with suppress(ConnectionClosed):
+            connection.recv()
+
+    launcher = (
+        "from meshrt.web.websocket import client; client.PATIENCE = 2.0; "
+        "from meshc.cli import main; main(['run', 'program.mpl'])"
+    )
+    environment = {**os.environ, "no_proxy": "*", "XDG_CACHE_HOME": str(tmp_path / "cache")}
+    with listening(converse) as port:
+        (tmp_path / "program.mpl").write_text(PROGRAM.replace("URL", f"ws://localhost:{port}/"))
+        command = [sys.executable, "-c", launcher]
+        output = subprocess.check_output(command, cwd=tmp_path, env=environment, timeout=120)
+    assert output == b"closed 1007 invalid UTF-8 -1\n"
+
+
+@pytest.mark.parametrize(
+    "url", ["wz://ci:secret@localhost/", "ws://ci:secret/x@localhost/", "ws://ci:secret@[::1/"]
+)
+def test_errors_hide_the_password(url: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    with pytest.raises(RequestError, match=r"^invalid URL: w.://\*\*\*@"):
+        client._check_url(url)
+    monkeypatch.setattr(client, "get_proxy", lambda _url: url.replace("ws:", "http:"))
+    with pytest.raises(RequestError, match=r"^invalid proxy URL [^:]*$"):
+        client._check_url("ws://localhost/")
 
 
 def test_servers_that_refuse(run: Run) -> None:

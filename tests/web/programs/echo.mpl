@@ -1,5 +1,13 @@
 # What the conformance suite of WebSocket talks to.
 
 fn main() do
-  Ws.serve(fn conn -> conn end, fn conn, text -> Ws.send(conn, text) end, fn conn -> conn end, 0)
+  let options = Ws.options()
+    |> Ws.on_bytes(fn conn, data -> Ws.send_bytes(conn, data) end)
+  Ws.serve(
+    fn conn -> conn end,
+    fn conn, text -> Ws.send(conn, text) end,
+    fn conn -> conn end,
+    0,
+    options
+  )
 end

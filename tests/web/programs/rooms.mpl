@@ -16,6 +16,11 @@ fn said(conn :: Int, text :: String) do
   end
 end
 
+fn relay(conn :: Int, data :: Bytes) do
+  Ws.broadcast_bytes_except("hall", data, conn)
+  Ws.broadcast_bytes("hall", Bytes.slice(data, 0, 1))
+end
+
 fn follow() do
   case IO.read_line() do
     Ok(name) ->
@@ -28,6 +33,8 @@ end
 fn main() do
   let started = Node.start("${List.get(Env.args(), 0)}@127.0.0.1:0", "a cookie for tests")
   println("${started} ${Node.self()}")
-  Ws.serve(joined, said, fn conn -> println("left") end, 0)
+  let options = Ws.options()
+    |> Ws.on_bytes(relay)
+  Ws.serve(joined, said, fn conn -> println("left") end, 0, options)
   follow()
 end

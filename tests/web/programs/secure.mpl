@@ -11,15 +11,19 @@ end
 fn main() do
   let certificate = List.get(Env.args(), 0)
   let key = List.get(Env.args(), 1)
+  let options = Ws.options()
+    |> Ws.allow_origin("https://app.example")
   Ws.serve_tls(
     fn conn -> 1 end,
     fn conn, text -> Ws.send(conn, text) end,
     fn conn -> 1 end,
     0,
     certificate,
-    key
+    key,
+    options
   )
   let router = HTTP.router()
+    |> HTTP.ws_route("/live", fn _ -> 1 end, fn _, _ -> 1 end, fn _ -> 1 end, options)
     |> HTTP.on_post("/echo", fn request -> HTTP.response(200, Request.body(request)) end)
     |> HTTP.on_get("/big", fn request -> HTTP.response(200, doubled("0123456789", 20)) end)
   HTTP.serve_tls(router, 0, certificate, key)

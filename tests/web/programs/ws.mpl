@@ -37,6 +37,14 @@ fn main() do
     fn conn -> Ws.send(conn, "short") end,
     fn conn, text do Ws.send(conn, "${text}${suffix}") end,
     fn conn -> println("short left") end,
-    0
+    0,
+    Ws.options()
+      |> Ws.allow_origin("https://app.example")
+      |> Ws.protocols(["v2", "v1"])
+      |> Ws.on_bytes(fn conn, data do
+        Timer.sleep(1)
+        Ws.send_bytes(conn, data)
+        Ws.send(conn, "${Ws.protocol(conn)}")
+      end)
   )
 end

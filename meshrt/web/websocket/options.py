@@ -1,0 +1,65 @@
+"""`WsOptions`: the options of WebSocket servers, routes and clients."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from copy import copy
+from typing import Any, Final
+
+from meshrt.values import Panic
+from meshrt.web.http.request_parser import TOKEN
+from meshrt.web.websocket import origins
+
+
+class Options:
+    """An immutable set of options.
+
+    Attributes:
+        on_bytes: The callback for binary messages, or None if they are rejected.
+        origins: The normalized origins that may connect, besides the server's own.
+        protocols: The subprotocols, the preferred one first.
+    """
+
+    __slots__ = ("on_bytes", "origins", "protocols")
+
+    def __init__(self) -> None:
+        self.on_bytes: Callable[..., Any] | None = None
+        self.origins: frozenset[str] = frozenset()
+        self.protocols: tuple[str, ...] = ()
+
+    def with_on_bytes(self, callback: Callable[..., Any]) -> Options:
+        """Return a copy that passes binary messages to `callback`."""
+        changed = copy(self)
+        changed.on_bytes = callback
+        return changed
+
+    def with_origin(self, origin: str) -> Options:
+        """Return a copy that also allows `origin`. Panics if it is malformed."""
+        normalized = origin if origin == origins.ANY else origins.normalize(origin)
+        if normalized is None:
+            raise Panic(
+                f"Ws.allow_origin: {origin!r} is not an origin. Write a scheme, a host and an "
+                'optional port, without a path: "https://example.com:8443"'
+            )
+        changed = copy(self)
+        changed.origins = self.origins | {normalized}
+        return changed
+
+    def with_protocols(self, names: tuple[str, ...]) -> Options:
+        """Return a copy with these subprotocols. Panics if a name is not an HTTP token."""
+        for name in names:
+            if TOKEN.fullmatch(name) is None:
+                raise Panic(
+                    f"Ws.protocols: {name!r} is not a subprotocol name. Use ASCII letters, "
+                    "digits, `.`, `-` and `_`"
+                )
+        changed = copy(self)
+        changed.protocols = tuple(dict.fromkeys(names))
+        return changed
+
+    def mesh_display(self) -> str:
+        """Return the text form."""
+        return "#WsOptions"
+
+
+DEFAULTS: Final = Options()
