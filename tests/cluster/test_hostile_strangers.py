@@ -13,8 +13,9 @@ import pytest
 import trio
 import trio.testing
 
-from meshrt.node.wire import dialling
-from meshrt.node.wire.dialling import MAX_PENDING_HANDSHAKES, Listener
+from meshrt.node.wire import admission, dialling
+from meshrt.node.wire.admission import MAX_PENDING_HANDSHAKES
+from meshrt.node.wire.dialling import Listener
 from meshrt.node.wire.handshake import Identity, Initiator
 from meshrt.node.wire.self_signed import client_context
 from tests.cluster.connected_nodes import run_with_mock_clock
@@ -64,6 +65,39 @@ def test_members_get_in_while_strangers_keep_coming() -> None:
             assert b.lines == []
 
     run(test)
+
+
+def test_slow_handshake_survives_a_flood_of_silent_connections() -> None:
+    async def test() -> None:
+        async with nodes(*TWO, deadline=3600.0) as ((_a, b), _nursery):
+            member = trio.SSLStream(await raw_tcp(b), client_context(), server_hostname="x")
+            await member.do_handshake()
+            flood = [await raw_tcp(b) for _ in range(MAX_PENDING_HANDSHAKES + 1)]
+            assert await read_to_end(flood[1]) == b""
+            await member.send_all(hello())
+            assert await member.receive_some(4096)
+            for stream in (member.transport_stream, *flood):
+                await stream.aclose()
+
+    run(test)
+
+
+def test_listener_refuses_tls_to_an_address_over_its_rate(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(admission, "HANDSHAKES_PER_SECOND", 1)
+
+    async def test(clock: trio.testing.MockClock) -> None:
+        async with nodes(*TWO) as ((a, b), nursery):
+            for _ in range(admission.BURST_SECONDS + 1):
+                assert b.lines == []
+                async with await raw_tcp(b) as stream:
+                    await stream.send_all(b"\x16 is how TLS starts")
+                    await read_to_end(stream)
+            assert "127.0.0.1 closed: too many failed handshakes" in b.lines[0]
+            clock.jump(1)
+            for _ in range(3):
+                await still_serves(b, a, nursery)
+
+    run_with_mock_clock(test)
 
 
 @pytest.mark.parametrize("in_tls", [False, True])

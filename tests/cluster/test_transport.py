@@ -13,8 +13,9 @@ import trio
 import trio.testing
 
 from meshrt.node.state.name_table import LONGEST_NAME
+from meshrt.node.wire.admission import MAX_PENDING_HANDSHAKES
 from meshrt.node.wire.connection import PeerInfo
-from meshrt.node.wire.dialling import MAX_PENDING_HANDSHAKES, DialFailed, bind, dial
+from meshrt.node.wire.dialling import DialFailed, bind, dial
 from meshrt.node.wire.handshake import Refusal
 from meshrt.node.wire.messages import (
     MAX_MESSAGE,

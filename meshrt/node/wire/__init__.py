@@ -10,6 +10,7 @@ ca_certificates     CA-signed certificates for mutual TLS
 connection          the interface of a connection
 tls, transport      its implementation on Trio
 busy_polling        adaptive busy polling
+admission           fair limits on unauthenticated connections
 dialling            connecting and accepting
 peer_log            the rate-limited log of misbehaving peers
 """

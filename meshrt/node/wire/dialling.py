@@ -1,8 +1,7 @@
-"""How connections come about: dialling, listening, and the handshake over TLS.
+"""Dialling, listening, and the handshake over TLS.
 
-Connect, TLS and cookie together have one deadline, at both ends. A listener shakes hands with all
-comers at the same time, but with no more than `MAX_PENDING_HANDSHAKES`: then the one that has been
-at it longest is dropped, so that silent clients cannot keep members out.
+One deadline covers the TCP connection, TLS and the cookie proof, at both ends. A listener runs its
+handshakes concurrently, within the limits that `admission` sets.
 """
 
 from __future__ import annotations
@@ -14,10 +13,12 @@ import ssl
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
+from itertools import count
 from typing import Final
 
 import trio
 
+from meshrt.node.wire.admission import Admission
 from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.handshake import (
@@ -40,9 +41,12 @@ from meshrt.node.wire.tls import StreamBroken, TlsStream
 from meshrt.node.wire.transport import TlsConnection
 
 HANDSHAKE_DEADLINE: Final = 10.0
-MAX_PENDING_HANDSHAKES: Final = 64
 
-_BACKLOG: Final = 128
+_BACKLOG: Final = 1024
+# Connections accepted in one turn of Trio's loop. With a single one, a flood would overflow the
+# backlog of a busy node. With many, a connection could be evicted before its task has run.
+_ACCEPT_BATCH: Final = 8
+_TLS_HANDSHAKE_RECORD: Final = b"\x16"  # RFC 8446, section 5.1
 _PORT_ATTEMPTS: Final = 20
 _PAUSE_AFTER_FAILED_PROOF: Final = 0.2
 _PAUSE_WITHOUT_DESCRIPTORS: Final = 0.1
@@ -226,12 +230,12 @@ class Listener:
     def __init__(self, sockets: list[socket.socket]) -> None:
         self.port: int = sockets[0].getsockname()[1]
         self._sockets = sockets
-        self._strangers: dict[trio.CancelScope, None] = {}
+        self._admission: Admission[trio.CancelScope] = Admission()
 
     @property
     def strangers(self) -> int:
         """How many connections have not proved themselves yet."""
-        return len(self._strangers)
+        return len(self._admission)
 
     async def serve(
         self, wire: TransportConfig, decide: Decide, welcome: Welcome, confirm: Decide | None = None
@@ -264,10 +268,11 @@ class Listener:
         listening: socket.socket,
         listen_config: _ListenConfig,
     ) -> None:
-        while True:
-            await trio.lowlevel.checkpoint()
+        for attempt in count():
+            if attempt % _ACCEPT_BATCH == 0:
+                await trio.lowlevel.checkpoint()
             try:
-                sock, _ = listening.accept()
+                sock, (address, *_) = listening.accept()
             except BlockingIOError:
                 try:
                     await trio.lowlevel.wait_readable(listening)
@@ -280,49 +285,74 @@ class Listener:
                 if error.errno in (errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM):
                     await trio.sleep(_PAUSE_WITHOUT_DESCRIPTORS)
                 continue
-            if len(self._strangers) >= MAX_PENDING_HANDSHAKES:
-                longest = next(iter(self._strangers))
-                del self._strangers[longest]
-                longest.cancel()
             scope = trio.CancelScope(deadline=trio.current_time() + listen_config.wire.deadline)
-            self._strangers[scope] = None
-            nursery.start_soon(self._receive_stranger, scope, sock, listen_config)
+            evicted = self._admission.add(scope, address)
+            if evicted is not None:
+                evicted.cancel()
+            nursery.start_soon(self._receive_stranger, scope, sock, address, listen_config)
 
     async def _receive_stranger(
-        self, scope: trio.CancelScope, sock: socket.socket, listen_config: _ListenConfig
+        self,
+        scope: trio.CancelScope,
+        sock: socket.socket,
+        address: str,
+        listen_config: _ListenConfig,
     ) -> None:
         connection = None
         try:
             with scope:
-                connection = await _shake_hands(sock, listen_config)
+                connection = await self._shake_hands(scope, sock, address, listen_config)
         finally:
-            self._strangers.pop(scope, None)
+            self._admission.remove(scope, authenticated=connection is not None)
         if connection is not None:
             await listen_config.welcome(connection)
 
+    async def _shake_hands(
+        self,
+        scope: trio.CancelScope,
+        sock: socket.socket,
+        address: str,
+        listen_config: _ListenConfig,
+    ) -> TlsConnection | None:
+        """Authenticate an accepted socket. Close it and return None if that fails."""
+        wire = listen_config.wire
+        report = wire.report_stranger or wire.report
+        credentials = wire.credentials
+        assert credentials is not None
+        with _closing_unless_kept(sock) as owner:
+            try:
+                if not await _starts_tls(sock) or scope.cancel_called:
+                    return None
+                if not self._admission.start_tls(scope, trio.current_time()):
+                    report(f"connection from {address} closed: too many failed handshakes")
+                    return None
+                stream = owner.stream(credentials.server_context, server_side=True)
+                await stream.handshake()
+                self._admission.finish_tls(scope)
+                event = await _accept(stream, listen_config, credentials.certificate_hash)
+            except HandshakeFailed as failure:
+                who = f" with {failure.peer}" if failure.peer else ""
+                report(f"handshake{who} failed: {failure}")
+                await trio.sleep(_PAUSE_AFTER_FAILED_PROOF)
+                return None
+            except (StreamBroken, OSError):
+                # Port scanners, health checks and clients of other protocols: not worth a line.
+                return None
+            if event is None:
+                return None
+            owner.keep()
+            return _connection(wire, stream, event)
 
-async def _shake_hands(sock: socket.socket, listen_config: _ListenConfig) -> TlsConnection | None:
-    wire = listen_config.wire
-    credentials = wire.credentials
-    assert credentials is not None
-    with _closing_unless_kept(sock) as owner:
+
+async def _starts_tls(sock: socket.socket) -> bool:
+    """Wait for the peer's first byte, without consuming it, and return whether it begins TLS."""
+    sock.setblocking(False)
+    while True:
+        await trio.lowlevel.wait_readable(sock)
         try:
-            stream = owner.stream(credentials.server_context, server_side=True)
-            await stream.handshake()
-            event = await _accept(stream, listen_config, credentials.certificate_hash)
-        except HandshakeFailed as failure:
-            who = f" with {failure.peer}" if failure.peer else ""
-            report = wire.report_stranger or wire.report
-            report(f"handshake{who} failed: {failure}")
-            await trio.sleep(_PAUSE_AFTER_FAILED_PROOF)
-            return None
-        except (StreamBroken, OSError):
-            # Port scanners, health checks and clients of other protocols: not worth a line.
-            return None
-        if event is None:
-            return None
-        owner.keep()
-        return _connection(wire, stream, event)
+            return sock.recv(1, socket.MSG_PEEK) == _TLS_HANDSHAKE_RECORD
+        except BlockingIOError:
+            continue
 
 
 async def _accept(

@@ -15,6 +15,7 @@ from meshrt.continuity import driver, state_machine
 from meshrt.node import bootstrap, discovery, discovery_task, remote_pid
 from meshrt.node.state import calls, duplicate_nodes, membership, name_locks, name_table, settings
 from meshrt.node.wire import (
+    admission,
     dialling,
     framing,
     handshake,
@@ -115,7 +116,8 @@ def test_limits() -> None:
     assert transport.HIGH_WATER == 2**20 and "when 1 MiB\nwaits there" in TEXT
     assert handshake.MAX_HANDSHAKE_MESSAGE == 4096 and "messages of 4 KiB at most" in TEXT
     assert dialling.HANDSHAKE_DEADLINE == 10 and "10 seconds for all of\n  it" in TEXT
-    assert dialling.MAX_PENDING_HANDSHAKES == 64 and "64 such connections" in TEXT
+    assert admission.MAX_PENDING_HANDSHAKES == 64 and "64 such connections" in TEXT
+    assert f"start {admission.HANDSHAKES_PER_SECOND} TLS handshakes per second" in TEXT
     assert settings.Settings().ticktime == 60 and "*tick time*: 60 seconds" in TEXT
     assert duplicate_nodes.PATIENCE == 5 and "has 5\nseconds for it" in TEXT
     assert settings.Settings().call_time == 10 and "10 seconds at most" in TEXT
@@ -144,7 +146,7 @@ def test_the_table_of_limits() -> None:
         membership.MAX_DIALS,
         discovery.MOST,
         discovery_task.MAX_DIALS,
-        dialling.MAX_PENDING_HANDSHAKES,
+        admission.MAX_PENDING_HANDSHAKES,
     ]
     assert documented == [f"{values[0]} MiB", *map(str, values[1:])]
 
