@@ -55,15 +55,15 @@ class WorkerPanic(Panic):
     """A failure that happened in another process of the operating system, which has told its
     position and, if they were asked for, its details."""
 
-    def __init__(self, message: str, position: tuple[str, int], details: str) -> None:
+    def __init__(self, message: str, position: tuple[str, int], details: list[str]) -> None:
         super().__init__(message)
         self.position = position
         self.details = details
 
 
-def export_panic(failure: BaseException) -> tuple[str, tuple[str, int], str]:
+def export_panic(failure: BaseException) -> tuple[str, tuple[str, int], list[str]]:
     """What `WorkerPanic` takes."""
-    details = _details(failure, None) if _wants_details() else ""
+    details = _details(failure, None) if _wants_details() else []
     return message_of(failure), position_of(failure), details
 
 
@@ -87,17 +87,18 @@ def end_process(found: _T) -> _T:
 
 @preemptible_in_callback
 def report(failure: BaseException, mailbox: object = None, *, title: str = "Mesh panic") -> str:
-    """Write the line of a failure on standard error; gives its message.
+    """Report a failure on standard error, and return its unescaped message.
 
-    `mailbox` is that of the process that failed. `title`: how the line begins."""
+    `mailbox` belongs to the process that crashed. The report starts with `title`.
+    """
     message = message_of(failure)
     file, line = position_of(failure)
-    text = f"{title} at {file}:{line}: {message}\n"
+    text = f"{title} at {file}:{line}: {message}"
     if isinstance(failure, UnhandledErr) and failure.of_main:
-        text = f"Error: {message}\n"
-    if _wants_details():
-        text += _details(failure, mailbox)
-    write_error(text, report=True)
+        text = f"Error: {message}"
+    details = _details(failure, mailbox) if _wants_details() else []
+    for each in (text, *details):
+        write_error(each + "\n", report=True)
     for examine in EXAMINE:
         examine(failure)
     return message
@@ -220,23 +221,19 @@ def _has_untyped_values(frame: FrameType) -> bool:
 
 
 @preemptible_in_callback
-def _details(failure: BaseException, mailbox: object) -> str:
-    """The Mesh stack and the last message; for a defect of the runtime Python's traceback."""
+def _details(failure: BaseException, mailbox: object) -> list[str]:
+    """Return the lines of the stack trace and the last message, or Python's traceback for a bug."""
     if isinstance(failure, WorkerPanic):
         return failure.details
     if message_of(failure).startswith((_INTERNAL, _PYTHON)):
-        from traceback import format_exception
-
-        return "".join(format_exception(failure))
+        return _traceback_lines(failure)
     lines = [f"  in {name} at {file}:{line}" for name, file, line in _stack(failure)]
     left_out = len(lines) - _FIRST - _LAST
     if left_out > 0:
         lines[_FIRST : _FIRST + left_out] = [f"  … {left_out} more"]
     if failure.__cause__ is not None:
         # The exception of Python code that the panic was made of.
-        from traceback import format_exception
-
-        lines += "".join(format_exception(failure.__cause__)).splitlines()
+        lines += _traceback_lines(failure.__cause__)
     # Only a program that was started with MESH_CRASH=full keeps it.
     if hasattr(mailbox, "last"):
         from meshrt.values.to_string import inspect
@@ -246,7 +243,15 @@ def _details(failure: BaseException, mailbox: object) -> str:
         except Exception:
             # The program's own text form of it fails.
             lines.append("  last message: (it has no text form)")
-    return "".join(line + "\n" for line in lines)
+    return lines
+
+
+def _traceback_lines(failure: BaseException) -> list[str]:
+    """Return Python's traceback, indented so that no exception's text can forge a log line."""
+    from traceback import format_exception
+
+    text = "".join(format_exception(failure)).removesuffix("\n")
+    return [f"  {line}" for line in text.split("\n")]
 
 
 def _stack(failure: BaseException) -> list[tuple[str, str, int]]:

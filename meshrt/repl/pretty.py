@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import Any, Final
 
+from meshrt.system.terminal import is_control
 from meshrt.values import Atom, List, Map, Queue, Set, Struct, Variant, inspect
 from meshrt.values.preemption_marks import preemptible_in_callback
 
@@ -61,4 +62,8 @@ def _quoted(text: str) -> str:
         ("\r", "\\r"),
     ):
         text = text.replace(plain, written)
-    return f'"{text.replace("${", chr(92) + "${")}"'
+    text = text.replace("${", "\\${")
+    if not text.isprintable():
+        for char in filter(is_control, set(text)):
+            text = text.replace(char, f"\\u{{{ord(char):x}}}")
+    return f'"{text}"'

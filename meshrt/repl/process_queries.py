@@ -8,6 +8,7 @@ from meshrt.process.core.reason import KILLED
 from meshrt.process.observe.process_info import information
 from meshrt.repl.pretty import shown
 from meshrt.repl.tracing import Tracer
+from meshrt.system.terminal import safe_line
 
 
 def answer(session: Process, tracer: Tracer, command: str, argument: str) -> str:
@@ -15,7 +16,7 @@ def answer(session: Process, tracer: Tracer, command: str, argument: str) -> str
     if command == "ps":
         return _processes(session)
     if command == "inbox":
-        return "".join(f"{shown(message)}\n" for message in session.mailbox) or "No messages.\n"
+        return "".join(f"{safe_line(shown(m))}\n" for m in session.mailbox) or "No messages.\n"
     if command == "flush":
         count = len(session.mailbox)
         if count:
@@ -49,7 +50,8 @@ def _processes(session: Process) -> str:
         known = dict(information(process))
         place = f"{known['function']} {known['file']}:{known['line']}" if known["file"] else ""
         status = "this session" if process is session else known["status"]
-        rows.append((known["pid"], known["names"], status, known["mailbox"], place))
+        names = safe_line(known["names"])
+        rows.append((known["pid"], names, status, known["mailbox"], safe_line(place)))
     widths = [max(len(row[at]) for row in rows) for at in range(len(rows[0]))]
     lines = ("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
     return "".join(f"{line}\n" for line in lines)

@@ -22,6 +22,7 @@ from meshrt.process.observe.process_info import information
 from meshrt.repl.pretty import shown
 from meshrt.repl.process_queries import process_of
 from meshrt.system.stdio import write_error
+from meshrt.system.terminal import safe_line
 from meshrt.values import display
 from meshrt.values.preemption_marks import preemptible_in_callback
 
@@ -70,4 +71,4 @@ async def _forget_later(process: Process) -> None:
 def _write(_me: Process, found: list[object], texts: list[str]) -> None:
     for message in found:
         text = display(message) if isinstance(message, Request) else shown(message)
-        texts.append(text if len(text) <= _MOST_TEXT else f"{text[:_MOST_TEXT]}…")
+        texts.append(safe_line(text, _MOST_TEXT))

@@ -8,6 +8,7 @@ from meshrt.process.behaviours.service import Request
 from meshrt.process.core.process import Process
 from meshrt.process.observe.message_trace import leave, listen
 from meshrt.repl.pretty import shown
+from meshrt.system.terminal import safe_line
 from meshrt.values.panic import Panic
 
 
@@ -25,7 +26,7 @@ class Tracer:
             return False
 
         def hear(message: object) -> None:
-            self.tell(f"{process} gets {_text(message)}\n")
+            self.tell(f"{process} gets {safe_line(_text(message))}\n")
 
         self.processes[process] = hear
         listen(process, hear)
@@ -43,7 +44,8 @@ class Tracer:
     def _ended(self, process: Process) -> None:
         if process in self.processes:
             reason = process.exit_reason
-            self.tell(f"{process} ended: {reason.text if reason is not None else 'normal'}\n")
+            text = "normal" if reason is None else safe_line(reason.text)
+            self.tell(f"{process} ended: {text}\n")
             self._drop(process)
 
 

@@ -7,6 +7,7 @@ from meshrt.library import mesh
 from meshrt.line_reader import NOT_UTF8, STANDARD_INPUT, readable, texts_of
 from meshrt.std.blocking_calls import attempt
 from meshrt.system.stdio import write_error, write_out
+from meshrt.system.terminal import escape_controls
 from meshrt.values import NONE, Err, Ok, Panic, Some, Variant, inspect
 from meshrt.values.collections.iter import Iter
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -68,12 +69,12 @@ def read_all() -> Variant:
 @mesh("IO.inspect", "(T) -> T where T: Debug", parks=True)
 @preemptible_in_callback
 def inspect_value(value: Any) -> Any:
-    """Writes the text of a value for programmers to standard error and gives the value back: for
-    the middle of a pipe.
+    """Writes the debug text of a value to standard error, with control characters escaped. Returns
+    the value, so it fits in the middle of a pipe.
 
     Example: IO.inspect(["a"]).length() == 1
     """
-    write_error(inspect(value) + "\n")
+    write_error(escape_controls(inspect(value)) + "\n")
     return value
 
 
@@ -84,7 +85,7 @@ def inspect_labelled(value: Any, label: str) -> Any:
 
     Example: IO.inspect(["a"], "letters").length() == 1
     """
-    write_error(f"{label}: {inspect(value)}\n")
+    write_error(escape_controls(f"{label}: {inspect(value)}") + "\n")
     return value
 
 

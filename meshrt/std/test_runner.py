@@ -11,6 +11,7 @@ from meshrt.library import mesh
 from meshrt.std import test
 from meshrt.std.prelude import print_text
 from meshrt.std.test import SETTINGS, Record
+from meshrt.system.terminal import escape_controls, hide_passwords, styled
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -77,14 +78,15 @@ def _run(
     code = code_of(function, ())
     line = 0 if code is None else code.co_firstlineno
     SETTINGS.begins(name, line)
+    shown = escape_controls(name)
     if SETTINGS.listing:
-        _say(f"  {name}\n")
+        _say(f"  {shown}\n")
         return
     from meshrt.process import PROCESSES, scheduler, spawn
     from meshrt.process.core.reason import KILLED
 
     if SETTINGS.terminal:
-        _say(f"  {_styled(2, 'running:')} {name}")
+        _say(f"  {_styled(2, 'running:')} {shown}")
     before = set(PROCESSES.values())
     test.begin(record)
     begun = monotonic()
@@ -116,14 +118,15 @@ def _run(
         left = [other for other in list(PROCESSES.values()) if other not in before]
     scheduler.hooks.stop = stop
     test.begin(None)
+    record.failures[:] = [hide_passwords(text, keep_length=True) for text in record.failures]
     SETTINGS.tested(name, monotonic() - begun, record.failures, number, line)
     start = "\r  " if SETTINGS.terminal else "  "
     if not record.failures:
         _passed += 1
-        _say(f"{start}{_styled(32, '✓')} {name}\n")
+        _say(f"{start}{_styled(32, '✓')} {shown}\n")
         return
     _failed += 1
-    _say(f"{start}{_styled(31, '✗')} {name}\n" + _messages(record))
+    _say(f"{start}{_styled(31, '✗')} {shown}\n" + _messages(record))
 
 
 _BUSY = ("runnable", "starting", "ending", "computing")
@@ -228,15 +231,9 @@ def _say(text: str) -> None:
 
 
 def _messages(record: Record) -> str:
-    text = ""
-    for failure in record.failures:
-        first, *more = failure.split("\n")
-        text += f"    {_styled(31, first)}\n"
-        text += "".join(f"    {_styled(31, line)}\n" for line in more)
-    return text
+    lines = (line for failure in record.failures for line in failure.split("\n"))
+    return "".join(f"    {_styled(31, escape_controls(line))}\n" for line in lines)
 
 
 def _styled(style: int, text: str, *, bold: bool = False) -> str:
-    if not SETTINGS.color:
-        return text
-    return f"\x1b[{'1;' if bold else ''}{style}m{text}\x1b[0m"
+    return styled(text, f"{'1;' if bold else ''}{style}") if SETTINGS.color else text

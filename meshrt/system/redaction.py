@@ -8,8 +8,6 @@ from __future__ import annotations
 
 import re
 
-_HIDDEN = "***"
-
 # An `&` belongs to the value unless another parameter follows. A closing quote does not.
 _SECRET_PARAMETER = re.compile(
     r"""([?&;][\w.-]{0,40}(?:password|passwd|pwd|secret|token|api[_-]?key)=)"""
@@ -28,7 +26,7 @@ _WITHOUT_SCHEME = re.compile(r"""(?:\w+=)?["'`(<]*+(?=[\w.%+-]+:[^@])""")
 _TOKEN_SCHEMES = ("http:", "https:", "ws:", "wss:")
 
 
-def redact_url(text: str) -> str:
+def redact_url(text: str, *, keep_length: bool = False) -> str:
     """Return `text` with the credentials of every URL in it replaced by `***`.
 
     Credentials are `user:password@` (RFC 3986, section 3.2.1), a lone `token@` in an HTTP or
@@ -36,17 +34,21 @@ def redact_url(text: str) -> str:
     user name is hidden with the password, because some services put a token there. The URL may be
     malformed, and the password may contain unescaped `@`, `/`, `?`, `#` and spaces.
 
+    With `keep_length`, each hidden character becomes one `*`, so that columns stay aligned.
     The time is linear in the length of `text`.
     """
-    text = _SECRET_PARAMETER.sub(rf"\1{_HIDDEN}", text)
-    return _WORD.sub(_redact_word, text) if "@" in text else text
 
+    def hide(found: str, start: int, end: int) -> str:
+        return found[:start] + "*" * (end - start if keep_length else 3) + found[end:]
 
-def _redact_word(match: re.Match[str]) -> str:
-    word = match[0]
-    end = word.rfind("@")
-    start = _find_credentials(word[:end]) if end > 0 else None
-    return word if start is None else word[:start] + _HIDDEN + word[end:]
+    def redact_word(match: re.Match[str]) -> str:
+        word = match[0]
+        end = word.rfind("@")
+        start = _find_credentials(word[:end]) if end > 0 else None
+        return word if start is None else hide(word, start, end)
+
+    text = _SECRET_PARAMETER.sub(lambda match: hide(match[0], len(match[1]), len(match[0])), text)
+    return _WORD.sub(redact_word, text) if "@" in text else text
 
 
 def _find_credentials(text: str) -> int | None:

@@ -17,6 +17,8 @@ from __future__ import annotations
 import os
 import sys
 
+from meshrt.system.terminal import safe_line
+
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -57,9 +59,23 @@ def exit_on_write_error(failure: OSError | ValueError) -> None:
 
 
 def write_error(text: str, *, report: bool = False) -> None:
-    """Write `text` to standard error; where nobody can read it, it is lost.
+    """Write `text` to standard error. It is lost if the stream is closed.
 
-    `report`: it is a line of the runtime, for which no process waits."""
+    With `report`, `text` is one line from the runtime and may quote untrusted strings. It goes
+    through `safe_line`, and no process waits until it is written.
+    """
+    if report:
+        queue_error_line(safe_line(text.removesuffix("\n")))
+    else:
+        _write_error(text, False)
+
+
+def queue_error_line(line: str) -> None:
+    """Write `line` and a newline to standard error without waiting. The caller escapes it."""
+    _write_error(line + "\n", True)
+
+
+def _write_error(text: str, report: bool) -> None:
     try:  # noqa: SIM105
         ERROR.write(sys.stderr, text, report)
     except (OSError, ValueError):

@@ -18,6 +18,7 @@ Lines with `-` are of the left value, those with `+` of the right one, all other
 
 from __future__ import annotations
 
+from meshrt.system.terminal import escape_controls
 from meshrt.values import List, Map, Queue, Set, Struct, Variant, equal, inspect
 from meshrt.values.structural import OWN_EQUALITY
 
@@ -220,7 +221,9 @@ def _pointer(left: str, right: str, before: str) -> Iterator[str]:
     """A mark below the first character that differs."""
     same = _common(left, right)
     start = _start(left, right)
-    yield " " * (2 + len(before) + same - start + bool(start)) + "^"
+    # The test runner prints control characters as escapes, which are wider.
+    width = len(escape_controls(before + left[start:same]))
+    yield " " * (2 + width + bool(start)) + "^"
 
 
 def _lines_of_texts(left: str, right: str, indent: str) -> Iterator[str]:

@@ -54,6 +54,7 @@ from typing import Final
 from meshrt.node.wire import names
 from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.messages import PROTOCOL_VERSION
+from meshrt.system.terminal import escape_controls
 
 MAX_HANDSHAKE_MESSAGE: Final = 4096
 
@@ -329,11 +330,11 @@ class Initiator(_Machine):
     def _on_refuse(self, payload: bytes) -> list[Event]:
         if len(payload) < 2:
             raise HandshakeFailed("malformed refusal")
-        text = "".join(c for c in payload[2:].decode(errors="replace") if c.isprintable())
+        text = payload[2:].decode(errors="backslashreplace")
         if self.state is State.HELLO_SENT and payload[1] in _NAMING:
             self._check_name(text)
         self.state = State.REFUSED
-        return [Refused(payload[1], text)]
+        return [Refused(payload[1], escape_controls(text))]
 
     def _check_name(self, name: str) -> None:
         """The node that was dialled calls itself `name`."""

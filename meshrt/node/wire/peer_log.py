@@ -13,6 +13,7 @@ from math import inf
 from typing import Final
 
 from meshrt.system.stdio import write_error
+from meshrt.system.terminal import safe_line
 
 BURST: Final = 20
 SECONDS_A_LINE: Final = 5.0
@@ -58,9 +59,8 @@ class Reporter:
 
 
 def printable(text: str) -> str:
-    """`text` without control characters, and not too long, for a person's terminal."""
-    clean = "".join(char if char.isprintable() else "?" for char in text)
-    return clean if len(clean) <= _LONGEST else clean[:_LONGEST] + "…"
+    """Return a peer's text as one short line that is safe for a terminal or a log."""
+    return safe_line(text, _LONGEST)
 
 
 def _write_to_stderr(line: str) -> None:

@@ -33,7 +33,7 @@ from meshrt.node.wire.connection import ConnectionOwner, PeerInfo
 from meshrt.node.wire.framing import FrameReader, FrameWriter
 from meshrt.node.wire.messages import Message, ProtocolError
 from meshrt.node.wire.outbox import Outbox
-from meshrt.node.wire.peer_log import Reporter, printable
+from meshrt.node.wire.peer_log import Reporter
 from meshrt.node.wire.tls import StreamBroken, TlsStream
 from meshrt.process.core.scheduler import scheduler
 
@@ -308,6 +308,6 @@ class TlsConnection:
     def _on_unknown(self, name: str, message: Message) -> None:
         if name not in self._unknown_types and len(self._unknown_types) < _DROPS_REPORTED:
             self._unknown_types.add(name)
-            self._report(f"message from {self.peer.name} dropped: unknown type {printable(name)}")
+            self._report(f"message from {self.peer.name} dropped: unknown type {name}")
         if self._owner is not None:
             self._owner.message_dropped(self, message, name)

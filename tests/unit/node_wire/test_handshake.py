@@ -212,7 +212,7 @@ def test_refusal(reason: int, text: str) -> None:
     acceptor.receive(initiator.data_to_send())
     event = acceptor.refuse(reason, text)  # type: ignore[arg-type]
     assert event == Refused(reason, text)
-    shown = "".join(char for char in text if char.isprintable())
+    shown = text.replace("\x1b", "\\u001b")
     assert initiator.receive(acceptor.data_to_send()) == [Refused(reason, shown)]
     assert initiator.state is acceptor.state is State.REFUSED
 

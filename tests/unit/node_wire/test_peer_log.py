@@ -43,5 +43,5 @@ def test_the_same_line_is_not_said_again_for_a_while() -> None:
 
 
 def test_text_of_strangers_is_made_harmless() -> None:
-    assert printable("a\nb\x1b[31m\x00ü\u202e") == "a?b?[31m?ü?"
-    assert len(printable("x" * 10_000)) == 301
+    assert printable("a\nb\x1b[31m\x00ü\u202e") == r"a\nb\u001b[31m\u0000ü\u202e"
+    assert printable("x" * 10_000) == "x" * 300 + "… (9700 more characters)"

@@ -1,0 +1,83 @@
+"""Text for terminals and logs: escaping of untrusted strings, and ANSI control sequences.
+
+Untrusted text must not start a line of its own, control the terminal (CWE-117, CWE-150) or reorder
+the text around it (CVE-2021-42574). Every program loads this module, so it does not import `re`.
+"""
+
+from __future__ import annotations
+
+CLEAR_SCREEN = "\x1b[H\x1b[2J"
+ERASE_TO_END_OF_LINE = "\x1b[K"
+
+MAX_LINE = 16_384
+"""The default limit of `safe_line`, in characters."""
+
+_ESCAPES = {
+    chr(code): f"\\u{code:04x}"
+    for codes in (
+        range(0x20),  # C0
+        range(0x7F, 0xA0),  # DEL and C1
+        (0x2028, 0x2029),  # Line and paragraph separators
+        (0x061C, 0x200E, 0x200F, *range(0x202A, 0x202F), *range(0x2066, 0x206A)),  # Bidi_Control
+    )
+    for code in codes
+} | {"\n": "\\n", "\r": "\\r", "\t": "\\t"}
+
+
+def is_control(char: str) -> bool:
+    """Return whether `char` is a control character in the sense of `escape_controls`."""
+    return char in _ESCAPES
+
+
+def escape_controls(text: str, *, keep: str = "") -> str:
+    r"""Return `text` with a visible escape, such as `\n` or `\u001b`, for each control character.
+
+    This covers C0, DEL, C1, U+2028, U+2029, the bidirectional controls and lone surrogates, which
+    stand for the undecodable bytes of a file name. The characters in `keep` are not escaped.
+
+    The escapes are those of JSON and backslashes are left alone. So a single line of JSON keeps its
+    value, and escaping twice changes nothing.
+    """
+    if text.isprintable():
+        return text
+    # On long text, these searches are several times faster than `str.translate`.
+    for char, escape in _ESCAPES.items():
+        if char in text and char not in keep:
+            text = text.replace(char, escape)
+    return text.encode("utf-8", "backslashreplace").decode()
+
+
+def escape_lines(text: str) -> str:
+    """Escape control characters in text of several lines. Newlines and tabs are kept."""
+    return escape_controls(text, keep="\n\t")
+
+
+def hide_passwords(text: str, *, keep_length: bool = False) -> str:
+    """Apply `redact_url` to arbitrary text, if it contains a URL with `//`."""
+    if "//" not in text:
+        return text
+    from meshrt.system.redaction import redact_url
+
+    return redact_url(text, keep_length=keep_length)
+
+
+def safe_line(text: str, limit: int = MAX_LINE) -> str:
+    """Return a message as one line without control characters or the passwords of URLs.
+
+    A message of more than `limit` characters is cut, and the result says how many are missing.
+    """
+    # The bound keeps a huge message from stalling other processes. The margin lets the search see
+    # the whole of a password that crosses the limit.
+    searched = limit + 1024
+    hidden = hide_passwords(text[:searched])
+    line = hidden[:limit]
+    missing = len(hidden) - len(line) + max(0, len(text) - searched)
+    return escape_controls(line) + (f"… ({missing} more characters)" if missing else "")
+
+
+def styled(text: str, style: str) -> str:
+    """Return `text` in a style, given as SGR parameters (ECMA-48): `"1;31"` is bold red.
+
+    An empty style leaves the text unchanged.
+    """
+    return f"\x1b[{style}m{text}\x1b[0m" if style else text

@@ -1,0 +1,109 @@
+"""Escaping of untrusted text, and the runtime's output that uses it."""
+
+import json
+import unicodedata
+
+import pytest
+
+from meshrt import crash_report, log
+from meshrt.repl.pretty import shown
+from meshrt.std.io import inspect_labelled
+from meshrt.system.stdio import write_error
+from meshrt.system.terminal import escape_controls, escape_lines, safe_line
+from meshrt.testing.diff import difference
+from meshrt.values.panic import Panic
+from tests.support.hostile_text import ESCAPED, HOSTILE, assert_harmless
+
+Capture = pytest.CaptureFixture[str]
+
+
+def test_every_control_character_is_escaped_as_in_json() -> None:
+    overrides = ("LRE", "RLE", "LRO", "RLO", "PDF", "LRI", "RLI", "FSI", "PDI")
+    controls = "".join(
+        char
+        for char in map(chr, range(0x3000))
+        if unicodedata.category(char) in ("Cc", "Zl", "Zp")
+        or unicodedata.bidirectional(char) in overrides
+    )
+    escaped = escape_controls(controls)
+    assert escaped.isascii() and escaped.isprintable()
+    assert json.loads(f'"{escaped}"') == controls
+    assert escape_controls(escaped) == escaped
+
+
+def test_ordinary_text_is_unchanged() -> None:
+    text = "é\u00a0日本 שלום 👩\u200d💻 C:\\new\n\tnext"
+    assert escape_lines(text) == text
+
+
+def test_undecodable_byte_of_a_file_name_is_escaped() -> None:
+    assert escape_controls("a\udc9b") == r"a\udc9b"
+
+
+def test_cut_through_a_password_does_not_reveal_it() -> None:
+    assert safe_line("http://ann:secret@host", 13) == "http://***@ho… (2 more characters)"
+
+
+def test_runtime_report_is_one_line_without_passwords(capsys: Capture) -> None:
+    write_error(f"{HOSTILE} http://ann:secret@host\n", report=True)
+    assert capsys.readouterr().err == f"{ESCAPED} http://***@host\n"
+
+
+@pytest.mark.parametrize("failure", [Panic, RuntimeError])
+def test_full_crash_report_is_escaped_and_redacted(
+    failure: type[Exception], capsys: Capture, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    class Mailbox:
+        last = f"{HOSTILE} postgres://ann:secret@db"
+
+    monkeypatch.setenv("MESH_CRASH", "full")
+    error = failure(Mailbox.last)
+    error.__cause__ = ValueError(Mailbox.last)
+    assert Mailbox.last in crash_report.report(error, Mailbox)
+    output = capsys.readouterr().err
+    assert_harmless(output)
+    assert "secret" not in output
+
+
+@pytest.mark.parametrize("log_format", ["text", "json"])
+def test_log_entry_is_one_line(
+    log_format: str, capsys: Capture, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_LOG_FORMAT", log_format)
+    monkeypatch.setattr(log, "_least", 0)
+    fields = {HOSTILE: HOSTILE, "a": "\x9b", "b": [HOSTILE], "c=1 d": 2}
+    log.write("info", HOSTILE, json.dumps(fields, ensure_ascii=False, indent="\t"))
+    line = capsys.readouterr().err.removesuffix("\n")
+    assert line.isprintable()
+    if log_format == "json":
+        entry = json.loads(line)
+        assert entry == {"time": entry["time"], "level": "info", "message": HOSTILE, **fields}
+    else:
+        assert f'[info] {ESCAPED} "{ESCAPED}"="{ESCAPED}"' in line
+        assert '"c=1 d"=2' in line
+
+
+@pytest.mark.parametrize("key", ["level", r"\u006cevel"])
+def test_field_cannot_replace_the_level_of_a_json_log_entry(
+    key: str, capsys: Capture, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MESH_LOG_FORMAT", "json")
+    monkeypatch.setattr(log, "_least", 0)
+    log.write("info", "received", f'{{"{key}":"error","id":7}}')
+    entry = json.loads(capsys.readouterr().err)
+    assert (entry["level"], entry["fields.level"], entry["id"]) == ("info", "error", 7)
+
+
+def test_inspect_escapes_the_label_and_the_value(capsys: Capture) -> None:
+    assert inspect_labelled(HOSTILE, HOSTILE) == HOSTILE
+    assert capsys.readouterr().err == f'{ESCAPED}: "{ESCAPED}"\n'
+
+
+def test_repl_shows_control_characters_as_mesh_escapes() -> None:
+    assert shown("\n\x1b\u202eé") == r'"\n\u{1b}\u{202e}é"'
+
+
+def test_caret_of_a_difference_allows_for_escapes() -> None:
+    common = "\x1b" + "a" * 45
+    _, changed, caret = map(escape_controls, difference(common + "tea", common + "pea"))
+    assert changed[caret.index("^")] == "p"
