@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import shutil
 from collections.abc import Sequence
+from html import escape
 from importlib.resources import files
 from pathlib import Path
 from typing import Final
@@ -57,7 +58,8 @@ def write_site(
         project = project_section(title, modules)
         if project.pages:
             sections.insert(0, project)
-    home = Page("index.html", NAME, _home(sections))
+    home = Page("index.html", NAME, "")
+    home.content = _home(home, sections)
     assets = files("meshc.tools.docsite") / "assets"
     directory.mkdir(parents=True, exist_ok=True)
     for name in ("style.css", "search.js"):
@@ -74,8 +76,8 @@ def write_site(
     return len(pages)
 
 
-def _home(sections: list[Section]) -> str:
-    """The first page: what there is."""
+def _home(home: Page, sections: list[Section]) -> str:
+    """Return the content of the home page, which links to every other page."""
     parts = [f'<h1>{NAME}</h1>\n<p class="lead">{_LEAD}</p>\n']
     guide = next((section.pages for section in sections if section.title == GUIDE), [])
     program = _FIRST_PROGRAM.search(guide[0].content) if guide else None
@@ -83,9 +85,11 @@ def _home(sections: list[Section]) -> str:
         parts.append(program[0])
     for section in filter(lambda section: section.pages, sections):
         links = "".join(
-            f'<li><a href="{page.path}">{page.title}</a></li>' for page in section.pages
+            f'<li><a href="{home.link(page.path)}">{escape(page.title)}</a></li>'
+            for page in section.pages
         )
-        parts.append(f'<section class="home"><h2>{section.title}</h2><ul>{links}</ul></section>\n')
+        title = escape(section.title)
+        parts.append(f'<section class="home"><h2>{title}</h2><ul>{links}</ul></section>\n')
     return "".join(parts)
 
 

@@ -7,6 +7,9 @@ import posixpath
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from html import escape
+from urllib.parse import quote
+
+from meshrt.system.terminal import escape_lines
 
 
 @dataclass
@@ -28,8 +31,13 @@ class Page:
     entries: list[Entry] = field(default_factory=list)
 
     def link(self, target: str) -> str:
-        """The address of another file of the site, as seen from this page."""
-        return posixpath.relpath(target, posixpath.dirname(self.path) or ".")
+        """Return the URL of the file `target`, relative to this page. It needs no HTML escaping."""
+        return _url(posixpath.relpath(target, posixpath.dirname(self.path) or "."))
+
+
+def _url(path: str) -> str:
+    """Percent-encode a path, so that a file name cannot end an attribute or add a URL scheme."""
+    return quote(path, errors="surrogateescape")
 
 
 @dataclass
@@ -81,7 +89,7 @@ def written_page(page: Page, sections: Sequence[Section], site: str) -> str:
             f"<details{' open' * here}><summary>{escape(section.title)}</summary>"
             f"<ul>{items}</ul></details>"
         )
-    return _PAGE.format(
+    text = _PAGE.format(
         title=escape(page.title if page.title == site else f"{page.title} – {site}"),
         site=escape(site),
         style=page.link("style.css"),
@@ -93,6 +101,7 @@ def written_page(page: Page, sections: Sequence[Section], site: str) -> str:
         content=page.content,
         neighbours=_neighbours(page, sections),
     )
+    return escape_lines(text.replace("\r\n", "\n"))
 
 
 def _neighbours(page: Page, sections: Sequence[Section]) -> str:
@@ -114,9 +123,9 @@ def _neighbours(page: Page, sections: Sequence[Section]) -> str:
 def search_index(sections: Sequence[Section]) -> str:
     """The script with all that can be found: title, what it is of, address."""
     rows = [
-        [entry.title, entry.about, page.path + (f"#{entry.anchor}" if entry.anchor else "")]
+        [entry.title, entry.about, _url(page.path) + (f"#{entry.anchor}" if entry.anchor else "")]
         for section in sections
         for page in section.pages
         for entry in page.entries
     ]
-    return f"const INDEX = {json.dumps(rows, ensure_ascii=False, separators=(',', ':'))};\n"
+    return f"const INDEX = {json.dumps(rows, separators=(',', ':'))};\n"
