@@ -3,6 +3,7 @@
 transport        reads and writes messages
 protocol         server capabilities and errors
 positions        converts between offsets and LSP positions
+markup           sanitizes Markdown for the editor
 projects         open documents and their projects
 live_node_info   process statistics from a running node
 features         the request handlers

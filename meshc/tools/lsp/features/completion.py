@@ -20,6 +20,7 @@ from meshc.tools.ide.symbol_info import Signature, header_of, library_signature,
 from meshc.tools.ide.symbols import Symbol
 from meshc.tools.ide.token_index import TokenIndex
 from meshc.tools.lsp.features.auto_import import import_edit
+from meshc.tools.lsp.markup import safe_markdown
 from meshc.tools.lsp.projects import View
 from meshc.types.environment.declarations import BUILT_IN_SUMS, StructInfo, SumInfo
 from meshrt.library import LIBRARY
@@ -104,7 +105,7 @@ def _item(label: str, kind: int, rank: int, detail: str = "", doc: str = "") -> 
     if detail:
         found["detail"] = detail
     if doc:
-        found["documentation"] = {"kind": "markdown", "value": doc}
+        found["documentation"] = {"kind": "markdown", "value": safe_markdown(doc)}
     return found
 
 

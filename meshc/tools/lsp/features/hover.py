@@ -6,6 +6,7 @@ from typing import Any
 
 from meshc.tools.ide.supervision import render_tree
 from meshc.tools.ide.symbol_info import describe
+from meshc.tools.lsp.markup import code_block, safe_markdown
 from meshc.tools.lsp.projects import View
 
 
@@ -20,13 +21,13 @@ def hover(view: View, offset: int) -> dict[str, Any] | None:
     header = found.header
     if name.symbol.kind == "supervisor":
         header = render_tree(view.project.workspace, name.symbol)
-    text = f"```mesh\n{header}\n```"
+    text = code_block(header, "mesh")
     if found.doc:
-        text += f"\n\n{found.doc}"
+        text += f"\n\n{safe_markdown(found.doc)}"
     life = view.projects.life
     if life is not None and name.symbol.kind in ("actor", "service", "supervisor"):
         known = life.of(name.symbol.module, name.symbol.name)
-        text += f"\n\n{known}" if known else ""
+        text += f"\n\n{safe_markdown(known)}" if known else ""
     return {
         "contents": {"kind": "markdown", "value": text},
         "range": view.positions.range(name.span),

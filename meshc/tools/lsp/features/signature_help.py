@@ -7,6 +7,7 @@ from typing import Any
 from meshc.syntax.token_kinds import CODE, kind_set
 from meshc.tools.ide.symbol_info import signatures
 from meshc.tools.ide.token_index import TokenIndex
+from meshc.tools.lsp.markup import safe_markdown
 from meshc.tools.lsp.projects import View
 
 _OPENING = kind_set("( [ { %{ IOPEN")
@@ -37,7 +38,11 @@ def signature_help(view: View, offset: int) -> dict[str, Any] | None:
                 "label": f"{one.name}({', '.join(f'{n}: {t}' for n, t in one.parameters)})"
                 f" -> {one.result}",
                 "parameters": [{"label": f"{n}: {t}"} for n, t in one.parameters],
-                **({"documentation": {"kind": "markdown", "value": one.doc}} if one.doc else {}),
+                **(
+                    {"documentation": {"kind": "markdown", "value": safe_markdown(one.doc)}}
+                    if one.doc
+                    else {}
+                ),
             }
             for one in found
         ],
