@@ -46,10 +46,9 @@ def execute(arguments: list[str]) -> int:
         command, parser = _command(name)
         options, unknown = parser.parse_known_args(given)
         if unknown:
+            advice = "What follows `--` is for the program: meshc run PATH -- ARGS..."
             mistake = f"unrecognized arguments: {' '.join(unknown)}"
-            if name == "run":
-                mistake += "\nWhat follows `--` is for the program: meshc run PATH -- ARGS..."
-            parser.error(mistake)
+            parser.error(mistake, advice if name == "run" else "")
         options.program_arguments = program_arguments
         try:
             status: int = command.execute(options)
@@ -85,6 +84,5 @@ def _without_command(arguments: list[str]) -> int:
     elif topic in COMMANDS:
         _command(topic)[1].print_help()
     else:
-        sys.stderr.write(f"error: there is no command '{topic}'\n\n{parser.format_usage()}")
-        return USAGE_ERROR
+        parser.error(f"there is no command '{topic}'")
     return 0

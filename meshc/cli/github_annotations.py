@@ -9,6 +9,8 @@ import os
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
+from meshrt.system.terminal import escape_lines, hide_passwords
+
 if TYPE_CHECKING:
     from meshc.diagnostics.diagnostic import Diagnostic
 
@@ -50,7 +52,8 @@ def _in_repository(path: str) -> str:
 
 
 def _data(text: str) -> str:
-    return text.replace("%", "%25").replace("\r", "%0D").replace("\n", "%0A")
+    text = hide_passwords(text).replace("%", "%25").replace("\r", "%0D").replace("\n", "%0A")
+    return escape_lines(text)
 
 
 def _property(text: str) -> str:

@@ -14,8 +14,7 @@ from collections.abc import Callable, Sequence
 from meshrt.node.admin_client import AdminRequestError
 from meshrt.node.wire.cookies import COOKIE, COOKIE_FILE, NoCookie, cookie_from, read_cookie
 from meshrt.node.wire.peer_log import printable
-
-_CLEAR = "\x1b[H\x1b[2J"
+from meshrt.system.terminal import CLEAR_SCREEN, escape_controls
 
 
 def cookie_of(options: argparse.Namespace) -> str:
@@ -57,7 +56,7 @@ def show_answers(
             if options.json:
                 text = json.dumps({"error": str(error), "target": options.target}) + "\n"
         if every is not None and not options.json and sys.stdout.isatty():
-            text = _CLEAR + text
+            text = CLEAR_SCREEN + text
         if not _written(text) or every is None:
             return 0
         first = False
@@ -82,6 +81,7 @@ def _written(text: str) -> bool:
 
 
 def table(rows: Sequence[Sequence[str]]) -> list[str]:
-    """Lines with the cells of each column below one another."""
+    """Return the rows as lines with aligned columns. Control characters are escaped."""
+    rows = [[escape_controls(cell) for cell in row] for row in rows]
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]

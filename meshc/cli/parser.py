@@ -6,14 +6,17 @@ import argparse
 from collections.abc import Callable
 from typing import NoReturn
 
+from meshrt.system.terminal import safe_line
+
 USAGE_ERROR = 2
 
 
 class Parser(argparse.ArgumentParser):
     """Reports mistakes in the way of the other commands: `error: …`, then the usage."""
 
-    def error(self, message: str) -> NoReturn:
-        self.exit(USAGE_ERROR, f"error: {message}\n\n{self.format_usage()}")
+    def error(self, message: str, advice: str = "") -> NoReturn:
+        lines = "".join(f"{safe_line(line)}\n" for line in (message, advice) if line)
+        self.exit(USAGE_ERROR, f"error: {lines}\n{self.format_usage()}")
 
 
 class UsageError(Exception):

@@ -7,6 +7,7 @@ import sys
 from collections.abc import Iterable, Mapping
 
 from meshc import ProjectError
+from meshrt.system.terminal import escape_controls, hide_passwords, safe_line
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -57,7 +58,7 @@ class Reporter:
         _write(texts[self.color])
 
     def failure(self, message: str, found: Iterable[Diagnostic] = ()) -> int:
-        """Show diagnostics, then the line or object that ends a failed command. Gives 1."""
+        """Show the diagnostics, then `message` as one escaped line. Return the exit status 1."""
         found = list(found)
         self.diagnostics(found)
         if self.json:
@@ -66,17 +67,18 @@ class Reporter:
             last: dict[str, object] = {
                 "code": FAILURE_CODE,
                 "severity": "error",
-                "message": message,
+                "message": hide_passwords(message),
                 "file": "",
                 "spans": [],
                 "fix": None,
                 "notes": [],
             }
-            _write(dumps(last, ensure_ascii=False, separators=(",", ":")) + "\n")
+            line = dumps(last, ensure_ascii=False, separators=(",", ":"))
+            _write(escape_controls(line) + "\n")
         else:
             if found and self.terminal:
                 _write(f"`meshc explain {found[0].code}` tells more about such an error.\n")
-            _write(f"error: {message}\n")
+            _write(f"error: {safe_line(message)}\n")
         return 1
 
     def refusal(self, error: ProjectError) -> int:
@@ -87,9 +89,9 @@ class Reporter:
         return self.failure(str(error), found)
 
     def status(self, line: str) -> None:
-        """A line of news, for people only."""
+        """Write one line of progress, escaped by `safe_line`. JSON output omits it."""
         if not self.json:
-            _write(line + "\n")
+            _write(safe_line(line) + "\n")
 
 
 def wants_colour(environment: Mapping[str, str], terminal: bool) -> bool:

@@ -31,6 +31,7 @@ from functools import cache
 from pathlib import Path
 
 from meshc.diagnostics.suggest import suggest
+from meshrt.system.terminal import styled
 
 _PAGES = Path(__file__).with_name("pages")
 _ORDER = ("E", "W", "P", "C", "CFG", "H")
@@ -102,25 +103,20 @@ def listing() -> str:
 
 def for_terminal(of: Page, color: bool) -> str:
     """The page as a terminal shows it: examples indented, headings set off."""
-    bold, dim, code_style, end = (
-        ("\x1b[1m", "\x1b[38;5;246m", "\x1b[36m", "\x1b[0m") if color else ("", "", "", "")
-    )
-    title = plain(of.title)
-    lines = [
-        f"{bold}{of.code}: {title}{end}",
-        f"{dim}{_RULE * (len(of.code) + 2 + len(title))}{end}",
-    ]
+    bold, dim, code_style = ("1", "38;5;246", "36") if color else ("", "", "")
+    title = f"{of.code}: {plain(of.title)}"
+    lines = [styled(title, bold), styled(_RULE * len(title), dim)]
     in_example = False
     for line in ["", *of.text.splitlines()]:
         if line.startswith("```"):
             in_example = not in_example
             name = _LANGUAGE.sub("", line).strip("` ")
             if in_example and name:
-                lines += [f"    {dim}# {name}{end}"]
+                lines += ["    " + styled(f"# {name}", dim)]
         elif in_example:
-            lines.append(f"    {code_style}{line}{end}" if line else "")
+            lines.append(f"    {styled(line, code_style)}" if line else "")
         elif line.startswith("## "):
-            lines.append(f"{bold}{line.removeprefix('## ')}{end}")
+            lines.append(styled(line.removeprefix("## "), bold))
         else:
             lines.append(line)
     return "\n".join(lines) + "\n"

@@ -8,6 +8,7 @@ from typing import Any
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.diagnostics.text import clamp
 from meshc.source import Source, Span
+from meshrt.system.terminal import escape_controls, hide_passwords
 
 
 def render_json(diagnostic: Diagnostic) -> str:
@@ -25,19 +26,21 @@ def render_json(diagnostic: Diagnostic) -> str:
         if source is not d.source:
             span["file"] = source.path
         spans.append(span)
-    return json.dumps(
+    fix = d.fix if d.fix is not None or not d.helps else d.helps[0]
+    line = json.dumps(
         {
             "code": d.code,
             "severity": d.severity,
-            "message": d.message,
+            "message": hide_passwords(d.message),
             "file": d.source.path,
             "spans": spans,
-            "fix": d.fix if d.fix is not None or not d.helps else d.helps[0],
-            "notes": d.notes,
+            "fix": fix and hide_passwords(fix),
+            "notes": [hide_passwords(note) for note in d.notes],
         },
         ensure_ascii=False,
         separators=(",", ":"),
     )
+    return escape_controls(line)
 
 
 def _span(source: Source, span: Span, label: str) -> dict[str, Any]:
@@ -49,7 +52,7 @@ def _span(source: Source, span: Span, label: str) -> dict[str, Any]:
     return {
         "start": first,
         "end": first + _byte_length(text[start:end]),
-        "label": label,
+        "label": hide_passwords(label),
         "line": line,
         "column": column,
         "end_line": end_line,

@@ -16,6 +16,7 @@ from dataclasses import dataclass
 
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.source import Source, Span
+from meshrt.system.terminal import escape_controls, hide_passwords, is_control, styled
 
 _TAB = 4
 _BAR_WIDTH = 4  # of the column in which labels over several lines are drawn
@@ -71,11 +72,11 @@ def _cell_width(char: str) -> int:
 
 
 def _expand(line: str) -> tuple[str, list[int]]:
-    """The line as shown, and the cell of every character and of the end of the line."""
+    """Return the line as shown, and the cell of each character and of the end of the line."""
     shown: list[str] = []
     cells: list[int] = []
     at = 0
-    for char in line:
+    for char in hide_passwords(line, keep_length=True):
         cells.append(at)
         if char == "\t":
             width = _TAB - at % _TAB
@@ -83,8 +84,10 @@ def _expand(line: str) -> tuple[str, list[int]]:
         elif char.isprintable():
             width = _cell_width(char)
             shown.append(char)
+        elif is_control(char):
+            shown.append(escape_controls(char))
+            width = len(shown[-1])
         else:
-            # Control characters would disturb the terminal.
             width = 0 if unicodedata.category(char) == "Cf" else 1
             shown.append("" if width == 0 else "\N{REPLACEMENT CHARACTER}")
         at += width
@@ -140,7 +143,9 @@ class _Report:
         d = self.diagnostic
         kind = d.severity.capitalize()
         code = f"[{d.code}] " if d.code else ""
-        self.rows.append([(self.colour, f"{code}{kind}:"), (_PLAIN, f" {d.message}")])
+        self.rows.append(
+            [(self.colour, f"{code}{kind}:"), (_PLAIN, f" {hide_passwords(d.message)}")]
+        )
         for index, (source, labels) in enumerate(self.groups):
             line, column = labels[0].where if index else self.primary_position()
             corner = "├" if index else "╭"
@@ -246,7 +251,7 @@ class _Report:
             self.gutter()
             heading = f"{word} {index}: " if len(texts) > 1 else f"{word}: "
             indent = " " * _BAR_WIDTH if self.bar_column else ""
-            first, *more = text.split("\n")
+            first, *more = hide_passwords(text).split("\n")
             self.row((_PLAIN, indent), (_HELP, heading[:-2]), (_PLAIN, f": {first}"))
             for line in more:
                 self.row((_PLAIN, indent + " " * len(heading) + line))
@@ -264,7 +269,7 @@ def _place(source: Source, span: Span, text: str, style: str) -> _Label:
     end_cell = _cell(source, last, end_column - 1)
     if first == last:
         end_cell = max(end_cell, start_cell + 1)
-    return _Label(first, start_cell, last, end_cell, text, style, (first, column))
+    return _Label(first, start_cell, last, end_cell, hide_passwords(text), style, (first, column))
 
 
 def _cell(source: Source, line: int, column: int) -> int:
@@ -309,6 +314,7 @@ def _coloured(
 
 
 def _written(row: _Row, color: bool) -> str:
+    row = [(style, escape_controls(text)) for style, text in row]
     if not color:
         return "".join(text for _, text in row)
     runs: _Row = []
@@ -317,7 +323,7 @@ def _written(row: _Row, color: bool) -> str:
             runs[-1] = (runs[-1][0], runs[-1][1] + text)
         elif text:
             runs.append((style, text))
-    return "".join(f"\x1b[{style}m{text}\x1b[0m" if style else text for style, text in runs)
+    return "".join(styled(text, style) for style, text in runs)
 
 
 def render(diagnostic: Diagnostic, color: bool = False) -> str:

@@ -27,6 +27,7 @@ from meshc.discovery import ProjectError
 from meshc.modules.desugar_tests import listed_tests
 from meshc.source import Source
 from meshc.syntax import parse
+from meshrt.system.terminal import escape_lines
 
 
 class Failed(Exception):
@@ -114,7 +115,7 @@ class TestItem(pytest.Item):
     def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
         """What pytest shows of a failure."""
         if isinstance(excinfo.value, Failed):
-            return str(excinfo.value)
+            return escape_lines(str(excinfo.value))
         return super().repr_failure(excinfo, style)
 
     def reportinfo(self) -> tuple[os.PathLike[str], int, str]:

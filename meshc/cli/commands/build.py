@@ -13,6 +13,7 @@ from meshc.cli.report import Reporter
 from meshc.discovery import Inputs, ProjectError, discover
 from meshc.modules.naming import python_name
 from meshc.optimize.pipeline import PASSES
+from meshrt.system.terminal import escape_controls
 
 
 def build(options: argparse.Namespace, disabled: frozenset[str]) -> int:
@@ -55,8 +56,10 @@ def _emit_python(inputs: Inputs, reporter: Reporter, disabled: frozenset[str]) -
         return reporter.failure(str(failed), failed.diagnostics)
     reporter.diagnostics(analysis.warnings)
     modules = [
-        f"# {python_name(module.name)}: Mesh module {module.name}, {module.source.path}\n\n"
-        f"{ast.unparse(tree)}\n"
+        escape_controls(
+            f"# {python_name(module.name)}: Mesh module {module.name}, {module.source.path}"
+        )
+        + f"\n\n{ast.unparse(tree)}\n"
         for module, tree in lower_program(analysis, disabled)
     ]
     return print_page("\n\n".join(modules))

@@ -84,10 +84,12 @@ def watch(path: str, *, no_color: bool = False, hints: bool = False, python: boo
             status = reporter.refusal(error)
         # Checking leaves circles, and switches the collector off.
         gc.collect()
-        reporter.status(f"\n{'' if status else 'No errors. '}Waiting for changes; Ctrl-C ends.")
+        reporter.status("")
+        reporter.status(f"{'' if status else 'No errors. '}Waiting for changes; Ctrl-C ends.")
         changed, now = changes(root, now)
         reporter = Reporter(no_color=no_color)
-        reporter.status(f"\nChanged: {', '.join(sorted(map(os.path.relpath, changed)))}")
+        reporter.status("")
+        reporter.status(f"Changed: {', '.join(sorted(map(os.path.relpath, changed)))}")
 
 
 def _findings(

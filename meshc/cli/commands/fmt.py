@@ -13,11 +13,11 @@ from typing import NamedTuple
 from meshc.cli.commands.fmt_cache import FormattedTexts
 from meshc.cli.report import Reporter
 from meshc.discovery import TEST_SUFFIX, ProjectError
+from meshrt.system.terminal import ERASE_TO_END_OF_LINE, escape_controls, escape_lines
 
 STDIN = "-"
 _PATIENCE = 1.0
 """After so many seconds a terminal shows how far the work is."""
-_ERASE_REST = "\x1b[K"
 
 
 class Options(NamedTuple):
@@ -123,7 +123,7 @@ class _Run:
         for number, path in enumerate(files):
             if self.reporter.terminal and monotonic() - begin > _PATIENCE:
                 # What is written next stands in its place.
-                _show(f"{number} of {len(files)} files{_ERASE_REST}\r")
+                _show(f"{number} of {len(files)} files{ERASE_TO_END_OF_LINE}\r")
             data = _read(path)
             new = self.formatted(path, data)
             if new is not None and new != data:
@@ -131,7 +131,7 @@ class _Run:
                 if not self.only_looks:
                     _write(path, new)
         if self.reporter.terminal:
-            _show(_ERASE_REST)
+            _show(ERASE_TO_END_OF_LINE)
 
     def tell(self, path: str, data: bytes, new: bytes) -> None:
         """Count a text that changes, and show what was asked for."""
@@ -196,7 +196,7 @@ def print_difference(path: str, old: bytes, new: bytes) -> None:
     from difflib import diff_bytes, unified_diff
 
     before, after = old.splitlines(keepends=True), new.splitlines(keepends=True)
-    name = os.fsencode(path)
+    name = os.fsencode(escape_controls(path))
     lines = diff_bytes(unified_diff, before, after, name, name)
     _print(b"".join(line if line.endswith(b"\n") else line + _NO_NEWLINE for line in lines))
 
@@ -210,6 +210,9 @@ _NO_NEWLINE = b"\n\\ No newline at end of file\n"
 
 
 def _print(data: bytes) -> None:
+    """Write source text to standard output. A pipe or a file receives the exact bytes."""
+    if sys.stdout.isatty():
+        data = escape_lines(data.decode("utf-8", "surrogateescape")).encode()
     try:
         sys.stdout.buffer.write(data)
         sys.stdout.flush()

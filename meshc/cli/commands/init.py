@@ -10,6 +10,7 @@ from pathlib import Path
 from meshc.cli.report import Reporter
 from meshc.discovery import MANIFEST
 from meshc.manifest.schema import is_name
+from meshrt.system.terminal import escape_controls
 
 TEMPLATES = Path(__file__).parent.with_name("templates")
 TODO_API = "todo-api"
@@ -41,7 +42,7 @@ def create(name: str, clustered: bool, template: str | None, database: str | Non
         return reporter.failure(
             f"Failed to write '{error.filename or name}': {error.strerror or error}"
         )
-    sys.stdout.write(f"Created {kind} '{name}'\n")
+    sys.stdout.write(f"Created {kind} '{escape_controls(name)}'\n")
     if not is_name(own):
         reporter.status(
             f"note: no other project can depend on a package called '{own}'; "

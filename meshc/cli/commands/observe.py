@@ -31,10 +31,11 @@ def observe(options: argparse.Namespace) -> int:
         if options.json:
             return json.dumps({"target": options.target, **found}, indent=2) + "\n"
         lines = process_lines(found) if options.process else overview_lines(found, options.target)
+        # Messages and names are untrusted. Escapes make a line wider, so they come first.
+        lines = [printable(line) for line in lines]
         if lasting:
             lines = fitted(lines, *shutil.get_terminal_size())
-        # Messages and names are any text: none of it is for the terminal to obey, or begins a line.
-        return "".join(f"{printable(line)}\n" for line in lines)
+        return "".join(f"{line}\n" for line in lines)
 
     return show_answers("observe", options, ask, _EVERY if lasting else None)
 

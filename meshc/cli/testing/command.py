@@ -15,6 +15,7 @@ from meshc.cli.testing.results import FileResult
 from meshc.cli.testing.runner import Options, Runner
 from meshc.cli.testing.targets import orphaned_snapshots, project_modules, select
 from meshc.discovery import ProjectError
+from meshrt.system.terminal import escape_controls
 
 NO_FILES = "No *.test.mpl files found."
 SLOWEST = 5
@@ -38,7 +39,8 @@ def run_tests(path: str | None, options: Options, reporter: Reporter | None = No
     while True:
         say("\nWaiting for changes; Ctrl-C ends.\n")
         changed, now = changes(root, now)
-        say(f"\nChanged: {', '.join(sorted(map(os.path.relpath, changed)))}\n")
+        names = ", ".join(sorted(map(os.path.relpath, changed)))
+        say(f"\nChanged: {escape_controls(names)}\n")
         _run(path, options, Reporter(no_color=options.no_color), changed)
 
 
@@ -170,5 +172,8 @@ def _summarise(run: Runner, results: list[FileResult], seconds: float) -> None:
             ((test.seconds, result.file, test.name) for result in results for test in result.tests),
             reverse=True,
         )
-        lines = [f"  {time:.2f}s  {file}: {name}\n" for time, file, name in longest[:SLOWEST]]
+        lines = [
+            escape_controls(f"  {time:.2f}s  {file}: {name}") + "\n"
+            for time, file, name in longest[:SLOWEST]
+        ]
         say("".join(["\nSlowest:\n", *lines]))

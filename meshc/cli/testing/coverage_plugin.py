@@ -14,6 +14,7 @@ from meshc.source import Source, Span
 from meshc.syntax import tree
 from meshc.syntax.coverage_branches import Branch, branches, entries
 from meshc.syntax.walk import children
+from meshrt.system.terminal import escape_controls
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,6 +100,12 @@ class _Reporter(FileReporter):
         super().__init__(filename)
         self.file = file
         self.heads = heads
+
+    def relative_filename(self) -> str:
+        """Return the escaped name for all reports, which coverage.py also uses as a link."""
+        name = escape_controls(super().relative_filename())
+        # A name such as `javascript:f().mpl` would become a URL with that scheme.
+        return name.replace(":", "\\u003a")
 
     def source(self) -> str:
         return self.file.text

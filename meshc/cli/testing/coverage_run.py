@@ -21,6 +21,7 @@ from meshc.cli.testing.coverage_plugin import CoveredFile, MeshFiles, covered_fi
 from meshc.cli.testing.targets import program_of as inputs_of
 from meshc.discovery import Inputs, ProjectError
 from meshc.modules.naming import python_name
+from meshrt.system.terminal import escape_controls
 
 
 @contextmanager
@@ -114,8 +115,9 @@ def _arcs(file: CoveredFile) -> list[tuple[int, int]]:
 
 def _unsent(files: dict[str, CoveredFile]) -> str:
     lines = [
-        f"  {os.path.relpath(path)}:{branch.line}: {branch.owner}: {branch.message}\n"
+        f"  {os.path.relpath(path)}:{branch.line}: {branch.owner}: {branch.message}"
         for path, file in sorted(files.items())
         for branch in file.unsent
     ]
+    lines = [escape_controls(line) + "\n" for line in lines]
     return "".join(["\nArms of `receive` that no test reached:\n", *lines]) if lines else ""

@@ -13,6 +13,7 @@ from tempfile import TemporaryFile
 from meshc.cli.testing.console import say
 from meshc.cli.testing.results import FileResult, TestResult
 from meshc.diagnostics import Diagnostic, render_json
+from meshrt.system.terminal import escape_controls
 
 
 class Events:
@@ -66,4 +67,4 @@ class Events:
     def _tell(self, action: str, **what: object) -> None:
         event: dict[str, object] = {"action": action, "file": self._file}
         event |= {name: value for name, value in what.items() if value not in ("", [])}
-        say(json.dumps(event, ensure_ascii=False) + "\n")
+        say(escape_controls(json.dumps(event, ensure_ascii=False)) + "\n")

@@ -8,14 +8,11 @@ reports of the compiler.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from xml.etree.ElementTree import Element, ElementTree, SubElement, indent
 
 from meshc.cli.testing.results import FileResult
-
-# What XML 1.0 has no characters for.
-_NO_XML = re.compile("[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
+from meshrt.system.terminal import escape_lines
 
 
 def write_junit(path: str, results: Sequence[FileResult], seconds: float) -> None:
@@ -64,4 +61,5 @@ def _count(element: Element, tests: int, failures: int, errors: int, seconds: fl
 
 
 def _text(text: str) -> str:
-    return _NO_XML.sub("\N{REPLACEMENT CHARACTER}", text)
+    """Escape control characters, and the two other characters that XML 1.0 does not allow."""
+    return escape_lines(text).replace("\ufffe", "\\ufffe").replace("\uffff", "\\uffff")

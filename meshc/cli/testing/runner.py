@@ -26,6 +26,7 @@ from meshc.cli.testing.results import FileResult, TestResult
 from meshc.cli.testing.targets import program_of, snapshots_of
 from meshc.diagnostics import Diagnostic, render
 from meshc.discovery import Inputs, ProjectError
+from meshrt.system.terminal import escape_controls, safe_line, styled
 
 
 @dataclass(frozen=True, slots=True)
@@ -110,7 +111,7 @@ class Runner:
         if events is not None:
             events.ended(result)
         elif reason:
-            say(f"{self.styled('1;31', what)}: {file}\n  {reason}\n")
+            say(f"{self.styled('1;31', what)}: {escape_controls(file)}\n  {safe_line(reason)}\n")
         if options.quiet:
             say(self.styled("32", ".") if result.passed else self.styled("31", "F"))
         return result
@@ -239,5 +240,5 @@ class Runner:
         return measured(self.notes, self.project)
 
     def styled(self, style: str, text: str) -> str:
-        """A text as a terminal shows it in that style, where there are colours."""
-        return f"\x1b[{style}m{text}\x1b[0m" if self.color else text
+        """Return `text` with its control characters escaped, in `style` if colours are on."""
+        return styled(escape_controls(text), style if self.color else "")

@@ -17,7 +17,8 @@ from meshc.source import Source, SourceError, decode_source
 from meshc.tools.repl.documentation import documentation
 from meshc.tools.repl.input_parsing import SHOWN, as_expression
 from meshc.tools.repl.shell import Quit, Shell, seconds_of
-from meshrt.system.stdio import write_out
+from meshrt.system.stdio import write_error, write_out
+from meshrt.system.terminal import CLEAR_SCREEN, escape_lines
 
 HELP = """\
 Mesh REPL: type an expression to see its value, or a definition to use it later.
@@ -49,7 +50,8 @@ async def command(shell: Shell, text: str) -> None:
     name, _, argument = text[1:].partition(" ")
     action = _COMMANDS.get(name)
     if action is None:
-        shell.error(f"Unknown command: :{name}\nType :help for the commands.")
+        shell.error(f"Unknown command: :{name}")
+        write_error("Type :help for the commands.\n")
         return
     await action(shell, argument.strip())
 
@@ -63,7 +65,7 @@ async def _quit(shell: Shell, _argument: str) -> None:
 
 
 async def _clear(shell: Shell, _argument: str) -> None:
-    write_out("\x1b[2J\x1b[H")
+    write_out(CLEAR_SCREEN)
 
 
 async def _reset(shell: Shell, _argument: str) -> None:
@@ -99,7 +101,7 @@ async def _doc(shell: Shell, argument: str) -> None:
         shell.report(failure)
         return
     if page:
-        write_out(page)
+        write_out(escape_lines(page))
     elif not shell.documentation(argument):
         shell.failed = True
 
@@ -212,7 +214,7 @@ def _asked(name: str, *, of_process: bool = False) -> Callable[[Shell, str], Awa
         if answer.startswith("Error: "):
             shell.error(answer.removeprefix("Error: ").rstrip("\n"))
         else:
-            write_out(answer)
+            write_out(escape_lines(answer))
 
     return ask
 

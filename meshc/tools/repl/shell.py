@@ -20,6 +20,7 @@ from meshc.tools.repl.input_parsing import SHOWN, as_expression
 from meshc.tools.repl.session import Prepared, Session
 from meshrt.repl.evaluation import Job, Outcome
 from meshrt.system.stdio import write_error, write_out
+from meshrt.system.terminal import escape_lines, safe_line
 
 BANNER = "Mesh REPL v{} (type :help for commands)\n"
 _REPLACED = (
@@ -163,7 +164,7 @@ class Shell:
             self.failed = True
             said = {"exit": f"exit({outcome.text})", "signal": outcome.text or "stopped"}
             if outcome.kind in said:
-                write_error(f"Error: {said[outcome.kind]}\n")
+                self.error(said[outcome.kind])
             return False
         replaced = {n for n, known in self.session.names.items() if known.is_function}
         self.session.accept(prepared)
@@ -173,7 +174,7 @@ class Shell:
                 value = f"<fn/{prepared.arity}>"
             elif value.startswith("#") and not value.startswith("#{"):
                 value = f"<{prepared.type}>"
-            write_out(f"{value} :: {prepared.type}\n")
+            write_out(escape_lines(f"{value} :: {prepared.type}\n"))
         elif not quiet:
             for name, known in prepared.defines.items():
                 if known.is_defined:
@@ -183,9 +184,9 @@ class Shell:
         return True
 
     def error(self, text: str) -> None:
-        """Say what is wrong with an input."""
+        """Report an error as one escaped line, and mark the session as failed."""
         self.failed = True
-        write_error(f"Error: {text}\n")
+        write_error(f"Error: {safe_line(text)}\n")
 
     def report(self, failure: CompilationFailed | ProjectError) -> None:
         """Show the errors of an input."""

@@ -794,7 +794,7 @@ def test_a_report_for_continuous_integration(project: Path) -> None:
         assert failure.get("message") == "a.test.mpl:4: assert failed: false"
         assert failure.text == (
             "a.test.mpl:4: assert failed: false\n"
-            "a.test.mpl:5: assert_eq failed\n  left:  \ufffd&\n  right: b"
+            "a.test.mpl:5: assert_eq failed\n  left:  \\u001b&\n  right: b"
         )
         assert float(root.get("time", "")) > 0
         (error,) = root[1][0]

@@ -357,9 +357,9 @@ def test_control_characters_do_not_reach_the_terminal() -> None:
         [E1] Error: m
            ╭─[ a.mpl:1:8 ]
            │
-         1 │ a�[31m b c
-           │        ┬␣␣
-           │        ╰── here
+         1 │ a\\u001b[31m b\\u202e c
+           │             ┬␣␣
+           │             ╰── here
         ───╯
     """)
 
