@@ -11,6 +11,7 @@ characters none.
 
 from __future__ import annotations
 
+import re
 import unicodedata
 from dataclasses import dataclass
 
@@ -71,12 +72,20 @@ def _cell_width(char: str) -> int:
     return 2 if unicodedata.east_asian_width(char) in ("W", "F") else 1
 
 
+def _mask_passwords(line: str) -> str:
+    """Hide the credentials of URLs in a source line. Interpolations are code, and stay visible."""
+    masked = list(hide_passwords(line, keep_length=True))
+    for code in re.finditer(r"\$\{[^{}]*\}", line):
+        masked[code.start() : code.end()] = code[0]
+    return "".join(masked)
+
+
 def _expand(line: str) -> tuple[str, list[int]]:
     """Return the line as shown, and the cell of each character and of the end of the line."""
     shown: list[str] = []
     cells: list[int] = []
     at = 0
-    for char in hide_passwords(line, keep_length=True):
+    for char in _mask_passwords(line):
         cells.append(at)
         if char == "\t":
             width = _TAB - at % _TAB

@@ -17,7 +17,7 @@ _SECRET_PARAMETER = re.compile(
 # A word. If it ends in `//user:text`, where the text is not a port, the password may contain
 # spaces, so the word extends to a nearby `@` on the same line.
 _WORD = re.compile(
-    r"""(?:[^\s/]|/(?!/[^\s/:@\[]*:(?![0-9]+\b)[^\s@]{0,200}[ \t][^\n@]{0,200}@))++"""
+    r"""(?:[^\s/]|/(?!/[^\s/:@\[]*:(?![0-9]+\b)[^\s@]{1,200}[ \t][^\n@]{0,200}@))++"""
     r"""(?://[^\n@]*@\S*)?"""
 )
 _AUTHORITY = re.compile(r"//++(?=([^/?#]*))")

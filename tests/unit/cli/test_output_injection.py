@@ -39,6 +39,11 @@ def test_diagnostic_is_escaped_and_redacted_in_every_format() -> None:
     assert underline.index("─") == excerpt.index("wrong")
 
 
+def test_excerpt_shows_the_interpolations_in_a_url() -> None:
+    source = Source("a.mpl", '"postgres://${user}:secret@db"')
+    assert "//${user}*******@db" in render(Diagnostic("E0004", "m", source, Span(14, 18)))
+
+
 @pytest.mark.parametrize(
     "command", [["check"], ["check", "--json"], ["migrate"], ["help"], ["lsp"], ["run", "a.mpl"]]
 )

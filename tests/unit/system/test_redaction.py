@@ -64,6 +64,7 @@ def test_credentials_are_hidden(text: str, expected: str) -> None:
         "http://localhost:8080/users/ann@example.org",
         "http://[::1]:8080/@ann",
         "http://host:8080 belongs to ann@example.org",
+        "https://host: refused by a@127.0.0.1",
         "node a@127.0.0.1:9000",
         "let password = read()",
     ],
