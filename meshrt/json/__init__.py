@@ -1,14 +1,16 @@
 """JSON encoding, parsing and decoding.
 
 A Mesh value of type `Json` is a string in canonical form: no whitespace, members sorted by key,
-and numbers as `encode.json_float` writes them. Inside this package, a parsed document consists
-of dict, list, str, int, float, bool and None.
+and numbers as `numerals.canonical_numeral` writes them. Inside this package, a parsed document
+consists of dict, list, str, int, Numeral, bool and None.
 
     encode            Mesh values to JSON
     parse             JSON to documents
+    numerals          numbers that are kept as text
     strict_parser     the fallback parser, which reports exact errors
     canonical         documents to canonical JSON
     decode, decimals  documents to Mesh values
+    datetimes         `DateTime` to and from JSON
     pointer           access to a part of a document
     pretty            the pretty-printer
 """

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from meshrt.json.encode import json_array, json_float, json_string
-from meshrt.json.strict_parser import Numeral
+from meshrt.json.encode import json_float, json_string
+from meshrt.json.numerals import Numeral, canonical_numeral
+from meshrt.values.collections.chunked import PIECE, joined, sorted_in_pieces
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -13,21 +14,32 @@ __mesh_preemptible__ = True
 
 
 def canonical(tree: Any) -> str:
-    """The text of a parsed document: compact, members sorted by key."""
+    """Return the text of a document, without whitespace and with members sorted by key."""
     cls = tree.__class__
     if cls is str:
         return json_string(tree)
     if cls is int:
         return str(tree)
-    if cls is float:
-        return json_float(tree)
+    if cls is Numeral:
+        return canonical_numeral(tree)
     if cls is list:
-        return json_array([canonical(item) for item in tree])
+        if len(tree) > PIECE:
+            return f"[{joined(canonical, tree, ',')}]"
+        return f"[{','.join([canonical(item) for item in tree])}]"
     if cls is dict:
+        if len(tree) > PIECE:
+            return _large_object(tree)
         members = [f"{json_string(key)}:{canonical(tree[key])}" for key in sorted(tree)]
         return "{" + ",".join(members) + "}"
-    if cls is Numeral:
-        return canonical(tree.plain())
+    if cls is float:
+        return json_float(tree)
     if tree is None:
         return "null"
     return "true" if tree else "false"
+
+
+def _large_object(members: dict[str, Any]) -> str:
+    keys = sorted_in_pieces(list(members))
+    return (
+        "{" + joined(lambda key: f"{json_string(key)}:{canonical(members[key])}", keys, ",") + "}"
+    )

@@ -1,13 +1,10 @@
-"""Decimals out of JSON documents. A program that reads any imports this, and from then on its
-documents keep the digits of their numbers."""
+"""The JSON decoder for `Decimal`."""
 
 from __future__ import annotations
 
-from meshrt.json.decode import JsonMismatch, read_with
-from meshrt.json.parse import parse_numerals
-from meshrt.json.strict_parser import Numeral
-from meshrt.values import float_text
-from meshrt.values.decimal import Decimal, decimal_of
+from meshrt.json.decode import OUT_OF_RANGE, JsonMismatch
+from meshrt.json.numerals import Numeral, written_exponent
+from meshrt.values.decimal import MAX_PARSED_LENGTH, Decimal, decimal_of
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -15,15 +12,22 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
-read_with(parse_numerals)
+# Without a limit, the 11 characters of `1e999999999` would expand to a gigabyte of digits.
+_MAX_EXPONENT = 1000
 
 
 def json_to_decimal(tree: Any) -> Decimal:
-    """Of a number with an exponent the digits that a Float shows."""
-    if tree.__class__ is Numeral:
-        return decimal_of(tree.text)
+    """Decode a number exactly. Raises JsonMismatch if it is too long or its exponent too large."""
     if tree.__class__ is int:
         return decimal_of(tree)
-    if tree.__class__ is float:
-        return decimal_of(float_text(tree))
-    raise JsonMismatch("expected Decimal")
+    if tree.__class__ is not Numeral:
+        raise JsonMismatch("expected Decimal")
+    text = tree.decode()
+    if len(text) > MAX_PARSED_LENGTH:
+        raise JsonMismatch(OUT_OF_RANGE)
+    if "e" not in text and "E" not in text:
+        return decimal_of(text)
+    if abs(written_exponent(text)) > _MAX_EXPONENT:
+        raise JsonMismatch(OUT_OF_RANGE)
+    # A Decimal has no exponent, so write the digits out.
+    return decimal_of(decimal_of(text).text())

@@ -13,9 +13,10 @@ from __future__ import annotations
 
 from meshrt.json.canonical import canonical
 from meshrt.json.encode import json_string
+from meshrt.json.numerals import Numeral, exact_int
 from meshrt.json.parse import parse
-from meshrt.json.strict_parser import JsonSyntaxError, Numeral
-from meshrt.values import INT_MAX, INT_MIN, NONE, Err, List, Map, Ok, Panic, Some, Variant, truncate
+from meshrt.json.strict_parser import JsonSyntaxError
+from meshrt.values import NONE, Err, List, Map, Ok, Panic, Some, Variant
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -26,18 +27,7 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
-_read: Callable[[str], Any] = parse
-
-
-def read_with(reader: Callable[[str], Any]) -> None:
-    """Let documents be read with another function than `parse`."""
-    global _read
-    _read = reader
-
-
-def read_document(text: str) -> Any:
-    """The document in a text that values are made of. Raises JsonSyntaxError."""
-    return _read(text)
+OUT_OF_RANGE = "number out of range"
 
 
 class JsonMismatch(Exception):
@@ -58,7 +48,7 @@ class JsonMismatch(Exception):
 def decode_json(text: str, decode: Decoder) -> Variant:
     """`Ok` of the value that `decode` makes of a JSON text, or `Err` of what is wrong."""
     try:
-        return Ok(decode(read_document(text)))
+        return Ok(decode(parse(text)))
     except JsonSyntaxError as error:
         return Err(str(error))
     except JsonMismatch as mismatch:
@@ -69,34 +59,26 @@ def decode_json(text: str, decode: Decoder) -> Variant:
 
 
 def json_to_int(tree: Any) -> int:
-    """A fraction is cut off."""
-    if tree.__class__ is int and INT_MIN <= tree <= INT_MAX:
+    """Decode a number that equals a 64-bit integer, such as `1`, `1.0` or `1e3`."""
+    if tree.__class__ is int:
         number: int = tree
         return number
-    if tree.__class__ is float:
-        return truncate(tree)
-    if tree.__class__ is Numeral:
-        return json_to_int(_plain(tree))
-    raise JsonMismatch("expected Int")
+    if tree.__class__ is not Numeral:
+        raise JsonMismatch("expected Int")
+    exact = exact_int(tree)
+    if exact is None:
+        raise JsonMismatch("expected Int, found a number with a fraction or more than 64 bits")
+    return exact
 
 
 def json_to_float(tree: Any) -> float:
-    """An integer will do."""
-    if tree.__class__ is float:
-        number: float = tree
-        return number
-    if tree.__class__ is int:
-        return float(tree)
-    if tree.__class__ is Numeral:
-        return json_to_float(_plain(tree))
-    raise JsonMismatch("expected Float")
-
-
-def _plain(number: Numeral) -> int | float:
-    try:
-        return number.plain()
-    except OverflowError:
-        raise JsonMismatch("number out of range") from None
+    """Decode a number as the nearest Float. A number that would become infinite is an error."""
+    if tree.__class__ is not Numeral and tree.__class__ is not int:
+        raise JsonMismatch("expected Float")
+    number = float(tree)
+    if number - number:
+        raise JsonMismatch(OUT_OF_RANGE)
+    return number
 
 
 def json_to_bool(tree: Any) -> bool:
@@ -113,11 +95,8 @@ def json_to_string(tree: Any) -> str:
 
 
 def json_to_json(tree: Any) -> str:
-    """A part that stays JSON."""
-    try:
-        return canonical(tree)
-    except OverflowError:
-        raise JsonMismatch("number out of range") from None
+    """Decode any part of a document as a `Json` value."""
+    return canonical(tree)
 
 
 def json_to_unknown(_tree: Any) -> Any:

@@ -11,11 +11,12 @@ from __future__ import annotations
 
 from types import NoneType
 
-from meshrt.values import List, Map, NoneVariant, Panic, Some
+from meshrt.values import List, Map, NoneVariant, Panic, Some, float_text
+from meshrt.values.collections.chunked import PIECE, join, joined, sorted_in_pieces
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
+    from collections.abc import Callable
     from typing import Any
 
     def json_string(text: str) -> str:
@@ -31,11 +32,13 @@ __mesh_preemptible__ = True
 
 
 def json_float(number: float) -> str:
-    """The shortest digits that read back as `number`: plain decimals from 1e-5 to 1e16, an
-    exponent beyond; `null` for what JSON has no number for."""
+    """Return the shortest digits that parse back to `number`.
+
+    Magnitudes below 1e-5 and from 1e16 have an exponent. Raises Panic for NaN and the infinities.
+    """
     text = repr(number)
     if text.endswith(("n", "f")):
-        return "null"
+        raise Panic(f"cannot encode {float_text(number)} as JSON, which has only finite numbers")
     mantissa, marker, exponent = text.partition("e-")
     if not marker:
         return text
@@ -45,14 +48,20 @@ def json_float(number: float) -> str:
     return f"{sign}0.0000{mantissa.lstrip('-').replace('.', '')}"
 
 
-def json_array(texts: Iterable[str]) -> str:
-    """An array of encoded elements."""
-    return f"[{','.join(texts)}]"
+def json_array(texts: list[str]) -> str:
+    """Return the array of elements that are already encoded."""
+    return f"[{','.join(texts) if len(texts) <= PIECE else join(texts, ',')}]"
 
 
-def json_object(members: Iterable[tuple[str, str]]) -> str:
-    """An object of keys with encoded values, sorted by key."""
+def json_object(members: list[tuple[str, str]]) -> str:
+    """Return the object of keys and encoded values, sorted by key."""
+    if len(members) > PIECE:
+        return "{" + joined(_member, sorted_in_pieces(members), ",") + "}"
     return "{" + ",".join([f"{json_string(key)}:{text}" for key, text in sorted(members)]) + "}"
+
+
+def _member(member: tuple[str, str]) -> str:
+    return f"{json_string(member[0])}:{member[1]}"
 
 
 def _bool(value: bool) -> str:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from meshrt.json.decode import JsonMismatch, read_document
+from meshrt.json.decode import JsonMismatch
+from meshrt.json.parse import parse
 from meshrt.json.strict_parser import JsonSyntaxError
 from meshrt.values import NONE, Panic, Some, Variant
 
@@ -45,7 +46,7 @@ def _tree_of(document: str) -> Any:
     text, tree = _last
     if document != text:
         try:
-            tree = read_document(document)
+            tree = parse(document)
         except JsonSyntaxError:
             tree = None
         _last = document, tree

@@ -4,17 +4,19 @@ from __future__ import annotations
 
 import re
 
+from meshrt.values.collections.chunked import join
+
 __mesh_preemptible__ = True
 
-_TOKENS = re.compile(r'"[^"\\]*(?:\\.[^"\\]*)*"|\{\}|\[\]|[][{},:]|[^][{},:"]+')
+_TOKENS = re.compile(r'"[^"\\]*+(?:\\.[^"\\]*+)*+"|\{\}|\[\]|[][{},:]|[^][{},:"]+')
 
 
 def laid_out(text: str) -> str:
-    """A canonical text with a line for each element and member, two blanks further in than what it
-    is in."""
+    """Indent canonical JSON by two spaces per level, with one element or member per line."""
     pieces: list[str] = []
     line = "\n"
-    for token in _TOKENS.findall(text):
+    for match in _TOKENS.finditer(text):
+        token = match[0]
         if token in ("{", "["):
             line += "  "
             pieces += (token, line)
@@ -25,4 +27,4 @@ def laid_out(text: str) -> str:
             pieces += (token, line)
         else:
             pieces.append(": " if token == ":" else token)
-    return "".join(pieces)
+    return join(pieces, "")

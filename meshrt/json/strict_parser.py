@@ -7,6 +7,8 @@ column counts the bytes that have been read on the line.
 
 from __future__ import annotations
 
+from meshrt.json.numerals import integer_or_numeral
+
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, NoReturn
@@ -32,36 +34,6 @@ _NAMES = {"t": ("true", True), "f": ("false", False), "n": ("null", None)}
 
 class JsonSyntaxError(ValueError):
     """A text that is not JSON; its message tells what and where."""
-
-
-def number_of(digits: str) -> int | float:
-    """The value of a number without fraction and exponent: an Int where it fits one. Raises
-    OverflowError beyond the range of Floats."""
-    if len(digits) < 19:
-        return int(digits) if digits != "-0" else -0.0
-    if len(digits) < 400:
-        number = int(digits)
-        return number if -(1 << 63) <= number < 1 << 63 else float(number)
-    raise OverflowError
-
-
-class Numeral:
-    """A number of a document as it is written, without exponent, where all its digits matter."""
-
-    __slots__ = ("text",)
-
-    def __init__(self, text: str) -> None:
-        self.text = text
-
-    def plain(self) -> int | float:
-        """What the number is where they do not matter. Raises OverflowError beyond the range of
-        Floats."""
-        if "." not in self.text:
-            return number_of(self.text)
-        number = float(self.text)
-        if number - number != 0:
-            raise OverflowError
-        return number
 
 
 class Reader:
@@ -144,7 +116,10 @@ class Reader:
                     self._fail("trailing comma", self._at + 1)
             if not following:
                 self._ended("a value" if items else "a list")
-            items.append(self._value(depth))
+            if run := self._run("[]", depth):
+                items += run
+            else:
+                items.append(self._value(depth))
             following = self._skip()
         self._at += 1
         return items
@@ -168,18 +143,34 @@ class Reader:
                 self._ended("an object")
             if following != '"':
                 self._fail("key must be a string", self._at + 1)
-            self._at += 1
-            key = self._string()
-            following = self._skip()
-            if not following:
-                self._ended("an object")
-            if following != ":":
-                self._fail("expected `:`", self._at + 1)
-            self._at += 1
-            members[key] = self._value(depth)
+            if run := self._run("{}", depth):
+                members.update(run)
+            else:
+                key = self._key()
+                members[key] = self._value(depth)
             following = self._skip()
         self._at += 1
         return members
+
+    def _key(self) -> str:
+        """Read the key of a member and the colon after it."""
+        self._at += 1
+        key = self._string()
+        following = self._skip()
+        if not following:
+            self._ended("an object")
+        if following != ":":
+            self._fail("expected `:`", self._at + 1)
+        self._at += 1
+        return key
+
+    def _run(self, brackets: str, depth: int) -> Any:
+        """Read several elements or members at once, if a subclass has a faster way.
+
+        `brackets` is `[]` or `{}`, and `depth` is the nesting depth of that container. Return a
+        list or a dict, or None if nothing was read.
+        """
+        return None
 
     # -- numbers
 
@@ -205,17 +196,8 @@ class Reader:
             if text[self._at : self._at + 1] in ("+", "-"):
                 self._at += 1
             self._some_digits()
-        return self.number(text[start : self._at], whole)
-
-    def number(self, digits: str, whole: bool) -> Any:
-        """The value of a number that has just been read."""
-        try:
-            number = number_of(digits) if whole else float(digits)
-        except OverflowError:
-            number = float("inf")
-        if number - number != 0:
-            self._fail("number out of range", self._at)
-        return number
+        number = text[start : self._at]
+        return integer_or_numeral(number) if whole else number.encode()
 
     def _some_digits(self) -> None:
         text = self._text

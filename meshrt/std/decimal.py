@@ -15,8 +15,8 @@ _INT_DIGITS = 19
 
 @mesh("String.to_decimal", "(String) -> Option<Decimal>")
 def from_text(text: str) -> Variant:
-    """The number written in the text, in digits with a sign and a point, and with white space
-    around it allowed; otherwise None. Exponents are not taken.
+    """Parse a decimal number, which may have a sign, a point and surrounding whitespace. Return
+    None for anything else, including an exponent or more than 150,000 characters.
 
     Example: String.to_decimal("0.10").map(fn d -> "${d}" end) == Some("0.10")
     """

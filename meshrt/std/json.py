@@ -11,7 +11,6 @@ from meshrt.json.canonical import canonical
 from meshrt.json.decode import decode_json, json_to_unknown
 from meshrt.json.encode import json_string, json_value
 from meshrt.json.parse import parse as parse_document
-from meshrt.json.parse import parse_digits
 from meshrt.json.strict_parser import JsonSyntaxError
 from meshrt.library import mesh
 from meshrt.values import Err, List, Map, Ok, Variant
@@ -29,7 +28,8 @@ __mesh_preemptible__ = True
 @mesh("JSON.parse", "(String) -> Result<Json, String>")
 @mesh("Json.parse", "(String) -> Result<Json, String>")
 def parse(text: str) -> Variant:
-    """The document in the text, in canonical form; `Err` tells what is wrong, and where.
+    """Parse a document (RFC 8259) and return it in canonical form. Every number keeps its exact
+    value. `Err` describes the syntax error and its position.
 
     Example: Json.parse(" [1.50, 2] ") == Ok("[1.5,2]")
     """
@@ -50,7 +50,8 @@ def encode_json(document: str) -> str:
 
 @mesh("Json.encode", "(T) -> String where T: ToJson")
 def encode(value: Any) -> str:
-    """The JSON text of a value, as inside a `json { … }` literal.
+    """Encode a value as JSON, as a `json { … }` literal does. Panics if the value contains NaN or
+    an infinity.
 
     Example: Json.encode([Some(1), None]) == "[1,null]"
     """
@@ -73,9 +74,9 @@ def pretty(value: Any, encode: Callable[[Any], str] = json_value) -> str:
 @mesh("JSON.decode", "(String) -> Result<T, String> where T: FromJson")
 @mesh("Json.decode", "(String) -> Result<T, String> where T: FromJson")
 def decode(text: str, decode: Decoder = json_to_unknown) -> Variant:
-    """The value that a JSON text describes, of the type that is wanted there: Int, Float, Bool,
-    String, Json, a type that derives Json, or List, Option and Map from String of these. `Err`
-    tells what is wrong, and where.
+    """Decode JSON as the type that the context requires: Int, Float, Decimal, Bool, String,
+    DateTime, Json, a type that derives Json, or a List, Option or Map of these. An Int must be a
+    whole number that fits in 64 bits. `Err` describes the problem and its position.
 
     Example: Json.decode("[1, 2]") == Ok([1, 2])
     """
@@ -169,7 +170,7 @@ def get_nested(text: str, outer: str, inner: str) -> str:
 
 def _document(text: str) -> Any:
     try:
-        return parse_digits(text)
+        return parse_document(text)
     except JsonSyntaxError:
         return None
 

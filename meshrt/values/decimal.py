@@ -18,6 +18,10 @@ __mesh_preemptible__ = True
 # More decimal places than this no memory holds.
 _MOST_PLACES = 10**17
 
+MAX_PARSED_LENGTH = 150_000
+"""The length of the longest number that is parsed, in characters. Arithmetic cannot be preempted,
+and a division of such numbers takes about 100 ms. Every PostgreSQL `numeric` fits."""
+
 
 class _Exact:
     """What is needed of `decimal`."""
@@ -52,9 +56,11 @@ def decimal_of(digits: str | int) -> Decimal:
 
 
 def parsed_decimal(text: str) -> Decimal | None:
-    """Parse a Decimal, with surrounding whitespace allowed. Return None if `text` is invalid."""
+    """Parse a Decimal, ignoring surrounding whitespace. Return None if invalid or too long."""
     trimmed = text.strip(WHITE_SPACE)
-    return decimal_of(trimmed) if is_decimal(trimmed) else None
+    return (
+        decimal_of(trimmed) if len(trimmed) <= MAX_PARSED_LENGTH and is_decimal(trimmed) else None
+    )
 
 
 def is_decimal(text: str) -> bool:

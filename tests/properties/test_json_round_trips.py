@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import json
 import math
+from fractions import Fraction
 from typing import Any
+from unittest.mock import patch
 
 from hypothesis import given
 from hypothesis import strategies as st
 
 from meshrt.json.canonical import canonical
 from meshrt.json.encode import json_float, json_value
+from meshrt.json.numerals import Numeral
 from meshrt.json.parse import parse
 from meshrt.json.strict_parser import JsonSyntaxError, Reader
 from meshrt.values import INT_MAX, INT_MIN, NONE, List, Map, Some
@@ -27,6 +30,7 @@ TREES = st.recursive(
 
 def same(a: Any, b: Any) -> bool:
     """Equality that tells True from 1, 1 from 1.0, and 0.0 from -0.0."""
+    a, b = (float(each) if isinstance(each, Numeral) else each for each in (a, b))
     if type(a) is not type(b):
         return False
     if isinstance(a, float):
@@ -111,3 +115,28 @@ def test_soup_has_one_answer(text: str) -> None:
         except JsonSyntaxError as error:
             results.append(str(error))
     assert results[0] == results[1]
+
+
+@given(
+    st.from_regex(r"-?(0|[1-9][0-9]{0,21})(\.[0-9]{1,21})?([eE][+-]?[0-9]{1,3})?", fullmatch=True)
+)
+def test_reencoding_keeps_the_value_of_a_number(text: str) -> None:
+    assert Fraction(canonical(parse(text))) == Fraction(text)
+
+
+@given(st.lists(TREES, max_size=6), st.integers(1, 60), st.data())
+def test_parsing_in_windows_agrees_with_the_strict_parser(
+    tree: Any, window: int, data: st.DataObject
+) -> None:
+    def outcome(read: Any, text: str) -> str:
+        try:
+            return repr(read(text))
+        except JsonSyntaxError as error:
+            return str(error)
+
+    valid = json.dumps(tree, ensure_ascii=data.draw(st.booleans()))
+    at = data.draw(st.integers(0, len(valid)))
+    damaged = valid[:at] + data.draw(st.text('[]{}",:\\ 1', max_size=2)) + valid[at + 1 :]
+    with patch.multiple("meshrt.json.parse", WHOLE=0, WINDOW=window):
+        for text in (valid, damaged):
+            assert outcome(parse, text) == outcome(lambda text: Reader(text).document(), text)

@@ -24,8 +24,8 @@ _LEAVES = {
     "String": "json_to_string",
     "Json": "json_to_json",
 }
-# Parts of a document that have these classes are values as they are, without two calls.
-_CLASSES = {"Bool": "bool", "Float": "float", "Int": "int", "String": "str"}
+# A member of this class is decoded inline, which saves two calls. `bytes` is a numeral.
+_CLASSES = {"Bool": "bool", "Float": "bytes", "Int": "int", "String": "str"}
 _COMPOSITE = {"List": "json_to_list", "Option": "json_to_option", "Map": "json_to_map"}
 
 _Parameters = Mapping[TVar, str]
@@ -137,7 +137,13 @@ def _field(module: ModuleContext, name: str, type_: Type, params: _Parameters) -
     found = py.name("value")
     if helper == "json_optional_field":
         found = py.call(module.runtime("meshrt.values", "Some"), [found])
-    return py.choose(py.class_is(member, _CLASSES[type_.name]), found, field)
+    test = py.class_is(member, _CLASSES[type_.name])
+    if type_.name == "Float":
+        # The difference is NaN for an infinite number, which the slow path reports.
+        number = py.walrus("value", py.call("float", [py.name("value")]))
+        is_finite = py.compare(py.binary(number, "-", py.name("value")), "==", py.constant(0.0))
+        test = py.all_of([test, is_finite])
+    return py.choose(test, found, field)
 
 
 def _from_row(module: ModuleContext, info: StructInfo) -> ast.stmt:

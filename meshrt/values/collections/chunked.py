@@ -57,12 +57,34 @@ def keyed(keys: Sequence[Any]) -> dict[Any, None]:
     return result
 
 
-def joined(text: Callable[[Any], str], values: Sequence[Any]) -> str:
-    """`", ".join(map(text, values))`."""
+def joined(text: Callable[[Any], str], values: Sequence[Any], separator: str = ", ") -> str:
+    """Return `separator.join(map(text, values))`."""
     if len(values) <= 2 * PIECE:
-        return ", ".join(map(text, values))
+        return separator.join(map(text, values))
     starts = range(0, len(values), PIECE)
-    return ", ".join([", ".join(map(text, values[at : at + PIECE])) for at in starts])
+    return separator.join([separator.join(map(text, values[at : at + PIECE])) for at in starts])
+
+
+def join(strings: list[str], separator: str) -> str:
+    """Return `separator.join(strings)`."""
+    if len(strings) <= 2 * PIECE:
+        return separator.join(strings)
+    starts = range(0, len(strings), PIECE)
+    return separator.join([separator.join(strings[at : at + PIECE]) for at in starts])
+
+
+def converted(convert: Callable[[str], str], text: str) -> str:
+    """Return `convert(text)`, for a function that converts each character independently."""
+    if len(text) <= 2 * PIECE:
+        return convert(text)
+    return "".join([convert(text[at : at + PIECE]) for at in range(0, len(text), PIECE)])
+
+
+def translated(text: str, table: dict[int, str]) -> str:
+    """Return `text.translate(table)`."""
+    if len(text) <= 2 * PIECE:
+        return text.translate(table)
+    return converted(lambda piece: piece.translate(table), text)
 
 
 def sorted_in_pieces(values: Sequence[Any], key: Callable[[Any], Any] | None = None) -> list[Any]:

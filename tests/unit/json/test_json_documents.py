@@ -9,8 +9,9 @@ import pytest
 
 from meshrt.json.canonical import canonical
 from meshrt.json.encode import json_float, json_string
-from meshrt.json.parse import parse, parse_digits
+from meshrt.json.parse import parse
 from meshrt.json.strict_parser import JsonSyntaxError, Reader
+from meshrt.values import Panic
 
 WRONG = [
     ('{"a":}', "expected value at line 1 column 6"),
@@ -51,9 +52,6 @@ WRONG = [
     (".5", "expected value at line 1 column 1"),
     ("1e", "EOF while parsing a value at line 1 column 2"),
     ("1e+x", "invalid number at line 1 column 4"),
-    ("1e400", "number out of range at line 1 column 5"),
-    ("9" * 400, "number out of range at line 1 column 400"),
-    ("9" * 5000, "number out of range at line 1 column 5000"),
     ('"abc', "EOF while parsing a string at line 1 column 4"),
     ('"\\', "EOF while parsing a string at line 1 column 2"),
     ('"\\q"', "invalid escape at line 1 column 3"),
@@ -92,10 +90,15 @@ RIGHT = [
     ("[true,false,null]", "[true,false,null]"),
     ("[1.0, 1e2, -0, -0.0, 0]", "[1.0,100.0,-0.0,-0.0,0]"),
     ("[9223372036854775807, -9223372036854775808]", "[9223372036854775807,-9223372036854775808]"),
-    ("9223372036854775808", "9.223372036854776e+18"),
-    ("-9223372036854775809", "-9.223372036854776e+18"),
-    ("1" * 300, "1.1111111111111112e+299"),
-    ("[1e-400, 4.9e-324]", "[0.0,5e-324]"),
+    ("[1.50, 0.10000000000000000000, 4.9E-300, 0e999]", "[1.5,0.1,4.9e-300,0.0]"),
+    *(
+        (number, number)
+        for number in (
+            *("9223372036854775808", "-9223372036854775809", "1" + "0" * 22, "9" * 5000),
+            *("1e400", "-1e-400", "4.9e-324", "1e" + "9" * 5000, "9007199254740993.0"),
+            *("0.1234567890123456789", "1.0000000000000000001", "0.30000000000000004"),
+        )
+    ),
     (r'"\"\\\/\b\f\n\r\t\u0041"', r'"\"\\/\b\f\n\r\tA"'),
     (r'"\u0000\u001f\u007f"', '"\\u0000\\u001f\x7f"'),
     (r'"\ud83d\ude00é"', '"😀é"'),
@@ -115,6 +118,8 @@ def test_canonical_texts(text: str, expected: str) -> None:
     # The exact reader, which the C code usually spares us, agrees.
     assert canonical(Reader(text).document()) == expected
     assert canonical(parse(expected)) == expected
+    # Integers in a longer document take another path.
+    assert canonical(parse(text[0] + " " * 300 + text[1:] if text[0] == "[" else text)) == expected
 
 
 def test_brackets_in_strings_hide_no_depth() -> None:
@@ -124,8 +129,10 @@ def test_brackets_in_strings_hide_no_depth() -> None:
             parse(text)
 
 
-def test_integers_keep_their_digits_where_asked() -> None:
-    assert canonical(parse_digits('{"n": 18446744073709551616}')) == '{"n":18446744073709551616}'
+@pytest.mark.parametrize("number", ["nan", "inf", "-inf"])
+def test_encoding_a_number_that_is_not_finite_panics(number: str) -> None:
+    with pytest.raises(Panic, match=r"^cannot encode \S+ as JSON"):
+        json_float(float(number))
 
 
 @pytest.mark.parametrize(
@@ -148,9 +155,6 @@ def test_integers_keep_their_digits_where_asked() -> None:
         (5e-324, "5e-324"),
         (0.0, "0.0"),
         (-0.0, "-0.0"),
-        (float("nan"), "null"),
-        (float("inf"), "null"),
-        (float("-inf"), "null"),
     ],
 )
 def test_floats(number: float, text: str) -> None:

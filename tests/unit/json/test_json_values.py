@@ -71,14 +71,11 @@ def test_keys_are_sorted_by_code_point() -> None:
     ("decode", "tree", "value"),
     [
         (json_to_int, 3, 3),
-        (json_to_int, 2.9, 2),
-        (json_to_int, -2.9, -2),
-        (json_to_int, 1e300, (1 << 63) - 1),
-        (json_to_float, 1.5, 1.5),
+        (json_to_float, b"1.5", 1.5),
         (json_to_float, 2, 2.0),
         (json_to_bool, True, True),
         (json_to_string, "a", "a"),
-        (json_to_json, {"b": [1.50], "a": None}, '{"a":null,"b":[1.5]}'),
+        (json_to_json, {"b": [b"1.50"], "a": None}, '{"a":null,"b":[1.5]}'),
     ],
 )
 def test_plain_values(decode: Any, tree: Any, value: Any) -> None:
@@ -104,6 +101,41 @@ def test_other_kinds(decode: Any, expected: str, trees: list[Any]) -> None:
         with pytest.raises(JsonMismatch) as caught:
             decode(tree)
         assert caught.value.text() == expected
+
+
+@pytest.mark.parametrize(
+    ("text", "number"),
+    [
+        *(("1.0", 1), ("1e3", 1000), ("-12.50E+1", -125), ("100e-2", 1), ("-0", 0)),
+        *(("0e" + "9" * 30, 0), ("0." + "0" * 5000 + "1e5001", 1)),
+        ("9007199254740993.0", 9007199254740993),
+        ("9223372036854775807.0", 2**63 - 1),
+        ("-9.223372036854775808e18", -(2**63)),
+    ],
+    ids=lambda value: str(value)[:25],
+)
+def test_a_whole_number_decodes_exactly_as_an_int(text: str, number: int) -> None:
+    assert decode_json(text, json_to_int) == Ok(number)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        *("1.9", "-0.5", "1e30", "1e-400", "1e400", "1.0000000000000000001", "1e999999999"),
+        *("9223372036854775808", "-9223372036854775809", "9223372036854775808.0", "9" * 5000),
+    ],
+    ids=lambda value: value[:25],
+)
+def test_any_other_number_is_not_an_int(text: str) -> None:
+    error = "$[0]: expected Int, found a number with a fraction or more than 64 bits"
+    for padding in ("", " " * 300):
+        document = f"[{text}{padding}]"
+        assert decode_json(document, lambda tree: json_to_list(tree, json_to_int)) == Err(error)
+
+
+def test_a_number_that_overflows_is_not_a_float() -> None:
+    for text in ("1e400", "-1e400", "9" * 500):
+        assert decode_json(text, json_to_float) == Err("number out of range")
 
 
 def test_composite_values() -> None:

@@ -11,13 +11,7 @@ from hypothesis import strategies as st
 from meshrt.json.decimals import json_to_decimal
 from meshrt.json.decode import (
     decode_json,
-    json_to_float,
-    json_to_int,
-    json_to_json,
-    json_to_list,
-    read_with,
 )
-from meshrt.json.parse import parse, parse_numerals
 from meshrt.std import decimal as decimals
 from meshrt.std import float as floats
 from meshrt.values import (
@@ -34,7 +28,7 @@ from meshrt.values import (
     hash_value,
     order,
 )
-from meshrt.values.decimal import Decimal
+from meshrt.values.decimal import Decimal, parsed_decimal
 
 digits = st.text("0123456789", min_size=1, max_size=40)
 texts = st.builds(lambda sign, a, b: f"{sign}{a}.{b}", st.sampled_from(["", "-"]), digits, digits)
@@ -155,14 +149,6 @@ def test_keys() -> None:
 # ---------------------------------------------------------------- JSON
 
 
-@pytest.fixture(autouse=True)
-def _reading():  # type: ignore[no-untyped-def]
-    """As in a program that reads Decimals."""
-    read_with(parse_numerals)
-    yield
-    read_with(parse)
-
-
 @pytest.mark.parametrize(
     ("text", "expected"),
     [
@@ -172,6 +158,8 @@ def _reading():  # type: ignore[no-untyped-def]
         ("-0", "0"),
         ("1.5e3", "1500"),
         ("1e-7", "0.0000001"),
+        ("1.2345678901234567890123e2", "123.45678901234567890123"),
+        ("1e400", "1" + "0" * 400),
     ],
 )
 def test_json_keeps_digits(text: str, expected: str) -> None:
@@ -183,18 +171,9 @@ def test_json_keeps_digits(text: str, expected: str) -> None:
     assert both._0.text() == expected
 
 
-def test_other_numbers_are_what_they_were() -> None:
-    text = "[1.50, 7, 12345678901234567890, 1e3, -0]"
-    for decode in (json_to_int, json_to_float, json_to_json):
-        kept = decode_json(text, lambda tree, decode=decode: json_to_list(tree, decode))
-        read_with(parse)
-        plain = decode_json(text, lambda tree, decode=decode: json_to_list(tree, decode))
-        read_with(parse_numerals)
-        assert display(kept) == display(plain)
-
-
-def test_numbers_out_of_range() -> None:
-    for decode in (json_to_int, json_to_float, json_to_json):
-        assert decode_json("9" * 500, decode) == Err("number out of range")
-    assert decode_json("1e999", json_to_decimal) == Err("number out of range at line 1 column 5")
+def test_a_number_with_too_many_digits_is_rejected() -> None:
+    for text in ("1e999999999", "1e-1001", "0e" + "9" * 30, "9" * 150_001):
+        assert decode_json(text, json_to_decimal) == Err("number out of range")
+    assert parsed_decimal("9" * 150_000) is not None
+    assert parsed_decimal("9" * 150_001) is None
     assert decode_json('"1"', json_to_decimal) == Err("expected Decimal")
