@@ -7,5 +7,6 @@ depends on the locale.
     local_time     broken-down local time
     format_codes   the directives of patterns such as `%Y-%m-%d`
     format, parse  formatting and parsing with such patterns
+    iso8601        timestamps such as `2024-03-10T06:00:00Z`
     zones          time zones
 """

@@ -16,6 +16,7 @@ _EARLIEST = days_from_civil(2, 1, 1) * DAY
 _LATEST = days_from_civil(9998, 1, 1) * DAY
 _CYCLE = 146_097 * DAY
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
+_MAX_NAME_LENGTH = 64
 
 
 class Zone:
@@ -25,6 +26,9 @@ class Zone:
 
     def __init__(self, name: str) -> None:
         self.name = name
+        # zoneinfo imports a package for each component of the name, recursively.
+        if len(name) > _MAX_NAME_LENGTH:
+            raise LookupError(name)
         try:
             self._info = ZoneInfo(name)
         except (KeyError, ValueError, OSError):

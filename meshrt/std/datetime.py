@@ -15,8 +15,8 @@ from meshrt.calendar.civil import (
     days_from_civil,
     days_in_month,
     is_date,
-    year_text,
 )
+from meshrt.calendar.iso8601 import format_instant, parse_instant
 from meshrt.library import mesh
 from meshrt.values import NONE, Atom, Err, Ok, Panic, Some, Variant
 
@@ -56,27 +56,22 @@ def utc_now() -> int:
 
 @mesh("DateTime.from_iso8601", "(String) -> Result<DateTime, String>")
 def from_iso8601(text: str) -> Variant:
-    """The instant written as in RFC 3339, with an offset; digits behind the milliseconds are cut.
+    """Parse an RFC 3339 timestamp, which must have an offset. A year outside 0 to 9999 has a sign.
+    A DateTime has millisecond resolution, so further digits are dropped.
 
     Example: DateTime.from_iso8601("2024-03-10") == Err("invalid ISO 8601 datetime")
     """
-    instant = _parse(text)
+    instant = parse_instant(text)
     return Err(_INVALID) if instant is None else Ok(instant)
 
 
 @mesh("DateTime.to_iso8601", "(DateTime) -> String")
 def to_iso8601(instant: int) -> str:
-    """In UTC, with milliseconds: `2024-03-10T06:00:00.999Z`.
+    """Format an instant in UTC, with milliseconds: `2024-03-10T06:00:00.999Z`.
 
     Example: DateTime.to_iso8601(DateTime.from_unix_ms(0)?) == "1970-01-01T00:00:00.000Z"
     """
-    days, rest = divmod(instant, DAY)
-    year, month, day = civil_from_days(days)
-    seconds, milliseconds = divmod(rest, 1000)
-    minutes, second = divmod(seconds, 60)
-    hour, minute = divmod(minutes, 60)
-    date = f"{year_text(year)}-{month:02}-{day:02}"
-    return f"{date}T{hour:02}:{minute:02}:{second:02}.{milliseconds:03}Z"
+    return format_instant(instant)
 
 
 @mesh("DateTime.from_unix_ms", "(Int) -> Result<DateTime, String>")
@@ -381,55 +376,3 @@ def _unit(unit: Atom, function: str) -> int:
     if milliseconds is None:
         raise Panic(f'DateTime.{function}: unknown unit "{unit.name}"; {_VALID_UNITS}')
     return milliseconds
-
-
-def _parse(text: str) -> int | None:
-    """`YYYY-MM-DD`, `T`, `HH:MM:SS`, perhaps a fraction, and `Z` or `±HH:MM`."""
-    if len(text) < 20 or text[10] not in "Tt " or not text.isascii():
-        return None
-    date = _fields(text[:10], "-", (4, 2, 2))
-    time = _fields(text[11:19], ":", (2, 2, 2))
-    rest = text[19:]
-    if date is None or time is None:
-        return None
-    milliseconds = 0
-    if rest[0] == ".":
-        offset_text = rest[1:].lstrip("0123456789")
-        fraction = rest[1 : len(rest) - len(offset_text)]
-        if not fraction:
-            return None
-        milliseconds = int(fraction[:3].ljust(3, "0"))
-        rest = offset_text
-    offset = _offset(rest)
-    year, month, day = date
-    hour, minute, second = time
-    if offset is None or not is_date(year, month, day):
-        return None
-    if hour > 23 or minute > 59 or second > 60:
-        return None
-    minutes = hour * 60 + minute - offset
-    if second == 60:
-        minutes, second, milliseconds = minutes + 1, 0, 0
-    seconds = days_from_civil(year, month, day) * 86400 + minutes * 60 + second
-    return seconds * 1000 + milliseconds
-
-
-def _offset(text: str) -> int | None:
-    """The minutes that an offset is ahead of UTC."""
-    if text in ("Z", "z"):
-        return 0
-    fields = _fields(text[1:], ":", (2, 2))
-    if text[:1] not in ("+", "-") or fields is None or fields[0] > 23 or fields[1] > 59:
-        return None
-    minutes = fields[0] * 60 + fields[1]
-    return minutes if text[0] == "+" else -minutes
-
-
-def _fields(text: str, separator: str, widths: tuple[int, ...]) -> list[int] | None:
-    """Numbers of fixed widths between separators."""
-    pieces = text.split(separator)
-    if [len(piece) for piece in pieces] != list(widths):
-        return None
-    if not all(piece.isdigit() for piece in pieces):
-        return None
-    return [int(piece) for piece in pieces]

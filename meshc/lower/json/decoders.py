@@ -60,6 +60,8 @@ def decoder(
         return _function(module, type_.module, "from_json", type_.name)
     if type_.module is None and type_.name == "Decimal":
         return module.python.name(module.runtime("meshrt.json.decimals", "json_to_decimal"))
+    if type_.module is None and type_.name == "DateTime":
+        return module.python.name(module.runtime("meshrt.json.datetimes", "json_to_datetime"))
     if type_.module is None and type_.name in _LEAVES:
         return _runtime(module, _LEAVES[type_.name])
     tree = "tree" if depth == 1 else f"tree_{depth}"

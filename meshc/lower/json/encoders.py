@@ -68,6 +68,8 @@ def part(
         return value
     if type_.name == "Any":
         return py.call(_runtime(module, "json_value"), [value])
+    if type_.name == "DateTime":
+        return py.call(module.runtime("meshrt.json.datetimes", "json_datetime"), [value])
     if type_.name == "Bool":
         return py.choose(value, py.constant("true"), py.constant("false"))
     if type_.name in _LEAVES:

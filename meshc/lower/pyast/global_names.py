@@ -72,6 +72,7 @@ RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
         "json_payload", "json_to_bool", "json_to_float", "json_to_int", "json_to_json",
         "json_to_list", "json_to_map", "json_to_option", "json_to_string",
     ),
+    "meshrt.json.datetimes": ("json_datetime", "json_to_datetime"),
     "meshrt.json.decimals": ("json_to_decimal",),
     "meshrt.regex.pattern": ("Regex",),
     "meshrt.sql.row_decoding": (

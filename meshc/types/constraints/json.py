@@ -37,6 +37,6 @@ def json_advice(cx: Context, type_: Type) -> list[str]:
     if isinstance(type_, TCon) and type_.name == "Map":
         return ["the keys of a JSON object are Strings"]
     return [
-        "JSON has a form for Int, Float, Decimal, Bool, String, Json, Option<T>, List<T>, "
-        "Map<String, T> and types with `deriving(Json)`"
+        "JSON has a form for Int, Float, Decimal, Bool, String, DateTime, Json, Option<T>, "
+        "List<T>, Map<String, T> and types with `deriving(Json)`"
     ]

@@ -32,11 +32,15 @@ def evidence_parameters(type_: Scheme | Type) -> list[Dictionary]:
 
 
 def decides(type_: Type, trait: str, matters: Callable[[TVar], bool]) -> bool:
-    """Whether the default does not do for a type: there is Json in it, or it has a zero. `matters`
-    says so of a type parameter. No default does where values are made."""
+    """Return whether a caller must pass evidence for `type_`, because the default would be wrong.
+
+    That is the case for every decoder, for a type with a zero, and for the encoder of a type that
+    contains Json or DateTime, which share their classes with String and Int. `matters` answers the
+    question for a type parameter.
+    """
     if trait == "FromJson":
         return True
-    decisive = ("Json",) if trait == "ToJson" else SUMMED
+    decisive = ("Json", "DateTime") if trait == "ToJson" else SUMMED
     stack = [type_]
     while stack:
         part = prune(stack.pop())

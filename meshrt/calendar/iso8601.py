@@ -1,0 +1,95 @@
+"""Timestamps in the format of RFC 3339, with the expanded years of ISO 8601."""
+
+from __future__ import annotations
+
+from meshrt.calendar.civil import (
+    DAY,
+    FIRST,
+    LAST,
+    civil_from_days,
+    days_from_civil,
+    is_date,
+    year_text,
+)
+
+__mesh_preemptible__ = True
+
+# This leaves room for any real fraction of a second, and bounds the work for hostile input.
+_MAX_LENGTH = 1000
+
+
+def format_instant(instant: int) -> str:
+    """Format milliseconds since 1970 in UTC: `2024-03-10T06:00:00.999Z`."""
+    days, rest = divmod(instant, DAY)
+    year, month, day = civil_from_days(days)
+    seconds, milliseconds = divmod(rest, 1000)
+    minutes, second = divmod(seconds, 60)
+    hour, minute = divmod(minutes, 60)
+    date = f"{year_text(year)}-{month:02}-{day:02}"
+    return f"{date}T{hour:02}:{minute:02}:{second:02}.{milliseconds:03}Z"
+
+
+def parse_instant(text: str) -> int | None:
+    """Return the milliseconds since 1970 of a timestamp, or None if it is invalid.
+
+    The format is `YYYY-MM-DD`, `T`, `HH:MM:SS`, an optional fraction, and `Z` or `±HH:MM`. A year
+    with a sign has four to six digits.
+    """
+    if not 20 <= len(text) <= _MAX_LENGTH or not text.isascii():
+        return None
+    sign, width = 1, 4
+    if text[0] in "+-":
+        sign, width = -1 if text[0] == "-" else 1, text.find("-", 5, 8) - 1
+        text = text[1:]
+    # The remaining fields are at fixed positions after the year.
+    extra = width - 4
+    if extra < 0 or len(text) < 20 + extra or text[10 + extra] not in "Tt ":
+        return None
+    date = _fields(text[: 10 + extra], "-", (width, 2, 2))
+    text = text[extra:]
+    time = _fields(text[11:19], ":", (2, 2, 2))
+    rest = text[19:]
+    if date is None or time is None:
+        return None
+    milliseconds = 0
+    if rest[0] == ".":
+        offset_text = rest[1:].lstrip("0123456789")
+        fraction = rest[1 : len(rest) - len(offset_text)]
+        if not fraction:
+            return None
+        milliseconds = int(fraction[:3].ljust(3, "0"))
+        rest = offset_text
+    offset = _offset(rest)
+    year, month, day = sign * date[0], date[1], date[2]
+    hour, minute, second = time
+    if offset is None or not is_date(year, month, day):
+        return None
+    if hour > 23 or minute > 59 or second > 60:
+        return None
+    minutes = hour * 60 + minute - offset
+    if second == 60:
+        minutes, second, milliseconds = minutes + 1, 0, 0
+    seconds = days_from_civil(year, month, day) * 86400 + minutes * 60 + second
+    instant = seconds * 1000 + milliseconds
+    return instant if FIRST <= instant <= LAST else None
+
+
+def _offset(text: str) -> int | None:
+    """Return the minutes by which an offset is ahead of UTC, or None if it is invalid."""
+    if text in ("Z", "z"):
+        return 0
+    fields = _fields(text[1:], ":", (2, 2))
+    if text[:1] not in ("+", "-") or fields is None or fields[0] > 23 or fields[1] > 59:
+        return None
+    minutes = fields[0] * 60 + fields[1]
+    return minutes if text[0] == "+" else -minutes
+
+
+def _fields(text: str, separator: str, widths: tuple[int, ...]) -> list[int] | None:
+    """Parse numbers of fixed widths between separators. Return None if `text` differs."""
+    pieces = text.split(separator)
+    if [len(piece) for piece in pieces] != list(widths):
+        return None
+    if not all(piece.isdigit() for piece in pieces):
+        return None
+    return [int(piece) for piece in pieces]

@@ -1,0 +1,25 @@
+"""The JSON encoder and decoder for `DateTime`, which is a string in the format of RFC 3339."""
+
+from __future__ import annotations
+
+from meshrt.calendar.iso8601 import format_instant, parse_instant
+from meshrt.json.decode import JsonMismatch
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any
+
+__mesh_preemptible__ = True
+
+
+def json_datetime(instant: int) -> str:
+    """Encode an instant in UTC, with milliseconds."""
+    return f'"{format_instant(instant)}"'
+
+
+def json_to_datetime(tree: Any) -> int:
+    """Decode a string as `DateTime.from_iso8601` does. Raises JsonMismatch."""
+    instant = parse_instant(tree) if tree.__class__ is str else None
+    if instant is None:
+        raise JsonMismatch('expected DateTime, such as "2024-03-10T06:00:00Z"')
+    return instant
