@@ -78,7 +78,9 @@ def _source(statement: ast.stmt) -> str | None:
 def _cuts(node: ast.AST) -> bool:
     """Whether it is a call that makes a list of the pieces of a text which may be long."""
     match node:
-        case ast.Call(Method(text, "split"), [ast.Constant(str(separator))]):
+        case ast.Call(Method(text, "split"), [ast.Constant(str(separator))]) | ast.Call(
+            ast.Name("split_at"), [text, ast.Constant(str(separator))]
+        ):
             return "\n" in separator and not isinstance(text, ast.Constant)
         case ast.Call(ast.Name(name), [text]):
             return name in _LAZY and not isinstance(text, ast.Constant)
@@ -104,7 +106,7 @@ def _lazy(module: ModuleContext, items: ast.expr) -> ast.expr | None:
             lazy := _lazy(module, inner)
         ):
             return call("each_behind", [lazy, count])
-        case ast.Call(Method(text), [separator]) if _cuts(items):
+        case ast.Call(Method(text), [separator]) | ast.Call(_, [text, separator]) if _cuts(items):
             return call("each_piece", [text, separator])
         case ast.Call(ast.Name(name), [text]) if _cuts(items):
             return call(_LAZY[name], [text])

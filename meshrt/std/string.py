@@ -7,7 +7,16 @@ characters as blanks, underscores and foreign digits in numbers), hence the chec
 from __future__ import annotations
 
 from meshrt.library import mesh
+from meshrt.std.string_lazy_split import (
+    LONG,
+    replace_long,
+    split_at,
+    split_at_blanks,
+    split_at_lines,
+)
 from meshrt.values import NONE, List, Panic, Some, Variant, display
+from meshrt.values.collections.chunked import PIECE, converted, joined, listed
+from meshrt.values.collections.chunked import join as join_in_pieces
 from meshrt.values.collections.iter import cursor_of
 from meshrt.values.number import parsed_float, parsed_int
 from meshrt.values.to_string import WHITE_SPACE
@@ -17,8 +26,6 @@ if TYPE_CHECKING:
     from typing import Any
 
 __mesh_preemptible__ = True
-
-_BLANKS = dict.fromkeys(map(ord, WHITE_SPACE), " ")
 
 
 @mesh("String.length", "(String) -> Int")
@@ -46,7 +53,7 @@ def to_bytes(text: str) -> bytes:
 
     Example: String.to_bytes("é").to_list() == [195, 169]
     """
-    return text.encode("utf-8", "replace")
+    return text.encode("utf-8", "surrogatepass")
 
 
 @mesh("String.contains", "(String, String) -> Bool")
@@ -109,7 +116,7 @@ def to_upper(text: str) -> str:
 
     Example: String.to_upper("straße") == "STRASSE"
     """
-    return text.upper()
+    return text.upper() if len(text) <= LONG else converted(str.upper, text)
 
 
 @mesh("String.to_lower", "(String) -> String")
@@ -118,7 +125,25 @@ def to_lower(text: str) -> str:
 
     Example: String.to_lower("ÅB") == "åb"
     """
-    return text.lower()
+    return text.lower() if len(text) <= LONG else _lower_long(text)
+
+
+def _lower_long(text: str) -> str:
+    """Return `text.lower()`, computed piece by piece."""
+    if "Σ" not in text:
+        return converted(str.lower, text)
+    # A sigma becomes ς at the end of a word, however many case-ignorable characters surround it.
+    # Each piece gets a letter on the sides where the text continues with one.
+    pieces = [text[at : at + PIECE] for at in range(0, len(text), PIECE)]
+    suffixes = [" "]
+    for piece in reversed(pieces[1:]):
+        suffixes.append("a" if f"aΣ{piece}{suffixes[-1]}".lower()[1] == "σ" else " ")
+    lowered = []
+    prefix = " "
+    for piece in pieces:
+        lowered.append(f"{prefix}{piece}{suffixes.pop()}".lower()[1:-1])
+        prefix = "a" if f"{prefix}{piece}Σ".lower()[-1] == "ς" else " "
+    return "".join(lowered)
 
 
 @mesh("String.replace", "(String, String, String) -> String")
@@ -128,7 +153,7 @@ def replace(text: str, old: str, new: str) -> str:
 
     Example: String.replace("banana", "an", "AN") == "bANANa"
     """
-    return text.replace(old, new)
+    return text.replace(old, new) if len(text) <= LONG else replace_long(text, old, new)
 
 
 @mesh("String.split", "(String, String) -> List<String>")
@@ -138,11 +163,7 @@ def split(text: str, separator: str) -> List:
 
     Example: String.split("a,,b", ",") == ["a", "", "b"]
     """
-    return List.adopt(text.split(separator)) if separator else _split_everywhere(text)
-
-
-def _split_everywhere(text: str) -> List:
-    return List.adopt(["", *text, ""])
+    return List.adopt(split_at(text, separator))
 
 
 @mesh("String.join", "(List<String>, String) -> String")
@@ -151,7 +172,7 @@ def join(pieces: List, separator: str) -> str:
 
     Example: String.join(["x", "", "y"], "+") == "x++y"
     """
-    return separator.join(pieces.to_python())
+    return join_in_pieces(pieces.to_python(), separator)
 
 
 @mesh("String.to_int", "(String) -> Option<Int>")
@@ -165,7 +186,8 @@ def to_int(text: str) -> Variant:
 
 @mesh("String.to_float", "(String) -> Option<Float>")
 def to_float(text: str) -> Variant:
-    """The Float written in the text, with white space around it allowed; otherwise None.
+    """Parse the nearest Float, ignoring surrounding whitespace. Return None if the text is not a
+    number, or if the number is too large for a Float.
 
     Example: String.to_float("-.5e1") == Some(-5.0)
     """
@@ -209,14 +231,6 @@ def lines(text: str) -> List:
     return List.adopt(split_at_lines(text))
 
 
-def split_at_lines(text: str) -> list[str]:
-    """`String.lines` as Python's list."""
-    found = text.replace("\r\n", "\n").split("\n")
-    if not found[-1]:
-        found.pop()
-    return found
-
-
 @mesh("String.words", "(String) -> List<String>")
 def words(text: str) -> List:
     """What stands between white space.
@@ -226,21 +240,13 @@ def words(text: str) -> List:
     return List.adopt(split_at_blanks(text))
 
 
-def split_at_blanks(text: str) -> list[str]:
-    """`String.words` as Python's list."""
-    if "\x1c" in text or "\x1d" in text or "\x1e" in text or "\x1f" in text:
-        # What Python's `split` takes for blanks and Mesh does not.
-        return [word for word in text.translate(_BLANKS).split(" ") if word]
-    return text.split()
-
-
 @mesh("String.chars", "(String) -> List<String>")
 def chars(text: str) -> List:
     """Each Unicode scalar value as a text of its own.
 
     Example: String.chars("añ👍") == ["a", "ñ", "👍"]
     """
-    return List.adopt(list(text))
+    return List.adopt(listed(text, len(text)))
 
 
 @mesh("String.pad_start", "(String, Int, String) -> String")
@@ -371,7 +377,9 @@ def capitalize(text: str) -> str:
 
     Example: String.capitalize("éLAN vital") == "Élan vital"
     """
-    return text.capitalize()
+    if len(text) <= LONG:
+        return text.capitalize()
+    return text[0].title() + _lower_long(text)[len(text[0].lower()) :]
 
 
 @mesh("String.codes", "(String) -> List<Int>")
@@ -380,7 +388,7 @@ def codes(text: str) -> List:
 
     Example: String.codes("Añ") == [65, 241]
     """
-    return List.adopt(list(map(ord, text)))
+    return List.adopt(listed(map(ord, text), len(text)))
 
 
 @mesh("String.from_codes", "(List<Int>) -> String")
@@ -401,7 +409,7 @@ def text_of_codes(codes: list[int]) -> str:
         except ValueError:
             pass
     try:
-        text = "".join(map(chr, codes))
+        text = "".join(map(chr, codes)) if len(codes) <= PIECE else joined(chr, codes, "")
         if not text.isascii():
             text.encode()  # Fails where there is a surrogate.
     except (ValueError, OverflowError):

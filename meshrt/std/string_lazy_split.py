@@ -1,16 +1,17 @@
-"""The lines, words and other pieces of a text, for a loop that goes through them once
-(`meshc.optimize.lazy_split`).
+"""Splitting of strings into lines, words and fields.
 
-Those of a long text are cut off part by part: all at once they take three to ten times its memory,
-and hold up other processes. A short text gives a list.
+A long string is split part by part, so that other processes can run in between. The `each_`
+functions are lazy, for a loop that reads the result once (`meshc.optimize.lazy_split`): the whole
+list would take three to ten times the memory of the string.
 """
 
 from __future__ import annotations
 
 from itertools import chain, islice
 
-from meshrt.std.string import split_at_blanks, split_at_lines
+from meshrt.values.collections.chunked import converted, listed, translated
 from meshrt.values.collections.unboxed import without_head
+from meshrt.values.to_string import WHITE_SPACE
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -24,6 +25,32 @@ LONG = 1 << 20
 PART = 1 << 16
 """Characters of a longer one whose pieces are made together."""
 
+_BLANKS = dict.fromkeys(map(ord, WHITE_SPACE), " ")
+
+
+def split_at(text: str, separator: str) -> list[str]:
+    """Return `String.split` as a Python list."""
+    if not separator:
+        return listed(chain([""], text, [""]), len(text))
+    return text.split(separator) if len(text) <= LONG else _flattened(_pieces(text, separator))
+
+
+def split_at_lines(text: str) -> list[str]:
+    """Return `String.lines` as a Python list."""
+    return _lines(text) if len(text) <= LONG else _flattened(map(_lines, _parts(text, "\n")))
+
+
+def split_at_blanks(text: str) -> list[str]:
+    """Return `String.words` as a Python list."""
+    return _words(text) if len(text) <= LONG else _flattened(map(_words, _parts(text, WHITE_SPACE)))
+
+
+def replace_long(text: str, old: str, new: str) -> str:
+    """Return `text.replace(old, new)`, computed part by part."""
+    if not old:
+        return new + converted(lambda part: new.join(part) + new, text) if text else new
+    return new.join([new.join(pieces) for pieces in _pieces(text, old) if pieces])
+
 
 def each_piece(text: str, separator: str) -> Iterable[str]:
     """`String.split`; the separator is not empty."""
@@ -35,15 +62,15 @@ def each_piece(text: str, separator: str) -> Iterable[str]:
 def each_line(text: str) -> Iterable[str]:
     """`String.lines`."""
     if len(text) <= LONG:
-        return split_at_lines(text)
-    return chain.from_iterable(map(split_at_lines, _parts(text, "\n")))
+        return _lines(text)
+    return chain.from_iterable(map(_lines, _parts(text, "\n")))
 
 
 def each_word(text: str) -> Iterable[str]:
     """`String.words`."""
     if len(text) <= LONG:
-        return split_at_blanks(text)
-    return chain.from_iterable(map(split_at_blanks, _parts(text, "\n ")))
+        return _words(text)
+    return chain.from_iterable(map(_words, _parts(text, WHITE_SPACE)))
 
 
 def each_behind(pieces: Iterable[str], count: int) -> Iterable[str]:
@@ -58,15 +85,40 @@ def each_but_first(pieces: Iterable[str]) -> Iterable[str]:
     return left
 
 
+def _lines(text: str) -> list[str]:
+    found = text.replace("\r\n", "\n").split("\n")
+    if not found[-1]:
+        found.pop()
+    return found
+
+
+def _words(text: str) -> list[str]:
+    if "\x1c" in text or "\x1d" in text or "\x1e" in text or "\x1f" in text:
+        # Python's `split` treats these characters as whitespace, and Mesh does not.
+        return [word for word in translated(text, _BLANKS).split(" ") if word]
+    return text.split()
+
+
+def _flattened(lists: Iterable[list[str]]) -> list[str]:
+    result: list[str] = []
+    for each in lists:
+        result += each
+    return result
+
+
 def _pieces(text: str, separator: str) -> Iterator[list[str]]:
-    """Separators may overlap, so each part begins where a piece does."""
+    """Yield the fields of `text`, in lists of at most PART items."""
     start, size = 0, PART
-    while start + size < len(text):
-        pieces = text[start : start + size].split(separator)
-        start += size - len(pieces.pop())
+    while True:
+        # Separators may overlap, so each part starts where a field does.
+        part = text[start : start + size]
+        pieces = part.split(separator, PART)
+        if start + size >= len(text) and len(pieces) <= PART:
+            yield pieces
+            return
+        start += len(part) - len(pieces.pop())
         size = PART if pieces else 2 * size
         yield pieces
-    yield text[start:].split(separator)
 
 
 def _parts(text: str, marks: str) -> Iterator[str]:

@@ -16,6 +16,12 @@ from meshc.types.terms.term import TCon, Type
 # Where the code points begin that are no characters.
 _SURROGATES = 0xD800
 
+_STRING_METHODS = {
+    "String.replace": "replace",
+    "String.to_lower": "lower",
+    "String.to_upper": "upper",
+}
+
 
 def simpler_call(f: Lowerer, name: str, values: list[ast.expr]) -> ast.expr | None:
     """What stands for a call of the library function `name`; None if nothing does."""
@@ -43,6 +49,12 @@ def simpler_call(f: Lowerer, name: str, values: list[ast.expr]) -> ast.expr | No
         case "List.uniq", [items] if is_alone and is_plain_type(_item(f, items)):
             keys = py.method(py.name("dict"), "fromkeys", [gone_through_whole(f, items)])
             return f.adopted(py.call("list", [keys]))
+        case _, [text, *arguments] if is_alone and name in _STRING_METHODS:
+            return py.method(text, _STRING_METHODS[name], arguments)
+        case "String.split", [text, ast.Constant(str(separator))] if is_alone and separator:
+            return f.adopted(py.method(text, "split", values[1:]))
+        case "String.join", [pieces, separator] if is_alone and is_stable(separator):
+            return py.method(separator, "join", [python_list(f, pieces)])
         case "String.from_codes", [codes] if (code := only_item(codes)) is not None:
             first, code = f.named(code, "code")
             is_scalar = ast.Compare(
@@ -65,6 +77,6 @@ def _is_split(items: ast.expr) -> bool:
     """Whether a Python list is that of the pieces of a text between separators, which has one at
     least."""
     match items:
-        case ast.Call(Method(_, "split"), [_]):
+        case ast.Call(Method(_, "split") | ast.Name("split_at")):
             return True
     return False

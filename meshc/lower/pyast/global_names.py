@@ -47,14 +47,13 @@ RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
     "meshrt.values.collections.range": ("Range",),
     "meshrt.values.collections.set": ("Set",),
     "meshrt.std.list_groups": ("frequencies_of", "grouped", "unique"),
-    "meshrt.std.string": (
-        "parsed_float", "parsed_int", "split_at_blanks", "split_at_lines", "text_of_codes",
-    ),
+    "meshrt.std.string": ("parsed_float", "parsed_int", "text_of_codes"),
     "meshrt.std.int": ("parsed_in_base",),
     "meshrt.std.list_search": ("place_in",),
     "meshrt.std.range": ("stepped",),
     "meshrt.std.string_lazy_split": (
-        "each_behind", "each_but_first", "each_line", "each_piece", "each_word",
+        "each_behind", "each_but_first", "each_line", "each_piece", "each_word", "split_at",
+        "split_at_blanks", "split_at_lines",
     ),
     "meshrt.values.to_string": ("WHITE_SPACE",),
     "meshrt.std.prelude": ("panic",),

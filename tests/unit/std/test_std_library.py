@@ -110,7 +110,7 @@ def test_a_program_imports_only_what_it_uses() -> None:
         timeout=60,
         check=True,
     )
-    assert result.stdout.split() == ["meshrt.std.string"]
+    assert sorted(result.stdout.split()) == ["meshrt.std.string", "meshrt.std.string_lazy_split"]
 
 
 def test_modules_that_touch_shared_buffers_do_not_allow_preemption() -> None:

@@ -4,13 +4,13 @@ text of a file."""
 from __future__ import annotations
 
 import random
+import re
 import tracemalloc
 from pathlib import Path
 
 import pytest
 
-from meshrt.std import file, string_lazy_split
-from meshrt.std.string import split_at_blanks, split_at_lines
+from meshrt.std import file, string, string_lazy_split
 from meshrt.values import Err, Ok, Panic
 
 
@@ -22,10 +22,34 @@ def test_parts_may_end_anywhere(part: int, monkeypatch: pytest.MonkeyPatch) -> N
     for _ in range(400):
         letters = choose.choice(["a\n", "ab \n\n\r\t", "aaaaaaaaaaaé\n \x1c"])
         text = "".join(choose.choices(letters, k=choose.randrange(60)))
-        assert list(string_lazy_split.each_line(text)) == split_at_lines(text)
-        assert list(string_lazy_split.each_word(text)) == split_at_blanks(text)
+        lines = re.split(r"\r?\n", text)
+        lines = lines if lines[-1] else lines[:-1]
+        words = re.findall(r"[^ \n\r\t]+", text)
+        assert string_lazy_split.replace_long(text, "", "<>") == text.replace("", "<>")
+        assert list(string_lazy_split.each_line(text)) == lines
+        assert string.lines(text).to_python() == lines
+        assert list(string_lazy_split.each_word(text)) == words
+        assert string.words(text).to_python() == words
         for separator in ("\n", "\n\n", "\r\n", "a\na"):
             assert list(string_lazy_split.each_piece(text, separator)) == text.split(separator)
+            assert string.split(text, separator).to_python() == text.split(separator)
+            replaced = string_lazy_split.replace_long(text, separator, "<>")
+            assert replaced == text.replace(separator, "<>")
+
+
+@pytest.mark.parametrize("piece", [1, 2, 3])
+def test_case_conversion_in_pieces_keeps_the_final_sigma(
+    piece: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(string, "LONG", 0)
+    monkeypatch.setattr(string, "PIECE", piece)
+    monkeypatch.setattr("meshrt.values.collections.chunked.PIECE", piece)
+    choose = random.Random(piece)
+    for _ in range(500):
+        text = "".join(choose.choices("ΣΣaİß ''\u0345", k=choose.randrange(12)))
+        assert string.to_lower(text) == text.lower()
+        assert string.to_upper(text) == text.upper()
+        assert string.capitalize(text) == text.capitalize()
 
 
 def test_pieces_that_are_passed_over() -> None:
