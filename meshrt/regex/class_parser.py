@@ -19,20 +19,24 @@ if TYPE_CHECKING:
 __mesh_preemptible__ = True
 
 _OPERATORS = ("&&", "--", "~~")
+# RE2 needs up to 0.2 ms for each property of a class, and cannot be preempted.
+_MAX_PROPERTIES = 250
 
 
 def read_class(reader: PatternReader, start: int, depth: int = 1) -> tuple[CharSet, bool]:
     """The class whose opening bracket, at `start`, has been read; and whether it is negated."""
     if depth > 100:
         reader.fail("character classes are nested too deeply", start, start + 1)
+    reader.skip_blanks()
     negated = reader.accept("^")
+    reader.skip_blanks()
     result = _operand(reader, start, depth, first=True)
     while not reader.accept("]"):
         operator = next((op for op in _OPERATORS if reader.accept(op)), None)
         if operator is None:
             reader.fail("unclosed character class", start, start + 1)
         right = _operand(reader, start, depth, first=False)
-        result = combine(operator, result, right, reader.flags.fold)
+        result = combine(operator, result, right, reader.flags.unicode_fold)
     return result, negated
 
 
@@ -50,8 +54,11 @@ def _operand(reader: PatternReader, start: int, depth: int, first: bool) -> Char
         if not following:
             reader.fail("unclosed character class", start, start + 1)
         if following == "]" or reader.text.startswith(_OPERATORS, reader.at):
-            return union(items)
-        items.append(_item(reader, depth))
+            chars = union(items)
+            if chars.unicode.count(r"\p") > _MAX_PROPERTIES:
+                reader.fail("the character class has too many properties", start, start + 1)
+            return chars
+        items.append(reader.class_item(_item(reader, depth)))
 
 
 def _item(reader: PatternReader, depth: int) -> CharSet:
@@ -61,14 +68,18 @@ def _item(reader: PatternReader, depth: int) -> CharSet:
         if named is not None:
             return named
         chars, negated = read_class(reader, start, depth + 1)
-        return complement(chars, reader.flags.fold) if negated else chars
+        return complement(chars, reader.flags.unicode_fold) if negated else chars
     first = _character(reader)
+    reader.skip_blanks()
+    hyphen = reader.at
     # A hyphen before the closing bracket, or in an operator, is no range.
-    if reader.peek() != "-" or reader.text.startswith(("-]", "--"), reader.at):
+    is_range = reader.accept("-")
+    reader.skip_blanks()
+    if not is_range or reader.peek() in ("]", "-"):
+        reader.at = hyphen
         return first if isinstance(first, CharSet) else CharSet(single(first))
     if isinstance(first, CharSet):
-        reader.fail("invalid range boundary, must be a literal", start, reader.at)
-    reader.at += 1
+        reader.fail("invalid range boundary, must be a literal", start, hyphen)
     if not reader.peek():
         reader.fail("unclosed character class", start, start + 1)
     last = _character(reader)
@@ -89,7 +100,7 @@ def _character(reader: PatternReader) -> str | CharSet:
     found = reader.read_set_escape(start)
     if found is not None:
         chars, negated = found
-        return complement(chars, reader.flags.fold) if negated else chars
+        return complement(chars, reader.flags.unicode_fold) if negated else chars
     if reader.accept("b"):
         return "\b"
     return reader.read_character_escape(start)
@@ -97,7 +108,7 @@ def _character(reader: PatternReader) -> str | CharSet:
 
 def _posix(reader: PatternReader) -> CharSet | None:
     """The rest of `[:name:]`; None of anything else."""
-    end = reader.text.find(":]", reader.at)
+    end = reader.text.find(":]", reader.at, reader.at + len(":^xdigit:]"))
     if reader.peek() != ":" or end < 0:
         return None
     name = reader.text[reader.at + 1 : end]
@@ -105,4 +116,8 @@ def _posix(reader: PatternReader) -> CharSet | None:
     if name.lstrip("^") not in POSIX:
         return None
     reader.at = end + 2
-    return CharSet(f"[:{'^' if negated else ''}{name.lstrip('^')}:]")
+    name = name.lstrip("^")
+    if reader.flags.fold and not reader.flags.unicode and name in ("lower", "upper"):
+        # The other case is added before the class is negated.
+        name = "alpha"
+    return CharSet(f"[:{'^' if negated else ''}{name}:]")

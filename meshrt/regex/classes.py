@@ -9,6 +9,7 @@ asked once for each set, so that both halves agree.
 from __future__ import annotations
 
 from meshrt.regex.re2_binding import EngineError, compile_pattern, search
+from meshrt.values.collections.chunked import joined
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -42,10 +43,14 @@ _CATEGORIES = {
         *(("Sc", "currency_symbol"), ("Sk", "modifier_symbol"), ("So", "other_symbol")),
         *(("Z", "separator"), ("Zs", "space_separator"), ("Zl", "line_separator")),
         *(("Zp", "paragraph_separator"), ("C", "other"), ("Cc", "control")),
-        *(("Cf", "format"), ("Co", "private_use"), ("digit", "digit")),
+        *(("Cf", "format"), ("Co", "private_use"), ("Nd", "digit")),
+        *(("Cn", "unassigned"), ("Lc", "cased_letter")),
     )
 }
-_CATEGORIES["digit"] = "Nd"
+# RE2 has no category Cn, and leaves it out of C.
+_ASSIGNED = r"\p{L}\p{M}\p{N}\p{P}\p{S}\p{Z}\p{C}"
+_NOT_OTHER = _ASSIGNED.removesuffix(r"\p{C}")
+_LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 
 
 class CharSet:
@@ -87,7 +92,16 @@ def span(first: str, last: str) -> str:
 
 def union(sets: Iterable[CharSet]) -> CharSet:
     parts = list(sets)
-    return CharSet("".join(s.ascii for s in parts), "".join(s.unicode for s in parts))
+    return CharSet("".join([s.ascii for s in parts]), "".join([s.unicode for s in parts]))
+
+
+def with_ascii_cases(chars: CharSet) -> CharSet:
+    """Return the set with the other case of each of its ASCII letters added."""
+    if not chars.ascii:
+        return chars
+    member = compile_pattern(f"[{chars.ascii}]")
+    letters = [letter for letter in _LETTERS if search(member, letter.encode(), 0)]
+    return union([chars, CharSet("".join(letters).swapcase())])
 
 
 def complement(chars: CharSet, fold: bool = False) -> CharSet:
@@ -121,7 +135,26 @@ def _by_ranges(
 
 
 def property_set(name: str) -> CharSet | None:
-    """The set of a Unicode property, without its braces; None of one that is not known."""
+    """Return the set of a Unicode property, named without braces, or None if it is unknown."""
+    chars = _property(name)
+    return None if chars is None else CharSet(_ascii_part(chars.unicode), chars.unicode)
+
+
+def _ascii_part(inside: str) -> str:
+    """Return the ASCII characters of a property, which compile much faster than all of them."""
+    if inside not in _ascii_parts:
+        member = compile_pattern(f"[{inside}]")
+        codes = [code for code in range(128) if search(member, bytes([code]), 0)]
+        firsts = [code for code in codes if code - 1 not in codes]
+        lasts = [code for code in codes if code + 1 not in codes]
+        _ascii_parts[inside] = _written(list(zip(firsts, lasts, strict=True)))
+    return _ascii_parts[inside]
+
+
+_ascii_parts: dict[str, str] = {}
+
+
+def _property(name: str) -> CharSet | None:
     kind, marker, value = name.partition("=")
     if not marker:
         kind, value = "", name
@@ -135,7 +168,13 @@ def property_set(name: str) -> CharSet | None:
             return CharSet(_SPACE)
         if wanted in ("lowercase", "uppercase"):
             return _cased(wanted)
+        if wanted == "assigned":
+            return CharSet(_ASSIGNED)
         short = _CATEGORIES.get(wanted) or wanted.capitalize()
+        if short in ("C", "Cn"):
+            return complement(CharSet(_NOT_OTHER if short == "C" else _ASSIGNED))
+        if short == "Lc":
+            return CharSet(r"\p{Lu}\p{Ll}\p{Lt}")
         if _known(short) and len(short) <= 2:
             return CharSet(f"\\p{{{short}}}")
     if kind.lower() in ("", "sc", "script"):
@@ -146,12 +185,13 @@ def property_set(name: str) -> CharSet | None:
 
 
 def _cased(name: str) -> CharSet:
-    """The properties Lowercase and Uppercase, which Python knows and RE2 does not."""
-    has = str.islower if name == "lowercase" else str.isupper
+    """Return the property Lowercase or Uppercase, which Python knows and RE2 does not."""
+    # RE2 may know a later version of Unicode, and so more letters.
+    has, letters = (str.islower, r"\p{Ll}") if name == "lowercase" else (str.isupper, r"\p{Lu}")
     known = _found.get((name, False))
     if known is None:
         known = _found[name, False] = [(code, code) for code in range(_LAST + 1) if has(chr(code))]
-    return CharSet(_written(known))
+    return CharSet(letters + _written(known))
 
 
 # The properties that RE2 has been found to know: no more than there are.
@@ -188,8 +228,8 @@ def _ranges(inside: str, fold: bool) -> Ranges:
     if inside:
         global _everything
         if not _everything:
-            scalars = (*range(0xD800), *range(0xE000, _LAST + 1))
-            _everything = "".join(map(chr, scalars)).encode()
+            scalars = joined(chr, range(0xD800), "") + joined(chr, range(0xE000, _LAST + 1), "")
+            _everything = scalars.encode()
         runs = compile_pattern(f"(?{'i' if fold else ''}s:[{inside}]+)")
         at = 0
         while (spans := search(runs, _everything, at)) is not None:

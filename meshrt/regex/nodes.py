@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from meshrt.regex.classes import CharSet
 
+__mesh_preemptible__ = True
+
 
 class Node:
     __slots__ = ()

@@ -9,6 +9,7 @@ from meshrt.regex.size_estimate import estimate_size
 from meshrt.regex.syntax import parse
 from meshrt.regex.template import read_template
 from meshrt.system.offload import OFFLOAD
+from meshrt.values.collections.chunked import join
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -30,8 +31,9 @@ __mesh_preemptible__ = True
 # standard error.
 _MOST_POSITIONS = 400_000
 
-# Compiled forms of more instructions, which take 1 to 2 µs each, are made aside.
-_QUICKLY_COMPILED = 10_000
+# RE2 holds the GIL while it compiles, for 1 to 2 µs per instruction, so a thread would not help.
+# A pattern with more instructions runs on the Pike VM, which can be preempted.
+_MAX_RE2_INSTRUCTIONS = 100_000
 
 # Searches that may look at more positions, at 25 ns each, are made aside.
 _QUICKLY_SEARCHED = 4_000_000
@@ -76,7 +78,7 @@ class Regex:
         """This pattern, if it is valid. Raises RegexSyntaxError, RegexTooLarge."""
         try:
             forms = self._compiled()
-            if forms.pattern.unicode_boundary:
+            if forms.needs_pike_vm:
                 forms.pike_vm()
             else:
                 forms.for_unicode()
@@ -92,11 +94,9 @@ class Regex:
 
     def _subject(self, text: str) -> Subject:
         forms = self._compiled()
-        if text.isascii():
-            return AsciiSubject(forms, text)
-        if forms.pattern.unicode_boundary:
+        if forms.uses_pike_vm(text):
             return TextSubject(forms.pike_vm(), text)
-        return BytesSubject(forms, text)
+        return AsciiSubject(forms, text) if text.isascii() else BytesSubject(forms, text)
 
     @parks
     def _count(self, text: str, *, for_all: bool = False) -> bool:
@@ -122,10 +122,8 @@ class Regex:
         """What `how(text, *more)` finds in the text. RE2 takes time in proportion to the text and,
         at the worst, to the size of the pattern too; when both are large that is long."""
         forms = self._compiled()
-        if forms.positions * len(text) <= _QUICKLY_SEARCHED or (
-            # The machine can be pre-empted.
-            forms.pattern.unicode_boundary and not text.isascii()
-        ):
+        # The Pike VM can be preempted, and needs no thread.
+        if forms.positions * len(text) <= _QUICKLY_SEARCHED or forms.uses_pike_vm(text):
             return how(text, *more)
         result: T = OFFLOAD.call(how, text, *more)
         return result
@@ -219,7 +217,7 @@ class Regex:
                     pieces.append(subject.slice(*spans[part]))
             last = spans[0][1]
         pieces.append(subject.slice(last, subject.size))
-        return "".join(pieces)
+        return join(pieces, "")
 
     def _split(self, text: str) -> list[str]:
         if not text:
@@ -250,10 +248,15 @@ class Regex:
 
 
 class _Forms:
-    """The compiled forms of a pattern: one for texts of ASCII, and for other texts, made when
-    there is one, one of RE2 or a machine."""
+    """The compiled forms of a pattern: RE2 for ASCII, RE2 for other text, and the Pike VM.
 
-    __slots__ = ("_large", "_pike_vm", "_unicode", "for_ascii", "numbers", "pattern", "positions")
+    `for_ascii` is None if it would be too large. `needs_pike_vm` is True if RE2 cannot search text
+    that is not ASCII. The forms for such text are compiled on first use.
+    """
+
+    __slots__ = (
+        *("_pike_vm", "_unicode", "for_ascii", "needs_pike_vm", "numbers", "pattern", "positions"),
+    )
 
     def __init__(self, pattern: Pattern) -> None:
         self.pattern = pattern
@@ -261,23 +264,25 @@ class _Forms:
         self.positions = estimate.positions
         if estimate.positions > _MOST_POSITIONS:
             raise TooLarge
-        self._large = estimate.instructions > _QUICKLY_COMPILED
-        self.for_ascii = self._form(unicode=False)
+        is_large = estimate.instructions > _MAX_RE2_INSTRUCTIONS
+        self.needs_pike_vm = is_large or pattern.unicode_boundary
+        self.for_ascii: Compiled | None = None
+        if (
+            not is_large
+            or estimate_size(pattern, unicode=False).instructions <= _MAX_RE2_INSTRUCTIONS
+        ):
+            self.for_ascii = compile_pattern(emit(pattern, unicode=False))
         self.numbers = numbering(pattern)
         self._unicode: Compiled | None = None
         self._pike_vm: PikeVM | None = None
 
+    def uses_pike_vm(self, text: str) -> bool:
+        return self.for_ascii is None if text.isascii() else self.needs_pike_vm
+
     def for_unicode(self) -> Compiled:
         if self._unicode is None:
-            self._unicode = self._form(unicode=True)
+            self._unicode = compile_pattern(emit(self.pattern, unicode=True))
         return self._unicode
-
-    def _form(self, *, unicode: bool) -> Compiled:
-        text = emit(self.pattern, unicode=unicode)
-        form: Compiled = (
-            OFFLOAD.call(compile_pattern, text) if self._large else compile_pattern(text)
-        )
-        return form
 
     def pike_vm(self) -> PikeVM:
         if self._pike_vm is None:
@@ -298,6 +303,7 @@ class AsciiSubject:
     def __init__(self, forms: _Forms, text: str) -> None:
         self.text = text
         self.size = len(text)
+        assert forms.for_ascii is not None
         self._compiled = forms.for_ascii
         self._data = text.encode()
         self._numbers = forms.numbers

@@ -1,4 +1,4 @@
-"""A regular expression machine for what RE2 does not have: Unicode word boundaries.
+"""The Pike VM, for Unicode word boundaries and for patterns that RE2 compiles too slowly.
 
 It is the simulation of a nondeterministic automaton by a list of threads in order of
 preference (K. Thompson, "Regular expression search algorithm", CACM 11(6), 1968; R. Pike's
@@ -43,7 +43,7 @@ class Members:
     def __contains__(self, character: str) -> bool:
         known = self._known.get(character)
         if known is None:
-            known = search(self._class, character.encode(), 0) is not None
+            known = search(self._class, character.encode("utf-8", "surrogatepass"), 0) is not None
             self._known[character] = known
         return known
 

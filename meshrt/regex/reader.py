@@ -14,6 +14,8 @@ __mesh_preemptible__ = True
 _HEX = "0123456789abcdefABCDEF"
 _CONTROLS = {"a": "\a", "f": "\f", "t": "\t", "n": "\n", "r": "\r", "v": "\v"}
 _HEX_DIGITS = {"x": 2, "u": 4, "U": 8}
+# The total length of the classes in RE2's syntax. `[\W]` alone expands to 14,000 characters.
+_MAX_CLASS_SIZE = 1 << 20
 
 
 class RegexSyntaxError(ValueError):
@@ -44,6 +46,11 @@ class Flags:
         self.fold = self.lines = self.dot_all = self.swap = self.blanks = False
         self.unicode = True
 
+    @property
+    def unicode_fold(self) -> bool:
+        """Whether the engine ignores case. RE2 always does so by the rules of Unicode."""
+        return self.fold and self.unicode
+
     def copy(self) -> Flags:
         other = Flags()
         for name in self.__slots__:
@@ -58,6 +65,7 @@ class PatternReader:
         self.text = pattern
         self.at = 0
         self.flags = Flags()
+        self._class_size = 0
 
     def fail(self, message: str, start: int, stop: int) -> NoReturn:
         raise RegexSyntaxError(self.text, message, start, stop)
@@ -71,6 +79,14 @@ class PatternReader:
             return False
         self.at += len(text)
         return True
+
+    def class_item(self, chars: CharSet) -> CharSet:
+        """Return a set that was just read, with both ASCII cases if `(?i-u)` is in effect."""
+        self._class_size += len(chars.unicode)
+        if self._class_size > _MAX_CLASS_SIZE:
+            self.fail("the character classes are too large", self.at - 1, self.at)
+        is_ascii_fold = self.flags.fold and not self.flags.unicode
+        return classes.with_ascii_cases(chars) if is_ascii_fold else chars
 
     def skip_blanks(self) -> None:
         """With the flag `x`, white space and comments mean nothing."""
@@ -121,7 +137,7 @@ class PatternReader:
         found = property_set(name.replace(":", "="))
         if found is None:
             self.fail("Unicode property not found", start, self.at)
-        return found, negated
+        return self.class_item(found), negated
 
     def read_character_escape(self, start: int) -> str:
         """The character that an escape stands for."""

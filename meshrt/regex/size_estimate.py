@@ -12,6 +12,8 @@ __mesh_preemptible__ = True
 
 # The instructions of a class that names properties: no more than this.
 _PROPERTIES = 1400
+# Parsing one property takes as long as compiling this many instructions.
+_EACH_PROPERTY = 100
 # And of one that is a list of ranges: so many for each character that it is written with.
 _WRITTEN = 1
 _CLASS = 8
@@ -29,32 +31,35 @@ class SizeEstimate:
         self.instructions = instructions
 
 
-def estimate_size(pattern: Pattern) -> SizeEstimate:
-    """The weight of a pattern; it grows with what is written, not with what that stands for."""
-    return SizeEstimate(*_weigh(pattern.root))
+def estimate_size(pattern: Pattern, *, unicode: bool = True) -> SizeEstimate:
+    """Estimate the form for any text, or the one for ASCII, in time linear in the source."""
+    return SizeEstimate(*_weigh(pattern.root, unicode))
 
 
-def _weigh(node: Node) -> tuple[int, int]:
+def _weigh(node: Node, unicode: bool) -> tuple[int, int]:
     if isinstance(node, Chars):
-        return 1, 1 if node.text else _of_class(node.set.unicode)
+        if node.text:
+            # One instruction for each byte of UTF-8, in each case.
+            return 1, (1 if node.text.isascii() else 3) * (2 if node.fold else 1)
+        return 1, _of_class(node.set.unicode if unicode else node.set.ascii)
     if isinstance(node, Concat | Alternate):
         positions = instructions = 1
         for part in node.parts if isinstance(node, Concat) else node.choices:
-            inside = _weigh(part)
+            inside = _weigh(part, unicode)
             positions += inside[0]
             instructions += inside[1]
         return positions, instructions
     if isinstance(node, Group):
-        positions, instructions = _weigh(node.body)
+        positions, instructions = _weigh(node.body, unicode)
         return positions + 1, instructions + 2
     if isinstance(node, Repeat):
-        positions, instructions = _weigh(node.body)
+        positions, instructions = _weigh(node.body, unicode)
         times = max(node.least, node.most or 0, 1)
         return (positions + 1) * times, (instructions + 1) * times
     return 1, 1
 
 
 def _of_class(written: str) -> int:
-    if r"\p" in written or r"\P" in written:
-        return _PROPERTIES
+    if properties := written.count(r"\p"):
+        return _PROPERTIES + _EACH_PROPERTY * properties + _WRITTEN * len(written)
     return _CLASS + _WRITTEN * len(written)

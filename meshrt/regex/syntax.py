@@ -16,6 +16,8 @@ __all__ = ["RegexSyntaxError", "parse"]
 __mesh_preemptible__ = True
 
 _DEEPEST = 120
+_MAX_LENGTH = 100_000
+_MAX_STACKED_REPETITIONS = 8
 _LARGEST_COUNT = 0xFFFF_FFFF
 _FLAGS = {"i": "fold", "m": "lines", "s": "dot_all", "U": "swap", "u": "unicode", "x": "blanks"}
 _NAME_START = frozenset("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_")
@@ -38,6 +40,9 @@ class _Parser(PatternReader):
         self._depth = 0
 
     def parse(self) -> Pattern:
+        if len(self.text) > _MAX_LENGTH:
+            self.text = self.text[:60]
+            self.fail(f"the pattern is longer than {_MAX_LENGTH} characters", 0, 60)
         root = self._alternatives()
         if self.at < len(self.text):
             self.fail("unopened group", self.at, self.at + 1)
@@ -66,7 +71,7 @@ class _Parser(PatternReader):
                 parts.append(self._repeated(node))
 
     def _repeated(self, node: Node) -> Node:
-        while True:
+        for _ in range(_MAX_STACKED_REPETITIONS + 1):
             self.skip_blanks()
             start = self.at
             if self.accept("*"):
@@ -81,6 +86,7 @@ class _Parser(PatternReader):
                 return node
             greedy = not self.accept("?")
             node = Repeat(node, least, most, greedy != self.flags.swap)
+        self.fail("too many repetition operators in a row", start, self.at)
 
     def _counts(self, start: int) -> tuple[int, int | None]:
         least = self._count(start)
@@ -122,7 +128,7 @@ class _Parser(PatternReader):
             return self._group(start)
         if character == "[":
             chars, negated = read_class(self, start)
-            return Chars(chars, flags.fold, negated)
+            return Chars(chars, flags.unicode_fold, negated)
         if character == ".":
             if flags.dot_all:
                 return Chars(classes.ANY, False)
@@ -136,7 +142,10 @@ class _Parser(PatternReader):
         return self._literal(character)
 
     def _literal(self, character: str) -> Chars:
-        return Chars(CharSet(single(character)), self.flags.fold, text=character)
+        flags = self.flags
+        if flags.fold and not flags.unicode and character.isascii() and character.isalpha():
+            return Chars(CharSet(character + character.swapcase()), False)
+        return Chars(CharSet(single(character)), flags.unicode_fold, text=character)
 
     def _escape(self, start: int) -> Node:
         letter = self.peek()
@@ -151,12 +160,14 @@ class _Parser(PatternReader):
             if self.peek() == "{":
                 self.fail("special word boundaries are not supported", start, self.at + 1)
             if not self.flags.unicode:
+                # RE2 also finds `\B` between the bytes of one character.
+                self._boundary |= letter == "B"
                 return Assertion("ascii word" if letter == "b" else "not ascii word")
             self._boundary = True
             return Assertion("word" if letter == "b" else "not word")
         found = self.read_set_escape(start)
         if found is not None:
-            return Chars(found[0], self.flags.fold, found[1])
+            return Chars(found[0], self.flags.unicode_fold, found[1])
         return self._literal(self.read_character_escape(start))
 
     # -- groups

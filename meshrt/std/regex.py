@@ -6,6 +6,7 @@ from meshrt.library import mesh, parks
 from meshrt.regex.pattern import Regex, RegexTooLarge
 from meshrt.regex.syntax import RegexSyntaxError
 from meshrt.values import NONE, Err, List, Ok, Some, Variant
+from meshrt.values.collections.chunked import join, translated
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -104,7 +105,7 @@ def replace_with(regex: Regex, text: str, function: Callable[[List], str]) -> st
     for groups, following in zip(found, between[1:], strict=True):
         pieces.append(function(List.adopt(groups)))
         pieces.append(following)
-    return "".join(pieces)
+    return join(pieces, "")
 
 
 @parks
@@ -118,7 +119,7 @@ def escape(text: str) -> str:
 
     Example: Regex.escape("1+1") == "1\\\\+1"
     """
-    return text.translate(_ESCAPED)
+    return translated(text, _ESCAPED)
 
 
 _ESCAPED = {ord(character): f"\\{character}" for character in "\\.+*?()|[]{}^$#&-~"}

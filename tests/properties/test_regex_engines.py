@@ -7,6 +7,7 @@ from re import _parser  # type: ignore[attr-defined]
 from typing import Any
 from unittest.mock import patch
 
+import pytest
 from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 
@@ -167,3 +168,18 @@ def test_soup_is_a_pattern_or_an_error_with_a_place(source: str, flags: str) -> 
         pass
     else:
         regex.captures("ab(1) é")
+
+
+@pytest.mark.parametrize("flags", ["", "(?i)", "(?-u)", "(?i-u)"])
+@pytest.mark.parametrize("one", ["k", "[^s]", r"\W", r"\p{Lu}", r"\P{Ll}", r"\pC", "[[:^upper:]]"])
+def test_all_engines_agree_on_classes(flags: str, one: str) -> None:
+    pattern = parse(flags + one)
+    machine, simple = PikeVM(pattern), for_lines(pattern)
+    for_ascii, for_unicode = (compile_pattern(emit(pattern, unicode=u)) for u in (False, True))
+    for character in [*map(chr, range(128)), *"\u212aſéÉ\u0bc9"]:
+        expected = search(for_unicode, character.encode(), 0) is not None
+        assert (machine.search(character, 0) is not None) == expected
+        if character.isascii():
+            assert (search(for_ascii, character.encode(), 0) is not None) == expected
+            assert simple is not None
+            assert (simple.compiled.search(character) is not None) == expected

@@ -99,12 +99,12 @@ def test_an_error_at_the_end_has_a_place() -> None:
 @pytest.mark.parametrize(
     "pattern",
     [
-        r"\w{30000}",
+        r"\w{150000}",
         "(a{1000}){1000}",
         "a{4000000000}",
         r"(\pL{50}){50}",
         # Not for RE2, but for the machine that texts beyond ASCII need.
-        r"\b" * 100_001,
+        r"\b{1000}" * 101,
         # Each of its counts is written as twenty.
         f"{'(?:' * 9}a{'){20000}' * 9}",
     ],

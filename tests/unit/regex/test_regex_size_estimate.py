@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 import pytest
 
 from meshrt.regex.emit import emit
 from meshrt.regex.pattern import Regex, RegexTooLarge
 from meshrt.regex.re2_binding import compile_pattern
 from meshrt.regex.size_estimate import estimate_size
-from meshrt.regex.syntax import parse
+from meshrt.regex.syntax import RegexSyntaxError, parse
 
 ONE = [
     *("a", "é", "(?i:é)", ".", r"\d", r"\D", r"\w", r"\W", r"\s", r"\S", r"\pL", r"\p{Greek}"),
@@ -49,3 +51,33 @@ def test_hundreds_of_thousands_of_positions_are_too_many() -> None:
     with pytest.raises(RegexTooLarge):
         Regex("(?:" + "(?:[a-z]*[0-9]*){900}" * 200 + ")").check()
     Regex("(?:a?){900}" * 20).check()
+
+
+@pytest.mark.parametrize(
+    "pattern", [r"\pL{400}", r"(?i)\p{Lu}" * 3000, "[à-ö]{1000}" * 30], ids=len
+)
+def test_re2_never_compiles_a_large_program(pattern: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    def checked(source: str) -> Any:
+        compiled = compile_pattern(source)
+        assert compiled.ProgramSize() < 20_000
+        return compiled
+
+    monkeypatch.setattr("meshrt.regex.pattern.compile_pattern", checked)
+    regex = Regex(pattern).check()
+    assert not regex.is_match("a")
+    assert not regex.is_match("é")
+
+
+@pytest.mark.parametrize(
+    ("pattern", "message"),
+    [
+        ("a" * 100_001, "longer than 100000 characters"),
+        ("a" + "*" * 50_000, "too many repetition operators"),
+        (r"[\W]" * 1000, "classes are too large"),
+        ("[" + r"\pL" * 1000 + "]", "too many properties"),
+    ],
+    ids=len,
+)
+def test_a_hostile_pattern_is_rejected(pattern: str, message: str) -> None:
+    with pytest.raises(RegexSyntaxError, match=message):
+        Regex(pattern).check()
