@@ -2,38 +2,63 @@
 
 from __future__ import annotations
 
-from urllib.parse import quote, unquote_plus, unquote_to_bytes, urlsplit
+import re
+from string import ascii_letters, digits, hexdigits
+from urllib.parse import urlsplit
 
 from meshrt.library import mesh
+from meshrt.std.bytes import bytes_of, to_string
+from meshrt.std.string import replace
+from meshrt.std.string_lazy_split import each_piece
 from meshrt.values import Err, Map, Ok, Variant
+from meshrt.values.collections.chunked import join, translated
+
+# The coders of urllib are not used, because a process cannot be preempted in them.
+__mesh_preemptible__ = True
+
+_UNRESERVED = f"{ascii_letters}{digits}-_.~"
+_ESCAPES = {byte: chr(byte) if chr(byte) in _UNRESERVED else f"%{byte:02X}" for byte in range(256)}
+_BYTES = {a + b: bytes.fromhex(a + b) for a in hexdigits for b in hexdigits}
+# The error handler `surrogateescape` turns the invalid byte N into the character U+DC00 + N.
+_INVALID_BYTES = {0xDC00 + byte: _ESCAPES[byte] for byte in range(128, 256)}
+
+# The scheme and the authority. urlsplit normalizes the host, which can take quadratic time.
+_HEAD = re.compile(r"(?:[^/?#]*//)?[^/?#]*")
+_MAX_HEAD = 4096
+_INVALID_URL = "invalid URL"
 
 
 @mesh("Url.encode", "(String) -> String")
 def encode(text: str) -> str:
-    """The text as a part of an address: all but `A`–`Z`, `a`–`z`, `0`–`9` and `-_.~` becomes `%XX`.
+    """Percent-encode every UTF-8 byte of `text` except ASCII letters, digits and `-_.~`.
 
     Example: Url.encode("a b/é+") == "a%20b%2F%C3%A9%2B"
     """
-    return quote(text, safe="", errors="replace")
+    return translated(bytes_of(text).decode("latin-1"), _ESCAPES)
 
 
 @mesh("Url.decode", "(String) -> Result<String, String>")
 def decode(text: str) -> Variant:
-    """The text that `Url.encode` gives as this. `+` stays what it is.
+    """Decode percent-encoded UTF-8, leaving `+` unchanged. Return `Err` if it is invalid.
 
     Example: Url.decode("a%20b+%C3%A9") == Ok("a b+é")
     """
-    # Python leaves what is no percent-encoding as it is.
-    for piece in text.split("%")[1:]:
-        if len(piece) < 2 or not set(piece[:2]) <= _DIGITS:
-            return Err("invalid percent-encoding")
-    try:
-        return Ok(unquote_to_bytes(text).decode())
-    except UnicodeDecodeError:
-        return Err("invalid utf-8")
+    data, is_valid = _unescaped(text)
+    return to_string(data) if is_valid else Err("invalid percent-encoding")
 
 
-_DIGITS = frozenset("0123456789abcdefABCDEF")
+def _unescaped(text: str) -> tuple[bytes, bool]:
+    """Return the bytes that `text` encodes, and whether every `%` starts an escape."""
+    pieces = iter(each_piece(text, "%"))
+    data = bytearray(bytes_of(next(pieces)))
+    is_valid = True
+    for piece in pieces:
+        if byte := _BYTES.get(piece[:2]):
+            data += byte + bytes_of(piece[2:])
+        else:
+            data += b"%" + bytes_of(piece)
+            is_valid = False
+    return bytes(data), is_valid
 
 
 @mesh("Url.encode_query", "(Map<String, String>) -> String")
@@ -42,40 +67,64 @@ def encode_query(values: Map) -> str:
 
     Example: Url.encode_query(%{"q" => "a b", "n" => "1"}) == "q=a%20b&n=1"
     """
-    return "&".join(f"{encode(name)}={encode(value)}" for name, value in values.items())
+    return join([f"{encode(name)}={encode(value)}" for name, value in values.items()], "&")
 
 
 @mesh("Url.decode_query", "(String) -> Map<String, String>")
 def decode_query(text: str) -> Map:
-    """The names and values in the query of an address, or in the body that a form sends: `+` is a
-    blank, and the last of a name counts.
+    """Decode a query string or the body of a form. `+` is a space, and the last value of a name
+    wins. An escape that is malformed or is not UTF-8 stays in the text, as in `100%` or `%FF`.
 
     Example: Url.decode_query("q=a+b%26c&n=1") == %{"q" => "a b&c", "n" => "1"}
     """
-    pairs = (piece.partition("=") for piece in text.split("&") if piece)
-    return Map.from_pairs((unquote_plus(name), unquote_plus(value)) for name, _, value in pairs)
+    entries = {}
+    for field in each_piece(replace(text, "+", " "), "&"):
+        if field:
+            name, _, value = field.partition("=")
+            entries[_form_text(name)] = _form_text(value)
+    return Map(entries)
+
+
+def _form_text(text: str) -> str:
+    if "%" not in text:
+        return text
+    data = _unescaped(text)[0]
+    try:
+        return data.decode()
+    except UnicodeDecodeError:
+        return translated(data.decode("utf-8", "surrogateescape"), _INVALID_BYTES)
 
 
 @mesh("Url.parse", "(String) -> Result<Map<String, String>, String>")
 def parse(text: str) -> Variant:
-    """The parts of an address that are there, as they stand in it: `scheme`, `user`, `password`,
-    `host`, `port`, `path`, `query` and `fragment`.
+    """Split a URL into those of `scheme`, `user`, `password`, `host`, `port`, `path`, `query` and
+    `fragment` that it has, without decoding them. Return `Err` if it is malformed, contains a tab
+    or a line break, or has more than 4,096 characters before its path.
 
     Example: Url.parse("http://localhost:80/a?b") == Ok(%{"scheme" => "http", "host" => "localhost",
         "port" => "80", "path" => "/a", "query" => "b"})
     """
+    text = text.strip("\t\r\n")
+    match = _HEAD.match(text, 0, _MAX_HEAD + 1)
+    assert match is not None
+    head = match[0]
+    # urlsplit would delete these characters, and so turn `java\nscript:` into another scheme.
+    if len(head) > _MAX_HEAD or "\t" in text or "\r" in text or "\n" in text:
+        return Err(_INVALID_URL)
+    rest, _, fragment = text[len(head) :].partition("#")
+    path, _, query = rest.partition("?")
     try:
-        found = urlsplit(text)
+        found = urlsplit(head)
         parts = {
             "scheme": found.scheme,
             "user": found.username,
             "password": found.password,
             "host": found.hostname,
             "port": None if found.port is None else str(found.port),
-            "path": found.path,
-            "query": found.query,
-            "fragment": found.fragment,
+            "path": found.path + path,
+            "query": query,
+            "fragment": fragment,
         }
     except ValueError:
-        return Err("invalid URL")
+        return Err(_INVALID_URL)
     return Ok(Map.from_pairs((name, part) for name, part in parts.items() if part))
