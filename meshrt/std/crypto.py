@@ -1,16 +1,35 @@
-"""`Crypto`: digests, message authentication and random identifiers. What is digested is Bytes or a
-String, which stands for its UTF-8 bytes; results are lower-case hexadecimal digits."""
+"""`Crypto`: digests, message authentication, password hashing and random identifiers. An input is
+Bytes or a String, which stands for its UTF-8 bytes. Digests are lower-case hexadecimal."""
 
 from __future__ import annotations
 
 from meshrt.library import mesh
-from meshrt.std.bytes import bytes_of
+from meshrt.std.base64 import encode as encode_base64
+from meshrt.std.bytes import bytes_of, from_base64
+from meshrt.system.offload import OFFLOAD
+from meshrt.values import Ok, Panic
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from meshrt.std.bytes import Data
 
 __mesh_preemptible__ = True
+
+# The memory and the passes of the second recommendation in RFC 9106, section 4.
+_MEMORY_KIB = 64 << 10
+_PASSES = 3
+
+# A hash chooses the cost of its own verification, and may come from an attacker.
+_MAX_MEMORY_KIB = 256 << 10
+_MAX_PASSES = 16
+_MAX_LANES = 16
+
+# The salt has 8 to 64 bytes and the digest 16 to 64. A shorter digest could match by chance.
+_PHC = (
+    r"\$argon2id\$v=19\$m=([1-9][0-9]{0,9}),t=([1-9][0-9]{0,9}),p=([1-9][0-9]{0,9})"
+    r"\$([A-Za-z0-9+/]{11,86})\$([A-Za-z0-9+/]{22,86})"
+)
+_NOT_A_HASH = "Crypto.verify_password: the second argument is not a valid Argon2id hash"
 
 
 @mesh("Crypto.sha256", "(D) -> String where D: Data")
@@ -86,10 +105,60 @@ def uuid4() -> str:
 
 @mesh("Crypto.random_hex", "(Int) -> String")
 def random_hex(count: int) -> str:
-    """So many random bytes, as twice as many digits: for tokens and keys.
+    """Return `count` random bytes in hexadecimal, for tokens and keys. Panics if it is negative.
 
     Example: Crypto.random_hex(16).length() == 32
     """
     from os import urandom
 
-    return urandom(max(count, 0)).hex()
+    if count < 0:
+        raise Panic(f"Crypto.random_hex: negative count {count}")
+    return urandom(count).hex()
+
+
+@mesh("Crypto.hash_password", "(D) -> String where D: Data", parks=True)
+def hash_password(password: Data) -> str:
+    """Hash a password for storage, with Argon2id (RFC 9106) and a random salt. The result is a PHC
+    string, which contains the parameters. It takes 64 MiB and about 0.2 seconds in a thread, while
+    other processes continue.
+
+    Example: Crypto.hash_password("secret").starts_with("$argon2id$v=19$m=65536,t=3,p=1$")
+    """
+    from os import urandom
+
+    salt = urandom(16)
+    digest = OFFLOAD.call(_argon2id, bytes_of(password), salt, 32, _MEMORY_KIB, _PASSES, 1)
+    fields = "$".join(encode_base64(data).rstrip("=") for data in (salt, digest))
+    return f"$argon2id$v=19$m={_MEMORY_KIB},t={_PASSES},p=1${fields}"
+
+
+@mesh("Crypto.verify_password", "(D, String) -> Bool where D: Data", parks=True)
+def verify_password(password: Data, hash: str) -> bool:
+    """Return whether `password` matches an Argon2id hash in PHC format, comparing in constant time.
+    Panics if `hash` is not such a hash, or asks for more than 256 MiB, 16 passes or 16 lanes.
+
+    Example: Crypto.verify_password("secret", Crypto.hash_password("secret"))
+    """
+    import re
+
+    match = re.fullmatch(_PHC, hash)
+    if match is None:
+        raise Panic(_NOT_A_HASH)
+    memory, passes, lanes = map(int, match.groups()[:3])
+    if memory > _MAX_MEMORY_KIB or passes > _MAX_PASSES or lanes > _MAX_LANES:
+        raise Panic(
+            f"Crypto.verify_password: the hash asks for m={memory},t={passes},p={lanes}, but the "
+            f"limits are m={_MAX_MEMORY_KIB},t={_MAX_PASSES},p={_MAX_LANES}"
+        )
+    salt, digest = from_base64(match[4]), from_base64(match[5])
+    if not (isinstance(salt, Ok) and isinstance(digest, Ok)) or memory < 8 * lanes:
+        raise Panic(_NOT_A_HASH)
+    arguments = bytes_of(password), salt._0, len(digest._0), memory, passes, lanes
+    return secure_compare(OFFLOAD.call(_argon2id, *arguments), digest._0)
+
+
+def _argon2id(password: bytes, salt: bytes, size: int, kib: int, passes: int, lanes: int) -> bytes:
+    from cryptography.hazmat.primitives.kdf.argon2 import Argon2id
+
+    function = Argon2id(salt=salt, length=size, iterations=passes, lanes=lanes, memory_cost=kib)
+    return function.derive(password)
