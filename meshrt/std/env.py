@@ -28,12 +28,18 @@ def get(name: str, default: str) -> str:
 
 @mesh("Env.get_int", "(String, Int) -> Int")
 def get_int(name: str, default: int) -> int:
-    """The value of an environment variable as an Int, or the default where it is not one.
+    """Return an environment variable as an Int, or `default` if it is unset or empty. Any other
+    value that is not an Int also returns `default`, and logs a warning.
 
     Example: Env.get_int("MESH_NO_SUCH_VARIABLE", 7) == 7
     """
     value = _value(name)
     number = None if value is None else parse_int(value)
+    if number is None and value:
+        from meshrt import log
+
+        # The value may be a secret that was put into the wrong variable.
+        log.write("warning", f"environment variable {name} is not an Int; using {default}")
     return default if number is None else number
 
 

@@ -16,7 +16,7 @@ __mesh_preemptible__ = True
 
 @mesh("Float.to_int", "(Float) -> Int")
 def to_int(number: float) -> int:
-    """Towards zero. NaN gives 0; what is too large or small gives the nearest Int.
+    """Round towards zero. Panics for NaN and outside the range of Int.
 
     Example: Float.to_int(-7.9) == -7
     """

@@ -117,7 +117,7 @@ def square_root(number: float) -> float:
 
 @mesh("Math.floor", "(Float) -> Int")
 def floor(number: float) -> int:
-    """The largest Int that is not above the number.
+    """Round down. Panics for NaN and outside the range of Int.
 
     Example: Math.floor(-1.5) == -2
     """
@@ -126,7 +126,7 @@ def floor(number: float) -> int:
 
 @mesh("Math.ceil", "(Float) -> Int")
 def ceil(number: float) -> int:
-    """The smallest Int that is not below the number.
+    """Round up. Panics for NaN and outside the range of Int.
 
     Example: Math.ceil(1.2) == 2
     """
@@ -135,7 +135,7 @@ def ceil(number: float) -> int:
 
 @mesh("Math.round", "(Float) -> Int")
 def round_number(number: float) -> int:
-    """The nearest Int, halves away from zero.
+    """Round to the nearest Int, halves away from zero. Panics for NaN and outside its range.
 
     Example: Math.round(2.5) == 3
     """

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import math
 
+from meshrt.values.panic import Panic
 from meshrt.values.to_string import WHITE_SPACE
 
 __mesh_preemptible__ = True
@@ -85,14 +86,10 @@ def not_equal_float(a: float, b: float) -> bool:
 
 
 def truncate(number: float) -> int:
-    """Towards zero; NaN gives 0, what is outside the Int range its nearest end."""
-    if number != number:
-        return 0
-    if number >= 9223372036854775808.0:
-        return INT_MAX
-    if number <= -9223372036854775808.0:
-        return INT_MIN
-    return int(number)
+    """Round towards zero. Raises Panic for NaN and for a number outside the range of Int."""
+    if -9223372036854775808.0 <= number < 9223372036854775808.0:
+        return int(number)
+    raise Panic(f"cannot convert {number!r} to an Int, which has 64 bits")
 
 
 def parsed_int(text: str) -> int | None:
@@ -125,13 +122,17 @@ def parse_int(text: str) -> int | None:
 
 
 def parsed_float(text: str) -> float | None:
-    """Parse a Float, with surrounding whitespace allowed. Return None if `text` is invalid."""
+    """Parse a Float, ignoring surrounding whitespace. Return None if invalid or too large."""
     # `float` takes more than Mesh: foreign digits, underscores, and control characters as blanks.
     if not (text.isascii() and text.isprintable()):
         text = text.strip(WHITE_SPACE)
         if not (text.isascii() and text.isprintable()):
             return None
     try:
-        return None if "_" in text else float(text)
+        number = float(text)
     except ValueError:
         return None
+    # Only `inf`, `infinity` and `nan`, which all contain an n, may be something other than finite.
+    if "_" in text or (number - number and "n" not in text and "N" not in text):
+        return None
+    return number

@@ -129,6 +129,15 @@ def test_env_get_int(monkeypatch: pytest.MonkeyPatch, value: str, number: int) -
     assert env.get_int("MESH_TEST", 7) == number
 
 
+def test_env_get_int_warns_about_an_invalid_value(monkeypatch: pytest.MonkeyPatch) -> None:
+    logged: list[tuple[str, str]] = []
+    monkeypatch.setattr("meshrt.log.write", lambda *line: logged.append(line))
+    for value in ("", "80", "80a"):
+        monkeypatch.setenv("MESH_TEST", value)
+        env.get_int("MESH_TEST", 7)
+    assert logged == [("warning", "environment variable MESH_TEST is not an Int; using 7")]
+
+
 def test_env_args(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sys, "argv", ["tool.mpl", "a", "é", "\udcff"])
     assert env.args() == List.of("a", "é", "\ufffd")

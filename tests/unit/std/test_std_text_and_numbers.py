@@ -10,7 +10,7 @@ from meshrt.std import float as floats
 from meshrt.std import int as ints
 from meshrt.std import math as maths
 from meshrt.std import string
-from meshrt.values import INT_MAX, INT_MIN, NONE, List, Some
+from meshrt.values import INT_MAX, INT_MIN, NONE, List, Panic, Some
 
 
 def test_length_counts_scalars() -> None:
@@ -119,7 +119,8 @@ def test_to_int(text: str, number: int | None) -> None:
         ("+7", 7.0),
         ("inf", math.inf),
         ("-Infinity", -math.inf),
-        ("1e999", math.inf),
+        ("1e999", None),
+        ("-" + "9" * 400, None),
         ("1e-999", 0.0),
         *((text, None) for text in ("", ".", "1e", "1_0", "0x1", "e5", "٣", "infinit", "1 .5")),
     ],
@@ -156,8 +157,13 @@ def test_from() -> None:
 
 def test_float_to_int() -> None:
     assert floats.to_int(-7.9) == -7
-    assert floats.to_int(math.nan) == 0
-    assert floats.to_int(-math.inf) == INT_MIN
+
+
+@pytest.mark.parametrize("number", [math.nan, math.inf, -1e300, 2.0**63])
+def test_a_float_outside_the_range_of_int_is_not_clamped(number: float) -> None:
+    for convert in (floats.to_int, maths.floor, maths.ceil, maths.round_number):
+        with pytest.raises(Panic, match="cannot convert"):
+            convert(number)
 
 
 def test_abs_min_max() -> None:
@@ -208,9 +214,7 @@ def test_pow_and_sqrt_without_value() -> None:
         (0.49999999999999994, 0, 1, 0),
         (4503599627370495.5, 4503599627370495, 4503599627370496, 4503599627370496),
         (9007199254740993.0, 9007199254740992, 9007199254740992, 9007199254740992),
-        (math.nan, 0, 0, 0),
-        (math.inf, INT_MAX, INT_MAX, INT_MAX),
-        (-1e300, INT_MIN, INT_MIN, INT_MIN),
+        (-(2.0**63), INT_MIN, INT_MIN, INT_MIN),
     ],
 )
 def test_rounding(number: float, floor: int, ceil: int, nearest: int) -> None:

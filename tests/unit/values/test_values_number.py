@@ -9,6 +9,7 @@ from hypothesis import strategies as st
 from meshrt.values import (
     INT_MAX,
     INT_MIN,
+    Panic,
     divide,
     float_divide,
     float_remainder,
@@ -101,13 +102,15 @@ def test_unequal_floats_are_ordered() -> None:
     [
         (-7.9, -7),
         (7.9, 7),
-        (math.nan, 0),
-        (math.inf, INT_MAX),
-        (-math.inf, INT_MIN),
-        (9.3e18, INT_MAX),
         (9223372036854774784.0, 9223372036854774784),
         (-9223372036854775808.0, INT_MIN),
     ],
 )
 def test_truncate(number: float, expected: int) -> None:
     assert truncate(number) == expected
+
+
+@pytest.mark.parametrize("number", [math.nan, math.inf, -math.inf, 2.0**63, -9.3e18])
+def test_truncate_panics_outside_the_range_of_int(number: float) -> None:
+    with pytest.raises(Panic, match=r"^cannot convert \S+ to an Int"):
+        truncate(number)
