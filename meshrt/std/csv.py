@@ -7,11 +7,14 @@ from _csv import Error, field_size_limit, reader, writer
 from io import StringIO
 
 from meshrt.library import mesh
+from meshrt.std.string_lazy_split import LONG, PART
 from meshrt.values import Err, List, Map, Ok, Panic, Variant
+from meshrt.values.collections.chunked import PIECE, join, keyed, mapped
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from _csv import Reader
+    from collections.abc import Iterator
 
 __mesh_preemptible__ = True
 
@@ -43,8 +46,9 @@ def parse_separated(text: str, separator: str) -> Variant:
 
 @mesh("Csv.rows", "(String) -> Result<List<Map<String, String>>, String>")
 def rows(text: str) -> Variant:
-    """The lines behind the first one, which has the names of the columns: of each a map from these
-    to its fields. What a line does not have is not in its map.
+    """Parse CSV whose first line names the columns, and return a map for each other line. A short
+    line lacks the last keys. Return `Err` if a line has more fields than there are columns, or
+    different values in two columns of the same name.
 
     Example: Csv.rows("id,name\\n7,Ann\\n") == Ok([%{"id" => "7", "name" => "Ann"}])
     """
@@ -62,25 +66,77 @@ def rows_separated(text: str, separator: str) -> Variant:
     try:
         names = next(filter(None, lines), [])
         count = len(names)
+        has_duplicates = len(keyed(names)) < count
         for row in lines:
             if len(row) != count:
                 if not row:
                     continue
                 if len(row) > count:
                     return Err(f"line {lines.line_num}: {len(row)} fields, but {count} columns")
-            found.append(Map(dict(zip(names, row))))  # noqa: B905 - there may be fewer fields
+            pairs = zip(names, row)  # noqa: B905 - there may be fewer fields
+            entries = dict(pairs) if count <= PIECE else mapped(pairs, len(row))
+            if has_duplicates:
+                for name, field in zip(names, row, strict=False):
+                    if entries[name] != field:
+                        return Err(f"line {lines.line_num}: two columns are named `{name}`")
+            found.append(Map(entries))
     except Error as error:
         return Err(_what_is_wrong(error, text, separator))
     return Ok(List.adopt(found))
 
 
-def _reader(text: str, separator: str, function: str) -> Reader:
-    """The rows of a text, as Python's lists; they raise Error."""
+def _reader(text: str, separator: str, function: str) -> Reader | _LongReader:
+    """Return an iterator over the rows of `text`, which raises Error for invalid CSV."""
     if len(separator) != 1 or separator in '"\r\n':
         raise Panic(f"{function}: `{separator}` cannot be the separator")
     # What office programs put before a text is no part of its first field.
-    lines = StringIO(text.removeprefix("\ufeff"), "\n")
-    return reader(lines, delimiter=separator, strict=True)
+    text = text.removeprefix("\ufeff")
+    if len(text) > LONG:
+        return _LongReader(text, separator)
+    return reader(StringIO(text, "\n"), delimiter=separator, strict=True)
+
+
+class _LongReader:
+    """A reader that passes a long line to C code in pieces, between which other processes can run.
+
+    A line is cut before a separator. Inside quotes, the C reader continues the field with the next
+    piece. Outside, it ends the row, and the next row starts with an extra empty field.
+    """
+
+    def __init__(self, text: str, separator: str) -> None:
+        self.line_num = 0
+        self._is_cut = False
+        self._rows = self._joined(
+            reader(self._pieces(text, separator), delimiter=separator, strict=True)
+        )
+
+    def __iter__(self) -> Iterator[list[str]]:
+        return self._rows
+
+    def _joined(self, rows: Iterator[list[str]]) -> Iterator[list[str]]:
+        for row in rows:
+            while self._is_cut:
+                row += next(rows)[1:]
+            yield row
+
+    def _pieces(self, text: str, separator: str) -> Iterator[str]:
+        start = 0
+        while start < len(text):
+            self.line_num += 1
+            end = text.find("\n", start) + 1 or len(text)
+            while end - start > PART:
+                cut = text.find(separator, start + PART, end)
+                # A carriage return at the end of a piece would count as a line break.
+                while cut >= 0 and text[cut - 1] == "\r":
+                    cut = text.find(separator, cut + 1, end)
+                if cut < 0:
+                    break
+                self._is_cut = True
+                yield text[start:cut]
+                start = cut
+            self._is_cut = False
+            yield text[start:end]
+            start = end
 
 
 def _what_is_wrong(error: Error, text: str, separator: str) -> str:
@@ -107,11 +163,13 @@ class _Lines(list[str]):
 
 @mesh("Csv.encode", "(List<List<String>>) -> String")
 def encode(rows: List) -> str:
-    """The text of a table, with quotes where they are needed. Each row ends in `\\n`.
+    """Encode rows as CSV, with quotes where they are needed. Each row ends in `\\n`.
 
     Example: Csv.encode([["a", "b, c"], ["1", ""]]) == "a,\\"b, c\\"\\n1,\\n"
     """
     lines = _Lines()
     # Only what can end a line is quoted, and that is both of these for others.
-    writer(lines, lineterminator="\r\n").writerows([row.to_python() for row in rows])
-    return "".join([line[:-2] + "\n" for line in lines])
+    write = writer(lines, lineterminator="\r\n").writerow
+    for row in rows:
+        write(row.to_python())
+    return join([line[:-2] + "\n" for line in lines], "")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import csv as model
 from io import StringIO
+from unittest.mock import patch
 
 import pytest
 from hypothesis import given
@@ -41,6 +42,18 @@ def test_any_text(text: str) -> None:
         assert isinstance(result, Err)
     else:
         assert result == Ok(table(expected))
+
+
+@given(st.text(st.sampled_from('ab,,,""\n\r'), max_size=20), st.integers(1, 4))
+def test_reading_in_pieces_changes_nothing(text: str, part: int) -> None:
+    expected = csv.parse(text), csv.rows(text)
+    with patch.multiple(csv, LONG=0, PART=part):
+        assert (csv.parse(text), csv.rows(text)) == expected
+
+
+def test_duplicate_column_names_lose_no_field() -> None:
+    assert csv.rows("a,b,a\n1,2,3\n") == Err("line 2: two columns are named `a`")
+    assert csv.rows("a,,\n1,,\n") == Ok(List.of(Map({"a": "1", "": ""})))
 
 
 @pytest.mark.parametrize(
