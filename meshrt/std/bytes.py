@@ -7,6 +7,7 @@ from binascii import Error, a2b_base64, b2a_base64, unhexlify
 from meshrt.library import mesh
 from meshrt.system.offload import OFFLOAD
 from meshrt.values import NONE, Err, List, Ok, Panic, Some, Variant
+from meshrt.values.collections.chunked import listed
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -20,6 +21,13 @@ _QUICKLY_PACKED = 50_000
 _QUICKLY_UNPACKED = 1000
 
 _GZIP = 31
+_INVALID_GZIP = "invalid gzip data"
+
+# The default limit for decompressed data. Without one, 16 MiB of input can expand to 16 GiB.
+_MAX_UNPACKED = 256 << 20
+
+# zlib copies the input that follows a member, so large pieces would make many members quadratic.
+_INPUT_PIECE = 1 << 14
 
 # What is in the standard alphabet of Base64 and not in the one for URLs is made invalid.
 _FROM_URL = str.maketrans("-_+/", "+/--")
@@ -89,7 +97,7 @@ def to_list(data: bytes) -> List:
 
     Example: String.to_bytes("ab").to_list() == [97, 98]
     """
-    return List.adopt(list(data))
+    return List.adopt(listed(data, len(data)))
 
 
 @mesh("Bytes.from_list", "(List<Int>) -> Bytes")
@@ -112,6 +120,8 @@ def from_base64(text: str) -> Variant:
 
     Example: Bytes.from_base64("/wA=") == Ok(Bytes.from_list([255, 0]))
     """
+    if not text.isascii():
+        return Err("invalid base64")
     digits = text
     if text.endswith("=") and len(text) % 4 == 0:
         digits = text[:-2] if text.endswith("==") else text[:-1]
@@ -159,28 +169,44 @@ def _pack(data: bytes) -> bytes:
 
 @mesh("Bytes.gunzip", "(Bytes) -> Result<Bytes, String>", parks=True, reads=True)
 def gunzip(data: bytes) -> Variant:
-    """What is compressed in a gzip file.
+    """Decompress a gzip file. Return `Err` if it is invalid or expands to more than 256 MiB.
 
     Example: Bytes.gunzip(String.to_bytes("mesh")) == Err("invalid gzip data")
     """
+    return gunzip_at_most(data, _MAX_UNPACKED)
+
+
+@mesh("Bytes.gunzip/2", "(Bytes, Int) -> Result<Bytes, String>", parks=True, reads=True)
+def gunzip_at_most(data: bytes, limit: int) -> Variant:
+    """Decompress a gzip file. Return `Err` if it is invalid or expands to more than `limit` bytes.
+
+    Example: Bytes.gunzip(Bytes.gzip(String.to_bytes("mesh")), 3)
+        == Err("gzip data expands to more than 3 bytes")
+    """
     quick = len(data) < _QUICKLY_UNPACKED
-    unpacked: bytes | None = _unpack(data) if quick else OFFLOAD.call(_unpack, data)
-    return Err("invalid gzip data") if unpacked is None else Ok(unpacked)
+    result: Variant = _unpack(data, limit) if quick else OFFLOAD.call(_unpack, data, limit)
+    return result
 
 
-def _unpack(data: bytes) -> bytes | None:
-    """What is in all members of a file, or None."""
+def _unpack(data: bytes, limit: int) -> Variant:
+    """Return the `Result` of decompressing all members of a gzip file."""
     from zlib import decompressobj, error
 
     pieces: list[bytes] = []
-    while data or not pieces:
-        unpacker = decompressobj(_GZIP)
-        try:
-            pieces.append(unpacker.decompress(data))
-        except error:
-            return None
-        if not unpacker.eof:
-            return None
-        # Files on tapes are filled up with zeros.
-        data = unpacker.unused_data.lstrip(b"\0")
-    return b"".join(pieces)
+    size = 0
+    unpacker = decompressobj(_GZIP)
+    for at in range(0, len(data), _INPUT_PIECE):
+        rest = data[at : at + _INPUT_PIECE]
+        # Tape archives are padded with zeros after a member.
+        while rest := rest.lstrip(b"\0") if unpacker.eof else rest:
+            if unpacker.eof:
+                unpacker = decompressobj(_GZIP)
+            try:
+                pieces.append(unpacker.decompress(rest))
+            except error:
+                return Err(_INVALID_GZIP)
+            size += len(pieces[-1])
+            if size > limit:
+                return Err(f"gzip data expands to more than {limit} bytes")
+            rest = unpacker.unused_data
+    return Ok(b"".join(pieces)) if unpacker.eof else Err(_INVALID_GZIP)
