@@ -32,7 +32,7 @@ def format_instant(instant: int) -> str:
 def parse_instant(text: str) -> int | None:
     """Return the milliseconds since 1970 of a timestamp, or None if it is invalid.
 
-    The format is `YYYY-MM-DD`, `T`, `HH:MM:SS`, an optional fraction, and `Z` or `±HH:MM`. A year
+    The format is `YYYY-MM-DD`, `T`, `HH:MM:SS`, an optional fraction, and an offset. A year
     with a sign has four to six digits.
     """
     if not 20 <= len(text) <= _MAX_LENGTH or not text.isascii():
@@ -66,23 +66,26 @@ def parse_instant(text: str) -> int | None:
         return None
     if hour > 23 or minute > 59 or second > 60:
         return None
-    minutes = hour * 60 + minute - offset
+    minutes = hour * 60 + minute
     if second == 60:
         minutes, second, milliseconds = minutes + 1, 0, 0
-    seconds = days_from_civil(year, month, day) * 86400 + minutes * 60 + second
+    seconds = days_from_civil(year, month, day) * 86400 + minutes * 60 + second - offset
     instant = seconds * 1000 + milliseconds
     return instant if FIRST <= instant <= LAST else None
 
 
 def _offset(text: str) -> int | None:
-    """Return the minutes by which an offset is ahead of UTC, or None if it is invalid."""
+    """Parse `Z`, `±HH`, `±HH:MM` or `±HH:MM:SS` into the seconds ahead of UTC."""
     if text in ("Z", "z"):
         return 0
-    fields = _fields(text[1:], ":", (2, 2))
-    if text[:1] not in ("+", "-") or fields is None or fields[0] > 23 or fields[1] > 59:
+    fields = _fields(text[1:], ":", (2, 2, 2)[: text.count(":") + 1])
+    if text[:1] not in ("+", "-") or fields is None:
         return None
-    minutes = fields[0] * 60 + fields[1]
-    return minutes if text[0] == "+" else -minutes
+    hours, minutes, seconds = (*fields, 0, 0)[:3]
+    if hours > 23 or minutes > 59 or seconds > 59:
+        return None
+    total = hours * 3600 + minutes * 60 + seconds
+    return total if text[0] == "+" else -total
 
 
 def _fields(text: str, separator: str, widths: tuple[int, ...]) -> list[int] | None:
