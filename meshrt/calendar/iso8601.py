@@ -33,11 +33,11 @@ def parse_instant(text: str) -> int | None:
     """Return the milliseconds since 1970 of a timestamp, or None if it is invalid.
 
     The format is `YYYY-MM-DD`, `T`, `HH:MM:SS`, an optional fraction, and an offset. A year
-    with a sign has four to six digits.
+    outside 0 to 9999 has a sign and four to six digits.
     """
     if not 20 <= len(text) <= _MAX_LENGTH or not text.isascii():
         return None
-    sign, width = 1, 4
+    sign, width = 0, 4
     if text[0] in "+-":
         sign, width = -1 if text[0] == "-" else 1, text.find("-", 5, 8) - 1
         text = text[1:]
@@ -60,7 +60,9 @@ def parse_instant(text: str) -> int | None:
         milliseconds = int(fraction[:3].ljust(3, "0"))
         rest = offset_text
     offset = _offset(rest)
-    year, month, day = sign * date[0], date[1], date[2]
+    year, month, day = (sign or 1) * date[0], date[1], date[2]
+    if sign and 0 <= year <= 9999:
+        return None
     hour, minute, second = time
     if offset is None or not is_date(year, month, day):
         return None
