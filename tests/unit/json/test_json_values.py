@@ -24,6 +24,7 @@ from meshrt.json.decode import (
     json_to_string,
 )
 from meshrt.json.encode import json_value
+from meshrt.python.convert import from_json
 from meshrt.values import NONE, Err, List, Map, Ok, Panic, Set, Some
 
 
@@ -136,6 +137,12 @@ def test_any_other_number_is_not_an_int(text: str) -> None:
 def test_a_number_that_overflows_is_not_a_float() -> None:
     for text in ("1e400", "-1e400", "9" * 500):
         assert decode_json(text, json_to_float) == Err("number out of range")
+
+
+def test_a_number_that_overflows_does_not_reach_python_as_infinity() -> None:
+    assert from_json("[1.5]") == [1.5]
+    with pytest.raises(ValueError, match="1e400 is too large"):
+        from_json("[1e400]")
 
 
 def test_composite_values() -> None:
