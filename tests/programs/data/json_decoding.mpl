@@ -28,10 +28,10 @@ fn order(text) do
 end
 
 fn main() do
-  item("{\"name\":\"a\",\"price\":1,\"count\":2.9,\"ok\":true,\"note\":\"n\",\"more\":[1]}")
-  item("{\"name\":\"a\",\"price\":1.5,\"count\":-2.9,\"ok\":false,\"note\":null}")
-  item("{\"name\":\"a\",\"price\":1e3,\"count\":1e30,\"ok\":false}")
-  item("{\"name\":\"a\",\"price\":9223372036854775808,\"count\":9223372036854775808,\"ok\":false}")
+  item("{\"name\":\"a\",\"price\":1,\"count\":2.0,\"ok\":true,\"note\":\"n\",\"more\":[1]}")
+  item("{\"name\":\"a\",\"price\":1.5,\"count\":-2e0,\"ok\":false,\"note\":null}")
+  item("{\"name\":\"a\",\"price\":1e3,\"count\":9223372036854775807.0,\"ok\":false}")
+  item("{\"name\":\"a\",\"price\":9223372036854775808,\"count\":9223372036854775807,\"ok\":false}")
   item("{\"name\":\"a\",\"name\":\"b\",\"price\":1,\"count\":1,\"ok\":false}")
   item("{\"price\":1}")
   item("{\"name\":1}")

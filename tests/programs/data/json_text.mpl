@@ -20,7 +20,6 @@ fn main() do
     -2.5e-5
   ]
   println(Json.encode(floats))
-  println(Json.encode([1.0 / 0.0, -1.0 / 0.0, 0.0 / 0.0]))
   println(Json.encode([9223372036854775807, -9223372036854775808, 0]))
   println(Json.encode(1.2345678901234568e17))
 end

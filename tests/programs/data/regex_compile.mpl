@@ -24,5 +24,5 @@ fn main() do
   try_out("(?<n>a)(?<n>b)", "ab")
   try_out("\\p{Klingon}", "a")
   try_out("one\ntwo(", "a")
-  try_out("\\w{30000}", "a")
+  try_out("\\w{300000}", "a")
 end

@@ -104,7 +104,7 @@ def test_an_error_at_the_end_has_a_place() -> None:
         "a{4000000000}",
         r"(\pL{50}){50}",
         # Not for RE2, but for the machine that texts beyond ASCII need.
-        r"\b{1000}" * 101,
+        r"(?:\b){1000}" * 101,
         # Each of its counts is written as twenty.
         f"{'(?:' * 9}a{'){20000}' * 9}",
     ],

@@ -32,6 +32,11 @@ def test_a_hash_is_salted_and_matches_only_its_password(password: str) -> None:
     Argon2id.verify_phc_encoded(password.encode(), hashed)
 
 
+def test_random_hex_rejects_a_negative_count() -> None:
+    with pytest.raises(Panic, match="negative count -1"):
+        crypto.random_hex(-1)
+
+
 def test_hashing_and_verifying_are_offloaded(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(OFFLOAD, "call", lambda *_: bytes(32))
     assert crypto.verify_password("another", crypto.hash_password("password"))

@@ -70,7 +70,7 @@ def test_floats() -> None:
 def test_random_hex() -> None:
     assert len({crypto.random_hex(8) for _ in range(100)}) == 100
     assert len(crypto.random_hex(3)) == 6
-    assert crypto.random_hex(-1) == ""
+    assert crypto.random_hex(0) == ""
 
 
 def test_time_does_not_go_back() -> None:

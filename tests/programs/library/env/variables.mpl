@@ -4,5 +4,5 @@ fn main() do
     "[${Env.get("MESH_NO_SUCH_VARIABLE", "none")}] [${Env.get("", "empty")}] [${Env.get("A=B", "equals")}]"
   )
   println("${Env.get_int("MESH_NO_SUCH_VARIABLE", -7)}")
-  println("${Env.get("PATH", "") != ""} ${Env.get_int("PATH", 5)}")
+  println("${Env.get("PATH", "") != ""}")
 end

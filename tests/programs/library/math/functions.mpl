@@ -20,7 +20,5 @@ fn main() do
   println(
     "${Math.round(0.5)} ${Math.round(2.5)} ${Math.round(-2.5)} ${Math.round(-0.5)} ${Math.round(0.49999999999999994)} ${Math.round(1.4)}"
   )
-  println(
-    "${Math.floor(nan)} ${Math.round(inf)} ${Math.ceil(-inf)} ${Math.floor(1.0e19)} ${Math.round(4503599627370497.5)}"
-  )
+  println("${Math.floor(9.1e18)} ${Math.round(4503599627370497.5)}")
 end

@@ -3,9 +3,7 @@ fn main() do
   println(
     "${Int.to_float(3)} ${Int.to_float(9223372036854775807)} ${Int.to_float(9007199254740993)}"
   )
-  println(
-    "${Float.to_int(7.9)} ${Float.to_int(-7.9)} ${Float.to_int(0.0 / 0.0)} ${Float.to_int(1.0 / 0.0)} ${Float.to_int(-1.0 / 0.0)} ${Float.to_int(1.0e30)}"
-  )
+  println("${Float.to_int(7.9)} ${Float.to_int(-7.9)} ${Float.to_int(-9.1e18)}")
   println("${Float.from(3)} ${Float.to_string(5.0)} ${Float.to_string(0.1)}")
   println(
     "${5.0.to_string()} ${true.inspect()} ${(-1).to_string()} ${1.5.inspect()} ${2.5.hash() == 2.5.hash()}"

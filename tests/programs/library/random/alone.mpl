@@ -9,6 +9,6 @@ fn main() do
   println("${Random.int(-9223372036854775807..9223372036854775807) == 0}")
   let nobody :: List<Int> = []
   println("${Random.pick(nobody)} ${Random.shuffle(nobody)}")
-  println("${Crypto.random_hex(-1).length()} ${Crypto.random_hex(4) != Crypto.random_hex(4)}")
+  println("${Crypto.random_hex(0).length()} ${Crypto.random_hex(4) != Crypto.random_hex(4)}")
   println("${Random.int(3..3)}")
 end
