@@ -77,6 +77,12 @@ CODE: Final[dict[str, str]] = _assign()
 NAME: Final[dict[str, str]] = {code: name for name, code in CODE.items()}
 ALPHABET: Final = frozenset(NAME)
 
+_LEVELS = ("|> SLOT", "or ||", "and &&", "== !=", "< > <= >=", "..", "<> ++", "::", "+ -", "* / %")
+PRECEDENCE: Final = {
+    CODE[name]: level for level, names in enumerate(_LEVELS) for name in names.split()
+}
+"""The precedence of each kind of binary operator. A higher level binds more tightly."""
+
 _PRETTY: Final = {
     "ID": "a name",
     "INT": "an integer",

@@ -29,7 +29,7 @@ def add_options(parser: Parser) -> None:
         type=whole_number("a number from 1"),
         default=100,
         metavar="N",
-        help="break lists that are longer (100)",
+        help="break lines that are longer (100)",
     )
     parser.add_argument(
         "--indent-size",

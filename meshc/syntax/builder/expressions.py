@@ -11,7 +11,7 @@ from parsimonious.nodes import Node
 
 from meshc.syntax import literals
 from meshc.syntax.builder.context import RULES, TreeBuilder, rule
-from meshc.syntax.token_kinds import CODE, NAME
+from meshc.syntax.token_kinds import CODE, NAME, PRECEDENCE
 from meshc.syntax.tree import (
     Atom,
     Binary,
@@ -48,10 +48,8 @@ from meshc.syntax.tree import (
     Unit,
 )
 
-_LEVELS = ("|> SLOT", "or ||", "and &&", "== !=", "< > <= >=", "..", "<> ++", "::", "+ -", "* / %")
-_PRECEDENCE = {CODE[name]: level for level, names in enumerate(_LEVELS) for name in names.split()}
 _SYNONYMS = {"++": "<>", "&&": "and", "||": "or"}
-_OPERATOR = {kind: _SYNONYMS.get(NAME[kind], NAME[kind]) for kind in _PRECEDENCE}
+_OPERATOR = {kind: _SYNONYMS.get(NAME[kind], NAME[kind]) for kind in PRECEDENCE}
 _PIPE, _SLOT, _MINUS, _DOT = CODE["|>"], CODE["SLOT"], CODE["-"], CODE["."]
 _CONS = CODE["::"]
 _PIPES = frozenset((_PIPE, _SLOT))
@@ -177,10 +175,10 @@ def _fold(cx: TreeBuilder, operands: list[_Operand], operators: list[int]) -> Ex
     values = [operands[0]]
     pending: list[int] = []
     for operator, operand in zip(operators, operands[1:], strict=True):
-        level = _PRECEDENCE[kinds[operator]]
+        level = PRECEDENCE[kinds[operator]]
         # `a :: b :: c` is `a :: (b :: c)`.
         least = level + (kinds[operator] == _CONS)
-        while pending and _PRECEDENCE[kinds[pending[-1]]] >= least:
+        while pending and PRECEDENCE[kinds[pending[-1]]] >= least:
             _reduce(cx, values, pending.pop())
         pending.append(operator)
         values.append(operand)
@@ -386,5 +384,5 @@ def _json(cx: TreeBuilder, n: Node) -> Expr:
 def _json_field(cx: TreeBuilder, n: Node) -> FieldInit:
     name = cx.word(n.start)
     if name.startswith('"'):
-        name = literals.unescape(name[1:-1])
+        name = cx.string_at(n.start)
     return FieldInit(cx.span(n), name, cx.token_span(n.start), cx.walk(n.children[2]))

@@ -9,6 +9,7 @@ comments      attaches comments to tokens
 context       `Formatter`, which every rule receives, and the `@rule` registry
 spacing       the table of grammar rules that only need spaces between their parts
 lists         bracketed lists
+chains        line breaks at binary operators and between method calls
 expressions   rules for types, patterns, operators and literals
 blocks        rules for blocks, closures, calls and control flow
 items         rules for definitions and whole files

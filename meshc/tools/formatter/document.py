@@ -85,10 +85,10 @@ class Group(Doc):
     `hugged`, where given, are three parts that are tried before that: if the first and the line
     on which the second begins fit, only the second is spread over lines. A `pliable` group can
     be such a second part although it has no hard line; one that does not `wrap` is spread in no
-    other case.
+    other case. `reserve` is the number of columns that must remain free after the group.
     """
 
-    __slots__ = ("content", "hugged", "pliable", "wraps")
+    __slots__ = ("content", "hugged", "pliable", "reserve", "wraps")
 
     def __init__(
         self,
@@ -97,12 +97,14 @@ class Group(Doc):
         *,
         pliable: bool = False,
         wraps: bool = True,
+        reserve: int = 0,
     ) -> None:
         assert isinstance(content, Doc)
         self.content: Doc = content
         self.hugged = hugged
         self.pliable = pliable
         self.wraps = wraps
+        self.reserve = reserve
         self.width = content.width
         self.hard = content.hard
         self.begins = content.begins
@@ -214,6 +216,8 @@ def _row_with_comments(parts: Sequence[Part]) -> Part:
         first = TEXT if isinstance(part, str) else part.begins
         if begins is None:
             begins = first
+            if gap and first not in (LINE, COMMENT):
+                target.append(" ")
         elif (before == COMMENT and first != LINE) or (first == COMMENT and before != LINE):
             if target is outer:
                 target = []

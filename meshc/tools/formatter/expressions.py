@@ -5,8 +5,9 @@ from __future__ import annotations
 from parsimonious.nodes import Node
 
 from meshc.syntax.token_kinds import CODE, kind_set
+from meshc.tools.formatter.chains import format_operators, format_postfix
 from meshc.tools.formatter.context import Formatter, rule
-from meshc.tools.formatter.document import SPREAD, Nest, Part, Raw, on_one_line, row
+from meshc.tools.formatter.document import Part, Raw, on_one_line, row
 from meshc.tools.formatter.lists import (
     ARGUMENTS,
     INLINE,
@@ -18,9 +19,8 @@ from meshc.tools.formatter.lists import (
     list_elements,
 )
 
-_PIPE, _RANGE, _DOT, _NOT = CODE["|>"], CODE[".."], CODE["."], CODE["not"]
+_DOT, _NOT = CODE["."], CODE["not"]
 _PREFIXES = kind_set("- ! not")
-_STAGES = frozenset((_PIPE, CODE["SLOT"]))
 
 
 # ------------------------------------------------------------ types
@@ -99,7 +99,7 @@ def _simple(cx: Formatter, n: Node) -> Part:
             index += 2
         operands.append(row(*parts))
         if index >= end:
-            return _chain(cx, operands, operators)
+            return format_operators(cx, n, operands, operators)
         operators.append(index)
         index += 1
 
@@ -113,28 +113,7 @@ def _full(cx: Formatter, n: Node) -> Part:
         operator, operand = one.children
         operators.append(operator.start)
         operands.append(cx.part(operand))
-    return _chain(cx, operands, operators)
-
-
-def _chain(cx: Formatter, operands: list[Part], operators: list[int]) -> Part:
-    """Operands with binary operators between them. If one of them is `|>`, every stage of the
-    pipe has a line of its own."""
-    kinds = cx.kinds
-    piped = any(kinds[operator] == _PIPE for operator in operators)
-    first = [operands[0]]
-    stages = first
-    for operator, operand in zip(operators, operands[1:], strict=True):
-        if kinds[operator] == _RANGE:
-            stages += [cx.token(operator), operand]
-            continue
-        if piped and kinds[operator] in _STAGES:
-            if stages is first:
-                stages = []
-            stages.append(SPREAD)
-        else:
-            stages.append(" ")
-        stages += [cx.token(operator), " ", operand]
-    return row(*first) if stages is first else row(*first, Nest(row(*stages)))
+    return format_operators(cx, n, operands, operators)
 
 
 @rule("unary")
@@ -151,12 +130,7 @@ def _unary(cx: Formatter, n: Node) -> Part:
 @rule("postfix")
 def _postfix(cx: Formatter, n: Node) -> Part:
     primary, suffixes = n.children
-    parts = [cx.part(primary)]
-    for suffix in suffixes.children:
-        if suffix.expr.name == "struct_body":
-            parts.append(" ")
-        parts.append(cx.part(suffix))
-    return row(*parts)
+    return format_postfix(cx, n, primary, suffixes.children)
 
 
 # ------------------------------------------------------------ literals

@@ -20,7 +20,7 @@ _ADDED = re.compile(r"[\s,;]+")
 
 
 class Style(NamedTuple):
-    """`width` is the limit for lists, in characters; `indent` how many blanks a level has."""
+    """`width` is the line length in characters, and `indent` the number of spaces per level."""
 
     width: int = 100
     indent: int = 2

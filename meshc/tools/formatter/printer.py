@@ -57,7 +57,7 @@ def printed(document: Part, *, width: int, indent: int) -> str:
             else:
                 todo.append((level + 1, _CONTINUED, part.content))
         elif isinstance(part, Group):
-            fits = not part.wraps or column + part.width <= width
+            fits = not part.wraps or column + part.width + part.reserve <= width
             if mode == _FLAT or (fits and not part.hard):
                 todo.append((level, _FLAT, part.content))
             elif part.hugged and _begins_within(width - column, part.hugged):

@@ -14,7 +14,6 @@ SPACING: Final[dict[str, str]] = {
     "decorator": "...",
     "python_option": "._",
     "decorator_count": "...",
-    "expr_body": "__",
     "param_more": "._",
     "name_more": "._",
     "plain_param": "___",

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from tests.unit.formatter.layouts import laid_out
@@ -175,15 +177,51 @@ def test_several_lines(text: str, expected: str) -> None:
         ("let x = [10000, 20000, 30000]", "let x = [⏎  10000,⏎  20000,⏎  30000⏎]⏎"),
         ("f([10000, 20000, 30000])", "f([⏎  10000,⏎  20000,⏎  30000⏎])⏎"),
         ("f(12345, fn x -> x + y end)", "f(12345, fn x ->⏎  x + y⏎end)⏎"),
-        # Nothing else depends on the width.
-        ("let f = fn x -> x + 100 + 1000 end", "let f = fn x -> x + 100 + 1000 end⏎"),
+        # These are never broken.
         ("from A import first, second, third", "from A import first, second, third⏎"),
         ('f("${a.b(c, d, e, f, g, h, i)}")', 'f(⏎  "${a.b(c, d, e, f, g, h, i)}"⏎)⏎'),
-        ("aaaaa + bbbbb + ccccc + ddddd", "aaaaa + bbbbb + ccccc + ddddd⏎"),
     ],
 )
 def test_lists_that_are_too_wide(text: str, expected: str) -> None:
     assert laid_out(text, 22) == expected
+
+
+@pytest.mark.parametrize(
+    "expected",
+    [
+        "f(aaaa, b) && g(c, dd)",
+        "f(aaaa, b)⏎  && g(c, ddd)",
+        "aaaa && b > 1⏎  || cccc and ddd",
+        "aaaaa⏎  + bbbbb * 2⏎  + ccccc",
+        "aaaaa +⏎  bbbbb -⏎  ccccc * 2",
+        "aaaaaaaa ::⏎  bbbbbbbb ::⏎  rest",
+        "let x = f(aaaa)⏎  <> g(bbbb)",
+        "return f(aaaa)⏎  || g(bbbb)",
+        "f(⏎  g(aaaaaaaa)⏎    && h(bbbbbb)⏎)",
+        "xs == [⏎  10000000,⏎  20000000⏎]",
+        "x == P {⏎  a: 1,⏎  b: 2⏎}",
+        "fn f(aaaa, bbbb) =⏎  aaaa + bbbb",
+        "let f = fn x ->⏎  x + 100 + 1000⏎end",
+        # The `do` counts towards the width.
+        "if f(aaa) && g(bbb) do⏎  1⏎end",
+        "if f(aaa)⏎    && g(bbbb) do⏎  1⏎end",
+        "while f(aaa)⏎    || g(bbbb) do⏎  1⏎end",
+        "case x do⏎  n when n > 10⏎      && n < 20 -> 1⏎end",
+        "a  # one⏎  && b⏎  # two⏎  && c",
+        "a &&  # one⏎  b⏎  && c",
+        "text.trim().split(sep)",
+        "text⏎  .trim()⏎  .split(separator)",
+        "A.B.load(x)?⏎  .first().name⏎  .trim()",
+        "if text⏎    .trim()⏎    .has(b) do⏎  1⏎end",
+        "receiver.method(⏎  argument⏎)",
+        "xs.a().map(fn x ->⏎  let y = x⏎  y⏎end)",
+        "xs  # one⏎  .a()⏎  # two⏎  .b()",
+    ],
+)
+def test_chains_break_at_operators_and_dots(expected: str) -> None:
+    joined = re.sub(r"⏎ *(?=[.&|+<])|(?<=[-+:=])⏎ *", " ", expected)
+    for text in (expected, expected if "#" in expected else joined):
+        assert laid_out(text, 22) == expected + "⏎"
 
 
 def test_characters_count_not_bytes() -> None:
