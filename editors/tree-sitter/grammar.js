@@ -157,7 +157,7 @@ module.exports = grammar({
     member: ($) => seq(".", repeat($._newline), choice($.identifier, $.type, "*")),
 
     string: ($) => choice(text($, '"'), text($, '"""', part('"'))),
-    escape: () => part(/\\(.|\n)/),
+    escape: () => part(/\\(u\{[0-9a-fA-F]{1,6}\}|.|\n)/),
     interpolation: ($) => seq(choice(part("${"), part("#{")), repeat($._item), "}"),
 
     regex: () => /~r\/([^\/\\]|\\.)*\/[A-Za-z]*/,

@@ -13,15 +13,19 @@ closed is reported and taken to end with its line, and scanning goes on behind i
 from __future__ import annotations
 
 import re
+from collections.abc import Collection, Iterator
 from typing import NamedTuple
 
 from meshc.syntax.error_collector import SyntaxErrors
+from meshc.syntax.literals import ESCAPE, LiteralError, unicode_value
 from meshc.syntax.token_kinds import CODE, FIELDS, KEYWORDS, NAMES_AFTER_DOT, OPERATORS
 
 # Strings and interpolations inside one another; also the limit of the layout pass.
 NESTING_LIMIT = 200
 # After so many strings that are never closed, the rest of the file is not read.
 _UNCLOSED_LIMIT = 8
+# The label of every error about a reserved word in place of a name.
+RESERVED_LABEL = "reserved word"
 
 
 class Scan(NamedTuple):
@@ -45,7 +49,7 @@ _MASTER = re.compile(
   ([A-Za-z_]\w*)                                       # 1 word
  |((?:(?:\#(?!=)[^\r\n]*+)?(?:\r\n?|\n)[ \t]*)+)       # 2 line ends with their comments
  |(\"\"\"{_HEREDOC}\"\"\"|\"(?!\"\"){_PLAIN}\")        # 3 string without interpolation
- |(0[xX][0-9a-fA-F_]*+|0[bB][01_]*+|0[oO][0-7_]*+      # 4 number
+ |(0[xX][0-9a-fA-F_]*+|0[bBoO][0-9_]*+                 # 4 number
    |[0-9][0-9_]*+(?:\.[0-9][0-9_]*+)?+
     (?:[eE](?:[+-]?[0-9][0-9_]*+|[+-]?(?!\w)))?+)
  |(\|[0-9]+>)                                          # 5 slot pipe
@@ -66,9 +70,11 @@ _WORD = re.compile(r"\w+")
 _CALL_FOLLOWS = re.compile(r"[ \t]*\(")
 _TYPE_FOLLOWS = re.compile(r"[ \t]*::")
 _KEY_FOLLOWS = re.compile(r":[ \t\r\n]")
-_WORD_FOLLOWS = re.compile(r"[ \t]*\w")
+_WORD_FOLLOWS = re.compile(r"[ \t]*(?!(?:do|else|end|in|when|and|or)\b)\w")
 _LINE_END = re.compile(r"[\r\n]|\Z")
 _OPEN_HOLE = re.compile(r"[\#$]\{[^}]*\Z")
+_BRACKET = re.compile(r"[()\[\]{}]")
+_CODE_AT_LINE_END = re.compile(r"(?:,| do| end| ->.*)\Z")
 _OTHER_QUOTES = re.compile("'[^'\r\n]*'|`[^`\r\n]*`|“[^”\r\n]*”|„[^“”\r\n]*[“”]")
 
 _KEYWORD_KINDS = {word: CODE[word] for word in KEYWORDS} | {"from": CODE["FROM"]}
@@ -103,6 +109,20 @@ def _number_kind(word: str) -> str:
     return _FLOAT if "." in word or "e" in word or "E" in word else _INT
 
 
+def _probable_end(text: str, start: int, end: int) -> int:
+    """Return where the missing quote of the string in `text[start:end]` probably belongs.
+
+    The closing brackets and the `do` at the end of the line belong to the code around the string.
+    """
+    depth = 0
+    for found in _BRACKET.finditer(text, start, end):
+        depth += 1 if found[0] in "([{" else -1
+        if depth < 0:
+            return found.start()
+    code = _CODE_AT_LINE_END.search(text, start + 1, end)
+    return code.start() if code else end
+
+
 class _Mode(NamedTuple):
     """What to go back to when the innermost interpolation closes."""
 
@@ -114,8 +134,9 @@ class _Mode(NamedTuple):
 class _Scanner:
     """The state of one scan; `scan` is the entry."""
 
-    def __init__(self, text: str, problems: SyntaxErrors) -> None:
+    def __init__(self, text: str, problems: SyntaxErrors, unclosed_at: Collection[int]) -> None:
         self.text = text
+        self.unclosed_at = unclosed_at
         self.problems = problems
         self.kinds: list[str] = []
         self.starts: list[int] = []
@@ -126,7 +147,7 @@ class _Scanner:
 
     def run(self) -> None:
         """Read all tokens. The groups are those of `_MASTER`, the most frequent ones first."""
-        text, modes = self.text, self.modes
+        text, modes, unclosed_at = self.text, self.modes, self.unclosed_at
         kinds, starts, ends = self.kinds, self.starts, self.ends
         add_kind, add_start, add_end = kinds.append, starts.append, ends.append
         match, keyword, operator = _MASTER.match, _KEYWORD_KINDS.get, _OPERATOR_KINDS.get
@@ -160,8 +181,16 @@ class _Scanner:
             elif group == 2:
                 start = m.start(2)
                 add_kind(_NL)
+            elif group in (3, 8) and m.start(group) in unclosed_at:
+                self.add(_STR, m.start(group), pos)
+                pos = self.unclosed_string(len(kinds) - 1)
+                continue
             elif group == 3:
                 start = m.start(3)
+                if self.ends_at_interpolation(start, pos):
+                    self.add(_STR, start, pos)
+                    pos = self.unclosed_string(len(kinds) - 1)
+                    continue
                 add_kind(_STR)
             elif group == 4:
                 start = m.start(4)
@@ -238,7 +267,7 @@ class _Scanner:
             f"`{word}` is a reserved word and cannot be used after `.`",
             start,
             end,
-            label="reserved word",
+            label=RESERVED_LABEL,
         )
         return _ID
 
@@ -264,10 +293,12 @@ class _Scanner:
             self.add(_STEXT, pos, m.end())
             pos = m.end()
         if text.startswith(quote, pos):
+            if self.ends_at_interpolation(self.starts[string_index], pos + len(quote)):
+                return self.unclosed_string(string_index)
             self.add(_SEND, pos, pos + len(quote))
             return pos + len(quote)
         if pos + 1 >= len(text) or text[pos] == "\\":
-            return self.unclosed_string(self.modes[0].string_index if self.modes else string_index)
+            return self.unclosed_string(string_index)
         self.add(_IOPEN, pos, pos + 2)
         if len(self.modes) >= NESTING_LIMIT:
             self.problems.report(
@@ -280,24 +311,26 @@ class _Scanner:
         self.depth = 0
         return pos + 2
 
+    def ends_at_interpolation(self, start: int, end: int) -> bool:
+        """Return whether a multi-line string ends at the quote of a later `"#{…}"`.
+
+        The rest of that line would be read as a comment, so the file might parse.
+        """
+        return self.text.startswith("#{", end) and "\n" in self.text[start:end]
+
     def add(self, kind: str, start: int, end: int) -> None:
         self.kinds.append(kind)
         self.starts.append(start)
         self.ends.append(end)
 
     def unclosed_string(self, string_index: int) -> int:
-        """Report a string without an end and go back to the end of its first line.
+        """Report a string without a closing quote, and return the offset at which to continue.
 
-        A quote is more often forgotten than a string is meant to span lines, so the first
-        plain string over several lines is blamed when there is one.
+        A plain string is taken to end in its first line. After a heredoc, nothing more is read.
         """
         text = self.text
-        for index in range(string_index):
-            if self.kinds[index] == _STR and not text.startswith('"""', self.starts[index]):
-                line_end = self.line_end(self.starts[index])
-                if line_end < self.ends[index]:
-                    string_index = index
-                    break
+        if self.modes:
+            string_index = self.modes[0].string_index
         start = self.starts[string_index]
         end = self.line_end(start)
         self.problems.discard_from(start)
@@ -306,6 +339,8 @@ class _Scanner:
         if hole is not None and len(quote) == 1:
             closing = text.find(quote, hole.start(), end)
             end = closing + 1 if closing >= 0 else end
+        else:
+            end = _probable_end(text, start, end)
         self.problems.report(
             "unterminated string",
             start,
@@ -416,8 +451,31 @@ class _Scanner:
         return pos + 1
 
 
-def scan(text: str, problems: SyntaxErrors) -> Scan:
-    """All tokens of `text`, ending in EOF. Errors go to `problems`."""
-    scanner = _Scanner(text, problems)
+def scan(text: str, problems: SyntaxErrors, unclosed_at: Collection[int] = ()) -> Scan:
+    """Return all tokens of `text`, ending in EOF. Errors go to `problems`.
+
+    The strings that start at the offsets in `unclosed_at` are known to lack their closing quote.
+    """
+    scanner = _Scanner(text, problems, unclosed_at)
     scanner.run()
-    return Scan(scanner.kinds, scanner.starts, scanner.ends)
+    tokens = Scan(scanner.kinds, scanner.starts, scanner.ends)
+    if "\\u{" in text:
+        _check_unicode_escapes(text, tokens, problems)
+    return tokens
+
+
+def escapes(text: str, tokens: Scan) -> Iterator[re.Match[str]]:
+    """Yield every escape in the strings of `text`."""
+    for kind, start, end in zip(*tokens, strict=True):
+        if kind in (_STR, _STEXT):
+            yield from ESCAPE.finditer(text, start, end)
+
+
+def _check_unicode_escapes(text: str, tokens: Scan, problems: SyntaxErrors) -> None:
+    for escape in escapes(text, tokens):
+        if escape[0].startswith("\\u{"):
+            try:
+                unicode_value(escape[0])
+            except LiteralError as error:
+                advice = "write the character's code point, as in `\\u{e9}` or `\\u{1F600}`"
+                problems.report(str(error), *escape.span(), label="invalid escape", help=advice)

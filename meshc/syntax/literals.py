@@ -5,12 +5,22 @@ from __future__ import annotations
 import math
 import re
 from collections.abc import Sequence
+from contextlib import suppress
 from typing import Final
 
 INT_MAX: Final = (1 << 63) - 1
 
-_ESCAPE = re.compile(r"\\(.)", re.DOTALL)
-_NAMED_ESCAPES: Final = {"n": "\n", "t": "\t", "r": "\r", "0": "\0"}
+UNICODE_ESCAPE: Final = r"\\u\{[0-9a-fA-F]{1,6}\}"
+"""The regular expression for a well-formed Unicode escape. The highlighters use it too."""
+ESCAPE: Final = re.compile(rf"{UNICODE_ESCAPE}|\\u\{{\w*\}}?|\\.?", re.DOTALL)
+"""Matches one escape, including unknown escapes and malformed Unicode escapes."""
+SIMPLE_ESCAPES: Final = {
+    "\\n": "\n",
+    "\\t": "\t",
+    "\\r": "\r",
+    "\\0": "\0",
+    **{f"\\{char}": char for char in '\\"#$'},
+}
 _BLANKS: Final = " \t"
 _BASES: Final = {"x": (16, "hexadecimal"), "b": (2, "binary"), "o": (8, "octal")}
 # No 64-bit number has more significant digits in any base; int() refuses very long texts.
@@ -22,9 +32,10 @@ class LiteralError(Exception):
 
 
 def int_value(word: str, *, negative: bool = False) -> int:
-    """The value of an integer token, negated if a minus belongs to it.
+    """Return the value of an integer token, negated if a minus belongs to it.
 
-    Raises LiteralError when it does not fit into 64 bits or has no digits.
+    Raises LiteralError if it does not fit into 64 bits, has no digits, or has a digit that its base
+    lacks.
     """
     base, digits = 10, word
     if word[:1] == "0" and word[1:2].lower() in _BASES:
@@ -32,6 +43,8 @@ def int_value(word: str, *, negative: bool = False) -> int:
         digits = word[2:]
         if not digits.strip("_"):
             raise LiteralError(f"`{word}` has no {what} digits")
+        if base < 10 and (highest := max(digits.replace("_", ""))) >= str(base):
+            raise LiteralError(f"`{highest}` is not a digit in {what}")
     digits = digits.replace("_", "").lstrip("0") or "0"
     value = int(digits, base) if len(digits) <= _MAX_DIGITS else INT_MAX + 2
     if value > INT_MAX + negative:
@@ -40,21 +53,47 @@ def int_value(word: str, *, negative: bool = False) -> int:
 
 
 def float_value(word: str, *, negative: bool = False) -> float:
-    """The value of a float token. Raises LiteralError when it has none."""
+    """Return the value of a float token. Raises LiteralError if it is malformed or out of range."""
     digits = word.replace("_", "")
     if digits[-1] in "eE+-":
         raise LiteralError(f"`{word}` has no digits in its exponent")
     value = float(digits)
     if math.isinf(value):
         raise LiteralError("float literal out of range")
+    if not value and digits.lower().partition("e")[0].strip("0."):
+        raise LiteralError("float literal out of range: it would be rounded to 0.0")
     return -value if negative else value
 
 
+def unicode_value(escape: str) -> str:
+    r"""Return the character of an escape that starts with `\u{`.
+
+    Raises LiteralError if the escape is malformed or is not a Unicode scalar value.
+    """
+    if not re.fullmatch(UNICODE_ESCAPE, escape):
+        raise LiteralError("a Unicode escape needs 1 to 6 hexadecimal digits between `{` and `}`")
+    code = int(escape[3:-1], 16)
+    if code > 0x10FFFF:
+        raise LiteralError(f"`{escape}` is out of range: the last code point is 10FFFF")
+    if 0xD800 <= code <= 0xDFFF:
+        raise LiteralError(f"`{escape}` is a UTF-16 surrogate, not a character")
+    return chr(code)
+
+
 def unescape(raw: str) -> str:
-    """String text with its escapes decoded; an unknown escape is the character itself."""
-    if "\\" not in raw:
-        return raw
-    return _ESCAPE.sub(lambda m: _NAMED_ESCAPES.get(m[1], m[1]), raw)
+    """Return string text with its escapes decoded.
+
+    An unknown escape (W0009) or an invalid one (a syntax error) loses its backslash.
+    """
+    return ESCAPE.sub(_decode, raw) if "\\" in raw else raw
+
+
+def _decode(match: re.Match[str]) -> str:
+    escape = match[0]
+    if escape.startswith("\\u{"):
+        with suppress(LiteralError):
+            return unicode_value(escape)
+    return SIMPLE_ESCAPES.get(escape, escape[1:])
 
 
 def unquoted(token: str) -> tuple[str, bool]:
@@ -65,15 +104,16 @@ def unquoted(token: str) -> tuple[str, bool]:
 
 
 def heredoc_segments(raw: Sequence[str]) -> list[str]:
-    """The text segments of a heredoc, decoded and without their margin.
+    """Return the text segments of a heredoc, decoded and without their margin.
 
     `raw` are the segments between interpolations (empty ones included), so there is one
     more than there are interpolations. The margin is the indentation of the last line. One
     newline after the opening quotes and a blank last line are not part of the value. The
     margin is removed only where a line begins; an interpolation is an opaque character.
+    Escapes are decoded last, so an escaped space or newline is never removed.
     """
     margin = _indentation(_last_line_start(raw))
-    pieces = [unescape(segment).split("\n") for segment in raw]
+    pieces = [segment.split("\n") for segment in raw]
     first = pieces[0]
     if len(first) > 1 and first[0] in ("", "\r"):
         del first[0]
@@ -87,7 +127,7 @@ def heredoc_segments(raw: Sequence[str]) -> list[str]:
             _without_margin(line, margin) if index == 0 or at else line
             for at, line in enumerate(lines)
         ]
-        result.append("\n".join(trimmed))
+        result.append(unescape("\n".join(trimmed)))
     return result
 
 

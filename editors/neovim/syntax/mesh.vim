@@ -27,7 +27,7 @@ syntax match meshComment +#=\@!.*+
 syntax match meshDocumentation +##.*+
 syntax region meshBlockComment start=+#=+ end=+=#+ contains=meshBlockComment
 syntax region meshBraces start=+{+ end=+}+ transparent contains=TOP
-syntax match meshEscape +\\.+ contained
+syntax match meshEscape +\\u{\x\{1,6}}\|\\.+ contained
 syntax region meshHole matchgroup=meshHoleEdge start=+[#$]{+ end=+}+ contained contains=TOP
 syntax region meshString start=+"+ end=+"+ contains=meshEscape,meshHole
 syntax region meshText start=+"""+ end=+"""+ contains=meshEscape,meshHole

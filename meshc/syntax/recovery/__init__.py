@@ -5,6 +5,8 @@ expected_tokens    the tokens that were expected at the furthest failure
 repairs            small edits that let an item parse, so that little of it is lost
 cascading_errors   suppresses follow-on errors of later passes
 hints              suggestions for common errors
+runaway_strings    strings whose closing quote is missing
+foreign_syntax     `elif`, braces and other syntax of other languages
 keyword_as_name    keywords that are used as identifiers
 keyword_typos      misspelt keywords
 """

@@ -1,18 +1,19 @@
-"""What later passes report because of a syntax error, which is not worth a report of its own.
+"""Suppression of the errors that a syntax error may have caused.
 
-The tree of a file that does not parse has gaps and errors in it. What is found wrong in the
-statement around one of them, or in its line, may be right when the syntax is mended; so is a
-warning anywhere in the file. All else counts: nobody has to mend one kind of mistake first.
+The tree of a file that does not parse has gaps. An error of a later pass is hidden if it is in the
+statement or the line of a syntax error, or in a line that uses a name which such a statement
+defines. Warnings are hidden in the whole file. All other errors are shown.
 """
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.source import Source
 from meshc.syntax import tree
-from meshc.syntax.walk import children
+from meshc.syntax.walk import children, descendants
 
 
 def without_consequences(
@@ -42,9 +43,21 @@ class _Neighbourhood:
         self._lines = {source.position(max(0, place - 1))[0] for place in before}
         self._lines |= {source.position(place)[0] for place in places}
         self._statements = {self._statement(place) for place in places}
+        # A broken definition may have the wrong type, or lack some of its parts.
+        self._names = {name for each in self._statements for name in _defined_names(each)}
+        self._names |= {
+            item.name
+            for item in module.items
+            if isinstance(item, tree.ServiceDef)
+            and any(item.span.start <= place <= item.span.end for place in places)
+        }
 
     def has(self, offset: int) -> bool:
-        if self._source.position(offset)[0] in self._lines:
+        """Return whether a syntax error may be the cause of an error at `offset`."""
+        line = self._source.position(offset)[0]
+        if line in self._lines:
+            return True
+        if not self._names.isdisjoint(re.findall(r"\w+", self._source.line_text(line))):
             return True
         statement = self._statement(offset)
         return statement in self._statements or _has_gap(statement)
@@ -64,6 +77,15 @@ class _Neighbourhood:
             inside_block = isinstance(node, tree.Block)
             nodes = list(children(node))
         return found
+
+
+def _defined_names(statement: tree.Node) -> list[str]:
+    if isinstance(statement, tree.Let):
+        parts = [statement.pattern, *descendants(statement.pattern)]
+        return [part.name for part in parts if isinstance(part, tree.PName)]
+    if isinstance(statement, tree.FunctionDef | tree.ActorDef | tree.StructDef):
+        return [statement.name.rpartition(".")[2]]
+    return []
 
 
 def _has_gap(statement: tree.Node) -> bool:

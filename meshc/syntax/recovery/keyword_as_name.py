@@ -1,207 +1,281 @@
-"""Corrects words that cannot be what they were meant to be, before layout.
+"""Recovery from reserved words that are used as names.
 
-A keyword used as a name would open or close a block and wreck the structure of the file.
-Where the words around it show that a name is meant, it is reported and read as a name.
-`elif` and its kin are reported and read as `else if`, `if` before a guard as `when`, the
-braces of other languages' blocks as `do` and `end`. Only files that do not parse come
-here, so no meaning of a valid program can change.
+A keyword in place of a name would open or close a block and cause many follow-on errors. This pass
+runs before layout, and only on files that do not parse. It finds the positions that bind a reserved
+word, and reports the word once. It then reads the uses of that name as names too: in the same
+top-level item, or in the whole file for a function or another global name.
 """
 
 from __future__ import annotations
 
-import re
+from bisect import bisect_right
 
 from meshc.syntax.error_collector import SyntaxErrors
-from meshc.syntax.lexer import Scan
-from meshc.syntax.token_kinds import CODE, KEYWORDS, kind_set
+from meshc.syntax.grammar import BINARY_OPERATORS
+from meshc.syntax.lexer import RESERVED_LABEL, Scan
+from meshc.syntax.token_kinds import CODE, FIELDS, KEYWORDS, NAME, kind_set
 
-_C = CODE
-_ID, _NL, _LET, _COLON, _COLONS, _EQ = (_C[n] for n in ("ID", "NL", "let", ":", "::", "="))
-_KEYWORDS = frozenset(_C[word] for word in KEYWORDS)
-# Keywords that are values: these can stand before `,`, `)`, `=` and `::`.
-_VALUES = kind_set("true false nil self break continue")
-# Reserved, but without any use.
+_ID, _ERROR, _NL, _STRUCT = (CODE[name] for name in ("ID", "ERROR", "NL", "struct"))
+_KEYWORDS = frozenset(CODE[word] for word in KEYWORDS)
+_CONSTANTS = kind_set("true false nil self")
+# These are reserved, but have no use.
 _UNUSED = kind_set("alias cond trait trap with monitor")
-_PAREN, _FN, _DEF, _FOR, _DO = (_C[n] for n in ("(", "fn", "def", "for", "do"))
-_IF, _PUB, _ARROW, _ELSE, _END, _BRACE = (_C[n] for n in ("if", "pub", "->", "else", "end", "{"))
-_COMMA = _C[","]
-_OPENING_BRACES, _CLOSING_BRACES = kind_set("{ %{ IOPEN"), kind_set("} ICLOSE")
-_BRACES = "blocks are written `do … end`, not with braces"
-# After these the first brace of a line may open a block.
-_HEADERS = kind_set(
-    """fn def pub if while for case match receive else struct type interface impl actor service
-    supervisor module terminate }"""
+_DEFINITIONS = kind_set("fn def struct type interface actor service supervisor module")
+_STARTS_ITEM = _DEFINITIONS | kind_set("pub impl let import FROM @")
+_CONDITIONS = kind_set("if while case match for")
+_OPERATORS = kind_set(BINARY_OPERATORS)
+_ENDS_OPERAND = kind_set("ID INT FLOAT STR SEND ATOM REGEX ERROR true false nil self ) ] } ? end")
+_NEEDS_OPERAND = _OPERATORS | _CONDITIONS | kind_set("= => ( [ %{ , : IOPEN in when not !")
+_STARTS_OPERAND = kind_set("ID INT FLOAT STR SSTART ATOM REGEX %{ { !") | (
+    _KEYWORDS - kind_set("and or in when where do else end")
 )
-_BEFORE_NAME = kind_set("( , |")
-_AFTER_NAME = kind_set(", ) |")
-_CHAINED_IF = frozenset({"elif", "elsif", "elseif"})
-_ENDS_OPERAND = kind_set("ID INT FLOAT STR ATOM true false nil ) ] }")
-# What may be meant to be something else.
-_DOUBTFUL = _KEYWORDS - _VALUES | {_COMMA} | _OPENING_BRACES | _CLOSING_BRACES
-_DOUBTFUL_OR_NAME = _DOUBTFUL | {_ID}
-_SOME_ELIF = re.compile("|".join(_CHAINED_IF))
+_BEFORE_ELEMENT, _AFTER_ELEMENT = kind_set("( [ { , | : ::"), kind_set(") ] } , |")
 
 
-def correct_words(text: str, scan: Scan, problems: SyntaxErrors) -> Scan:
-    """The tokens with misused words read as what they were meant to be; `scan` itself if there are
-    none."""
-    return _Correction(text, scan, problems).run()
+def correct_reserved_names(text: str, scan: Scan, problems: SyntaxErrors) -> Scan:
+    """Return the tokens with misused reserved words read as names, or `scan` if there are none."""
+    names = _Names(text, scan, problems)
+    names.correct()
+    # The lexer reports each reserved word after a dot, too.
+    first: dict[str, int] = {}
+    for problem in problems.found:
+        if problem.label == RESERVED_LABEL:
+            word = text[slice(*problem.span)]
+            first[word] = min(first.get(word, len(text)), problem.span.start)
+    problems.found = [
+        problem
+        for problem in problems.found
+        if problem.label != RESERVED_LABEL or problem.span.start in first.values()
+    ]
+    return scan if names.kinds == scan.kinds else Scan(names.kinds, scan.starts, scan.ends)
 
 
-class _Correction:
-    """One run over the tokens. `braces` tells of each open one whether it stands for
-    `do … end`; tokens before `skip_to` have been dealt with, those before `copied` are in
-    `result`."""
+class _Names:
+    """One run over the tokens of a file. `kinds` is the corrected copy of their kinds."""
 
     def __init__(self, text: str, scan: Scan, problems: SyntaxErrors) -> None:
         self.text = text
-        self.scan = scan
-        self.kinds, self.starts, self.ends = scan
         self.problems = problems
-        self.result = Scan([], [], [])
-        self.braces: list[bool] = []
-        self.skip_to = self.copied = 0
+        self.kinds = list(scan.kinds)
+        self.starts, self.ends = scan.starts, scan.ends
+        # The first token of each line, and of each top-level item.
+        self.lines = [0, *(i + 1 for i, kind in enumerate(self.kinds) if kind == _NL)]
+        self.items = [
+            i for i in self.lines if not i or (self.kinds[i] in _STARTS_ITEM and not self.indent(i))
+        ]
 
-    def run(self) -> Scan:
-        doubtful = _DOUBTFUL_OR_NAME if _SOME_ELIF.search(self.text) else _DOUBTFUL
-        for i, kind in enumerate(self.kinds):
-            if kind not in doubtful or i < self.skip_to:
-                continue
-            meant = self.corrected(i, kind)
-            if meant != kind:
-                self.copy(i)
-                if meant is not None:
-                    self.add(meant, self.starts[i], self.ends[i])
-                self.copied = max(i + 1, self.skip_to)
-        if not self.copied:
-            return self.scan
-        self.copy(len(self.kinds))
-        return self.result
-
-    def copy(self, end: int) -> None:
-        """Take over the tokens up to one that is to be another."""
-        result, part = self.result, slice(self.copied, end)
-        result.kinds.extend(self.kinds[part])
-        result.starts.extend(self.starts[part])
-        result.ends.extend(self.ends[part])
-        self.copied = end
-
-    def corrected(self, i: int, kind: str) -> str | None:
-        """The kind of token that is meant; None where there should be none."""
+    def correct(self) -> None:
+        """Report the reserved words that are bound as names, and change the kinds of their uses."""
         kinds = self.kinds
-        before = kinds[i - 1] if i else _NL
-        after = kinds[i + 1] if i + 1 < len(kinds) else _NL
-        if kind == _COMMA and kinds[i + 1 : i + 3] == [_DO, _COLON] and _in_function(kinds, i):
-            self.skip_to = i + 3
-            self.report("a short body is written `= expression`", i, i + 2, label="write `=`")
-            return _EQ
-        if kind in _KEYWORDS and _is_meant_as_name(kind, before, after, kinds, i):
-            word = self.word(i)
-            self.report(
-                f"`{word}` is a reserved word and cannot be a name",
-                i,
-                label="reserved word",
-                help=f"choose another name, for example `{word}_`",
-            )
-            return _ID
-        if kind == _ID and self.word(i) in _CHAINED_IF:
-            return self.chained_if(i)
-        if kind == _IF and before in _ENDS_OPERAND and _is_guard(kinds, i):
-            self.report("a guard begins with `when`, not with `if`", i, label="write `when`")
-            return _C["when"]
-        if kind in _OPENING_BRACES:
-            return self.opening_brace(i, kind, before)
-        if kind in _CLOSING_BRACES and self.braces and self.braces.pop():
-            return None if after == _ELSE else _END
-        return kind
+        # The first binding of each word in each item. The item of a global name is None.
+        bound: dict[tuple[str, int | None], int] = {}
+        for i, kind in enumerate(kinds):
+            if kind in _KEYWORDS and self.binds(i):
+                kinds[i] = _ID
+                self.report(i)
+                bound.setdefault((kind, None if self.is_global(i) else self.item(i)), i)
+            elif kind == _ID and self.after(i) == "::" and self.is_false_field(i):
+                bound.setdefault((CODE[self.word(i)], self.item(i)), i)
+        for i, kind in enumerate(kinds if bound else ()):
+            if kind in _KEYWORDS:
+                binding = bound.get((kind, self.item(i)), bound.get((kind, None)))
+                if binding is not None and (meant := self.use(i)) != kind:
+                    kinds[i] = meant
+                    self.report(binding)
 
-    def chained_if(self, i: int) -> str:
-        """`elif` and its kin, before a `do` in their line."""
-        line = self.kinds[i : self.kinds.index(_NL, i) if _NL in self.kinds[i:] else None]
-        if _DO not in line:
-            return _ID
-        self.report(f"expected `else if`, found `{self.word(i)}`", i, label="write `else if`")
-        self.copy(i)
-        self.add(_ELSE, self.starts[i], self.starts[i])
-        return _IF
+    def report(self, i: int) -> None:
+        word = self.word(i)
+        self.problems.report(
+            f"`{word}` is a reserved word and cannot be a name",
+            self.starts[i],
+            self.ends[i],
+            label=RESERVED_LABEL,
+            help=f"choose another name, for example `{word}_`",
+        )
 
-    def opening_brace(self, i: int, kind: str, before: str) -> str | None:
-        opens_block = kind == _BRACE and _opens_block(self.kinds, i)
-        self.braces.append(opens_block)
-        if not opens_block:
+    # ------------------------------------------------------------ bindings
+
+    def binds(self, i: int) -> bool:
+        """Return whether the keyword at `i` is in a position where only a name can be meant."""
+        kind, word, before, after = self.kinds[i], self.word(i), self.before(i), self.after(i)
+        if kind in _UNUSED or self.is_defined(i):
+            return True
+        if kind in _CONSTANTS:
+            if before == "NL" and after == "::" and self.in_struct(i):
+                return True
+            return word == "self" and self.binds_self(i)
+        if before == "ID" and self.word(i - 1) == "as" and after in ("->", "when", "=", ")", ","):
+            return True
+        if CODE[before] in _ENDS_OPERAND:
+            return False
+        if after in ("=", "::"):
+            if word == "end" and before == "NL":
+                return self.is_indented_as_statement(i)
+            return word != "let" or before != "NL" or after == "::"
+        if after == ":":
+            return (word != "do" or "}" in self.rest(i)) and self.after(i + 1) != "NL"
+        if before in ("let", "for"):
+            # `let` or `for` may be the name, with a real keyword after it.
+            return after == "in" or word not in ("do", "else", "end", "when", "and", "or")
+        if self.is_imported(i):
+            return True
+        if after == "when" and (word in ("fn", "def") or not self.has_operand(i + 1)):
+            return False
+        if word == "fn" and after == "->":
+            return before == "fn"
+        if after in ("->", "when"):
+            if before == "NL" and word == "after":
+                return CODE["receive"] not in self.kinds[self.item(i) : i]
+            if before == "NL":
+                return word != "end" or self.is_indented_as_statement(i)
+            return before == "fn" or CODE[before] in _BEFORE_ELEMENT
+        if before == "fn" and after == ",":
+            return True
+        # The elements of a list can have lines of their own.
+        left = self.before(i - 1) if before == "NL" and i else before
+        right = self.after(i + 1) if after == "NL" else after
+        return (
+            CODE[left] in _BEFORE_ELEMENT
+            and CODE[right] in _AFTER_ELEMENT
+            and (before != "NL" or left in ("(", "[", ","))
+        )
+
+    def binds_self(self, i: int) -> bool:
+        """Return whether `self` is bound elsewhere than as the plain parameter of a function."""
+        before, after, rest = self.before(i), self.after(i), self.rest(i)
+        if before in ("let", "for", "fn") or after == "::" or (before, after) == ("NL", "->"):
+            return True
+        first = NAME[self.kinds[self.line(i)]]
+        in_pattern = (first == "let" and "=" in rest) or (first == "ID" and "->" in rest)
+        return in_pattern and before in ("(", ",") and after in (")", ",")
+
+    def is_defined(self, i: int) -> bool:
+        """Return whether `i` is the name in the header of a definition."""
+        if CODE[self.before(i)] not in _DEFINITIONS or self.before(i - 1) not in ("NL", "pub"):
+            return False
+        after = self.after(i)
+        if self.word(i) in ("do", "when") and after == "(":
+            return self.is_adjacent(i)
+        return after in ("(", "<", "=", "do")
+
+    def is_imported(self, i: int) -> bool:
+        """Return whether `i` is a name in `from … import`."""
+        return self.kinds[self.item(i)] == CODE["FROM"] and (
+            self.before(i) in ("import", ",", "(", "NL")
+            and self.after(i) in (",", ")", "NL", "EOF")
+        )
+
+    def is_false_field(self, i: int) -> bool:
+        """Return whether the lexer took a parameter or pattern that starts a line for a field."""
+        return self.word(i) in FIELDS and not self.in_struct(i)
+
+    def in_struct(self, i: int) -> bool:
+        return _STRUCT in self.kinds[self.item(i) : self.item(i) + 2]
+
+    def is_global(self, i: int) -> bool:
+        """Return whether other top-level items can use the name that is bound at `i`."""
+        return self.is_defined(i) or NAME[self.kinds[self.item(i)]] in ("let", "FROM")
+
+    # ------------------------------------------------------------ uses
+
+    def use(self, i: int) -> str:
+        """Return the kind of a word that is both a keyword and a bound name.
+
+        The result is ERROR if either meaning is possible. That expression has every type.
+        """
+        kind, word, before, after = self.kinds[i], self.word(i), self.before(i), self.after(i)
+        if CODE[before] in _ENDS_OPERAND:
             return kind
-        if not any(_BRACES in problem.message for problem in self.problems.found):
-            self.report(_BRACES, i, label="write `do`, and `end` for the `}`")
-        return None if before == _ELSE else _DO
+        if kind in _CONSTANTS or word in ("break", "continue"):
+            return _ERROR
+        if after == "(" and word in ("spawn", "send", "link", "not", "return"):
+            return _ERROR
+        if word == "return" and after in ("NL", "end", "else"):
+            return _ERROR
+        return kind if self.is_keyword(i) else _ID
+
+    def is_keyword(self, i: int) -> bool:
+        """Return whether the neighbours of `i` fit its meaning as a keyword."""
+        word, before, after = self.word(i), self.before(i), self.after(i)
+        is_operand = CODE[before] in _NEEDS_OPERAND
+        in_header = CODE[before] in _OPERATORS | _CONDITIONS or before == "in"
+        if word in ("end", "else"):
+            if before == "NL":
+                return not self.is_indented_as_statement(i)
+            if before in ("do", "else"):
+                return after not in ("end", "else") and CODE[after] not in _OPERATORS
+            return not is_operand and before not in ("->", "return")
+        if word == "do":
+            if after == "NL" and before in ("->", ">"):
+                return self.indent(i + 2) > self.indent(i) or self.after(i + 1) == "end"
+            return before in ("receive", "terminate", "fn") or (
+                before in ("->", ">") and self.has_operand(i)
+            )
+        if word in ("receive", "terminate") or (word == "fn" and after in ("do", "->")):
+            return after in ("do", "->") and not in_header
+        if word == "json":
+            return after == "{"
+        if after == "(" and self.is_adjacent(i):
+            rest = self.rest(i)
+            if word == "fn":
+                return "->" in rest or "do" in rest
+            if word == "let":
+                return "=" in rest
+            return self.kinds[i] in _CONDITIONS and "do" in rest and not in_header
+        return self.has_operand(i)
+
+    def has_operand(self, i: int) -> bool:
+        """Return whether another operand follows `i`, and not an index or a subtraction."""
+        after = self.after(i)
+        if after in ("(", "["):
+            return not self.is_adjacent(i)
+        if after == "-":
+            return self.is_adjacent(i + 1) and not self.is_adjacent(i)
+        if self.kinds[i + 1] == self.kinds[i]:
+            return self.word(i) not in ("and", "or", "in", "when", "where")
+        return CODE[after] in _STARTS_OPERAND
+
+    def is_indented_as_statement(self, i: int) -> bool:
+        """Return whether the line that starts at `i` is indented too far to close a block."""
+        indent = self.indent(i)
+        at = bisect_right(self.lines, i) - 2
+        previous = at
+        while at >= 0 and self.indent(self.lines[at]) > indent:
+            at -= 1
+        if at < 0:
+            return False
+        if self.indent(self.lines[at]) < indent:
+            return True
+        opens = self.before(self.lines[at + 1] - 1) in ("do", "else", "->", "|")
+        return not opens and (at == previous or NAME[self.kinds[self.lines[at]]] == "let")
+
+    # ------------------------------------------------------------ tokens
 
     def word(self, i: int) -> str:
         return self.text[self.starts[i] : self.ends[i]]
 
-    def add(self, kind: str, start: int, end: int) -> None:
-        self.result.kinds.append(kind)
-        self.result.starts.append(start)
-        self.result.ends.append(end)
+    def before(self, i: int) -> str:
+        return NAME[self.kinds[i - 1]] if i > 0 else "NL"
 
-    def report(
-        self,
-        message: str,
-        first: int,
-        last: int | None = None,
-        *,
-        label: str,
-        help: str | None = None,
-    ) -> None:
-        """Report the tokens from `first` to `last`."""
-        end = self.ends[first if last is None else last]
-        self.problems.report(message, self.starts[first], end, label=label, help=help)
+    def after(self, i: int) -> str:
+        return NAME[self.kinds[i + 1]] if i + 1 < len(self.kinds) else "EOF"
 
+    def is_adjacent(self, i: int) -> bool:
+        """Return whether the next token follows without a space."""
+        return self.ends[i] == self.starts[i + 1]
 
-def _is_meant_as_name(kind: str, before: str, after: str, kinds: list[str], i: int) -> bool:
-    if kind in _UNUSED:
-        return True
-    if kind in _VALUES:
-        return False
-    if after in (_EQ, _COLONS):
-        return kind != _LET
-    if after == _COLON:
-        return i + 2 < len(kinds) and kinds[i + 2] != _NL
-    if before in (_LET, _FOR):
-        return True
-    if before in (_FN, _DEF) and after == _PAREN:
-        return kind not in (_FN, _DEF)
-    return before in _BEFORE_NAME and after in _AFTER_NAME
+    def rest(self, i: int) -> set[str]:
+        """Return the names of the token kinds between `i` and the end of its line."""
+        line = bisect_right(self.lines, i)
+        end = self.lines[line] if line < len(self.lines) else len(self.kinds)
+        return {NAME[kind] for kind in self.kinds[i + 1 : end]}
 
+    def line(self, i: int) -> int:
+        return self.lines[bisect_right(self.lines, i) - 1]
 
-def _is_guard(kinds: list[str], at: int) -> bool:
-    """Whether an `if` behind an operand belongs to an arm or to the header of a function."""
-    for i in range(at + 1, len(kinds)):
-        if kinds[i] == _ARROW:
-            return True
-        if kinds[i] in (_DO, _NL):
-            break
-    return _in_function(kinds, at)
+    def item(self, i: int) -> int:
+        return self.items[bisect_right(self.items, i) - 1]
 
-
-def _in_function(kinds: list[str], at: int) -> bool:
-    """Whether a token belongs to the header of a function that begins its line."""
-    start = at
-    while start and kinds[start - 1] != _NL:
-        start -= 1
-    if kinds[start] not in (_FN, _DEF, _PUB):
-        return False
-    return not any(kind in (_EQ, _DO) for kind in kinds[start:at])
-
-
-def _opens_block(kinds: list[str], at: int) -> bool:
-    """Whether a brace stands where the `do` of a header should be.
-
-    Behind another header than that of a function, it must also end its line.
-    """
-    start = at
-    while start and kinds[start - 1] not in (_NL, _DO, _EQ):
-        start -= 1
-    if start == at or (start and kinds[start - 1] == _EQ):
-        return False
-    if kinds[start] in (_FN, _DEF):
-        return kinds[start + 1] == _ID
-    return kinds[at + 1] == _NL and kinds[start] in _HEADERS
+    def indent(self, i: int) -> int:
+        """Return the column of the first token in the line of `i`."""
+        return self.problems.source.position(self.starts[self.line(i)])[1] - 1

@@ -23,7 +23,7 @@ _BEFORE_KEYWORD = _BEFORE_STATEMENT | _ENDS_OPERAND
 # What a block may begin with: with a name behind it, with a value, with neither.
 _DEFINITIONS = ("struct", "type", "actor", "interface", "impl", "service", "supervisor", "module")
 _CONTROL = ("if", "case", "match", "while", "for")
-# `meshc.syntax.recovery.keyword_as_name` reads these.
+# `meshc.syntax.recovery.foreign_syntax` reads these.
 _CHAINED_IF = frozenset({"elif", "elsif", "elseif"})
 # Names with a meaning in some places.
 _CONTEXTUAL = frozenset({"child", "from", "table", "test", "describe", "setup", "teardown"})

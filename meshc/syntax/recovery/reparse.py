@@ -26,12 +26,14 @@ from meshc.syntax.error_collector import MAX_ERRORS, SyntaxErrors, unread
 from meshc.syntax.grammar import BINARY_OPERATORS
 from meshc.syntax.item_cache import ItemCache, item_key
 from meshc.syntax.layout import TooDeep, layout
-from meshc.syntax.lexer import scan
+from meshc.syntax.lexer import RESERVED_LABEL, scan
 from meshc.syntax.recovery.expected_tokens import Expected, described, furthest
+from meshc.syntax.recovery.foreign_syntax import correct_words
 from meshc.syntax.recovery.hints import hint
-from meshc.syntax.recovery.keyword_as_name import correct_words
+from meshc.syntax.recovery.keyword_as_name import correct_reserved_names
 from meshc.syntax.recovery.keyword_typos import correct_keywords
 from meshc.syntax.recovery.repairs import repairs
+from meshc.syntax.recovery.runaway_strings import rescan_runaway_strings
 from meshc.syntax.soft_keywords import mark_test_words
 from meshc.syntax.token_kinds import CODE, kind_set, pretty
 from meshc.syntax.tokens import Recovery, Tokens
@@ -223,7 +225,9 @@ class _Recovery:
         problems, text = self.problems, self.text
         kept = self.kept
         written = scan(text, problems) if kept is None else kept.scan(self.source, problems)
-        raw = correct_keywords(text, written, problems)
+        raw = rescan_runaway_strings(text, written, problems)
+        raw = correct_keywords(text, raw, problems)
+        raw = correct_reserved_names(text, raw, problems)
         raw = correct_words(text, raw, problems)
         mark_test_words(self.source, raw)
         scanned = len(problems.found)
@@ -239,7 +243,10 @@ class _Recovery:
                 problems.found += first_look.found[-1:]
             return unread(self.source), problems.in_order()
         bad_lines = {self.line(d.span.start) for d in problems.found[:scanned]}
-        self.forget_consequences(scanned)
+        if problems.unread_from is not None:
+            # The rest of the file is unknown, so any item could be missing or incomplete.
+            del problems.found[scanned:]
+            return unread(self.source), self.one_per_line()
         blamed = sorted(tokens.blamed)
         if self.kept is not None:
             self.kept.begin()
@@ -251,21 +258,25 @@ class _Recovery:
         doc = module_doc(text[:first]) if "##!" in text[:first] else None
         lost = frozenset(self.lost)
         module = Module(Span(0, len(text)), tuple(self.statements), doc, lost)
-        return module, problems.in_order()
+        return module, self.one_per_line()
 
-    def forget_consequences(self, scanned: int) -> None:
-        """Drop the errors of structure that come from text inside unclosed strings.
+    def one_per_line(self) -> list[Diagnostic]:
+        """Return the errors in order, without those that another error in the line may cause.
 
-        The first `scanned` errors are those of the scanner.
+        An unterminated string explains everything in its line. Otherwise the error that was found
+        first is kept. Reserved words are independent of each other.
         """
         problems = self.problems
-        cut = {self.line(d.span.start) for d in problems.found[:scanned] if _UNCLOSED in d.message}
-        unread = problems.unread_from
-        problems.found[scanned:] = [
-            d
-            for d in problems.found[scanned:]
-            if self.line(d.span.start) not in cut and (unread is None or d.span.start < unread)
+        first: dict[int, Diagnostic] = {}
+        for found in sorted(problems.found, key=lambda each: _UNCLOSED not in each.message):
+            first.setdefault(self.line(found.span.start), found)
+        problems.found = [
+            found
+            for found in problems.found
+            if found is (kept := first[self.line(found.span.start)])
+            or found.label == kept.label == RESERVED_LABEL
         ]
+        return problems.in_order()
 
     def line(self, offset: int) -> int:
         return self.source.position(offset)[0]

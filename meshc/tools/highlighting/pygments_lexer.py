@@ -15,6 +15,7 @@ from pygments.token import (
     Text,
 )
 
+from meshc.syntax.literals import UNICODE_ESCAPE
 from meshc.tools.highlighting import token_classes as known
 
 
@@ -76,7 +77,7 @@ class MeshLexer(RegexLexer):  # type: ignore[misc]
         "string": [(r'"', String.Double, "#pop"), include("text")],
         "triple": [(r'"""', String.Double, "#pop"), (r'"', String.Double), include("text")],
         "text": [
-            (r"\\.", String.Escape),
+            (rf"{UNICODE_ESCAPE}|\\.", String.Escape),
             (r"[#$]\{", String.Interpol, "hole"),
             (r'[^"\\#$]+|[#$\\]', String.Double),
         ],

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from meshc.syntax.literals import UNICODE_ESCAPE
 from meshc.tools.highlighting import token_classes
 
 Rule = dict[str, Any]
@@ -62,7 +63,10 @@ def _block_comment() -> Rule:
 
 
 def _string(quote: str, kind: str) -> Rule:
-    inside = [_match(r"\\.", "constant.character.escape"), {"include": "#interpolation"}]
+    inside = [
+        _match(rf"{UNICODE_ESCAPE}|\\.", "constant.character.escape"),
+        {"include": "#interpolation"},
+    ]
     name = f"string.quoted.{kind}.mesh"
     return {"begin": quote, "end": quote, "name": name, "patterns": inside}
 

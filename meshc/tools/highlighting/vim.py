@@ -71,7 +71,7 @@ def syntax() -> str:
         *(f"syntax match mesh{group} +{pattern}+" for group, pattern in matches),
         "syntax region meshBlockComment start=+#=+ end=+=#+ contains=meshBlockComment",
         "syntax region meshBraces start=+{+ end=+}+ transparent contains=TOP",
-        r"syntax match meshEscape +\\.+ contained",
+        r"syntax match meshEscape +\\u{\x\{1,6}}\|\\.+ contained",
         "syntax region meshHole matchgroup=meshHoleEdge start=+[#$]{+ end=+}+ contained "
         "contains=TOP",
         'syntax region meshString start=+"+ end=+"+ contains=meshEscape,meshHole',

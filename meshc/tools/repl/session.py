@@ -24,6 +24,7 @@ from meshc.modules.naming import INPUT, module_name, python_name
 from meshc.modules.project import ProjectModule
 from meshc.source import Source
 from meshc.syntax import tree
+from meshc.syntax.unknown_escapes import unknown_escapes
 from meshc.tools.repl.input_parsing import DEFINITIONS, NAMED, SHOWN, is_next_clause, parts_of
 from meshc.types.terms.print import show_scheme
 from meshc.types.terms.term import Scheme, TFun, TTuple, Type, prune
@@ -120,15 +121,21 @@ class Session:
         """Check and compile a part of an input. Raises CompilationFailed and ProjectError."""
         first = part[0]
         if isinstance(first, DEFINITIONS):
-            return self._definitions(source, part)
-        if isinstance(first, tree.Import):
-            return self._import(source, first)
-        return self._evaluation(source, first)
+            prepared = self._definitions(source, part)
+        elif isinstance(first, tree.Import):
+            prepared = self._import(source, first)
+        else:
+            prepared = self._evaluation(source, first)
+        start, end = first.span.start, part[-1].span.end
+        prepared.warnings += [d for d in unknown_escapes(source) if start <= d.span.start < end]
+        return prepared
 
     def prepare_file(self, source: Source) -> Prepared:
         """As `prepare`, for a file all of whose definitions are to join the session."""
         parts = self.parts(source)
-        return self._definitions(source, tuple(i for part in parts for i in part), is_file=True)
+        prepared = self._definitions(source, tuple(i for part in parts for i in part), is_file=True)
+        prepared.warnings += unknown_escapes(source)
+        return prepared
 
     def check_project(self) -> Job:
         """All of the project, to be loaded. Raises CompilationFailed and ProjectError."""

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from meshc.source import Source
 from meshc.syntax import tree
+from meshc.syntax.unknown_escapes import unknown_escapes
 from tests.unit.syntax.tree_dump import dumped, messages, parsed
 
 INTEGERS = [
@@ -42,6 +44,8 @@ FLOATS = [
     ("1.5e-3", 0.0015),
     ("2e0_3", 2000.0),
     ("-0.5", -0.5),
+    ("0.0e-400", 0.0),
+    ("5e-324", 5e-324),
 ]
 
 
@@ -62,6 +66,9 @@ BAD_NUMBERS = [
     ("0o", "`0o` has no octal digits"),
     ("1e", "`1e` has no digits in its exponent"),
     ("1.5e+", "`1.5e+` has no digits in its exponent"),
+    ("0b102", "`2` is not a digit in binary"),
+    ("0o1_8", "`8` is not a digit in octal"),
+    ("1e-400", "float literal out of range: it would be rounded to 0.0"),
     ("1e999", "float literal out of range"),
     ("case x do 9223372036854775808 -> 1 end", "integer literal out of range: Int holds 64 bits"),
 ]
@@ -73,7 +80,6 @@ def test_bad_number(source: str, message: str) -> None:
 
 
 NUMBERS_AND_NEIGHBOURS = [
-    ("0b102", "2; 2"),
     ("12abc", "12; abc"),
     ("3.abs()", "3.abs()"),
     ("1..4", "(1 .. 4)"),
@@ -104,7 +110,8 @@ STRINGS = [
     (r'""', ""),
     (r'"a\n\t\r\0\\\"b"', 'a\n\t\r\0\\"b'),
     (r'"\#{x} \${x}"', "#{x} ${x}"),
-    (r'"\x41 \u{e9} \q"', "x41 u{e9} q"),
+    (r'"\x41 \u{e9} \q"', "x41 é q"),
+    (r'"\u{0}\u{1F600}\u{10FFFF} \\u{e9} \u{5c}n"', "\0😀\U0010ffff \\u{e9} \\n"),
     ('"two\nlines"', "two\nlines"),
     ('"a\\\nb"', "a\nb"),
     ('"# no comment, $ and # alone, $$ #"', "# no comment, $ and # alone, $$ #"),
@@ -117,6 +124,39 @@ STRINGS = [
 @pytest.mark.parametrize(("source", "value"), STRINGS)
 def test_string(source: str, value: str) -> None:
     assert text_of(source) == value
+
+
+@pytest.mark.parametrize("form", ['"@"', '"""@"""', '"${x}@"', 'case x do "@" -> 1 end'])
+@pytest.mark.parametrize(
+    ("escape", "message"),
+    [
+        (r"\u{}", "needs 1 to 6 hexadecimal digits"),
+        (r"\u{e9", "needs 1 to 6 hexadecimal digits"),
+        (r"\u{xyz}", "needs 1 to 6 hexadecimal digits"),
+        (r"\u{00000e9}", "needs 1 to 6 hexadecimal digits"),
+        (r"\u{D800}", "is a UTF-16 surrogate"),
+        (r"\u{110000}", "is out of range"),
+    ],
+)
+def test_invalid_unicode_escape(form: str, escape: str, message: str) -> None:
+    (found,) = messages(form.replace("@", escape))
+    assert message in found
+
+
+@pytest.mark.parametrize(
+    "form", ['"${x}@${y}"', 'case x do "@" -> 1 end', 'json { "@": 1 }', 'json { """@""": 1 }']
+)
+def test_unicode_escape_is_decoded_everywhere(form: str) -> None:
+    assert dumped(form.replace("@", r"\u{e9}")) == dumped(
+        form.replace('"""', '"').replace("@", "é")
+    )
+
+
+def test_unknown_escapes_get_warnings() -> None:
+    text = r'f("\d\\d\u{e9}\$", ~r/\w/, "${"\q"}\u00e9", """\x41""")  # \s'
+    found = unknown_escapes(Source("a.mpl", text))
+    assert [text[slice(*each.span)] for each in found] == [r"\d", r"\q", r"\u", r"\x"]
+    assert r"`\u{00e9}`" in found[2].helps[0]
 
 
 # `·` is a blank, `⏎` a newline, `⇥` a tab, `␍` a carriage return.
@@ -132,7 +172,9 @@ HEREDOCS = [
     ('"""⏎⏎"""', ""),
     ('"""⏎·one⏎···"""', "one"),
     ('"""⏎⇥⇥one⏎⇥"""', "⇥one"),
-    ('"""⏎··a\\n··b⏎··"""', "a⏎b"),
+    ('"""⏎··a\\n··b⏎··"""', "a⏎··b"),
+    ('"""a\\n"""', "a⏎"),
+    ('"""⏎\\u{20}\\u{e9}⏎··"""', "·é"),
     ('"""␍⏎··one␍⏎··"""', "one␍"),
     ('"""⏎··say \\"hi\\"⏎··"""', 'say "hi"'),
     ('"""⏎··one··⏎··"""', "one··"),

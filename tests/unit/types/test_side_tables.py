@@ -44,7 +44,7 @@ def checked(path: Path) -> TypedModule:
         Inputs(path.name, True, None, [InputFile(path.name, path.name, path.read_bytes())])
     )
     scopes, problems = resolve(project)
-    assert problems == []
+    assert [d.message for d in problems if d.severity == "error"] == []
     typed, diagnostics = infer(scopes[0], {})
     assert [d.message for d in diagnostics if d.severity == "error"] == []
     return typed

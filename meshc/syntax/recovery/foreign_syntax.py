@@ -1,0 +1,172 @@
+"""Recovery from the syntax of other languages.
+
+This pass runs before layout, and only on files that do not parse. It reports `elif` and reads it as
+`else if`. It does the same for `if` in place of `when`, for braces in place of `do` and `end`, and
+for `, do:` in place of `=`.
+"""
+
+from __future__ import annotations
+
+import re
+
+from meshc.syntax.error_collector import SyntaxErrors
+from meshc.syntax.lexer import Scan
+from meshc.syntax.token_kinds import CODE, kind_set
+
+_C = CODE
+_ID, _NL, _COLON, _EQ = (_C[n] for n in ("ID", "NL", ":", "="))
+_FN, _DEF, _DO = (_C[n] for n in ("fn", "def", "do"))
+_IF, _PUB, _ARROW, _ELSE, _END, _BRACE = (_C[n] for n in ("if", "pub", "->", "else", "end", "{"))
+_COMMA = _C[","]
+_OPENING_BRACES, _CLOSING_BRACES = kind_set("{ %{ IOPEN"), kind_set("} ICLOSE")
+_BRACES = "blocks are written `do … end`, not with braces"
+# After these the first brace of a line may open a block.
+_HEADERS = kind_set(
+    """fn def pub if while for case match receive else struct type interface impl actor service
+    supervisor module terminate }"""
+)
+_CHAINED_IF = frozenset({"elif", "elsif", "elseif"})
+_ENDS_OPERAND = kind_set("ID INT FLOAT STR ATOM true false nil ) ] }")
+# What may be meant to be something else.
+_DOUBTFUL = frozenset((_IF, _COMMA)) | _OPENING_BRACES | _CLOSING_BRACES
+_DOUBTFUL_OR_NAME = _DOUBTFUL | {_ID}
+_SOME_ELIF = re.compile("|".join(_CHAINED_IF))
+
+
+def correct_words(text: str, scan: Scan, problems: SyntaxErrors) -> Scan:
+    """The tokens with misused words read as what they were meant to be; `scan` itself if there are
+    none."""
+    return _Correction(text, scan, problems).run()
+
+
+class _Correction:
+    """One run over the tokens. `braces` tells of each open one whether it stands for
+    `do … end`; tokens before `skip_to` have been dealt with, those before `copied` are in
+    `result`."""
+
+    def __init__(self, text: str, scan: Scan, problems: SyntaxErrors) -> None:
+        self.text = text
+        self.scan = scan
+        self.kinds, self.starts, self.ends = scan
+        self.problems = problems
+        self.result = Scan([], [], [])
+        self.braces: list[bool] = []
+        self.skip_to = self.copied = 0
+
+    def run(self) -> Scan:
+        doubtful = _DOUBTFUL_OR_NAME if _SOME_ELIF.search(self.text) else _DOUBTFUL
+        for i, kind in enumerate(self.kinds):
+            if kind not in doubtful or i < self.skip_to:
+                continue
+            meant = self.corrected(i, kind)
+            if meant != kind:
+                self.copy(i)
+                if meant is not None:
+                    self.add(meant, self.starts[i], self.ends[i])
+                self.copied = max(i + 1, self.skip_to)
+        if not self.copied:
+            return self.scan
+        self.copy(len(self.kinds))
+        return self.result
+
+    def copy(self, end: int) -> None:
+        """Take over the tokens up to one that is to be another."""
+        result, part = self.result, slice(self.copied, end)
+        result.kinds.extend(self.kinds[part])
+        result.starts.extend(self.starts[part])
+        result.ends.extend(self.ends[part])
+        self.copied = end
+
+    def corrected(self, i: int, kind: str) -> str | None:
+        """The kind of token that is meant; None where there should be none."""
+        kinds = self.kinds
+        before = kinds[i - 1] if i else _NL
+        after = kinds[i + 1] if i + 1 < len(kinds) else _NL
+        if kind == _COMMA and kinds[i + 1 : i + 3] == [_DO, _COLON] and _in_function(kinds, i):
+            self.skip_to = i + 3
+            self.report("a short body is written `= expression`", i, i + 2, label="write `=`")
+            return _EQ
+        if kind == _ID and self.word(i) in _CHAINED_IF:
+            return self.chained_if(i)
+        if kind == _IF and before in _ENDS_OPERAND and _is_guard(kinds, i):
+            self.report("a guard begins with `when`, not with `if`", i, label="write `when`")
+            return _C["when"]
+        if kind in _OPENING_BRACES:
+            return self.opening_brace(i, kind, before)
+        if kind in _CLOSING_BRACES and self.braces and self.braces.pop():
+            return None if after == _ELSE else _END
+        return kind
+
+    def chained_if(self, i: int) -> str:
+        """`elif` and its kin, before a `do` in their line."""
+        line = self.kinds[i : self.kinds.index(_NL, i) if _NL in self.kinds[i:] else None]
+        if _DO not in line:
+            return _ID
+        self.report(f"expected `else if`, found `{self.word(i)}`", i, label="write `else if`")
+        self.copy(i)
+        self.add(_ELSE, self.starts[i], self.starts[i])
+        return _IF
+
+    def opening_brace(self, i: int, kind: str, before: str) -> str | None:
+        opens_block = kind == _BRACE and _opens_block(self.kinds, i)
+        self.braces.append(opens_block)
+        if not opens_block:
+            return kind
+        if not any(_BRACES in problem.message for problem in self.problems.found):
+            self.report(_BRACES, i, label="write `do`, and `end` for the `}`")
+        return None if before == _ELSE else _DO
+
+    def word(self, i: int) -> str:
+        return self.text[self.starts[i] : self.ends[i]]
+
+    def add(self, kind: str, start: int, end: int) -> None:
+        self.result.kinds.append(kind)
+        self.result.starts.append(start)
+        self.result.ends.append(end)
+
+    def report(
+        self,
+        message: str,
+        first: int,
+        last: int | None = None,
+        *,
+        label: str,
+    ) -> None:
+        """Report the tokens from `first` to `last`."""
+        end = self.ends[first if last is None else last]
+        self.problems.report(message, self.starts[first], end, label=label)
+
+
+def _is_guard(kinds: list[str], at: int) -> bool:
+    """Whether an `if` behind an operand belongs to an arm or to the header of a function."""
+    for i in range(at + 1, len(kinds)):
+        if kinds[i] == _ARROW:
+            return True
+        if kinds[i] in (_DO, _NL):
+            break
+    return _in_function(kinds, at)
+
+
+def _in_function(kinds: list[str], at: int) -> bool:
+    """Whether a token belongs to the header of a function that begins its line."""
+    start = at
+    while start and kinds[start - 1] != _NL:
+        start -= 1
+    if kinds[start] not in (_FN, _DEF, _PUB):
+        return False
+    return not any(kind in (_EQ, _DO) for kind in kinds[start:at])
+
+
+def _opens_block(kinds: list[str], at: int) -> bool:
+    """Whether a brace stands where the `do` of a header should be.
+
+    Behind another header than that of a function, it must also end its line.
+    """
+    start = at
+    while start and kinds[start - 1] not in (_NL, _DO, _EQ):
+        start -= 1
+    if start == at or (start and kinds[start - 1] == _EQ):
+        return False
+    if kinds[start] in (_FN, _DEF):
+        return kinds[start + 1] == _ID
+    return kinds[at + 1] == _NL and kinds[start] in _HEADERS
