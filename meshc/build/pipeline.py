@@ -30,6 +30,7 @@ from meshc.modules import Project, load, resolve
 from meshc.modules.naming import python_name
 from meshc.modules.scope import ModuleScope
 from meshc.optimize.pipeline import ALL_PASSES, generate
+from meshc.source import Span
 from meshc.syntax.nesting_limit import ORIGINAL_LIMIT, TREE_LIMIT, deepest, recursion_limit
 from meshc.types import infer
 from meshc.types.main_check import missing_main
@@ -207,9 +208,13 @@ def _code(tree: ast.Module, module: TypedModule) -> CodeType:
         # A valid tree can only exceed the limit on nested blocks. Anything else is our bug.
         if "nested" not in error.msg:
             raise
-        raise ProjectError(
-            f"'{path}' line {error.lineno or 0} is nested too deeply for Python ({error.msg})"
-        ) from None
+        line = error.lineno or 1
+        start = module.source.line_starts()[line - 1]
+        text = module.source.line_text(line)
+        span = Span(start + len(text) - len(text.lstrip()), start + len(text))
+        found = too_deep(module.source, span)
+        found.helps = [f"move the inner blocks into a function (Python reports: {error.msg})"]
+        raise CompilationFailed([found]) from None
     return with_qualnames(code, module)
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
 from dataclasses import dataclass, field
 from os import PathLike, fspath
 
@@ -15,6 +14,7 @@ from meshc.source import Source, SourceError, decode_source
 from meshc.syntax import parse
 from meshc.syntax.item_cache import ItemCache
 from meshc.syntax.tree import Import, Module
+from meshc.syntax.unknown_escapes import unknown_escapes
 
 
 @dataclass(slots=True, eq=False)
@@ -44,7 +44,8 @@ class ProjectModule:
 @dataclass(slots=True, eq=False)
 class Project:
     """`modules` are in dependency order: a module comes after those that it imports, ties
-    are broken alphabetically. `by_name` maps the names that imports use to modules.
+    are broken alphabetically. Only an import that closes a cycle refers to a later module or to
+    its own. `by_name` maps the names that imports use to modules.
     `diagnostics` are the syntax errors of all files."""
 
     modules: list[ProjectModule]
@@ -65,7 +66,7 @@ def load(path: str | PathLike[str] | Inputs, parsed: Parsed | None = None) -> Pr
     `parsed` is not parsed again, and what is parsed is put there.
 
     Raises ProjectError for what stops a compilation before its first diagnostic: a missing
-    path or entrypoint, an unreadable file, two files with one module name, an import cycle.
+    path or entrypoint, an unreadable file, or two files with one module name.
     """
     inputs = path if isinstance(path, Inputs) else discover(fspath(path))
     entry = entry_path(inputs)
@@ -102,7 +103,7 @@ def parse_module(
         source,
         module_tree,
         is_entry,
-        misnamed,
+        misnamed + unknown_escapes(source),
         written,
     )
     return module, diagnostics
@@ -168,72 +169,75 @@ def _both(one: ProjectModule, other: ProjectModule) -> str:
     return f"Files '{one.source.path}' and '{other.source.path}'"
 
 
-def in_circles(by_name: dict[str, ProjectModule]) -> set[str]:
-    """The names of the modules that import themselves, perhaps by way of others."""
-    imports = {name: _imported(module, by_name) for name, module in by_name.items()}
-    found = set()
-    for name in imports:
-        reached: set[str] = set()
-        stack = [*imports[name]]
-        while stack:
-            other = stack.pop()
-            if other not in reached:
-                reached.add(other)
-                stack += imports[other]
-        if name in reached:
-            found.add(name)
-    return found
-
-
 def _imported(module: ProjectModule, by_name: dict[str, ProjectModule]) -> set[str]:
     return {".".join(i.path) for i in module.imports()} & by_name.keys()
 
 
 def dependency_order(
-    modules: list[ProjectModule],
-    by_name: dict[str, ProjectModule],
-    apart: Collection[str] = frozenset(),
+    modules: list[ProjectModule], by_name: dict[str, ProjectModule]
 ) -> list[ProjectModule]:
-    """Topological order by repeatedly taking the alphabetically first module whose imports
-    are all taken (A. B. Kahn, Topological Sorting of Large Networks, 1962). Imports of the modules
-    `apart` do not count. Raises ProjectError where there is no such order."""
+    """Sort modules topologically, and break ties alphabetically.
+
+    This is Kahn's algorithm (A. B. Kahn, Topological Sorting of Large Networks, 1962). It ignores
+    one import of each cycle, which `meshc.modules.resolve` then reports.
+    """
     from heapq import heapify, heappop, heappush
 
-    waiting: dict[str, set[str]] = {}
-    importers: dict[str, list[str]] = {module.path_name: [] for module in modules}
-    for module in modules:
-        needed = _imported(module, by_name).difference(apart)
-        if module.path_name in needed:
-            raise ProjectError(f"Module '{module.path_name}' cannot import itself")
-        waiting[module.path_name] = needed
+    waiting = {module.path_name: _imported(module, by_name) for module in modules}
+    importers: dict[str, list[str]] = {name: [] for name in waiting}
+    for importer, needed in waiting.items():
         for name in needed:
-            importers[name].append(module.path_name)
+            importers[name].append(importer)
     ready = [name for name, needed in waiting.items() if not needed]
     heapify(ready)
     order: list[ProjectModule] = []
-    while ready:
+
+    def release(importer: str, name: str) -> None:
+        if name in waiting.get(importer, ()):
+            waiting[importer].remove(name)
+            if not waiting[importer]:
+                heappush(ready, importer)
+
+    while waiting:
+        if not ready:
+            release(*_closing_import(waiting))
+            continue
         name = heappop(ready)
         del waiting[name]
         order.append(by_name[name])
         for importer in importers[name]:
-            waiting[importer].discard(name)
-            if not waiting[importer]:
-                heappush(ready, importer)
-    if waiting:
-        raise ProjectError(f"Circular dependency: {' -> '.join(_cycle(waiting))}")
+            release(importer, name)
     return order
 
 
-def _cycle(waiting: dict[str, set[str]]) -> list[str]:
-    """One cycle among modules that all wait for another of them, as a closed chain.
+def _closing_import(waiting: dict[str, set[str]]) -> tuple[str, str]:
+    """Return the importer and the imported module of an import that closes a cycle.
 
-    Following any edge from any module must come back to a module already seen."""
+    Every module in `waiting` imports another one in it, so every path leads into a cycle.
+    """
     chain: list[str] = []
     name = min(waiting)
     while name not in chain:
         chain.append(name)
         name = min(waiting[name])
-    chain = chain[chain.index(name) :]
-    first = chain.index(min(chain))
-    chain = chain[first:] + chain[:first]
-    return [*chain, chain[0]]
+    cycle = chain[chain.index(name) :]
+    first = cycle.index(min(cycle))
+    return cycle[first - 1], cycle[first]
+
+
+def import_chain(
+    by_name: dict[str, ProjectModule], start: ProjectModule, goal: ProjectModule
+) -> list[tuple[ProjectModule, Import]]:
+    """Return the shortest chain of imports from `start` to `goal`, each with its module.
+
+    Raises KeyError if there is none.
+    """
+    chains: dict[ProjectModule, list[tuple[ProjectModule, Import]]] = {start: []}
+    queue = [start]
+    for module in queue:
+        for item in module.imports():
+            other = by_name.get(".".join(item.path))
+            if other is not None and other not in chains:
+                chains[other] = [*chains[module], (module, item)]
+                queue.append(other)
+    return chains[goal]

@@ -1,4 +1,4 @@
-"""Imports resolved to modules and names; the errors E0031, E0034 and E0035.
+"""Import resolution, with the errors E0031, E0034, E0035 and E0054.
 
 The rules: a project module with exactly the written name wins; else the last segment of
 `import A.B`, or the first of `from A.B import x`, may name a module of the standard
@@ -12,11 +12,11 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from meshc.diagnostics.diagnostic import Diagnostic
+from meshc.diagnostics.diagnostic import Diagnostic, Label
 from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.modules.desugar_tests import TEST_NAMES
 from meshc.modules.exports import Exports, exports_of, library_modules
-from meshc.modules.project import Project, ProjectModule
+from meshc.modules.project import Project, ProjectModule, import_chain
 from meshc.modules.scope import ModuleScope
 from meshc.source import Source
 from meshc.syntax import tree
@@ -33,8 +33,7 @@ class _World:
 
 
 def resolve(project: Project) -> tuple[list[ModuleScope], list[Diagnostic]]:
-    """The scope of every module of `project`, in the same order, and what is wrong with
-    the imports."""
+    """Return the scope of every module of `project`, in the same order, and the diagnostics."""
     world = _World(
         project.by_name,
         {name: exports_of(module.tree) for name, module in project.by_name.items()},
@@ -43,14 +42,23 @@ def resolve(project: Project) -> tuple[list[ModuleScope], list[Diagnostic]]:
     offers = _offers(world)
     scopes: list[ModuleScope] = []
     diagnostics: list[Diagnostic] = []
+    earlier: set[ProjectModule] = set()
     for module in project.modules:
         diagnostics += module.diagnostics
         scope = ModuleScope(module.name, module.source, module.tree, module.entry, offers=offers)
         if is_test_file(module.source.path):
             scope.library_names.update(TEST_NAMES)
+        cyclic: dict[ProjectModule, tree.Import] = {}
         for item in module.imports():
-            diagnostics += _resolve_import(item, scope, world)
+            imported = world.modules.get(".".join(item.path))
+            if imported is None or imported in earlier:
+                diagnostics += _resolve_import(item, scope, world)
+            else:
+                _leave_unresolved(item, scope)
+                cyclic.setdefault(imported, item)
+        diagnostics += [_cycle(module, item, other, world) for other, item in cyclic.items()]
         scopes.append(scope)
+        earlier.add(module)
     return scopes, diagnostics
 
 
@@ -84,12 +92,37 @@ def _resolve_import(item: tree.Import, scope: ModuleScope, world: _World) -> lis
             return []
     elif item.path[0] in world.library:
         return _import_library_names(item, item.names, scope, world)
+    _leave_unresolved(item, scope)
+    return [_module_not_found(scope.source, item.path_span, written, world)]
+
+
+def _leave_unresolved(item: tree.Import, scope: ModuleScope) -> None:
+    """Record the names of a failed import, so that their uses are not reported too."""
     scope.incomplete = True
     if item.names is None:
         scope.unresolved.add(item.prefix + item.path[-1])
     else:
         scope.unresolved.update(item.prefix + name for name, _ in item.names)
-    return [_module_not_found(scope.source, item.path_span, written, world)]
+
+
+def _cycle(
+    module: ProjectModule, item: tree.Import, imported: ProjectModule, world: _World
+) -> Diagnostic:
+    """Return E0054 for the import `item` of `module`, with a label at each other import."""
+    chain = import_chain(world.modules, imported, module)
+    names = [*(each.path_name for each, _ in chain), module.path_name, imported.path_name]
+    message = f"Circular dependency: {' -> '.join(names)}"
+    advice = "move the shared definitions into a module that imports none of these"
+    if imported is module:
+        message, advice = f"Module '{module.path_name}' cannot import itself", "remove the import"
+    labels = [
+        Label(step.path_span, f"`{each.path_name}` imports `{'.'.join(step.path)}`", each.source)
+        for each, step in chain
+    ]
+    label = "this import closes the cycle"
+    return Diagnostic(
+        "E0054", message, module.source, item.path_span, label, labels, helps=[advice]
+    )
 
 
 def _import_names(

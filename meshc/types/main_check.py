@@ -7,13 +7,14 @@ from meshc.types.typed import TypedModule
 
 
 def missing_main(entry: TypedModule) -> str | None:
-    """Why an entry module that has been checked cannot be started; None if it can."""
-    arities = {function.arity for function in entry.functions if function.name == "main"}
-    if 0 in arities:
+    """Return the reason why a checked entry module cannot be started, or None if it can."""
+    mains = [function for function in entry.functions if function.name == "main"]
+    if any(function.arity == 0 for function in mains):
         return None
     shown = entry.source.path
-    if arities:
-        return f"`main` in '{shown}' must not take parameters"
+    if mains:
+        line, column = entry.source.position(mains[0].clauses[0].name_span.start)
+        return f"{shown}:{line}:{column}: `main` must not take parameters"
     if is_test_file(shown):
         return f"'{shown}' has no tests; one begins with `test(\"what it shows\") do`"
     return f"Entry file '{shown}' does not define a function `main`"

@@ -209,12 +209,12 @@ def test_modules_that_import_each_other(editor: Editor) -> None:
     editor.open('from A import a\nfrom Sound import text\n\npub fn b() = 1 + "x"\n', "b.mpl")
     found = editor.diagnostics("b.mpl")
     assert [(d.range.start.line, d.code) for d in found if d.code != "H0001"] == [
-        (0, "E0031"),
+        (0, "E0054"),
         (3, "E0001"),
     ]
     assert found[0].message.startswith("Circular dependency: A -> B -> A")
     editor.change("import A\nimport Sound\n\nfn main() = println(Sound.text(2))\n")
-    assert editor.diagnostics() == []
+    assert [d.code for d in editor.diagnostics() if d.code != "H0001"] == []
 
 
 def test_edits_of_the_test_client() -> None:

@@ -19,7 +19,6 @@ from meshc.modules import Project, ProjectModule, resolve
 from meshc.modules.project import (
     dependency_order,
     entry_path,
-    in_circles,
     index_modules,
     parse_module,
 )
@@ -155,8 +154,6 @@ class Workspace:
         self._typed: dict[str | None, dict[str, TypedModule]] = {}
         self._open: set[str] = set()
         self.problem: str | None = None
-        # The modules that import each other: `problem` is told at their imports.
-        self.circular: set[str] = set()
 
     # ------------------------------------------------------------ texts
 
@@ -331,32 +328,17 @@ class Workspace:
     def _ordered(
         self, modules: list[ProjectModule]
     ) -> tuple[list[ProjectModule], dict[str, ProjectModule]]:
-        """The modules in the order of their dependencies, and by the names that imports use."""
-        self.circular = set()
-        by_name: dict[str, ProjectModule] = {}
+        """Return the modules in dependency order, and by the names that imports use."""
         try:
             by_name = index_modules(modules)
             return dependency_order(modules, by_name), by_name
         except ProjectError as problem:
             self.problem = str(problem)
         # Each is checked as far as it can be.
-        self.circular = in_circles(by_name)
-        if self.circular:
-            sound = {name: m for name, m in by_name.items() if name not in self.circular}
-            return dependency_order(modules, by_name, self.circular), sound
         by_name = {}
         return [
             by_name.setdefault(m.path_name, m) for m in modules if m.path_name not in by_name
         ], {}
-
-    def _circles(self, module: ProjectModule, found: Iterable[Diagnostic]) -> Iterator[Diagnostic]:
-        """What is wrong with the imports of a module, where those of modules that import each other
-        could not be resolved."""
-        for each in found:
-            if module.source.text[slice(*each.span)] not in self.circular:
-                yield each
-            elif module.path_name in self.circular and self.problem is not None:
-                yield replace(each, message=self.problem, label="part of a circle", helps=[])
 
     def _module(
         self,
@@ -368,8 +350,6 @@ class Workspace:
         paths: dict[str, str],
     ) -> Analysis:
         own = [each for each in problems if each.source is module.source]
-        if self.circular:
-            own = [*self._circles(module, own)]
         needs = _needs(scope, faces, before, self._open) if self._keeps else _Needs((), {}, ())
         last = self._checked.get(module.relative)
         if last is not None and last.holds(module.tree, needs):

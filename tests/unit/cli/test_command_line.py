@@ -92,20 +92,17 @@ def test_usage_errors(arguments: list[str], mention: str) -> None:
         ("empty", "Entrypoint 'main.mpl' was not found in project 'empty'"),
         ("latin.mpl", "'latin.mpl' is not valid UTF-8 (line 2, byte 8)"),
         ("headless.mpl", "Entry file 'headless.mpl' does not define a function `main`"),
-        ("greedy.mpl", "`main` in 'greedy.mpl' must not take parameters"),
-        ("circle", "Circular dependency: A -> B -> A"),
+        ("greedy.mpl", "greedy.mpl:1:4: `main` must not take parameters"),
         ("config", "Failed to parse config/mesh.toml: missing section [package]"),
     ],
 )
 def test_one_line(command: str, path: str, message: str, tmp_path: Path) -> None:
-    for directory in ("empty", "circle", "config"):
+    for directory in ("empty", "config"):
         (tmp_path / directory).mkdir()
     (tmp_path / "notes.txt").write_text("")
     (tmp_path / "latin.mpl").write_bytes(b"# one\n# \xfc\n")
     (tmp_path / "headless.mpl").write_text("fn other() = 1\n")
     (tmp_path / "greedy.mpl").write_text("fn main(x) = x\n")
-    for name, text in {"main": HELLO, "a": "import B\n", "b": "import A\n"}.items():
-        (tmp_path / "circle" / f"{name}.mpl").write_text(text)
     (tmp_path / "config" / "mesh.toml").write_text("")
     (tmp_path / "config" / "main.mpl").write_text(HELLO)
     done = meshc(command, path, cwd=tmp_path)

@@ -61,20 +61,40 @@ def test_dependencies_come_first_and_ties_are_alphabetical(tmp_path: Path) -> No
     assert names(write_files(tmp_path, files)) == ["B.C", "M", "Zebra", "Apple", "Main"]
 
 
-def test_a_cycle_is_shown_as_a_chain(tmp_path: Path) -> None:
+def cycles(tmp_path: Path, files: dict[str, str]) -> list[tuple[str, list[str]]]:
+    """Return the message of each import error, and the positions that it marks."""
+    _, found = resolve(load(write_files(tmp_path, files)))
+    return [
+        (
+            each.message,
+            [
+                f"{Path(at.source.path).name}:{at.source.position(at.span.start)[0]}"
+                for at in (each, *each.labels)
+                if at.source is not None
+            ],
+        )
+        for each in found
+    ]
+
+
+def test_cycle_is_reported_once_at_its_imports(tmp_path: Path) -> None:
     files = {
         "main.mpl": "import C",
-        "c.mpl": "import A",
+        "c.mpl": "\nfrom A import x\nimport A",
         "a.mpl": "import B",
         "b.mpl": "import C",
     }
-    with pytest.raises(ProjectError, match=r"^Circular dependency: A -> B -> C -> A$"):
-        load(write_files(tmp_path, files))
+    assert cycles(tmp_path, files) == [
+        ("Circular dependency: A -> B -> C -> A", ["c.mpl:2", "a.mpl:1", "b.mpl:1"])
+    ]
 
 
-def test_a_module_that_imports_itself(tmp_path: Path) -> None:
-    with pytest.raises(ProjectError, match=r"^Module 'A' cannot import itself$"):
-        load(write_files(tmp_path, {"main.mpl": "", "a.mpl": "import A"}))
+def test_every_cycle_is_reported(tmp_path: Path) -> None:
+    files = {"main.mpl": "", "a.mpl": "import A\nimport B", "b.mpl": "import A"}
+    assert sorted(cycles(tmp_path, files)) == [
+        ("Circular dependency: A -> B -> A", ["b.mpl:1", "a.mpl:2"]),
+        ("Module 'A' cannot import itself", ["a.mpl:1"]),
+    ]
 
 
 def test_two_files_with_one_name(tmp_path: Path) -> None:

@@ -29,8 +29,7 @@ def findings(view: View) -> list[Diagnostic]:
 def published(view: View) -> list[dict[str, Any]]:
     """The diagnostics of a file; what is wrong with its project is told at its beginning."""
     found = [_diagnostic(view, each) for each in findings(view)]
-    workspace = view.project.workspace
-    problem = view.project.problem or (None if workspace.circular else workspace.problem)
+    problem = view.project.problem or view.project.workspace.problem
     if problem is not None:
         nowhere = view.positions.range((0, 0))
         found.insert(0, {"range": nowhere, "severity": 1, "source": "mesh", "message": problem})
