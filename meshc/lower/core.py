@@ -256,6 +256,8 @@ class Lowerer:
         self.in_python_loop = False
         self.rebinds = False
         self.void = False
+        # Statements in tail position whose value is replaced by `()`.
+        self.discarded: set[tree.Node] = set()
         self.ending: Ending | None = None
         self.told = DictionaryScope({}, {}, {}, {})
 

@@ -61,3 +61,24 @@ def tail_callees(
                 stack.extend((child, False, looped) for child in children(node))
             case _:
                 stack.extend((child, False, looped) for child in children(node))
+
+
+def final_statements(start: tree.Node) -> Iterator[tree.Node]:
+    """Yield the statements that can produce the value of a block or expression.
+
+    The search enters the branches of `if`, `case` and `receive`. It yields an `if` without `else`
+    as a whole, because its branches do not produce its value.
+    """
+    stack = [start]
+    while stack:
+        node = stack.pop()
+        if isinstance(node, tree.Block):
+            stack += node.statements[-1:]
+        elif isinstance(node, tree.If) and node.orelse is not None and node.has_else():
+            stack += [node.then, node.orelse]
+        elif isinstance(node, tree.Case | tree.Receive):
+            stack += [arm.body for arm in node.arms]
+            if isinstance(node, tree.Receive) and node.after_body is not None:
+                stack.append(node.after_body)
+        else:
+            yield node

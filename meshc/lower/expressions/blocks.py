@@ -44,8 +44,9 @@ def _statements(f: Lowerer, node: tree.Block, dest: Destination, out: Statements
         return
     lowered: set[tree.FunctionDef] = set()
     last = statements[-1]
+    keeps_value = last not in f.discarded
     for at, statement in enumerate(statements):
-        here = dest if statement is last else DISCARD
+        here = dest if statement is last and keeps_value else DISCARD
         before = f.py.at(statement.span)
         if isinstance(statement, tree.Let):
             let(f, statement, here, out)
@@ -66,6 +67,8 @@ def _statements(f: Lowerer, node: tree.Block, dest: Destination, out: Statements
         f.py.back(before)
         if out and isinstance(out[-1], ast.Return | ast.Break | ast.Continue):
             return
+    if not keeps_value:
+        f.finish_unit(dest, out)
 
 
 BLOCK_RULE.append(block)

@@ -28,8 +28,9 @@ from meshc.lower.pyast.queries import contains_walrus, contains_yield
 from meshc.lower.pyast.rewriting import assigned
 from meshc.lower.stdlib_inliner import KnownVariant, as_iterable, gone_through_whole, made, opened
 from meshc.syntax import tree
+from meshc.syntax.tail_calls import final_statements
 from meshc.syntax.walk import children, descendants
-from meshc.types.terms.term import UNIT, TVar
+from meshc.types.terms.term import NEVER, UNIT, TVar
 
 # ---------------------------------------------------------------- if
 
@@ -37,6 +38,9 @@ from meshc.types.terms.term import UNIT, TVar
 @into_rule(tree.If)
 def if_(f: Lowerer, node: tree.If, dest: Destination, out: Statements) -> None:
     condition = f.value(node.condition, out)
+    if dest is not DISCARD and not node.has_else():
+        # The value is `()`. Statements that already have that type keep their tail calls.
+        f.discarded.update(last for last in final_statements(node.then) if _has_value(f, last))
     then = f.block_statements(node.then, dest)
     if node.orelse is not None:
         orelse = f.block_statements(node.orelse, dest)
@@ -51,6 +55,13 @@ def if_(f: Lowerer, node: tree.If, dest: Destination, out: Statements) -> None:
         out.extend(orelse)
     else:
         out.append(f.py.if_(condition, then, orelse))
+
+
+def _has_value(f: Lowerer, statement: tree.Node) -> bool:
+    """Return whether a statement can produce a value other than `()`."""
+    if isinstance(statement, tree.Return | tree.FunctionDef):
+        return False
+    return isinstance(statement, tree.Let) or f.types.get(statement) not in (UNIT, NEVER)
 
 
 @value_rule(tree.If)

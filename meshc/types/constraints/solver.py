@@ -72,6 +72,8 @@ class Context:
         self.defining: list[str] = []
         self.open: list[Deferred] = []
         self.deferred: list[Callable[[], None]] = []
+        # Blocks and statements with an unused value, which are checked once their types are known.
+        self.discarded: list[tree.Node] = []
         self.relating: set[tuple[ImplInfo, str]] = set()
         self.owner: Overload | None = None
         self.local_functions: dict[int, tuple[Scheme | Type, Overload]] = {}

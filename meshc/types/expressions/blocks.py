@@ -43,7 +43,7 @@ def infer_block(cx: Context, env: Env, block: tree.Block, hint: Type | None = No
 def infer_statements(
     cx: Context, env: Env, statements: tuple[tree.Statement, ...], hint: Type | None
 ) -> Type:
-    """The type of the last of `statements`; names they define go into `env`."""
+    """Return the type of the last statement, and add the names that they define to `env`."""
     type_: Type = UNIT
     last = len(statements) - 1
     grouped = False
@@ -67,9 +67,10 @@ def infer_statements(
             wanted = hint if at == last else UNUSED
             type_ = infer(cx, env, statement, wanted)  # type: ignore[arg-type]
             if wanted is UNUSED:
-                check_use(cx, statement, type_, is_last=at == last)
+                check_use(cx, statement, type_)
             if at != last:
                 check_effect(cx, statement)
+                cx.discarded.append(statement)
     return type_
 
 

@@ -103,9 +103,10 @@ class _Join:
 def _if(cx: Context, env: Env, node: tree.If, hint: Type | None) -> Type:
     condition = infer(cx, env, node.condition)
     expect_bool(cx, node.condition, condition, "condition")
-    if not _ends_in_else(node):
+    if not node.has_else():
         # The value is unit when no condition is true, so that is all there is to use.
         infer_block(cx, env, node.then, UNUSED)
+        cx.discarded.append(node.then)
         if node.then.statements:
             check_effect(cx, node.then.statements[-1])
         if node.orelse is not None:
@@ -116,16 +117,6 @@ def _if(cx: Context, env: Env, node: tree.If, hint: Type | None) -> Type:
     join.add(env, node.then)
     join.add(env, node.orelse)
     return join.result()
-
-
-def _ends_in_else(node: tree.If) -> bool:
-    """Whether an `if … else if …` chain has an `else` at its end."""
-    while node.orelse is not None:
-        statements = node.orelse.statements
-        if len(statements) != 1 or not isinstance(statements[0], tree.If):
-            return True
-        node = statements[0]
-    return False
 
 
 # ---------------------------------------------------------------- case and receive

@@ -200,6 +200,7 @@ class FunctionState:
         if definition.terminate is not None:
             frame = replace(self.frame, receives=False, knows_self=True, actor=None)
             infer_block(cx, Env(env, frame), definition.terminate, UNUSED)
+            cx.discarded.append(definition.terminate)
         settle_ends(cx, self.frame)
 
     def require_bounds(self, cx: Context) -> None:

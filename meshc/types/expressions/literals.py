@@ -9,6 +9,7 @@ from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.traits import ZERO, require
 from meshc.types.environment.scopes import Env
+from meshc.types.resolution.duplicate_keys import check_keys
 from meshc.types.resolution.names import value_of_name
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
@@ -73,6 +74,7 @@ def _misplaced(cx: Context, env: Env, node: tree.Node, hint: Type | None) -> Typ
 
 @rule(tree.Json)
 def _json(cx: Context, env: Env, node: tree.Json, hint: Type | None) -> Type:
+    check_keys(cx, ((field.name, field.name_span) for field in node.fields))
     for field in node.fields:
         require(cx, infer(cx, env, field.value), "ToJson", field.value.span)
     return JSON
@@ -128,6 +130,9 @@ def _map(cx: Context, env: Env, node: tree.Map, hint: Type | None) -> Type:
     for key, value in node.entries:
         keys.append((key, infer(cx, env, key, key_hint)))
         values.append((value, infer(cx, env, value, value_hint)))
+    constant = (tree.Int, tree.Float, tree.String, tree.Bool)
+    check_keys(cx, ((key.value, key.span) for key, _ in keys if isinstance(key, constant)))
+    check_keys(cx, ((key.name, key.span) for key, _ in keys if isinstance(key, tree.Atom)))
     return map_of(_agreeing(cx, keys, "key"), _agreeing(cx, values, "value"))
 
 

@@ -37,6 +37,7 @@ def _while(cx: Context, env: Env, node: tree.While, hint: Type | None) -> Type:
     condition = infer(cx, env, node.condition)
     expect_bool(cx, node.condition, condition, "condition")
     infer_block(cx, Env(env, env.frame, True), node.body, UNUSED)
+    cx.discarded.append(node.body)
     return UNIT
 
 
@@ -72,6 +73,7 @@ def _for(cx: Context, env: Env, node: tree.For, hint: Type | None) -> Type:
         expect_bool(cx, node.guard, infer(cx, inner, node.guard), "filter")
     if is_dropped(hint):
         infer_block(cx, inner, node.body, UNUSED)
+        cx.discarded.append(node.body)
         return UNIT
     body = infer_block(cx, inner, node.body)
     return list_of(cx.fresh() if is_never(body) else body)

@@ -5,9 +5,13 @@ What becomes of a value is told from the outside in, by two hints that are no ty
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
+from meshc.diagnostics.diagnostic import Fix
 from meshc.syntax import tree
+from meshc.syntax.tail_calls import final_statements
 from meshc.types.constraints.solver import Context
-from meshc.types.environment.refs import LibraryRef, MethodRef
+from meshc.types.environment.refs import LibraryRef, MethodRef, Ref, VariantRef
 from meshc.types.terms.term import UNIT, TCon, Type, prune
 
 UNUSED = TCon("<unused>")
@@ -25,43 +29,84 @@ _MADE_TO_BE_USED = frozenset({"Response", "Router", "Query", "Changeset", "WsOpt
 _COLLECTIONS = frozenset({"List", "Map", "Set", "Queue", "String"})
 _CALLING_FOR_A_VALUE = frozenset({"List.sort_by", "Map.update"})
 
+_LITERALS = (
+    *(tree.Int, tree.Float, tree.String, tree.Interpolation, tree.Bool, tree.Atom, tree.Name),
+    *(tree.Tuple, tree.List, tree.Map, tree.Json, tree.StructLiteral, tree.StructUpdate),
+)
 
-def check_use(cx: Context, node: tree.Node, type_: Type, *, is_last: bool) -> None:
-    """W0005 for a statement whose value is of use only to whom it is given. What `is_last` in its
-    block may still be how a program or an actor ends, which an `Err` tells."""
+
+def check_use(cx: Context, node: tree.Node, type_: Type) -> None:
+    """Report W0005 for an unused statement that only builds a library value or a collection."""
     known = prune(type_)
     if not isinstance(known, TCon) or known.module is not None:
         return
-    label = "it is made, and forgotten"
     if known.name in _MADE_TO_BE_USED:
         advice = (
             "`return` ends the function with it; a function that changes a value gives the new one"
         )
-    elif known.name == "Result" and not is_last:
-        label = "if it is an error, nobody hears of it"
-        advice = "a `?` behind it hands an error on; `let _ = …` says that it does not matter"
     elif (changing := _changing_function(cx, node, known.name)) is not None:
         advice = f"values never change: `{changing}` gives a new one, which `let` can keep"
     else:
         return
-    cx.error(
-        "W0005",
-        f"this {known.name} is not used",
-        node.span,
-        label=label,
-        helps=[advice],
-        warning=True,
-    )
+    _warn(cx, node, known.name, advice)
 
 
-def _changing_function(cx: Context, node: tree.Node, type_name: str) -> str | None:
-    """The library function that `node` calls for another value of its type, and for nothing
-    else."""
+def check_discarded(cx: Context) -> None:
+    """Report W0005 for each Result and each new variant that `cx.discarded` drops, and clear it.
+
+    The last value of `main` or of an actor is not in that list, because the runtime reports an
+    `Err` there.
+    """
+    for discarded in cx.discarded:
+        for node in final_statements(discarded):
+            known = prune(cx.types.get(node, UNIT))
+            if not isinstance(known, TCon) or known == UNIT or isinstance(node, tree.Let):
+                continue
+            ref = _called(cx, node)
+            if isinstance(ref, VariantRef):
+                advice = f"write `return` before `{ref.name}` to return it from the function"
+                fix = Fix(
+                    "Add `return`", [(tree.Span(node.span.start, node.span.start), "return ")]
+                )
+                _warn(cx, node, "Result" if _is_result(known) else "value", advice, fixes=[fix])
+            elif _is_result(known):
+                advice = "add `?` to return an error, or write `let _ = …` to ignore it"
+                _warn(cx, node, "Result", advice, label="an error here is lost")
+            elif known.name == "List" and known.args and _is_result(known.args[0]):
+                advice = "use `?` in a `for` loop to return the first error"
+                _warn(cx, node, "list of Results", advice, label="errors here are lost")
+    cx.discarded.clear()
+
+
+def _is_result(type_: Type) -> bool:
+    known = prune(type_)
+    return isinstance(known, TCon) and known.name == "Result" and known.module is None
+
+
+def _warn(
+    cx: Context,
+    node: tree.Node,
+    what: str,
+    advice: str,
+    *,
+    label: str = "it is made, and forgotten",
+    fixes: Sequence[Fix] = (),
+) -> None:
+    message = f"this {what} is not used"
+    cx.error("W0005", message, node.span, label=label, helps=[advice], fixes=fixes, warning=True)
+
+
+def _called(cx: Context, node: tree.Node) -> Ref | None:
+    """Return the function or variant that a call, a pipe or a bare name refers to."""
     while isinstance(node, tree.Pipe):
         node = node.right
     ref = cx.refs.get(node.callee if isinstance(node, tree.Call) else node)
-    if isinstance(ref, MethodRef):
-        ref = ref.target
+    return ref.target if isinstance(ref, MethodRef) else ref
+
+
+def _changing_function(cx: Context, node: tree.Node, type_name: str) -> str | None:
+    """Return the name of the library function that `node` calls, if it only copies a collection."""
+    ref = _called(cx, node)
     if type_name not in _COLLECTIONS or not isinstance(ref, LibraryRef):
         return None
     name = ref.function.name.partition("/")[0]
@@ -70,22 +115,18 @@ def _changing_function(cx: Context, node: tree.Node, type_name: str) -> str | No
 
 
 def check_effect(cx: Context, node: tree.Node) -> None:
-    """W0005 for a statement that only says a value."""
-    if _is_idle(node):
-        cx.error(
-            "W0005",
-            "this value is not used",
-            node.span,
-            label="it is made, and forgotten",
-            helps=["`return` ends the function with it; what a block gives is its last line"],
-            warning=True,
-        )
+    """Report W0005 for an unused statement that has no effect."""
+    if _is_idle(node) and not isinstance(cx.refs.get(node), VariantRef):
+        advice = "`return` ends the function with it; what a block gives is its last line"
+        _warn(cx, node, "value", advice)
 
 
 def _is_idle(node: tree.Node) -> bool:
     if isinstance(node, tree.Binary):
         return _is_idle(node.left) and _is_idle(node.right)
-    return isinstance(node, tree.Int | tree.Float | tree.String | tree.Bool | tree.Name)
+    if isinstance(node, tree.Unary):
+        return _is_idle(node.operand)
+    return isinstance(node, _LITERALS)
 
 
 def is_dropped(hint: Type | None) -> bool:
@@ -94,11 +135,15 @@ def is_dropped(hint: Type | None) -> bool:
 
 
 def drop_lists(cx: Context, end: tree.Node) -> bool:
-    """Let a block or expression be `()` whose value is that of a `for`, as the place turns out to
-    need. False if it is another value."""
+    """Give the type `()` to a block or expression whose value comes from `for` loops.
+
+    Return False, and change nothing, if it can have another value.
+    """
     found = _ending_in_loops(end)
     for node in found:
         cx.types[node] = UNIT
+        if isinstance(node, tree.For):
+            cx.discarded.append(node.body)
     return bool(found)
 
 

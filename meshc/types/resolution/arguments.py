@@ -28,6 +28,7 @@ from meshc.types.environment.refs import (
 )
 from meshc.types.environment.scopes import Env
 from meshc.types.resolution.conversions import gives_body
+from meshc.types.resolution.duplicate_keys import check_keys
 from meshc.types.resolution.sendable import note_captured, note_sent
 from meshc.types.terms.print import show
 from meshc.types.terms.term import (
@@ -83,6 +84,7 @@ def _keyword_map(
     wanted: Type | None = None
     if isinstance(known, TCon) and known.name == "Map" and len(known.args) == 2:
         wanted = known.args[1]
+    check_keys(cx, ((keyword.name, keyword.name_span) for keyword in keywords))
     first = infer(cx, env, keywords[0].value, wanted)
     for keyword in keywords[1:]:
         found = infer(cx, env, keyword.value, wanted)

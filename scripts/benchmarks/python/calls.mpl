@@ -64,7 +64,7 @@ fn round(count :: Int) do
   end)
   measured("try_sqrt", count, fn n ->
     for _ in 0..n do
-      try_sqrt(2.0)
+      let _ = try_sqrt(2.0)
     end
   end)
   measured("thread", count / 100, fn n ->

@@ -59,8 +59,8 @@ def test_every_code_of_the_compiler_has_a_page() -> None:
 
 
 def test_the_codes_of_the_language() -> None:
-    errors = [f"E{number:04}" for number in range(1, 54)]
-    warnings = [f"W{number:04}" for number in range(1, 9)]
+    errors = [f"E{number:04}" for number in range(1, 55)]
+    warnings = [f"W{number:04}" for number in range(1, 11)]
     hints = [f"H{number:04}" for number in range(1, 4)]
     others = ["P0001", "P0002", "C0001", "CFG0001", "CFG0002"]
     assert list(catalogue.codes()) == [*errors, *warnings, *others, *hints]
