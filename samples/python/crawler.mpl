@@ -21,9 +21,9 @@ end
 
 fn reported(crawl :: Crawl, worker :: Pid, outcome :: String, links :: List<String>) -> Crawl do
   let url = crawl.busy.get(worker)
-  let fresh = links.uniq().filter(fn to ->
-    to.starts_with(crawl.site) and !crawl.seen.contains(to)
-  end)
+  let fresh = links
+    .uniq()
+    .filter(fn to -> to.starts_with(crawl.site) and !crawl.seen.contains(to) end)
   let next = %{crawl |
     waiting: crawl.waiting ++ fresh,
     seen: fresh.reduce(crawl.seen, Set.add),

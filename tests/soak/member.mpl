@@ -151,10 +151,8 @@ actor clients(own :: String, peer :: String) do
   let pid = spawn(client, "${own} ${Soak.random(1, 1000000000)}", peer, 1)
   Process.monitor(pid)
   receive do
-    (:down, _, _, reason) -> if !String.contains(reason, "noconnection") && !String.contains(
-      reason,
-      "noproc"
-    ) do
+    (:down, _, _, reason) -> if !String.contains(reason, "noconnection")
+        && !String.contains(reason, "noproc") do
       println("VIOLATION: a client of ${peer} has ended: ${reason}")
     end
   end

@@ -10,7 +10,10 @@ fn pieces(way :: String, steps :: Int, count :: Int) -> Int do
   let all = List.repeat(steps, count)
   case way do
     "map" -> Job.map(all, spin).length()
-    "jobs" -> all.map(fn n -> Job.async(fn -> spin(n) end) end).map(fn job -> Job.await(job) end).length()
+    "jobs" -> all
+      .map(fn n -> Job.async(fn -> spin(n) end) end)
+      .map(fn job -> Job.await(job) end)
+      .length()
     "chunks" -> Job.map_chunks(all, fn part -> part.map(spin) end).unwrap().length()
     _ -> all.map(spin).length()
   end

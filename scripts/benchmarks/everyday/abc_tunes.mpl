@@ -80,7 +80,8 @@ end
 fn describe(text :: String) -> String do
   let bars = parse(text.chars(), [], [])
   let pitches = bars.flatten().filter_map(fn note -> note.pitch end)
-  let wrong = for (i, bar) in bars.enumerate() when bar.map(fn note -> note.sixteenths end).sum() != 16 do
+  let wrong = for (i, bar) in bars.enumerate() when bar.map(fn note -> note.sixteenths end).sum()
+      != 16 do
     "${i + 1}"
   end
   "${pitches.length()} notes from ${pitches.min().unwrap()} to ${pitches.max().unwrap()}, wrong bars [${wrong.join(" ")}]"

@@ -1,7 +1,10 @@
 # The acronyms of a report: what they stand for, and which are used before they are explained.
 let terms = "annual budget control data energy field growth health index joint local market network".words()
 
-fn initials(words :: List<String>) -> String = words.map(fn word -> word.slice(0, 1) end).join("").to_upper()
+fn initials(words :: List<String>) -> String = words
+  .map(fn word -> word.slice(0, 1) end)
+  .join("")
+  .to_upper()
 
 fn sentence(n :: Int) -> String do
   let phrase = [terms.get(n * 7 % 13), terms.get(n / 3 % 13), terms.get(n * n % 5)]

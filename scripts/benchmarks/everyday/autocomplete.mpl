@@ -34,9 +34,9 @@ fn descend(trie :: Trie, letters :: List<String>) -> Trie? do
 end
 
 fn completions(trie :: Trie, prefix :: String) -> List<(String, Int)> do
-  let longer = trie.children.to_list().flat_map(fn ((letter, child)) ->
-    completions(child, prefix <> letter)
-  end)
+  let longer = trie.children
+    .to_list()
+    .flat_map(fn ((letter, child)) -> completions(child, prefix <> letter) end)
   if trie.searches > 0 do
     (prefix, trie.searches) :: longer
   else
@@ -55,9 +55,10 @@ fn suggest(trie :: Trie, prefix :: String) -> List<String> do
 end
 
 pub fn run(size :: Int) -> String do
-  let trie = (0..size).to_list().map(query).reduce(empty(), fn trie, word ->
-    insert(trie, word.chars())
-  end)
+  let trie = (0..size)
+    .to_list()
+    .map(query)
+    .reduce(empty(), fn trie, word -> insert(trie, word.chars()) end)
   let lines = for n in 0..size / 20 do
     let prefix = query(size + n * 3).slice(0, 3 + n % 4)
     "${prefix}: ${suggest(trie, prefix).join(", ")}"

@@ -66,7 +66,9 @@ fn scale(fleet :: Fleet, policy :: Policy, minute :: Int, requests :: Int) -> Fl
       booting: fleet.booting ++ List.repeat(minute + minutes_to_boot, missing),
       last_change: minute
     }
-  else if wanted < fleet.running and fleet.backlog == 0 and minute - fleet.last_change >= policy.cooldown do
+  else if wanted < fleet.running
+      and fleet.backlog == 0
+      and minute - fleet.last_change >= policy.cooldown do
     %{fleet | running: fleet.running - 1, last_change: minute}
   else
     fleet

@@ -46,9 +46,10 @@ end
 pub fn run(size :: Int) -> String do
   let ranges = read_ranges(ranges_table)
   let text = "patient;day;test;value\n" <> (0..size).map(sample_line).join("\n")
-  let (_, findings) = Csv.parse(text, ";").unwrap().drop(1).reduce(
-    (%{}, []),
-    fn ((latest, findings), row) ->
+  let (_, findings) = Csv.parse(text, ";")
+    .unwrap()
+    .drop(1)
+    .reduce((%{}, []), fn ((latest, findings), row) ->
       let [patient, day, test, written] = row
       case written.replace(",", ".").to_float() do
         None -> (latest, findings.append([patient, day, test, "", "repeat: ${written}"]))
@@ -68,8 +69,7 @@ pub fn run(size :: Int) -> String do
           end
           (latest.put((patient, test), value), findings)
       end
-    end
-  )
+    end)
   Csv.encode(["patient", "day", "test", "result", "remarks"] :: findings.sort_by(List.head))
 end
 

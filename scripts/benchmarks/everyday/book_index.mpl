@@ -28,11 +28,14 @@ end
 
 pub fn run(size :: Int) -> String do
   let ignored = Set.from_list(["the", "of", "a", "and"])
-  let index = (1..size + 1).to_list().reduce(%{}, fn (index, page) ->
-    terms(page_text(page), ignored).reduce(index, fn (index, term) ->
-      index.update(term, [page], fn pages -> pages.append(page) end)
+  let index = (1..size + 1)
+    .to_list()
+    .reduce(%{}, fn (index, page) ->
+      terms(page_text(page), ignored)
+        .reduce(index, fn (index, term) ->
+          index.update(term, [page], fn pages -> pages.append(page) end)
+        end)
     end)
-  end)
   let letters = index.keys().sort().group_by(fn term -> term.slice(0, 1) end)
   let sections = for {letter, listed} in letters do
     let entries = listed.map(fn term -> entry(term, index.get(term)) end)

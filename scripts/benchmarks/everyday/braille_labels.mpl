@@ -21,9 +21,9 @@ fn label(n :: Int) = "${subjects.get(n % 4)}, ${1780 + n * 37 % 220} by ${makers
 
 fn contract("") = ""
 fn contract(text) do
-  let group = [3, 2].map(fn length -> text.slice(0, length) end).find(fn start ->
-    groups.has_key(start)
-  end)
+  let group = [3, 2]
+    .map(fn length -> text.slice(0, length) end)
+    .find(fn start -> groups.has_key(start) end)
   case group do
     Some(start) -> groups.get(start) <> contract(text.remove_prefix(start))
     None -> letters.get(text.slice(0, 1)) <> contract(text.slice(1, text.length()))

@@ -43,7 +43,8 @@ fn spread(network :: Network, open :: Fun(Pipe) -> Bool, pending :: List<Int>, s
   case pending do
     [] -> seen
     here :: rest ->
-      let fresh = for (next, pipe) in network.get(here) when open(pipe) and not seen.contains(next) do
+      let fresh = for (next, pipe) in network.get(here) when open(pipe)
+          and not seen.contains(next) do
         next
       end
       spread(network, open, fresh ++ rest, fresh.reduce(seen, Set.add))

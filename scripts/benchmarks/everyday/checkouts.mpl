@@ -22,9 +22,10 @@ fn arrival(tick :: Int) -> Shopper? do
 end
 
 fn line_up(tills :: List<Till>, shopper :: Shopper) -> List<Till> do
-  let (index, till) = tills.enumerate().min_by(fn ((_, till)) ->
-    (till.waiting.size(), till.busy)
-  end).unwrap()
+  let (index, till) = tills
+    .enumerate()
+    .min_by(fn ((_, till)) -> (till.waiting.size(), till.busy) end)
+    .unwrap()
   tills.set(index, %{till | waiting: till.waiting.push(shopper)})
 end
 

@@ -12,9 +12,8 @@ fn marked(ours :: String, base :: String, theirs :: String) -> String do
 end
 
 fn section(n :: Int) -> String do
-  let context = "# Step ${n} of the nightly job.\n" <> "check(stage_${n % 17}, retries = ${n % 4})\n".repeat(
-    2 + n % 5
-  )
+  let context = "# Step ${n} of the nightly job.\n"
+    <> "check(stage_${n % 17}, retries = ${n % 4})\n".repeat(2 + n % 5)
   let base = "limit_${n} = ${n * 7 % 100}\nreport(limit_${n})\n"
   let changed = base.replace("report", "publish")
   let conflict = case (n + n / 7) % 5 do

@@ -34,16 +34,15 @@ fn result_row(label :: String, seats :: Map<String, Int>) -> List<String> do
 end
 
 pub fn run(size :: Int) -> String do
-  let text = "station,district,seats,${parties.join(",")}\n" <> (0..size).map(station_line).join(
-    "\n"
-  )
+  let text = "station,district,seats,${parties.join(",")}\n"
+    <> (0..size).map(station_line).join("\n")
   let districts = Csv.rows(text).unwrap().group_by(fn row -> row.get("district") end)
   let results = districts.map_values(fn stations ->
     share_out(count_votes(stations), stations.head().get("seats").to_int().unwrap())
   end)
-  let council = results.values().reduce(%{}, fn (sums, seats) ->
-    Map.merge_with(sums, seats, fn a, b -> a + b end)
-  end)
+  let council = results
+    .values()
+    .reduce(%{}, fn (sums, seats) -> Map.merge_with(sums, seats, fn a, b -> a + b end) end)
   let rows = for {district, seats} in results do
     result_row(district, seats)
   end

@@ -52,9 +52,10 @@ end
 
 pub fn run(size :: Int) -> String do
   let sheet = (0..size).map(rule_text).join("\n")
-  let rules = sheet.split("}").filter_map(fn block -> block.split_once("{") end).flat_map(
-    parse_block
-  )
+  let rules = sheet
+    .split("}")
+    .filter_map(fn block -> block.split_once("{") end)
+    .flat_map(parse_block)
   let lines = for n in 0..size do
     let element = "${tags.get(n * 3 % 5)}#e${n}.c${n % 9}.c${n * n / 2 % 9}"
     "${element} { ${style(element, rules)} }"

@@ -44,9 +44,9 @@ end
 pub fn run(size :: Int) -> String do
   let offers = (0..size).to_list().flat_map(fn n -> offers_of(n, size) end)
   let start = %{code(0) => (10_000.0, [code(0)])}
-  let best = (0..most_exchanges).to_list().reduce(start, fn (best, _) ->
-    exchange_once(best, offers)
-  end)
+  let best = (0..most_exchanges)
+    .to_list()
+    .reduce(start, fn (best, _) -> exchange_once(best, offers) end)
   let lines = for currency in best.keys().sort() do
     let (amount, route) = best.get(currency)
     "${Math.floor(amount)} ${currency} by ${route.join("-")}"

@@ -13,9 +13,11 @@ fn throw(name, points, double) = Throw {
   double: double
 }
 
-let board = (1..21).to_list().flat_map(fn n ->
-  [throw("S${n}", n, false), throw("D${n}", 2 * n, true), throw("T${n}", 3 * n, false)]
-end) ++ [throw("25", 25, false), throw("Bull", 50, true)]
+let board = (1..21)
+  .to_list()
+  .flat_map(fn n ->
+    [throw("S${n}", n, false), throw("D${n}", 2 * n, true), throw("T${n}", 3 * n, false)]
+  end) ++ [throw("25", 25, false), throw("Bull", 50, true)]
 
 fn ways(score :: Int, darts :: Int, memo :: Memo) -> (Int, Memo) do
   if score < 2 or score > darts * 60 do

@@ -34,7 +34,10 @@ end
 
 fn cancel(debts :: Debts, firms :: List<Int>) -> Debts do
   let links = firms.zip(firms.tail())
-  let amount = links.map(fn ((debtor, creditor)) -> debts.get(debtor).get(creditor) end).min().unwrap()
+  let amount = links
+    .map(fn ((debtor, creditor)) -> debts.get(debtor).get(creditor) end)
+    .min()
+    .unwrap()
   links.reduce(debts, fn (debts, (debtor, creditor)) ->
     let owed = debts.get(debtor)
     case owed.get(creditor) - amount do

@@ -33,7 +33,8 @@ fn listing(name :: String, folder :: Folder, depth :: Int) -> List<String> do
     |> Map.to_list
     |> List.sort_by(fn ((name, child)) -> (-total(child), name) end)
     |> List.flat_map(fn ((name, child)) -> listing(name, child, depth + 1) end)
-  "${"  ".repeat(depth)}${name}/ ${total(folder).format(",")} (${folder.files.size()} files)" :: below
+  "${"  ".repeat(depth)}${name}/ ${total(folder).format(",")} (${folder.files.size()} files)" ::
+    below
 end
 
 pub fn run(size :: Int) -> String do

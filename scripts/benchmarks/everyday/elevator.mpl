@@ -38,9 +38,8 @@ fn load(lift :: Lift) -> Lift do
 end
 
 fn move(lift :: Lift) -> Lift do
-  let goals = lift.inside.map(fn rider -> rider.to end) ++ lift.waiting.map(fn rider ->
-    rider.from
-  end)
+  let goals = lift.inside.map(fn rider -> rider.to end)
+    ++ lift.waiting.map(fn rider -> rider.from end)
   if goals.any(fn goal -> (goal - lift.floor) * lift.direction > 0 end) do
     %{lift | floor: lift.floor + lift.direction}
   else

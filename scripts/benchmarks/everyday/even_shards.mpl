@@ -49,9 +49,9 @@ pub fn run(size :: Int) -> String do
       start: 0
     }
   end)
-  let rows = (1..machines).to_list().reduce([alone], fn rows, _ ->
-    next_row(rows.head(), totals) :: rows
-  end)
+  let rows = (1..machines)
+    .to_list()
+    .reduce([alone], fn rows, _ -> next_row(rows.head(), totals) :: rows end)
   let waits = for (k, row) in rows.reverse().enumerate() do
     "${k + 1} machines: ${setup_seconds + row.last().slowest} s"
   end

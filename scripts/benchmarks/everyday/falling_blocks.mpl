@@ -41,7 +41,10 @@ end
 fn play((well, rows, games), n :: Int) do
   let shape = shapes.get((n * n / 5 + n * 7) % 6)
   let reach = shape.map(fn ((dx, _)) -> dx end).max().unwrap()
-  let (y, x) = (0..width - reach).map(fn x -> (landing(well, shape, x, depth), x) end).min().unwrap()
+  let (y, x) = (0..width - reach)
+    .map(fn x -> (landing(well, shape, x, depth), x) end)
+    .min()
+    .unwrap()
   if y + 4 > depth do
     return (Set.new(), rows, games + 1)
   end
@@ -54,13 +57,15 @@ end
 pub fn run(size :: Int) -> String do
   let (well, rows, games) = (0..size).to_list().reduce((Set.new(), 0, 1), play)
   let picture = for y in (0..depth).step(-1) do
-    (0..width).map(fn x ->
-      if well.contains((x, y)) do
-        "#"
-      else
-        "."
-      end
-    end).join("")
+    (0..width)
+      .map(fn x ->
+        if well.contains((x, y)) do
+          "#"
+        else
+          "."
+        end
+      end)
+      .join("")
   end
   "${rows} rows in ${games} games\n${picture.join("\n")}"
 end

@@ -23,9 +23,8 @@ fn chance(fault :: Fault) -> Float do
   case fault do
     Part(_, own) -> own
     AllOf(causes) -> causes.reduce(1.0, fn (product, cause) -> product * chance(cause) end)
-    AnyOf(causes) -> 1.0 - causes.reduce(1.0, fn (product, cause) ->
-      product * (1.0 - chance(cause))
-    end)
+    AnyOf(causes) -> 1.0 -
+      causes.reduce(1.0, fn (product, cause) -> product * (1.0 - chance(cause)) end)
   end
 end
 

@@ -30,18 +30,22 @@ fn collapse(diets :: Web, predators :: Web, pending :: List<String>, lost :: Set
   case pending do
     [] -> lost
     gone :: rest ->
-      let starving = predators.get_or(gone, []).filter(fn eater ->
-        not lost.contains(eater) and diets.get(eater).all(fn prey -> lost.contains(prey) end)
-      end)
+      let starving = predators
+        .get_or(gone, [])
+        .filter(fn eater ->
+          not lost.contains(eater) and diets.get(eater).all(fn prey -> lost.contains(prey) end)
+        end)
       collapse(diets, predators, starving ++ rest, starving.reduce(lost, Set.add))
   end
 end
 
 # A plant is on level 1, an animal one above the highest that it eats.
 fn trophic_levels(diets :: Web) -> Map<String, Int> do
-  diets.to_list().reduce(%{}, fn (levels, (eater, diet)) ->
-    levels.put(eater, 1 + diet.map(fn prey -> levels.get_or(prey, 1) end).max().unwrap())
-  end)
+  diets
+    .to_list()
+    .reduce(%{}, fn (levels, (eater, diet)) ->
+      levels.put(eater, 1 + diet.map(fn prey -> levels.get_or(prey, 1) end).max().unwrap())
+    end)
 end
 
 pub fn run(size :: Int) -> String do
@@ -51,7 +55,9 @@ pub fn run(size :: Int) -> String do
   let losses = for name in predators.keys() do
     (name, collapse(diets, predators, [name], Set.from_list([name])).size() - 1)
   end
-  let lines = for (name, count) in losses.sort_by(fn ((name, count)) -> (-count, name) end).take(15) do
+  let lines = for (name, count) in losses
+      .sort_by(fn ((name, count)) -> (-count, name) end)
+      .take(15) do
     "${name} (level ${levels.get_or(name, 1)}) takes ${count} with it"
   end
   lines.join("\n")

@@ -31,9 +31,11 @@ end
 fn proteins(acids :: String) -> List<String> do
   let pieces = acids.split("*")
   # The last piece has no stop codon behind it.
-  pieces.take(pieces.length() - 1).filter_map(fn piece ->
-    piece.index_of("M").map(fn start -> piece.slice(start, piece.length()) end)
-  end)
+  pieces
+    .take(pieces.length() - 1)
+    .filter_map(fn piece ->
+      piece.index_of("M").map(fn start -> piece.slice(start, piece.length()) end)
+    end)
 end
 
 pub fn run(size :: Int) -> String do

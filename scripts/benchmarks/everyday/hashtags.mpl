@@ -20,9 +20,8 @@ end
 fn split(text :: String, dictionary :: Set<String>, longest :: Int) -> List<String>? do
   let best = (1..text.length() + 1).to_list().reduce(%{0 => []}, fn (best, stop) ->
     let starts = Math.max(0, stop - longest)..stop
-    let candidates = for start in starts when best.has_key(start) and dictionary.contains(
-      text.slice(start, stop)
-    ) do
+    let candidates = for start in starts when best.has_key(start)
+        and dictionary.contains(text.slice(start, stop)) do
       best.get(start).append(text.slice(start, stop))
     end
     case candidates.min_by(List.length) do

@@ -63,9 +63,11 @@ end
 pub fn run(size :: Int) -> String do
   let log = (0..size).map(log_line).join("\n")
   let by_program = log.lines().filter_map(parse).group_by(fn c -> c.program end)
-  by_program.keys().sort().map(fn program -> report(program, by_program.get(program)) end).join(
-    "\n"
-  )
+  by_program
+    .keys()
+    .sort()
+    .map(fn program -> report(program, by_program.get(program)) end)
+    .join("\n")
 end
 
 fn main() do

@@ -17,9 +17,11 @@ end
 fn build_index(articles :: List<String>) -> Index do
   articles.enumerate().reduce(%{}, fn (index, (id, text)) ->
     let counts = text.to_lower().words().frequencies()
-    counts.to_list().reduce(index, fn (index, (term, count)) ->
-      index.put(term, index.get_or(term, []).append((id, count)))
-    end)
+    counts
+      .to_list()
+      .reduce(index, fn (index, (term, count)) ->
+        index.put(term, index.get_or(term, []).append((id, count)))
+      end)
   end)
 end
 

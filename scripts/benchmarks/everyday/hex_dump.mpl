@@ -40,7 +40,8 @@ end
 fn restore(listing :: String) -> String do
   let lines = listing.lines().filter(fn line -> line != "*" end)
   let pieces = for (line, next) in lines.zip(lines.tail()) do
-    let span = Int.from_base(next.slice(0, 8), 16).unwrap() - Int.from_base(line.slice(0, 8), 16).unwrap()
+    let span = Int.from_base(next.slice(0, 8), 16).unwrap() -
+      Int.from_base(line.slice(0, 8), 16).unwrap()
     let codes = line.slice(10, 57).words().map(fn digits -> Int.from_base(digits, 16).unwrap() end)
     String.from_codes(codes).repeat(span / codes.length())
   end

@@ -26,10 +26,10 @@ fn cleaned(content :: Content) -> Content? do
   end
 end
 
-fn escape(text :: String) -> String = text.replace("&", "&amp;").replace("<", "&lt;").replace(
-  ">",
-  "&gt;"
-)
+fn escape(text :: String) -> String = text
+  .replace("&", "&amp;")
+  .replace("<", "&lt;")
+  .replace(">", "&gt;")
 
 fn render(content :: Content, indent :: String) -> String do
   case content do

@@ -23,19 +23,18 @@ fn visit(graph :: Graph, (seen, finished) :: Search, name :: String) -> Search d
   if seen.contains(name) do
     return (seen, finished)
   end
-  let (seen, finished) = graph.get_or(name, []).reduce(
-    (seen.add(name), finished),
-    fn (search, next) -> visit(graph, search, next) end
-  )
+  let (seen, finished) = graph
+    .get_or(name, [])
+    .reduce((seen.add(name), finished), fn (search, next) -> visit(graph, search, next) end)
   (seen, name :: finished)
 end
 
 fn components(edges :: List<(String, String)>) -> List<List<String>> do
   let forward = graph_of(edges)
   let backward = graph_of(edges.map(fn ((from, to)) -> (to, from) end))
-  let (_, order) = forward.keys().reduce((Set.new(), []), fn (search, name) ->
-    visit(forward, search, name)
-  end)
+  let (_, order) = forward
+    .keys()
+    .reduce((Set.new(), []), fn (search, name) -> visit(forward, search, name) end)
   let (_, groups) = order.reduce((Set.new(), []), fn ((seen, groups), name) ->
     case visit(backward, (seen, []), name) do
       (_, []) -> (seen, groups)

@@ -58,9 +58,10 @@ fn show(Text(text)) = "'${text}'"
 
 pub fn run(size :: Int) -> String do
   let settings = parse(source(size).lines(), "", %{}).unwrap()
-  settings.to_list().map(fn (((section, key), found)) -> "${section}.${key}=${show(found)}" end).join(
-    "\n"
-  )
+  settings
+    .to_list()
+    .map(fn (((section, key), found)) -> "${section}.${key}=${show(found)}" end)
+    .join("\n")
 end
 
 fn main() do

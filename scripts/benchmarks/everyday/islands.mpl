@@ -3,13 +3,15 @@ type Place = (Int, Int)
 
 fn chart(size :: Int) -> List<String> do
   for y in 0..size do
-    (0..size).map(fn x ->
-      if (x / 2 * 7 + y / 3 * 13 + x * y / 11) % 9 < 4 do
-        "#"
-      else
-        "."
-      end
-    end).join("")
+    (0..size)
+      .map(fn x ->
+        if (x / 2 * 7 + y / 3 * 13 + x * y / 11) % 9 < 4 do
+          "#"
+        else
+          "."
+        end
+      end)
+      .join("")
   end
 end
 

@@ -43,9 +43,9 @@ fn project_text(n :: Int) -> String do
   "{\"name\": \"app-${n}\", \"packages\": [${packages.join(", ")}]}"
 end
 
-fn numbers(version :: String) -> List<Int> = version.split(".").map(fn part ->
-  part.to_int().unwrap()
-end)
+fn numbers(version :: String) -> List<Int> = version
+  .split(".")
+  .map(fn part -> part.to_int().unwrap() end)
 
 fn affects(advisory :: Advisory, version :: List<Int>) -> Bool do
   case advisory.fixed do
@@ -70,8 +70,10 @@ fn audit(project :: Project, known :: Map<String, List<Advisory>>) -> List<Findi
 end
 
 pub fn run(size :: Int) -> String do
-  let advisories :: List<Advisory> = Json.decode("[${(0..25).map(advisory_text).join(", ")}]").unwrap()
-  let projects :: List<Project> = Json.decode("[${(0..size).map(project_text).join(", ")}]").unwrap()
+  let advisories :: List<Advisory> = Json.decode("[${(0..25).map(advisory_text).join(", ")}]")
+    .unwrap()
+  let projects :: List<Project> = Json.decode("[${(0..size).map(project_text).join(", ")}]")
+    .unwrap()
   let known = advisories.group_by(fn advisory -> advisory.library end)
   projects.map(fn project -> (project.name, audit(project, known)) end)
     |> List.filter(fn ((_, findings)) -> not findings.is_empty() end)

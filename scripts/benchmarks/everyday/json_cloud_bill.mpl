@@ -45,9 +45,8 @@ fn item_json(n :: Int) do
   }
 end
 
-fn cost(item :: Item) -> Int = item.usage.hours * item.usage.cents_per_hour - item.credit.unwrap_or(
-  0
-)
+fn cost(item :: Item) -> Int =
+  item.usage.hours * item.usage.cents_per_hour - item.credit.unwrap_or(0)
 
 fn total(items :: List<Item>) -> Int = items.map(cost).sum()
 

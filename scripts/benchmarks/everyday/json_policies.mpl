@@ -44,9 +44,8 @@ fn fits(pattern :: String, name :: String) -> Bool do
 end
 
 fn applies(rule :: Rule, attempt :: Attempt) -> Bool do
-  fits(rule.resource, attempt.resource) and rule.actions.any(fn action ->
-    fits(action, attempt.action)
-  end)
+  fits(rule.resource, attempt.resource)
+    and rule.actions.any(fn action -> fits(action, attempt.action) end)
 end
 
 fn verdict(by_role :: Map<String, List<Rule>>, attempt :: Attempt) -> String do

@@ -48,12 +48,12 @@ fn walls(room :: Room) -> List<(Corner, Corner)> = room.corners.zip(
   room.corners.tail().append(room.corners.head())
 )
 
-fn area(room :: Room) -> Int = Math.abs(
-  walls(room).map(fn ((a, b)) -> a.x * b.y - b.x * a.y end).sum()
-) / 2
+fn area(room :: Room) -> Int =
+  Math.abs(walls(room).map(fn ((a, b)) -> a.x * b.y - b.x * a.y end).sum()) / 2
 
 fn skirting(room :: Room) -> Int do
-  walls(room).map(fn ((a, b)) -> Math.abs(a.x - b.x) + Math.abs(a.y - b.y) end).sum() - room.doors.sum()
+  walls(room).map(fn ((a, b)) -> Math.abs(a.x - b.x) + Math.abs(a.y - b.y) end).sum() -
+    room.doors.sum()
 end
 
 fn quote(flat :: Flat) -> Quote do

@@ -67,7 +67,8 @@ fn named_frames(animation :: Animation) -> List<(String, Frame)> do
 end
 
 pub fn run(size :: Int) -> String do
-  let animations :: List<Animation> = Json.decode(Json.encode((0..size).map(animation_json))).unwrap()
+  let animations :: List<Animation> = Json.decode(Json.encode((0..size).map(animation_json)))
+    .unwrap()
   let empty = Sheet {
     x: 0,
     y: 0,

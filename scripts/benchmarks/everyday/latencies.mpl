@@ -45,9 +45,10 @@ fn summary(calls :: List<Call>) -> String do
 end
 
 pub fn run(size :: Int) -> String do
-  let groups = (0..size).map(log_line).filter_map(parse).group_by(fn one ->
-    (one.route, one.verb)
-  end)
+  let groups = (0..size)
+    .map(log_line)
+    .filter_map(parse)
+    .group_by(fn one -> (one.route, one.verb) end)
   let lines = for (route, verb) in groups.keys().sort() do
     "${verb} ${route} ${summary(groups.get((route, verb)))}"
   end

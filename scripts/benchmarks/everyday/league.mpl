@@ -57,9 +57,9 @@ pub fn run(size :: Int) -> String do
       |> record(game.home, game.home_goals, game.away_goals)
       |> record(game.away, game.away_goals, game.home_goals)
   end)
-  let ranked = table.values().sort_by(fn s ->
-    (-points(s), s.conceded - s.scored, -s.scored, s.team)
-  end)
+  let ranked = table
+    .values()
+    .sort_by(fn s -> (-points(s), s.conceded - s.scored, -s.scored, s.team) end)
   let lines = for (i, s) in ranked.enumerate() do
     "${i + 1}. ${s.team.pad_end(10)} ${s.won}-${s.drawn}-${s.lost} ${s.scored}:${s.conceded} ${points(s)}"
   end

@@ -68,7 +68,10 @@ fn parse(text :: String) -> Terms ! String do
   end
 end
 
-fn burden(licences :: Set<String>) -> Int = licences.to_list().map(fn name -> burdens.get(name) end).sum()
+fn burden(licences :: Set<String>) -> Int = licences
+  .to_list()
+  .map(fn name -> burdens.get(name) end)
+  .sum()
 
 fn mildest(terms :: Terms) -> Set<String> do
   case terms do

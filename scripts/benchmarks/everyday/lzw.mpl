@@ -6,17 +6,16 @@ end
 
 fn compress(text :: String, alphabet :: List<String>) -> List<Int> do
   let initial = Map.from_list(alphabet.enumerate().map(fn ((code, char)) -> (char, code) end))
-  let (table, last, codes) = text.chars().reduce(
-    (initial, "", []),
-    fn ((table, phrase, codes), char) ->
+  let (table, last, codes) = text
+    .chars()
+    .reduce((initial, "", []), fn ((table, phrase, codes), char) ->
       let longer = phrase <> char
       if table.has_key(longer) do
         (table, longer, codes)
       else
         (table.put(longer, table.size()), char, codes.append(table.get(phrase)))
       end
-    end
-  )
+    end)
   codes.append(table.get(last))
 end
 

@@ -7,7 +7,9 @@ end
 fn template() -> String do
   let address = "{{ name | title }}\n{{ street }}\n{{ city | upper }}\n\nDear {{ name | title }},\n"
   let body = "our books show that invoice {{ invoice | padded }} of {{ amount }} euros is open.\n"
-  address <> body <> "Please pay at our office in {{ city }} within {{ days }} days.\n{{ signer }}\n"
+  address
+    <> body
+    <> "Please pay at our office in {{ city }} within {{ days }} days.\n{{ signer }}\n"
 end
 
 fn compile(source :: String) -> List<Part> do

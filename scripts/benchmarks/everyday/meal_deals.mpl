@@ -45,9 +45,10 @@ fn order(n :: Int) -> List<Int> do
   [1 + n * 7 % guests, n * n % guests, 1 + n * 5 / 3 % guests, n / 2 % 4]
 end
 
-fn full_price(wanted :: List<Int>) -> Int = wanted.zip(prices).map(fn ((amount, price)) ->
-  amount * price
-end).sum()
+fn full_price(wanted :: List<Int>) -> Int = wanted
+  .zip(prices)
+  .map(fn ((amount, price)) -> amount * price end)
+  .sum()
 
 fn cheapest(wanted :: List<Int>, memo :: Memo) -> (Bill, Memo) do
   case memo.find(wanted) do

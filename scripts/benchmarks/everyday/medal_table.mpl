@@ -25,7 +25,11 @@ fn entry(row :: Map<String, String>) -> Entry? do
 end
 
 fn podium(entries :: List<Entry>) -> List<(Int, String)> do
-  entries.sort_by(fn e -> (-e.score, e.faults, e.team) end).take(3).map(fn e -> e.team end).enumerate()
+  entries
+    .sort_by(fn e -> (-e.score, e.faults, e.team) end)
+    .take(3)
+    .map(fn e -> e.team end)
+    .enumerate()
 end
 
 pub fn run(size :: Int) -> String do

@@ -41,9 +41,9 @@ fn distance((x, y, z), (u, v, w)) -> Float = Math.sqrt(
 
 fn execute(machine :: Machine, words :: List<String>) -> Machine do
   let values = Map.from_list(
-    words.tail().map(fn word ->
-      (word.slice(0, 1), word.slice(1, word.length()).to_float().unwrap())
-    end)
+    words
+      .tail()
+      .map(fn word -> (word.slice(0, 1), word.slice(1, word.length()).to_float().unwrap()) end)
   )
   case words.head() do
     "G0" ->

@@ -61,12 +61,14 @@ pub fn run(size :: Int) -> String do
     |> List.filter(fn cell -> not board.mines.contains(cell) end)
     |> List.reduce(%{}, fn shown, cell -> open(board, [cell], shown) end)
   let rows = for row in 0..size do
-    (0..size).map(fn column ->
-      symbol(shown.find(Cell {
-        row: row,
-        column: column
-      }))
-    end).join("")
+    (0..size)
+      .map(fn column ->
+        symbol(shown.find(Cell {
+          row: row,
+          column: column
+        }))
+      end)
+      .join("")
   end
   "${shown.size()} open\n${rows.join("\n")}"
 end

@@ -42,9 +42,11 @@ pub fn run(size :: Int) -> String do
     sums.update(customer, cents, fn sum -> sum + cents end)
   end)
   let by_customer = invoices.group_by(fn invoice -> invoice.customer end)
-  let open = by_customer.to_list().flat_map(fn ((customer, own)) ->
-    settle(own.sort_by(fn invoice -> invoice.due end), paid.get_or(customer, 0))
-  end)
+  let open = by_customer
+    .to_list()
+    .flat_map(fn ((customer, own)) ->
+      settle(own.sort_by(fn invoice -> invoice.due end), paid.get_or(customer, 0))
+    end)
   let owed = open.reduce(%{}, fn sums, invoice ->
     let key = (invoice.customer, age(today - invoice.due))
     sums.put(key, sums.get_or(key, 0) + invoice.cents)

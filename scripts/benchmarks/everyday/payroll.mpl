@@ -56,9 +56,10 @@ end
 fn money(cents :: Int) -> String = "${(cents / 100).format(",")}.${(cents % 100).to_string().pad_start(2, "0")}"
 
 pub fn run(size :: Int) -> String do
-  let departments = (0..size).map(employee).map(slip_for).group_by(fn slip ->
-    slip.employee.department
-  end)
+  let departments = (0..size)
+    .map(employee)
+    .map(slip_for)
+    .group_by(fn slip -> slip.employee.department end)
   let lines = for {name, slips} in departments do
     let gross = slips.map(fn slip -> slip.gross end).sum()
     let tax = slips.map(fn slip -> slip.tax end).sum()

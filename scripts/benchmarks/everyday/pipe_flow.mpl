@@ -17,9 +17,9 @@ fn explore(links :: Links, room :: Room, queue :: Queue<Int>, parents :: Map<Int
   case queue.try_pop() do
     None -> parents
     Some((node, rest)) ->
-      let fresh = links.get(node).filter(fn next ->
-        not parents.has_key(next) and room.get((node, next)) > 0
-      end)
+      let fresh = links
+        .get(node)
+        .filter(fn next -> not parents.has_key(next) and room.get((node, next)) > 0 end)
       let known = fresh.reduce(parents, fn found, next -> found.put(next, node) end)
       explore(links, room, fresh.reduce(rest, Queue.push), known)
   end
@@ -48,9 +48,11 @@ end
 
 pub fn run(size :: Int) -> String do
   let room = pipes(size)
-  let links = room.keys().reduce(%{}, fn (found, (from, to)) ->
-    found.update(from, [to], fn known -> known.append(to) end)
-  end)
+  let links = room
+    .keys()
+    .reduce(%{}, fn (found, (from, to)) ->
+      found.update(from, [to], fn known -> known.append(to) end)
+    end)
   let amounts = augment(links, room, size - 1, [])
   "${amounts.sum()} litres along ${amounts.length()} paths: ${amounts}"
 end

@@ -2,9 +2,9 @@
 type Known = Map<(Int, Int), Int>
 
 fn marks(size :: Int) -> List<Int> do
-  (0..size).to_list().reduce([0], fn places, n ->
-    places.append(places.last() + n * 37 % 23 + 1)
-  end)
+  (0..size)
+    .to_list()
+    .reduce([0], fn places, n -> places.append(places.last() + n * 37 % 23 + 1) end)
 end
 
 fn cheapest(places :: List<Int>, left :: Int, right :: Int, known :: Known) -> (Int, Known) do

@@ -44,9 +44,8 @@ pub fn run(size :: Int) -> String do
   let keys = (previous.keys() ++ current.keys()).uniq().sort()
   let rows = keys.filter_map(fn key ->
     let (supplier, article) = key
-    change(previous.find(key), current.find(key)).map(fn fields ->
-      [supplier, article] ++ fields
-    end)
+    change(previous.find(key), current.find(key))
+      .map(fn fields -> [supplier, article] ++ fields end)
   end)
   Csv.encode(["supplier", "article", "title", "change", "cents"] :: rows)
 end

@@ -69,7 +69,8 @@ fn selection(tokens :: List<String>, fields :: List<Field>) -> (List<Field>, Lis
   end
 end
 
-fn cost(field :: Field) -> Int = field.arguments.get_or("first", 1) * (1 + field.children.map(cost).sum())
+fn cost(field :: Field) -> Int =
+  field.arguments.get_or("first", 1) * (1 + field.children.map(cost).sum())
 
 fn verdict(text :: String) -> String do
   case field("query", Regex.find_all(~r/\w+|[{}():]/, text)) do
@@ -81,9 +82,9 @@ fn verdict(text :: String) -> String do
   end
 end
 
-pub fn run(size :: Int) -> String = (0..size).map(fn n -> "${n}: ${verdict(query_text(n))}" end).join(
-  "\n"
-)
+pub fn run(size :: Int) -> String = (0..size)
+  .map(fn n -> "${n}: ${verdict(query_text(n))}" end)
+  .join("\n")
 
 fn main() do
   println("${run(Env.args().head().to_int().unwrap())}")

@@ -38,9 +38,8 @@ pub fn run(size :: Int) -> String do
   let open = Csv.rows(invoices(size)).unwrap().filter_map(fn row ->
     let due = cents(row)
     let paid = received.get_or(row.get("number"), 0)
-    verdict(due, paid).map(fn state ->
-      [row.get("number"), row.get("customer"), state, "${due - paid}"]
-    end)
+    verdict(due, paid)
+      .map(fn state -> [row.get("number"), row.get("customer"), state, "${due - paid}"] end)
   end)
   Csv.encode(["number", "customer", "state", "open"] :: open)
 end

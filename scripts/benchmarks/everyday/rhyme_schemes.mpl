@@ -43,9 +43,9 @@ fn scheme(text :: String) -> String do
   String.from_codes(endings.map(fn sound -> 65 + sounds.index_of(sound).unwrap() end))
 end
 
-fn unrhymed(letters :: String) -> Int = letters.chars().count(fn letter ->
-  letters.count(letter) == 1
-end)
+fn unrhymed(letters :: String) -> Int = letters
+  .chars()
+  .count(fn letter -> letters.count(letter) == 1 end)
 
 pub fn run(size :: Int) -> String do
   let poem = (0..size).map(stanza).join("\n\n")

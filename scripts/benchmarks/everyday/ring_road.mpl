@@ -7,7 +7,8 @@ end
 
 fn road_length() = 240
 
-fn dawdles(car :: Int, second :: Int) -> Bool = (car * 7919 + second * second * 31 + car * second) % 101 < 22
+fn dawdles(car :: Int, second :: Int) -> Bool =
+  (car * 7919 + second * second * 31 + car * second) % 101 < 22
 
 fn advance(cars :: List<Car>, second :: Int) -> List<Car> do
   for (i, car) in cars.enumerate() do
@@ -47,9 +48,9 @@ pub fn run(size :: Int) -> String do
       stops: 0
     }
   end
-  let (cars, driven, pictures) = (0..size).to_list().reduce(
-    (start, 0, []),
-    fn ((cars, driven, pictures), second) ->
+  let (cars, driven, pictures) = (0..size)
+    .to_list()
+    .reduce((start, 0, []), fn ((cars, driven, pictures), second) ->
       let moved = advance(cars, second)
       let pictures = if second % 10 == 0 do
         pictures.append(draw(moved))
@@ -57,8 +58,7 @@ pub fn run(size :: Int) -> String do
         pictures
       end
       (moved, driven + moved.map(fn car -> car.speed end).sum(), pictures)
-    end
-  )
+    end)
   let stops = cars.map(fn car -> car.stops end).sum()
   pictures.append("${driven} lengths driven, ${stops} stops").join("\n")
 end

@@ -12,11 +12,18 @@ end
 
 # The bases with which the first of a stretch can pair, each with the best strength that gives.
 fn pairings(bases :: List<String>, table :: Table, start :: Int, stop :: Int) -> List<(Int, Int)> do
-  (start + shortest_loop + 1..stop).to_list().filter_map(fn partner ->
-    bonds.find(bases.get(start) <> bases.get(partner)).map(fn bond ->
-      (partner, bond + table.get_or((start + 1, partner), 0) + table.get_or((partner + 1, stop), 0))
+  (start + shortest_loop + 1..stop)
+    .to_list()
+    .filter_map(fn partner ->
+      bonds
+        .find(bases.get(start) <> bases.get(partner))
+        .map(fn bond ->
+          (
+            partner,
+            bond + table.get_or((start + 1, partner), 0) + table.get_or((partner + 1, stop), 0)
+          )
+        end)
     end)
-  end)
 end
 
 fn fill(bases :: List<String>) -> Table do

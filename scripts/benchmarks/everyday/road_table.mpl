@@ -39,7 +39,10 @@ pub fn run(size :: Int) -> String do
   let lines = for row in table do
     row.map(fn km -> km.to_string().pad_start(4) end).join("")
   end
-  let (depot, row) = table.enumerate().min_by(fn ((_, row)) -> (row.max().unwrap(), row.sum()) end).unwrap()
+  let (depot, row) = table
+    .enumerate()
+    .min_by(fn ((_, row)) -> (row.max().unwrap(), row.sum()) end)
+    .unwrap()
   lines.append("depot in town ${depot}, at most ${row.max().unwrap()} km away").join("\n")
 end
 

@@ -50,10 +50,12 @@ pub fn run(size :: Int) -> String do
     |> List.reduce(%{}, grant)
     |> Map.values
     |> List.flatten
-  let bills = granted.group_by(fn booking -> booking.team end).map_values(fn own ->
-    own.map(fee).sum()
-  end)
-  let lines = for (team, cents) in bills.to_list().sort_by(fn ((team, cents)) -> (-cents, team) end) do
+  let bills = granted
+    .group_by(fn booking -> booking.team end)
+    .map_values(fn own -> own.map(fee).sum() end)
+  let lines = for (team, cents) in bills
+      .to_list()
+      .sort_by(fn ((team, cents)) -> (-cents, team) end) do
     "${team}: ${cents}"
   end
   "${granted.length()} of ${size} granted\n${lines.join("\n")}"

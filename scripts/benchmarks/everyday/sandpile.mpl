@@ -44,9 +44,9 @@ pub fn run(size :: Int) -> String do
     let (pile, count) = topple(pile, unstable, 0)
     (pile, slides.append(count))
   end)
-  draw(pile).append("${slides.sum()} topplings, at most ${slides.max().unwrap()} at once").join(
-    "\n"
-  )
+  draw(pile)
+    .append("${slides.sum()} topplings, at most ${slides.max().unwrap()} at once")
+    .join("\n")
 end
 
 fn main() do

@@ -45,9 +45,10 @@ fn assign(waiting :: List<Application>, seats :: Seats, capacity :: Int) -> Seat
     application :: rest -> case application.pupil.wishes.at(application.choice) do
       None -> assign(rest, seats, capacity)
       Some(school) ->
-        let ranked = seats.get_or(school, []).append(application).sort_by(fn held ->
-          priority(held.pupil, school)
-        end)
+        let ranked = seats
+          .get_or(school, [])
+          .append(application)
+          .sort_by(fn held -> priority(held.pupil, school) end)
         let refused = ranked.drop(capacity).map(fn held -> %{held | choice: held.choice + 1} end)
         assign(refused ++ rest, seats.put(school, ranked.take(capacity)), capacity)
     end

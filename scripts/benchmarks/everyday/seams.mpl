@@ -27,14 +27,18 @@ fn costs(energy :: Grid) -> Grid do
 end
 
 fn cheapest(row :: List<Int>, start :: Int, stop :: Int) -> Int do
-  (Math.max(start, 0)..Math.min(stop, row.length())).to_list().min_by(fn x -> row.get(x) end).unwrap()
+  (Math.max(start, 0)..Math.min(stop, row.length()))
+    .to_list()
+    .min_by(fn x -> row.get(x) end)
+    .unwrap()
 end
 
 fn seam(table :: Grid) -> List<Int> do
   let bottom = cheapest(table.last(), 0, table.last().length())
-  table.reverse().tail().reduce([bottom], fn path, row ->
-    cheapest(row, path.head() - 1, path.head() + 2) :: path
-  end)
+  table
+    .reverse()
+    .tail()
+    .reduce([bottom], fn path, row -> cheapest(row, path.head() - 1, path.head() + 2) :: path end)
 end
 
 fn narrower(image :: Grid) -> Grid do

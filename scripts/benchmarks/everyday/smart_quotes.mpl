@@ -35,9 +35,11 @@ fn typeset(paragraph :: String) -> String do
 end
 
 pub fn run(size :: Int) -> String do
-  let manuscript = (0..size).map(sentence).chunk(5).map(fn sentences -> sentences.join(" ") end).join(
-    "\n\n"
-  )
+  let manuscript = (0..size)
+    .map(sentence)
+    .chunk(5)
+    .map(fn sentences -> sentences.join(" ") end)
+    .join("\n\n")
   let paragraphs = manuscript.split("\n\n").map(typeset)
   let notes = for (index, text) in paragraphs.enumerate() when text.count("“") != text.count("”") do
     "Check the quotes of paragraph ${index + 1}: ${text.slice(0, 30)}"

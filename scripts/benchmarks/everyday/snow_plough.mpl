@@ -3,7 +3,8 @@ let avenues = 12
 
 # Every street has a lane in each direction; some of the cross streets were never built.
 fn lanes(crossings :: Int) -> List<(Int, Int)> do
-  let across = for n in 0..crossings - 1 when (n + 1) % avenues != 0 and (n < avenues or n * n % 7 != 2) do
+  let across = for n in 0..crossings - 1 when (n + 1) % avenues != 0
+      and (n < avenues or n * n % 7 != 2) do
     (n, n + 1)
   end
   let along = for n in 0..crossings - avenues do

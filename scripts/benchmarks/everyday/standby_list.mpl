@@ -37,22 +37,21 @@ fn priority(booking :: Booking) do
 end
 
 fn allot(waiting :: List<Booking>, seats :: Int) -> (List<Booking>, List<Booking>) do
-  let (_, seated, left) = waiting.sort_by(priority).reduce(
-    (seats, [], []),
-    fn ((free, seated, left), booking) ->
+  let (_, seated, left) = waiting
+    .sort_by(priority)
+    .reduce((seats, [], []), fn ((free, seated, left), booking) ->
       if booking.party <= free do
         (free - booking.party, seated.append(booking), left)
       else
         (free, seated, left.append(booking))
       end
-    end
-  )
+    end)
   (seated, left)
 end
 
-fn names(bookings :: List<Booking>) -> String = bookings.map(fn booking -> booking.name end).join(
-  " "
-)
+fn names(bookings :: List<Booking>) -> String = bookings
+  .map(fn booking -> booking.name end)
+  .join(" ")
 
 pub fn run(size :: Int) -> String do
   let flights = (0..size).map(booking).group_by(fn booking -> booking.flight end)

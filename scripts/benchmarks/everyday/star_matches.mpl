@@ -37,7 +37,8 @@ end
 
 fn cell_of(star :: Star) -> Cell = (star.x / cell_size, star.y / cell_size)
 
-fn squared_distance(a :: Star, b :: Star) -> Int = (a.x - b.x) * (a.x - b.x) + (a.y - b.y) * (a.y - b.y)
+fn squared_distance(a :: Star, b :: Star) -> Int =
+  (a.x - b.x) * (a.x - b.x) + (a.y - b.y) * (a.y - b.y)
 
 fn around((x, y)) -> List<Cell> do
   [-1, 0, 1].flat_map(fn dx -> [-1, 0, 1].map(fn dy -> (x + dx, y + dy) end) end)

@@ -40,9 +40,9 @@ end
 
 pub fn run(size :: Int) -> String do
   let parents = pedigree(size)
-  let (rams, ewes) = ((size - 1) * per_year..size * per_year).to_list().partition(fn n ->
-    n % 2 == 0
-  end)
+  let (rams, ewes) = ((size - 1) * per_year..size * per_year)
+    .to_list()
+    .partition(fn n -> n % 2 == 0 end)
   let (lines, _) = ewes.reduce(([], %{}), fn ((lines, known), ewe) ->
     let (options, known) = rams.reduce(([], known), fn ((options, known), ram) ->
       let (value, known) = kinship(parents, ewe, ram, known)

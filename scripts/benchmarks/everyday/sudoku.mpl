@@ -34,9 +34,8 @@ end
 fn solve(board :: Board, open :: List<Cell>) -> Board? do
   case open do
     [] -> Some(board)
-    cell :: rest -> candidates(board, cell).find_map(fn digit ->
-      solve(board.put(cell, digit), rest)
-    end)
+    cell :: rest -> candidates(board, cell)
+      .find_map(fn digit -> solve(board.put(cell, digit), rest) end)
   end
 end
 

@@ -58,9 +58,9 @@ end
 
 pub fn run(size :: Int) -> String do
   let awards = (0..size).map(bid).group_by(fn b -> b.lot end).values().map(award)
-  let notices = awards.sort_by(fn a ->
-    (Tuple.first(a.bid.lot), -a.premium, Tuple.second(a.bid.lot))
-  end).map(notice)
+  let notices = awards
+    .sort_by(fn a -> (Tuple.first(a.bid.lot), -a.premium, Tuple.second(a.bid.lot)) end)
+    .map(notice)
   let winners = for {firm, won} in awards.group_by(fn a -> a.bid.firm end) do
     (firm, won.length(), won.map(fn a -> a.bid.price end).sum())
   end

@@ -33,16 +33,15 @@ fn owners(register :: Register, company :: Int, known :: Known) -> (Stakes, Know
   case known.find(company) do
     Some(stakes) -> (stakes, known)
     None ->
-      let (stakes, known) = register.get(company).reduce(
-        (%{}, known),
-        fn ((stakes, known), (holder, share)) ->
+      let (stakes, known) = register
+        .get(company)
+        .reduce((%{}, known), fn ((stakes, known), (holder, share)) ->
           let (behind, known) = case holder do
             Person(name) -> (%{name => 1.0}, known)
             Company(parent) -> owners(register, parent, known)
           end
           (add_stakes(stakes, behind, share), known)
-        end
-      )
+        end)
       (stakes, known.put(company, stakes))
   end
 end

@@ -41,9 +41,9 @@ fn obey(turtle :: Turtle, order :: Order) -> Turtle do
       end
     Turn(angle) -> %{turtle | heading: (turtle.heading + angle) % 360}
     Pen(down) -> %{turtle | down: down}
-    Repeat(times, body) -> (0..times).to_list().reduce(turtle, fn moved, _ ->
-      body.reduce(moved, obey)
-    end)
+    Repeat(times, body) -> (0..times)
+      .to_list()
+      .reduce(turtle, fn moved, _ -> body.reduce(moved, obey) end)
   end
 end
 

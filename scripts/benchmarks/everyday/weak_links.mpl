@@ -7,9 +7,9 @@ struct Search do
 end
 
 fn connect(network :: Network, a :: Int, b :: Int) -> Network do
-  network.update(a, [b], fn others -> others.append(b) end).update(b, [a], fn others ->
-    others.append(a)
-  end)
+  network
+    .update(a, [b], fn others -> others.append(b) end)
+    .update(b, [a], fn others -> others.append(a) end)
 end
 
 fn build(size :: Int) -> Network do

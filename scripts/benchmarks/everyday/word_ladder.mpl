@@ -5,9 +5,10 @@ let vowels = "aeiou".chars()
 
 fn made_up(n :: Int) -> String do
   let code = (n * 7919 + n * n / 7) % 2535
-  consonants.get(code % 13) <> vowels.get(code / 13 % 5) <> consonants.get(code / 65 % 13) <> consonants.get(
-    code / 845
-  )
+  consonants.get(code % 13)
+    <> vowels.get(code / 13 % 5)
+    <> consonants.get(code / 65 % 13)
+    <> consonants.get(code / 845)
 end
 
 fn patterns(word :: String) -> List<String> do
@@ -42,9 +43,10 @@ end
 pub fn run(size :: Int) -> String do
   let words = (0..size).map(made_up).uniq()
   let buckets = words.reduce(%{}, fn (buckets, word) ->
-    patterns(word).reduce(buckets, fn (buckets, pattern) ->
-      buckets.update(pattern, [word], fn others -> others.append(word) end)
-    end)
+    patterns(word)
+      .reduce(buckets, fn (buckets, pattern) ->
+        buckets.update(pattern, [word], fn others -> others.append(word) end)
+      end)
   end)
   let lines = for i in 0..4 do
     let start = words.get(i)

@@ -16,12 +16,8 @@ fn letter(grid :: Grid, row :: Int, column :: Int) -> String? = grid.at(row)?.at
 
 fn spells(_, [], _, _) = true
 fn spells(grid, (first :: rest), (row, column), (down, right)) do
-  letter(grid, row, column) == Some(first) and spells(
-    grid,
-    rest,
-    (row + down, column + right),
-    (down, right)
-  )
+  letter(grid, row, column) == Some(first)
+    and spells(grid, rest, (row + down, column + right), (down, right))
 end
 
 fn places(grid :: Grid, cells :: List<Cell>, word :: String) -> List<List<Cell>> do

@@ -25,10 +25,10 @@ fn opened(tag :: String) -> Element do
   }
 end
 
-fn unescape(text :: String) -> String = text.replace("&lt;", "<").replace("&gt;", ">").replace(
-  "&amp;",
-  "&"
-)
+fn unescape(text :: String) -> String = text
+  .replace("&lt;", "<")
+  .replace("&gt;", ">")
+  .replace("&amp;", "&")
 
 fn content(element :: Element, []) = (element, [])
 fn content(element, (token :: rest)) do

@@ -45,7 +45,9 @@ fn main() do
   println(Json.get("{\"s\":\"a\\n\\\"b\\\"\"}", "s"))
   println(Json.get_nested("{\"a\":{\"b\":{\"c\":true}}}", "a", "b"))
   println(
-    Json.get_nested("{\"a\":{\"b\":\"x\"}}", "a", "b") <> Json.get_nested("{\"a\":1}", "a", "b") <> "|"
+    Json.get_nested("{\"a\":{\"b\":\"x\"}}", "a", "b")
+      <> Json.get_nested("{\"a\":1}", "a", "b")
+      <> "|"
   )
   println(
     json { a: 1, b: json { c: "x" } }

@@ -61,7 +61,15 @@ fn main() do
   )
   println(Circle(3.0).to_string() <> " " <> Some(1).to_string() <> " " <> (1, 2).to_string())
   println(
-    "hi".inspect() <> " " <> "a\"b".inspect() <> " " <> 1.inspect() <> " " <> 2.0.inspect() <> " " <> false.inspect()
+    "hi".inspect()
+      <> " "
+      <> "a\"b".inspect()
+      <> " "
+      <> 1.inspect()
+      <> " "
+      <> 2.0.inspect()
+      <> " "
+      <> false.inspect()
   )
   println(
     Num(1).inspect() <> " " <> Eof.inspect() <> " " <> Circle(1.0).inspect() <> " " <> Dot.inspect()

@@ -21,9 +21,8 @@ end
 
 # What the shop calls: it connects once, then orders. The answer to an order is how many are left.
 pub fn enter(own_port :: Int, port :: Int) -> Bool do
-  Node.start("shop@localhost:${own_port}", cookie()) == 0 and Node.connect(
-    "warehouse@localhost:${port}"
-  ) == 0
+  Node.start("shop@localhost:${own_port}", cookie()) == 0
+    and Node.connect("warehouse@localhost:${port}") == 0
 end
 
 pub fn take(order :: Order) -> Int ! String = Stock.take(Global.whereis("stock"), order)

@@ -63,9 +63,10 @@ fn notice(line :: String) -> Notice do
     |> List.filter_map(fn word -> allergens.find(word) end)
     |> List.uniq
     |> List.sort
-  let false_claims = name.to_lower().words().filter(fn claim ->
-    ruled_out.get_or(claim, []).any(fn group -> groups.contains(group) end)
-  end)
+  let false_claims = name
+    .to_lower()
+    .words()
+    .filter(fn claim -> ruled_out.get_or(claim, []).any(fn group -> groups.contains(group) end) end)
   let marked = Regex.replace_with(word_pattern, list, fn found -> emphasise(found.head()) end)
   let warning = if groups.is_empty() do
     "No allergens."

@@ -39,9 +39,11 @@ fn extend(cells :: List<Cell>, move :: (String, Int)) -> List<Cell> do
 end
 
 fn lay(copper :: Map<Cell, Set<String>>, track :: Track) -> Map<Cell, Set<String>> do
-  track.moves.reduce([track.start], extend).reduce(copper, fn laid, cell ->
-    laid.put(cell, laid.get_or(cell, Set.new()).add(track.net))
-  end)
+  track.moves
+    .reduce([track.start], extend)
+    .reduce(copper, fn laid, cell ->
+      laid.put(cell, laid.get_or(cell, Set.new()).add(track.net))
+    end)
 end
 
 fn pairs(nets :: Set<String>, others :: Set<String>) -> List<(String, String)> do

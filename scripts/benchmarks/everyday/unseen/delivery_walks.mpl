@@ -51,9 +51,10 @@ end
 
 fn sheet(walk :: String, letters :: List<Letter>) -> List<String> do
   let doors = letters.map(address).frequencies()
-  let busiest = for (door, count) in doors.to_list().sort_by(fn ((door, count)) ->
-    (-count, door)
-  end).take(3) do
+  let busiest = for (door, count) in doors
+      .to_list()
+      .sort_by(fn ((door, count)) -> (-count, door) end)
+      .take(3) do
     "  ${count} for ${door}"
   end
   let bundles = for bundle in letters.chunk(50) do

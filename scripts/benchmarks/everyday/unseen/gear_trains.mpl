@@ -52,9 +52,9 @@ fn spread(drives :: Drives, pending :: Queue<(Int, Float)>, speeds :: Map<Int, F
       Some(known) when Math.abs(known / rpm - 1.0) > 1e-9 -> Err(wheel)
       Some(_) -> spread(drives, rest, speeds)
       None ->
-        let more = drives.get(wheel).reduce(rest, fn (queue, (other, factor)) ->
-          queue.push((other, rpm * factor))
-        end)
+        let more = drives
+          .get(wheel)
+          .reduce(rest, fn (queue, (other, factor)) -> queue.push((other, rpm * factor)) end)
         spread(drives, more, speeds.put(wheel, rpm))
     end
   end
@@ -69,9 +69,9 @@ fn verdict(machine :: Machine) -> String do
   end
 end
 
-pub fn run(size :: Int) -> String = (0..size).map(fn n -> "machine ${n} ${verdict(machine(n))}" end).join(
-  "\n"
-)
+pub fn run(size :: Int) -> String = (0..size)
+  .map(fn n -> "machine ${n} ${verdict(machine(n))}" end)
+  .join("\n")
 
 fn main() do
   println("${run(Env.args().head().to_int().unwrap())}")

@@ -41,9 +41,9 @@ fn evaluate(formula :: Formula, facts :: Facts) -> Int do
 end
 
 fn assess(law :: List<(String, Formula)>, household :: Facts) -> Int do
-  law.reduce(household, fn (facts, (name, formula)) ->
-    facts.put(name, evaluate(formula, facts))
-  end).get("paid")
+  law
+    .reduce(household, fn (facts, (name, formula)) -> facts.put(name, evaluate(formula, facts)) end)
+    .get("paid")
 end
 
 fn household(n :: Int) -> Facts do

@@ -71,9 +71,9 @@ end
 # Starters who did not play are replaced from the bench, in its order; the captain counts twice.
 fn score(team :: Team, earned :: Map<String, Int>) -> Score do
   let playing = team.starters.filter(fn name -> earned.has_key(name) end)
-  let substitutes = team.bench.filter(fn name -> earned.has_key(name) end).take(
-    11 - playing.length()
-  )
+  let substitutes = team.bench
+    .filter(fn name -> earned.has_key(name) end)
+    .take(11 - playing.length())
   let total = (playing ++ substitutes).map(fn name -> earned.get(name) end).sum()
   Score {
     manager: team.manager,

@@ -24,7 +24,9 @@ fn couple(n :: Int) -> Couple do
 end
 
 fn can_give(from :: Couple, to :: Couple) -> Bool do
-  let blood_fits = from.donor_blood == "O" or to.patient_blood == "AB" or from.donor_blood == to.patient_blood
+  let blood_fits = from.donor_blood == "O"
+    or to.patient_blood == "AB"
+    or from.donor_blood == to.patient_blood
   blood_fits and from.antigens.intersection(to.antibodies).is_empty()
 end
 

@@ -39,7 +39,10 @@ fn move_on(farm :: Farm, demand :: Float) -> Farm do
   if on_offer(farm.paddocks.get(farm.grazed)) >= demand do
     return farm
   end
-  let (index, best) = farm.paddocks.enumerate().max_by(fn ((_, paddock)) -> on_offer(paddock) end).unwrap()
+  let (index, best) = farm.paddocks
+    .enumerate()
+    .max_by(fn ((_, paddock)) -> on_offer(paddock) end)
+    .unwrap()
   if on_offer(best) >= demand do
     %{farm | grazed: index, moves: farm.moves + 1}
   else

@@ -30,7 +30,9 @@ end
 
 fn next_minute(kiln :: Kiln, gains :: Gains, wanted :: Float) -> Kiln do
   let error = wanted - kiln.chamber
-  let demand = gains.proportional * error + gains.integral * kiln.summed + gains.derivative * (error - kiln.last_error)
+  let demand = gains.proportional * error
+    + gains.integral * kiln.summed
+    + gains.derivative * (error - kiln.last_error)
   let power = Math.clamp(demand, 0.0, 1.0)
   let flow = (kiln.coils - kiln.chamber) * 0.15
   Kiln {

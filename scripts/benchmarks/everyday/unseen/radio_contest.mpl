@@ -43,11 +43,13 @@ fn read_contact(line :: String) -> Contact? do
 end
 
 fn confirmed(contact :: Contact, logs :: Map<String, List<Contact>>) -> Bool do
-  logs.get_or(contact.other, []).any(fn reply ->
-    reply.other == contact.own and reply.band == contact.band and Math.abs(
-      reply.minute - contact.minute
-    ) <= 3
-  end)
+  logs
+    .get_or(contact.other, [])
+    .any(fn reply ->
+      reply.other == contact.own
+        and reply.band == contact.band
+        and Math.abs(reply.minute - contact.minute) <= 3
+    end)
 end
 
 # A station counts once on each band; the prefixes that were reached multiply the score.

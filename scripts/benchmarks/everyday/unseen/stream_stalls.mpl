@@ -68,9 +68,11 @@ end
 pub fn run(size :: Int) -> String do
   let log = (0..size).map(log_line).join("\n")
   let by_network = log.lines().reduce(%{}, record).values().group_by(fn v -> v.network end)
-  by_network.keys().sort().map(fn network -> summary(network, by_network.get(network)) end).join(
-    "\n"
-  )
+  by_network
+    .keys()
+    .sort()
+    .map(fn network -> summary(network, by_network.get(network)) end)
+    .join("\n")
 end
 
 fn main() do

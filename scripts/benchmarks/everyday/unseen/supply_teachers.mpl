@@ -23,7 +23,8 @@ fn subject(teacher :: Int) -> String = subjects.get(teacher % 5)
 
 fn lessons_on(day :: Int) -> List<Lesson> do
   (0..6).to_list().flat_map(fn period ->
-    for teacher in 0..staff when (teacher * 5 + day % 5 * 3 + period * period + teacher / 7) % 9 < 7 do
+    for teacher in 0..staff when (teacher * 5 + day % 5 * 3 + period * period + teacher / 7) % 9
+        < 7 do
       Lesson {
         day: day,
         period: period,
@@ -45,9 +46,9 @@ fn cover(rota :: Rota, lesson :: Lesson, absent :: Set<(Int, Int)>) -> Rota do
   let week = lesson.day / 5
   let load = fn teacher -> rota.extra.get_or((teacher, week), 0) end
   let free = (0..staff).filter(fn teacher ->
-    not rota.busy.contains((teacher, lesson.day, lesson.period)) and not absent.contains(
-      (teacher, lesson.day)
-    ) and load(teacher) < most_in_a_week
+    not rota.busy.contains((teacher, lesson.day, lesson.period))
+      and not absent.contains((teacher, lesson.day))
+      and load(teacher) < most_in_a_week
   end)
   let distance = fn teacher ->
     if subject(teacher) == subject(lesson.teacher) do

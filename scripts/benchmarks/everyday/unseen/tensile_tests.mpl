@@ -29,7 +29,8 @@ end
 # The slope of the line through the origin that fits the elastic readings best.
 fn stiffness(curve :: List<Point>) -> Float do
   let elastic = curve.filter(fn p -> p.strain < 0.0017 end)
-  elastic.map(fn p -> p.strain * p.stress end).sum() / elastic.map(fn p -> p.strain * p.strain end).sum()
+  elastic.map(fn p -> p.strain * p.stress end).sum()
+    / elastic.map(fn p -> p.strain * p.strain end).sum()
 end
 
 fn toughness(curve :: List<Point>) -> Float do

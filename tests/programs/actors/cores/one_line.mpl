@@ -8,8 +8,8 @@ fn spin(left :: Int, found :: Int) -> Int do
 end
 
 fn main() do
-  let found = List.repeat(30000, 60).map(fn n -> Job.async(fn -> spin(n, 7) end) end).map(fn job ->
-    Job.await(job)
-  end)
+  let found = List.repeat(30000, 60)
+    .map(fn n -> Job.async(fn -> spin(n, 7) end) end)
+    .map(fn job -> Job.await(job) end)
   println("${found.uniq()} ${found.length()}")
 end

@@ -57,9 +57,9 @@ fn main() do
   let found :: Decimal? = Json.find("{\"rates\": [1, 0.12345678901234567890]}", "/rates/1")
   let all :: List<Decimal> ! String = Json.decode("[1, 2.50]")
   println("${found} ${all}")
-  let big = (0..100).map(fn n -> Decimal.from(n + 1) end).reduce(Decimal.from(1), fn product, n ->
-    product * n
-  end)
+  let big = (0..100)
+    .map(fn n -> Decimal.from(n + 1) end)
+    .reduce(Decimal.from(1), fn product, n -> product * n end)
   println("${big}")
   println("${Decimal.div(a, Decimal.from(0), 2)}")
 end

@@ -8,10 +8,11 @@ fn main() do
   println(show(String.split("a--b-c", "--")))
   println(show(String.split("aaa", "aa")))
   println(
-    String.join([], ",") <> "|" <> String.join(["a"], ",") <> "|" <> String.join(
-      ["a", "", "b"],
-      ", "
-    )
+    String.join([], ",")
+      <> "|"
+      <> String.join(["a"], ",")
+      <> "|"
+      <> String.join(["a", "", "b"], ", ")
   )
   println(
     "${String.replace("ab", "", "-")} ${String.replace("", "", "-")} ${String.replace("aaa", "aa", "b")}"

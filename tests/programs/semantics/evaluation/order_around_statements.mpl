@@ -7,10 +7,12 @@ end
 fn pair(a, b) = (a, b)
 
 fn blocks(n) do
-  say("first", 1) + case say("subject", n) do
-    0 -> say("zero", 0)
-    _ -> say("other", 10)
-  end + say("last", 100)
+  say("first", 1)
+    + case say("subject", n) do
+      0 -> say("zero", 0)
+      _ -> say("other", 10)
+    end
+    + say("last", 100)
 end
 
 fn early(n) -> Int? do
@@ -60,11 +62,13 @@ fn do_block(n) do
 end
 
 fn shortened(n) do
-  say("a", n > 0) and (if say("b", n > 1) do
-    say("c", true)
-  else
-    false
-  end) and say("d", n > 2)
+  say("a", n > 0)
+    and (if say("b", n > 1) do
+      say("c", true)
+    else
+      false
+    end)
+    and say("d", n > 2)
 end
 
 fn main() do

@@ -28,12 +28,14 @@ fn render(Null) = "null"
 fn render(Num(n)) = "${n}"
 fn render(Str(s)) = "'${s}'"
 fn render(Arr(items)) = "[" <> String.join(List.map(items, render), ",") <> "]"
-fn render(Obj(members)) = "{" <> String.join(
-  for {k, v} in members do
-    "${k}:${render(v)}"
-  end,
-  ","
-) <> "}"
+fn render(Obj(members)) = "{"
+  <> String.join(
+    for {k, v} in members do
+      "${k}:${render(v)}"
+    end,
+    ","
+  )
+  <> "}"
 
 fn depth(Rose(_, children)) = 1 + List.reduce(List.map(children, depth), 0, fn a, b ->
   if a > b do
@@ -45,9 +47,8 @@ end)
 
 fn map_rose(Rose(x, children), f) = Rose(f(x), List.map(children, fn c -> map_rose(c, f) end))
 
-fn flatten(Rose(x, children)) = [x] ++ List.reduce(List.map(children, flatten), [], fn a, b ->
-  a ++ b
-end)
+fn flatten(Rose(x, children)) =
+  [x] ++ List.reduce(List.map(children, flatten), [], fn a, b -> a ++ b end)
 
 fn to_list(node) do
   case node.next do

@@ -51,9 +51,13 @@ fn one_issue(request :: Request) -> String ! Failure do
   let comments = List.map(Map.get(full, "comments"), comment_json)
   let project = Map.get(full, "project")
   Ok(
-    "{\"issue\":" <> Json.encode(issue) <> ",\"project\":" <> Json.encode_string(
-      Map.get(project, "name")
-    ) <> ",\"comments\":" <> array(comments) <> "}"
+    "{\"issue\":"
+      <> Json.encode(issue)
+      <> ",\"project\":"
+      <> Json.encode_string(Map.get(project, "name"))
+      <> ",\"comments\":"
+      <> array(comments)
+      <> "}"
   )
 end
 
