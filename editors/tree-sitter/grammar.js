@@ -10,6 +10,9 @@ const plain = words.keywords.filter((word) => !DEFINES.includes(word) && !OPENS.
 
 const named = ($, word) => alias(word, $.identifier);
 
+// A condition or a guard can continue on the next line.
+const lines = ($) => repeat(seq($._simple, repeat($._newline)));
+
 // Texts have no comments and no blanks to be skipped, so their parts count for more than those.
 const part = (pattern) => token.immediate(prec(1, pattern));
 
@@ -105,12 +108,12 @@ module.exports = grammar({
       seq(
         "fn",
         repeat($._newline),
-        choice(prec(1, seq($.type, $.parentheses, repeat($._simple))), repeat($._simple)),
+        choice(prec(1, seq($.type, $.parentheses, lines($))), lines($)),
         choice($.block, seq("->", repeat($._item), "end")),
       ),
     block: ($) => seq("do", repeat($._item), "end"),
     // It has no `end` of its own.
-    _else_if: ($) => prec(1, seq("else", "if", repeat($._simple), "do")),
+    _else_if: ($) => prec(1, seq("else", "if", lines($), "do")),
 
     // ---------------------------------------------------------------- the rest
 

@@ -36,3 +36,5 @@ fn main() do
     _ -> send(self(), :done)  # the end
   end
 end
+
+let accented = "caf\u{e9}"

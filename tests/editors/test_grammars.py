@@ -168,3 +168,8 @@ def test_colours_of_neovim(tmp_path: Path) -> None:
             for token, group in zip(wanted, found, strict=True)
         }
         assert differing(path, seen) == [], path
+
+
+def test_unicode_escape_is_highlighted_as_one_token() -> None:
+    found = [text for kind, text in lex(r'"a\u{e9}b\n"', MeshLexer()) if kind is String.Escape]
+    assert found == [r"\u{e9}", r"\n"]

@@ -13,6 +13,7 @@ from meshc.tools.lsp.projects import View
 
 CLOSING = ("end", "else")
 """By their last letters an editor asks: `meshc.tools.lsp.protocol` has them."""
+_BEFORE_CONDITION = ("if", "while", "case", "match", "for")
 
 
 def indented(view: View, offset: int) -> list[dict[str, Any]] | None:
@@ -37,14 +38,16 @@ def indented(view: View, offset: int) -> list[dict[str, Any]] | None:
 
 
 def _open_block(text: str) -> int | None:
-    """Where the innermost block begins that has no `end` yet: at its `do`, or the `fn` of a
-    function value."""
+    """Return the offset at which the innermost unclosed block starts.
+
+    That is the `fn` of a closure, the keyword before a condition, or else the `do`.
+    """
     kinds, starts, _ = scan(text, SyntaxErrors(Source("", text)))
     names = [NAME[kind] for kind in kinds]
     blocks: list[int] = []
     values: list[int] = []
     for at, name in enumerate(names):
-        if name == "fn" and not _is_named(text, names, starts, at):
+        if name in _BEFORE_CONDITION or (name == "fn" and not _is_named(text, names, starts, at)):
             values.append(starts[at])
         elif name in ("->", "ARROW_NL") and values:
             blocks.append(values.pop())
