@@ -77,9 +77,20 @@ CODE: Final[dict[str, str]] = _assign()
 NAME: Final[dict[str, str]] = {code: name for name, code in CODE.items()}
 ALPHABET: Final = frozenset(NAME)
 
-_LEVELS = ("|> SLOT", "or ||", "and &&", "== !=", "< > <= >=", "..", "<> ++", "::", "+ -", "* / %")
+OPERATOR_LEVELS = (
+    "|> SLOT",
+    "or ||",
+    "and &&",
+    "== !=",
+    "< > <= >=",
+    "..",
+    "<> ++",
+    "::",
+    "+ -",
+    "* / %",
+)
 PRECEDENCE: Final = {
-    CODE[name]: level for level, names in enumerate(_LEVELS) for name in names.split()
+    CODE[name]: level for level, names in enumerate(OPERATOR_LEVELS) for name in names.split()
 }
 """The precedence of each kind of binary operator. A higher level binds more tightly."""
 

@@ -16,14 +16,13 @@ from parsimonious.exceptions import ParseError
 from parsimonious.grammar import Grammar
 
 from meshc.source import Source
-from meshc.syntax.builder.expressions import _LEVELS
 from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.grammar import translate
 from meshc.syntax.layout import layout
 from meshc.syntax.lexer import scan
 from meshc.syntax.nesting_limit import TREE_LIMIT, recursion_limit
 from meshc.syntax.soft_keywords import mark_test_words
-from meshc.syntax.token_kinds import CODE
+from meshc.syntax.token_kinds import CODE, OPERATOR_LEVELS
 
 ROOT = Path(__file__).parents[2]
 PAGE = (ROOT / "docs" / "guide" / "grammar.md").read_text()
@@ -80,7 +79,7 @@ def rules_of_the_page() -> dict[str, str]:
         if name == "string":
             words = words.replace('"}"', "ICLOSE")
         rules[name] = words
-    rules["operator"] = f"'{' '.join(_LEVELS)}'"
+    rules["operator"] = f"'{' '.join(OPERATOR_LEVELS)}'"
     return rules
 
 
@@ -139,4 +138,4 @@ def test_it_takes_all_programs_and_needs_all_its_rules() -> None:
 def test_operators_bind_as_they_do_there() -> None:
     rows = re.findall(r"^\| (`.*`) \|", PAGE, re.MULTILINE)
     levels = [row.replace("\\", "").replace("`", "").replace("|2>", "SLOT") for row in rows]
-    assert levels == list(_LEVELS)
+    assert levels == list(OPERATOR_LEVELS)

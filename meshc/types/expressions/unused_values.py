@@ -60,7 +60,7 @@ def check_discarded(cx: Context) -> None:
     for discarded in cx.discarded:
         for node in final_statements(discarded):
             known = prune(cx.types.get(node, UNIT))
-            if not isinstance(known, TCon) or known == UNIT or isinstance(node, tree.Let):
+            if not isinstance(known, TCon) or isinstance(node, tree.Let):
                 continue
             ref = _called(cx, node)
             if isinstance(ref, VariantRef):

@@ -10,5 +10,6 @@ operators                     `a + b` on types of the program
 conversions, default_calls    `into()` and `?`; `default()`: the type that is expected decides
 derived_functions             `Type.from_json(text)`
 arguments                     arguments against parameters
+duplicate_keys                warnings about duplicate keys in literals and keyword arguments
 sendable                      what may go to other processes and nodes
 """
