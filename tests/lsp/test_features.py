@@ -441,7 +441,7 @@ def test_a_broken_file_is_not_formatted(shared: Editor) -> None:
 @pytest.mark.parametrize(
     ("typed", "indentation"),
     [
-        ("fn f(a, b) do\n  if a\n      && b do\n    1\n    end", 2),
+        ("fn f(a, b) do\n  if a\n      && b do\n    1\n    end¦", 2),
         # After an arm of several lines.
         ("fn f(x) do\n  case x do\n    1 ->\n      0\n    _ -> 1\n    end¦", 2),
         ("fn f(x) do\n  if x do\n    1\n    else¦", 2),
