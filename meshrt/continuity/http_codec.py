@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from itertools import chain
 from typing import Any
 
 from meshrt.values import Panic
 from meshrt.web.http.request_parser import Head, Request, Target
-from meshrt.web.http.response import Deferred, Response
+from meshrt.web.http.response import Deferred, Response, encoded
 
 
 class _Origin:
@@ -19,47 +20,39 @@ class _Origin:
 
 
 def request_to_wire(request: Request) -> tuple[Any, ...]:
-    """What a handler can ask of a request. The rest belongs to the connection."""
+    """Return the parts of a request that a handler can read, as plain values."""
     head = request.head
     return (
-        *(head.method, head.path, head.query, _text(request.body)),
-        *(request.origin.address, tuple(head.fields.items())),
-        tuple(head.parameters.items()),
+        *(head.method, head.path, head.query, request.body),
+        *(request.origin.address, head.field_lines, tuple(head.parameters.items())),
     )
 
 
 def request_of(values: Any) -> Request:
-    """The request of these values."""
-    method, path, query, body, address, fields, parameters = values
-    target = Target(None, dict(parameters))
-    request = Request(Head(method, path, query, dict(fields), target=target), _Origin(address))
+    """Rebuild a request from the result of `request_to_wire`."""
+    method, path, query, body, address, field_lines, parameters = values
+    head = Head(method, path, query, field_lines, Target(None, dict(parameters)))
+    request = Request(head, _Origin(address))
     request.body = body
     return request
 
 
 def response_to_wire(response: Response) -> tuple[Any, ...]:
-    """A response as plain values. Fails with one that only its connection can send."""
+    """Return a response as plain values. Panics if it is a file or a stream, or is not Unicode."""
     if isinstance(response, Deferred):
         raise Panic("HTTP.clustered: a file or a stream cannot be sent to another node")
-    fields = tuple((_text(name), _text(value)) for name, value in response.fields)
-    body = response.body
-    if isinstance(body, bytes):
-        return response.status, body.decode("latin-1"), True, fields
-    return response.status, _text(body), False, fields
+    for text in (response.body, *chain.from_iterable(response.fields)):
+        if isinstance(text, str):
+            encoded(text)
+    return response.status, response.body, response.fields
 
 
 def response_of(values: Any, key: str) -> Response:
-    """The response of these values, to the request that is known by `key`."""
-    status, body, binary, fields = values
-    return Response(status, body.encode("latin-1") if binary else body, (*fields, named(key)))
+    """Rebuild the response to the request `key` from the result of `response_to_wire`."""
+    status, body, fields = values
+    return Response(status, body, (*fields, named(key)))
 
 
 def named(key: str) -> tuple[str, str]:
     """The header that tells the key of a request."""
     return "X-Mesh-Continuity-Request-Key", key
-
-
-def _text(text: str | bytes) -> str:
-    """Text that can be sent: a program's may have halves of surrogate pairs in it."""
-    data = text.encode("utf-8", "replace") if isinstance(text, str) else text
-    return data.decode("utf-8", "replace")

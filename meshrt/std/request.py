@@ -37,10 +37,9 @@ def body(request: Request) -> str:
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/u/:id",
         fn r -> HTTP.response(200, Request.body(r)) end), "POST", "/u/7", "hi").body == "hi"
     """
-    text = request.body
-    if text.__class__ is bytes:
-        text = request.body = text.decode("utf-8", "replace")
-    return text  # type: ignore[return-value]
+    from meshrt.web.http.request_parser import valid_text
+
+    return valid_text(request.body, "the request body")
 
 
 @mesh("Request.header", "(Request, String) -> Option<String>", process=True, reads=True)

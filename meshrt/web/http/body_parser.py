@@ -1,123 +1,132 @@
-"""Bodies of requests, as they come in: of a known length, or in chunks (RFC 9112, section 7)."""
+"""Incremental parsers for request bodies (RFC 9112, sections 6 and 7)."""
 
 from __future__ import annotations
 
-import re
-from typing import Final
+from functools import partial
+from types import SimpleNamespace
+from typing import Final, NoReturn
 
-from meshrt.web.http.request_parser import BODY, HEAD, HttpError
+from httptools import HttpParserCallbackError, HttpParserError, HttpRequestParser
 
-# The longest line that says how long a chunk is.
-_SIZE_LINE: Final = 1024
+from meshrt.web.http.request_parser import ANY_REQUEST_LINE, BODY, HEAD, HttpError
 
-_SIZE: Final = re.compile(rb"([0-9A-Fa-f]+)((?:[ \t]*;[^\x00-\x08\x0a-\x1f\x7f]*)?)\r\n")
-_UNFINISHED_SIZE: Final = re.compile(rb"[0-9A-Fa-f]*(?:[ \t]*(?:;[^\x00-\x08\x0a-\x1f\x7f]*)?)?\r?")
-_TRAILERS: Final = re.compile(
-    rb"(?:[!#$%&'*+\-.^_`|~0-9A-Za-z]+:[^\x00-\x08\x0a-\x1f\x7f]*\r\n)*\r\n"
-)
-_LONE: Final = re.compile(rb"(?<!\r)\n|\r(?=[^\n])")
+# The number of bytes that llhttp parses between two checks of the limits.
+_WINDOW: Final = 2048
+
+# The framing of a chunk without extensions: at most 16 digits and two line breaks.
+_CHUNK_FRAMING: Final = 20
 
 
-class FixedLengthBody:
-    """A body of `length` bytes. `take(data)` is given what has come, and says how much of that is
-    the body's; `whole` says that all of it has come. `drain()` gives what nobody has taken yet."""
+class Body:
+    """A body that is being received. `whole` is true when it is complete."""
 
-    __slots__ = ("_left", "_parts", "whole")
+    __slots__ = ("_data", "whole")
 
-    def __init__(self, length: int) -> None:
-        self._left = length
-        self._parts: list[bytes] = []
-        self.whole = not length
+    def __init__(self) -> None:
+        self._data = bytearray()
+        self.whole = False
 
     def take(self, data: bytes) -> int:
-        """How many bytes of `data` belong to the body."""
-        part = data[: self._left] if len(data) > self._left else data
-        self._parts.append(part)
+        """Consume the start of `data` that belongs to the body, and return its length.
+
+        Raises `HttpError` if the body is malformed or exceeds a limit.
+        """
+        raise NotImplementedError
+
+    def drain(self) -> bytes:
+        """Return the content that has arrived since the last call."""
+        data = bytes(self._data)
+        self._data.clear()
+        return data
+
+
+class FixedLengthBody(Body):
+    """A body of `length` bytes."""
+
+    __slots__ = ("_left",)
+
+    def __init__(self, length: int) -> None:
+        super().__init__()
+        self._left = length
+
+    def take(self, data: bytes) -> int:
+        part = data[: self._left]
+        self._data += part
         self._left -= len(part)
         self.whole = not self._left
         return len(part)
 
-    def drain(self) -> bytes:
-        """What has come of the body since the last time."""
-        parts, self._parts = self._parts, []
-        return parts[0] if len(parts) == 1 else b"".join(parts)
 
+class Chunked(Body):
+    """A chunked body with at most `most` bytes of content.
 
-class Chunked:
-    """A body in chunks, of `most` bytes at most: as `FixedLengthBody`. Trailers are dropped. Raises
-    `HttpError`."""
+    Chunk extensions and trailers are dropped, and may have about `HEAD` bytes together.
 
-    __slots__ = ("_body", "_extensions", "_left", "_most", "whole")
+    httptools does not report where a message ends, and a pipelined request may follow. So a second
+    parser, the scout, reads each window first. The window in which it finds the end is then parsed
+    line by line.
+    """
+
+    __slots__ = ("_events", "_in_trailers", "_most", "_overhead", "_parser", "_scout")
 
     def __init__(self, most: int = BODY) -> None:
-        self._body = bytearray()
+        super().__init__()
         self._most = most
-        # Bytes of the chunk that are to come, with the line end behind it; -1 in the trailers.
-        self._left = 0
-        self._extensions = 0
-        self.whole = False
+        self._overhead = 0
+        self._in_trailers = False
+        # Pieces of content, and b"" for each chunk header. The callbacks are built-in functions,
+        # so that a flood of tiny chunks runs no Python code for each chunk.
+        self._events: list[bytes] = []
+        self._parser = _chunk_parser(
+            on_body=self._events.append, on_chunk_header=partial(self._events.append, b"")
+        )
+        self._scout = _chunk_parser()
 
     def take(self, data: bytes) -> int:
-        """How many bytes of `data` were understood; the rest is to be given again, with more."""
-        at = 0
-        while self._left >= 0:
-            if self._left:
-                at, more = self._chunk(data, at)
-            else:
-                at, more = self._size(data, at)
-            if not more:
-                return at
-        return self._trailers(data, at)
+        taken = 0
+        while taken < len(data):
+            pieces = [data[taken : taken + _WINDOW]]
+            try:
+                self._scout.feed_data(pieces[0])
+            except HttpParserError:
+                pieces = pieces[0].splitlines(keepends=True)
+            for piece in pieces:
+                self._feed(piece)
+                taken += len(piece)
+                if self.whole:
+                    return taken
+        return taken
 
-    def _chunk(self, data: bytes, at: int) -> tuple[int, bool]:
-        """Take what there is of a chunk: where it ends, and whether what follows can be read."""
-        if self._left > 2:
-            part = data[at : at + self._left - 2]
-            self._body += part
-            at += len(part)
-            self._left -= len(part)
-            if self._left > 2:
-                return at, False
-        end = data[at : at + 2]
-        if end == b"\r\n":
-            self._left = 0
-            return at + 2, True
-        if end not in (b"", b"\r"):
-            raise HttpError(400)
-        return at, False
-
-    def _size(self, data: bytes, at: int) -> tuple[int, bool]:
-        found = _SIZE.match(data, at)
-        if found is None:
-            if len(data) - at > _SIZE_LINE or _UNFINISHED_SIZE.fullmatch(data, at) is None:
-                raise HttpError(400)
-            return at, False
-        size, extension = found.groups()
-        self._extensions += len(extension)
-        if self._extensions > HEAD or len(size) > _SIZE_LINE:
-            raise HttpError(400)
-        length = int(size, 16)
-        self._most -= length
+    def _feed(self, piece: bytes) -> None:
+        try:
+            self._parser.feed_data(piece)
+        except HttpParserCallbackError:
+            self.whole = True
+        except HttpParserError as error:
+            raise HttpError(413 if "size overflow" in str(error) else 400) from None
+        events = self._events
+        content = b"".join(events)
+        self._data += content
+        self._most -= len(content)
+        self._overhead += len(piece) - len(content) - _CHUNK_FRAMING * events.count(b"")
+        # Chunks earn no credit for later ones, except for their own final line break.
+        self._overhead = max(self._overhead, -_CHUNK_FRAMING)
         if self._most < 0:
             raise HttpError(413)
-        self._left = length + 2 if length else -1
-        return found.end(), True
+        if self._overhead > HEAD:
+            raise HttpError(431 if self._in_trailers and not events else 400)
+        if events:
+            # Only the last chunk has a header and no content.
+            self._in_trailers = not events[-1]
+            events.clear()
 
-    def _trailers(self, data: bytes, at: int) -> int:
-        found = _TRAILERS.match(data, at)
-        if found is None:
-            if len(data) - at > HEAD:
-                raise HttpError(431)
-            if b"\r\n\r\n" in data[at:] or _LONE.search(data, at):
-                raise HttpError(400)
-            return at
-        if found.end() - at > HEAD:
-            raise HttpError(431)
-        self.whole = True
-        return found.end()
 
-    def drain(self) -> bytes:
-        """What has come of the body since the last time."""
-        data = bytes(self._body)
-        self._body.clear()
-        return data
+def _chunk_parser(**callbacks: object) -> HttpRequestParser:
+    """Return a parser for one chunked body. It raises `HttpParserCallbackError` at the end."""
+    parser = HttpRequestParser(SimpleNamespace(on_message_complete=_stop, **callbacks))
+    parser.feed_data(ANY_REQUEST_LINE + b"\r\nTransfer-Encoding: chunked\r\n\r\n")
+    return parser
+
+
+def _stop() -> NoReturn:
+    raise EOFError

@@ -23,10 +23,10 @@ from meshrt.sockets.connection import CHUNK, STALLED, Connection
 from meshrt.sockets.reactor import NEVER, READ
 from meshrt.system.stdio import write_error
 from meshrt.values.preemption_marks import preemptible_in_callback
-from meshrt.web.http.body_parser import Chunked, FixedLengthBody
+from meshrt.web.http.body_parser import Body, Chunked, FixedLengthBody
 from meshrt.web.http.request_parser import BODY, CHUNKED, HttpError, Request
-from meshrt.web.http.response import Deferred, Response
-from meshrt.web.http.response_writer import WrongResponse, plain, protocol_error_response, render
+from meshrt.web.http.response import Deferred, Response, WrongResponse
+from meshrt.web.http.response_writer import plain, protocol_error_response, render
 
 if TYPE_CHECKING:
     from meshrt.sockets.reactor import Reactor
@@ -80,7 +80,7 @@ class HttpConnection(Connection):
 
     process: Process | None
     _request: Request | None
-    _body: FixedLengthBody | Chunked | None
+    _body: Body | None
 
     def __init__(self, server: Server, stream: Any) -> None:
         super().__init__(server.reactor, stream, IDLE)

@@ -1,84 +1,128 @@
-"""The head of a request: its line and its fields, from bytes, strictly (RFC 9112).
+"""Parser for request heads (RFC 9112), based on httptools (llhttp).
 
-Where two programs read the same bytes differently, a request can be smuggled past one of them. So
-whatever the standard does not allow is refused, also where the meaning seems clear.
+A request can be smuggled past a proxy that reads it differently, so the parser rejects everything
+that the standard does not allow.
 
-Clients send the same heads again and again. So what a head means is kept under its very bytes, and
-so are its two parts: a line, and a block of fields.
+llhttp parses the header fields. A regular expression matches the request line, because llhttp
+accepts lines that RFC 9112 forbids (`RTSP/1.0`, two spaces, no version) and rejects every method
+that is not on its list.
+
+A Python callback for each field costs three times as much as llhttp's own work. Therefore llhttp
+first only validates the fields, and runs again with callbacks when the program reads a header.
 """
 
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar
+from contextlib import suppress
+from functools import lru_cache
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
+
+from httptools import HttpParserError, HttpParserUpgrade, HttpRequestParser
+
+from meshrt.values import Panic
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
 HEAD: Final = 8192
-"""How many bytes a request's line and fields may have together."""
+"""The maximum size of the request line and the header fields together, in bytes."""
 
 FIELDS: Final = 100
-"""How many fields a request may have."""
+"""The maximum number of header fields."""
 
 BODY: Final = 16 << 20
-"""How many bytes a request's body may have."""
+"""The maximum size of a request body, in bytes."""
 
 CHUNKED: Final = -1
-"""The length of a body that comes in chunks."""
+"""The `length` of a body with chunked transfer coding."""
 
-# How many heads, lines, and blocks of fields, are remembered.
-_REMEMBERED: Final = 1000
+ANY_REQUEST_LINE: Final = b"POST / HTTP/1.1"
+"""The request line that llhttp receives in place of the client's."""
 
-# `int`, `strip`, `isdigit` and `lower` know all of Unicode. These know what HTTP allows.
 TOKEN: Final = re.compile(r"[!#$%&'*+\-.^_`|~0-9A-Za-z]+")
-_LINE: Final = re.compile(
-    r"([!#$%&'*+\-.^_`|~0-9A-Za-z]+) ([!-~\x80-\xff]+) HTTP/([0-9])(?:\.([0-9]))?"
-)
-_ABSOLUTE: Final = re.compile(r"https?://([^/?#]*)([^#]*)", re.I)
+_LINE: Final = re.compile(rf"({TOKEN.pattern}) ([^\x00-\x20\x7f]+) HTTP/([0-9])(?:\.([0-9]))?")
+_ABSOLUTE: Final = re.compile(r"https?://([^/?#]+)([^#]*)", re.I | re.A)
 _HOST: Final = re.compile(r"(?:\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9\-._~%!$&'()*+,;=]*)(?::[0-9]*)?")
-_DIGITS: Final = re.compile(r"[0-9]+")
-_ALLOWED: Final = bytes(c for c in range(256) if c in b"\t\r\n" or 32 <= c != 127)
 _LONE: Final = re.compile(rb"(?<!\r)\n|\r(?=[^\n])")
+
+# Finds the fields that the server itself needs, in a head that is in lower case.
+_CONTROL_FIELDS: Final = re.compile(
+    rb"\n((?:host|connection|content-length|transfer-encoding|expect):.*)"
+)
 
 _END: Final = b"\r\n\r\n"
 
-_K = TypeVar("_K")
-_T = TypeVar("_T")
-
 
 class HttpError(Exception):
-    """A request that is not served. `status` is the answer."""
+    """A protocol error. The server responds with `status` and closes the connection."""
 
     def __init__(self, status: int) -> None:
         self.status = status
 
 
+class BadRequest(Panic):
+    """A request that a handler cannot read in the way that it asks for.
+
+    The server responds with `status` and the message. Outside of a handler, this is a panic.
+    """
+
+    def __init__(self, message: str, status: int = 400) -> None:
+        super().__init__(message)
+        self.status = status
+
+
 class Target(NamedTuple):
-    """What a path is for. `upload`: how many bytes a body may have that the handler takes piece by
-    piece; 0 if it wants all at once."""
+    """The result of routing a request.
+
+    Attributes:
+        handler: The handler, wrapped in the middleware.
+        parameters: The path parameters by name.
+        upload: The maximum size in bytes of a body that the handler reads incrementally, or 0 if
+            the handler needs the whole body.
+        path: The normalized path, or "" if the route matched the path literally.
+    """
 
     handler: Any
     parameters: Mapping[str, str]
     upload: int = 0
     path: str = ""
-    """How the route has read the path, if not letter by letter."""
 
 
 NOWHERE: Final = Target(None, {})
-"""For those who answer all requests alike."""
+"""The target for a server that has no routes."""
+
+
+class Framing(NamedTuple):
+    """The meaning of the fields that control the body and the connection. See `Head`."""
+
+    length: int = 0
+    old: bool = False
+    closing: bool = False
+    expects: bool = False
+
+
+_NO_BODY: Final = Framing()
 
 
 class Head:
-    """What a head says; many requests share it. `fields` are by their names in lower case; `length`
-    is that of the body, or `CHUNKED`; `closing` says that the client wants no second answer, `old`
-    that it speaks HTTP/1.0, `expects` that it sends the body only when it is asked to. `handler`,
-    `parameters` and `upload` are what the routes say of it (`Target`)."""
+    """A parsed request head.
+
+    Attributes:
+        field_lines: The validated header fields, from the line break after the request line up to
+            and including the empty line.
+        handler, parameters, upload: See `Target`.
+        length: The length of the body in bytes, or `CHUNKED`.
+        old: Whether the client speaks HTTP/1.0.
+        closing: Whether the client wants the connection closed after the response.
+        expects: Whether the client waits for `100 Continue` before it sends the body.
+    """
 
     __slots__ = (
+        "_fields",
         "closing",
         "expects",
-        "fields",
+        "field_lines",
         "handler",
         "length",
         "method",
@@ -94,33 +138,66 @@ class Head:
         method: str,
         path: str,
         query: str = "",
-        fields: Mapping[str, str] | None = None,
-        *,
+        field_lines: bytes = _END,
         target: Target = NOWHERE,
-        length: int = 0,
-        old: bool = False,
-        closing: bool = False,
-        expects: bool = False,
+        framing: Framing = _NO_BODY,
     ) -> None:
         self.method = method
         self.path = path
         self.query = query
-        self.fields = {} if fields is None else fields
+        self.field_lines = field_lines
+        self._fields: Mapping[str, str] | None = None
         self.handler, self.parameters, self.upload, _ = target
-        self.length = length
-        self.old = old
-        self.closing = closing
-        self.expects = expects
+        self.length, self.old, self.closing, self.expects = framing
+
+    @property
+    def fields(self) -> Mapping[str, str]:
+        """The header fields by lower-case name, with the values of a repeated field joined.
+
+        Bytes that are not UTF-8 are escaped as surrogates. Pass a value through `valid_text` before
+        the program sees it.
+        """
+        if self._fields is None:
+            self._fields = collector = _FieldCollector()
+            with suppress(HttpParserUpgrade):
+                HttpRequestParser(collector).feed_data(ANY_REQUEST_LINE + self.field_lines)
+        return self._fields
+
+
+class _FieldCollector(dict[str, str]):
+    """The httptools protocol that builds `Head.fields`."""
+
+    __slots__ = ()
+
+    def on_header(self, name: bytes, value: bytes) -> None:
+        key = name.decode().lower()
+        text = value.rstrip().decode("utf-8", "surrogateescape")
+        if key in self:
+            text = f"{self[key]}{'; ' if key == 'cookie' else ', '}{text}"
+        self[key] = text
+
+
+def valid_text(value: str | bytes, what: str) -> str:
+    """Return `value` as a string. Raise `BadRequest`, which names `what`, if it is not UTF-8."""
+    try:
+        return (value.encode() if isinstance(value, str) else value).decode()
+    except UnicodeError:
+        raise BadRequest(f"{what} is not valid UTF-8") from None
 
 
 class Request:
-    """A request. `body` is bytes until somebody asks for the text, `file` where an upload is;
-    `closing` says that the connection ends after the answer; `origin` is the connection; `told` is
-    called with the status of the answer."""
+    """A request.
+
+    Attributes:
+        body: The body as the client sent it.
+        file: The path of the file that holds the body of an upload.
+        closing: Whether the connection closes after the response.
+        origin: The connection.
+        told: A callback that receives the status of the response.
+    """
 
     __slots__ = ("body", "closing", "file", "head", "origin", "told")
 
-    body: bytes | str
     file: str
     told: Callable[[int], object] | None
 
@@ -128,124 +205,70 @@ class Request:
         self.head = head
         self.closing = head.closing
         self.origin = origin
-        self.body = ""
+        self.body = b""
         self.told = None
 
     def answered(self, status: int) -> None:
-        """The client gets that status."""
+        """Report the status that the client receives."""
         told, self.told = self.told, None
         if told is not None:
             told(status)
 
     @property
     def named(self) -> str:
-        """What is asked, for a line that tells of it."""
+        """The method and the path, for log lines."""
         return f"{self.head.method} {self.head.path}"
 
     def mesh_display(self) -> str:
-        """Its text form."""
+        """Return the text form."""
         return f"#Request<{self.named}>"
 
 
-class _Line(NamedTuple):
-    """What a request line says. `host` is that of an absolute target, else empty."""
-
-    method: str
-    path: str
-    query: str
-    old: bool
-    host: str
-    target: Target
-
-
-class _Fields(NamedTuple):
-    """What a block of fields says. `fields` are all of them."""
-
-    fields: Mapping[str, str]
-    length: int
-    has_host: bool
-    closing: bool
-    keeping: bool
-    expects: bool
-
-
-# Names that were seen and are valid, in lower case.
-_names: dict[str, str] = {}
-
-
 class RequestParser:
-    """Reads heads. `route(method, path)` tells what a path is for."""
+    """Parses request heads, and routes them with `route(method, path)`."""
 
     def __init__(self, route: Callable[[str, str], Target]) -> None:
         self._route = route
-        self._heads: dict[bytes, Head] = {}
-        self._lines: dict[bytes, _Line] = {}
-        self._blocks: dict[bytes, _Fields] = {}
+        # Clients vary their headers, but most of them ask for the same few URLs.
+        self._read_line = lru_cache(1000)(self._parse_line)
 
     def read(self, data: bytes) -> tuple[Head, int] | None:
-        """The head that `data` begins with, and where it ends; None if there is more to come.
-        Raises `HttpError`."""
-        if data.endswith(_END):
-            # Most of the time a head is all there is, and was seen before.
-            known = self._heads.get(data)
-            if known is not None:
-                return known, len(data)
+        """Return the head at the start of `data` and its end offset, or None if it is incomplete.
+
+        Raises `HttpError` if the head is malformed or exceeds a limit.
+        """
         end = data.find(_END)
-        if end < 0 or end > HEAD:
-            _check_beginning(data)
+        if not 0 < end <= HEAD:
+            _check_incomplete(data)
             return None
         end += 4
-        # A slice of all is no copy.
-        whole = data[:end]
-        head = self._heads.get(whole)
-        if head is None:
-            if data.startswith(b"\r\n"):
-                # An empty line before a request is allowed, one.
-                if data.startswith(_END):
-                    raise HttpError(400)
-                found = self.read(data[2:])
-                return None if found is None else (found[0], found[1] + 2)
-            head = self._read(whole)
-            remember(self._heads, whole, head)
-        return head, end
-
-    def _read(self, data: bytes) -> Head:
-        begin = data.find(b"\r\n")
-        line = data[:begin]
-        known = self._lines.get(line)
-        if known is None:
-            known = self._read_line(line)
-            remember(self._lines, line, known)
-        block = data[begin + 2 :]
-        meaning = self._blocks.get(block)
-        if meaning is None:
-            meaning = _read_fields(block)
-            remember(self._blocks, block, meaning)
-        method, path, query, old, host, target = known
-        fields, length, has_host, closing, keeping, expects = meaning
-        if length > (target.upload or BODY):
+        # One empty line may precede a request (RFC 9112, section 2.2).
+        line_end = data.find(b"\r\n", 1)
+        method, path, query, old, host, target = self._read_line(data[:line_end])
+        lines = data[line_end:end]
+        if lines.count(b"\n") > FIELDS + 2:
+            raise HttpError(431)
+        framing = _framing(old, *_CONTROL_FIELDS.findall(lines.lower()))
+        try:
+            HttpRequestParser(None).feed_data(ANY_REQUEST_LINE + lines)
+        except HttpParserUpgrade:
+            # The route decides whether the connection is upgraded.
+            pass
+        except HttpParserError:
+            raise HttpError(400) from None
+        if framing.length > (target.upload or BODY):
             raise HttpError(413)
-        if old:
-            if length == CHUNKED:
-                raise HttpError(400)
-            closing = closing or not keeping
-            expects = False
-        elif not has_host:
-            raise HttpError(400)
         if host:
-            fields = {**fields, "host": host}
-        return Head(
-            *(method, path, query, fields),
-            target=target,
-            length=length,
-            old=old,
-            closing=closing,
-            expects=expects,
-        )
+            # The host of an absolute target replaces the field (RFC 9112, section 3.2.2).
+            lines = b"\r\nHost: " + host.encode() + re.sub(rb"(?i)\r\nhost:[^\r]*", b"", lines)
+        return Head(method, path, query, lines, target, framing), end
 
-    def _read_line(self, line: bytes) -> _Line:
-        text = line.decode("latin-1")
-        found = _LINE.fullmatch(text)
+    def _parse_line(self, line: bytes) -> tuple[str, str, str, bool, str, Target]:
+        """Return the method, path, query, whether it is HTTP/1.0, the host if any, and the route."""
+        try:
+            found = _LINE.fullmatch(line.removeprefix(b"\r\n").decode())
+        except UnicodeDecodeError:
+            found = None
         if found is None:
             raise HttpError(400)
         method, target, major, minor = found.groups()
@@ -256,93 +279,50 @@ class RequestParser:
         host = ""
         if not target.startswith("/"):
             absolute = _ABSOLUTE.fullmatch(target)
-            if absolute is not None:
-                host, target = absolute.groups()
-                if not host or _HOST.fullmatch(host) is None:
-                    raise HttpError(400)
-                if not target.startswith("/"):
-                    target = "/" + target
+            if absolute is not None and _HOST.fullmatch(absolute[1]):
+                host, target = absolute[1], "/" + absolute[2].removeprefix("/")
             elif target != "*" or method != "OPTIONS":
                 raise HttpError(400)
         path, _, query = target.partition("?")
-        meant = self._route(method, _utf8(path))
-        return _Line(method, meant.path or _utf8(path), _utf8(query), minor == "0", host, meant)
+        route = self._route(method, path)
+        return method, route.path or path, query, minor == "0", host, route
 
 
-def remember(known: dict[_K, _T], data: _K, meaning: _T) -> None:
-    """Keep what `data` means, and forget all when that is too much."""
-    if len(known) >= _REMEMBERED:
-        known.clear()
-    known[data] = meaning
-
-
-def _utf8(text: str) -> str:
-    """What was decoded as Latin-1, whose bytes stand for themselves."""
-    return text if text.isascii() else text.encode("latin-1").decode("utf-8", "replace")
-
-
-def _check_beginning(data: bytes) -> None:
-    """Refuse a head whose end has not come within the limit if it never can be right."""
+def _check_incomplete(data: bytes) -> None:
+    """Raise `HttpError` if no further input can turn `data` into a valid head."""
     if data.startswith(_END) or _LONE.search(data, 0, HEAD):
         raise HttpError(400)
     if len(data) > HEAD:
         raise HttpError(431 if 0 < data.find(b"\r\n") < HEAD else 414)
 
 
-def _read_fields(block: bytes) -> _Fields:
-    if block.translate(None, _ALLOWED):
-        raise HttpError(400)
-    text = block.decode("latin-1")
-    lines = text.split("\r\n")
-    ends = len(lines) - 1
-    if text.count("\r") != ends or text.count("\n") != ends:
-        raise HttpError(400)
-    if ends > FIELDS + 1:
-        raise HttpError(431)
+@lru_cache(256)
+def _framing(old: bool, *lines: bytes) -> Framing:
+    """Interpret the lines that `_CONTROL_FIELDS` found. Raises `HttpError`.
+
+    The result is cached because these few lines rarely differ between requests. llhttp rejects a
+    request that has both a length and a transfer coding.
+    """
     fields: dict[str, str] = {}
-    for line in lines[:-2]:
-        name, colon, value = line.partition(":")
-        lower = _names.get(name)
-        if lower is None:
-            if TOKEN.fullmatch(name) is None:
-                raise HttpError(400)
-            lower = name.lower()
-            if len(_names) < _REMEMBERED:
-                _names[name] = lower
-        if not colon:
-            raise HttpError(400)
-        value = value.strip(" \t")
-        if lower in fields:
-            separator = "; " if lower == "cookie" else ", "
-            value = f"{fields[lower]}{separator}{value}"
-        fields[lower] = value
-    return _meaning(fields)
-
-
-def _meaning(fields: dict[str, str]) -> _Fields:
-    """What the fields say of the connection and the body."""
-    length = 0
-    announced, coding = fields.get("content-length"), fields.get("transfer-encoding")
-    if announced is not None:
-        # Of several lengths a list was made, which is no number.
-        if coding is not None or _DIGITS.fullmatch(announced) is None:
-            raise HttpError(400)
-        if len(announced) > 18:
-            raise HttpError(413)
-        length = int(announced)
-    if coding is not None:
-        if coding.lower() != "chunked":
-            raise HttpError(501 if TOKEN.fullmatch(coding) else 400)
-        length = CHUNKED
-    host = fields.get("host")
-    if host is not None and _HOST.fullmatch(host) is None:
+    for line in lines:
+        name, _, value = line.decode("latin-1").partition(":")
+        value = value.strip(" \t\r")
+        fields[name] = f"{fields[name]}, {value}" if name in fields else value
+    if _HOST.fullmatch(fields.get("host", "")) is None or not (old or "host" in fields):
         raise HttpError(400)
-    options = [option.strip(" \t").lower() for option in fields.get("connection", "").split(",")]
-    return _Fields(
-        {name: _utf8(value) for name, value in fields.items()},
-        length,
-        host is not None,
-        "close" in options,
-        "keep-alive" in options,
-        fields.get("expect", "").lower() == "100-continue",
-    )
+    digits = fields.get("content-length", "0")
+    if not (digits.isascii() and digits.isdigit()):
+        raise HttpError(400)
+    if len(digits) > 18:
+        raise HttpError(413)
+    length = int(digits)
+    coding = fields.get("transfer-encoding")
+    if coding is not None:
+        if old or TOKEN.fullmatch(coding) is None:
+            raise HttpError(400)
+        if coding != "chunked":
+            raise HttpError(501)
+        length = CHUNKED
+    options = [option.strip(" \t") for option in fields.get("connection", "").split(",")]
+    closing = "close" in options or (old and "keep-alive" not in options)
+    return Framing(length, old, closing, not old and fields.get("expect") == "100-continue")

@@ -5,6 +5,8 @@ A program that only makes responses loads nothing else of the server: this impor
 
 from __future__ import annotations
 
+from meshrt.values import Panic
+
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Generator
@@ -16,6 +18,18 @@ if TYPE_CHECKING:
 
 Fields = tuple[tuple[str, str], ...]
 """Names and values, in order."""
+
+
+class WrongResponse(Panic):
+    """A response that cannot be sent. The message says why."""
+
+
+def encoded(text: str) -> bytes:
+    """Return `text` in UTF-8. Raises `WrongResponse` if it contains a lone surrogate."""
+    try:
+        return text.encode()
+    except UnicodeEncodeError:
+        raise WrongResponse("the response contains a string that is not valid Unicode") from None
 
 
 class Response:

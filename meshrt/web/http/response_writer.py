@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import re
+from functools import lru_cache
 from http import HTTPStatus
 from typing import Final
 
-from meshrt.web.http.request_parser import TOKEN, Head, Request, remember
-from meshrt.web.http.response import Fields, Response
+from meshrt.web.http.request_parser import TOKEN, Head, Request
+from meshrt.web.http.response import Fields, Response, WrongResponse, encoded
 
 JSON: Final = "application/json; charset=utf-8"
 """What a body is if nobody says otherwise."""
@@ -29,27 +30,15 @@ SWITCHING: Final = 101
 BODILESS: Final = frozenset({204, 304})
 
 
-class WrongResponse(Exception):
-    """A response that cannot be sent, and why."""
-
-
 def plain(status: int) -> Response:
     """An answer of the server itself."""
     return Response(status, REASONS[status])
 
 
-# What answers begin with, by their status, whether they end the connection, and their fields.
-_starts: dict[tuple[int, bool, Fields], str] = {}
-
-
 def render(response: Response, request: Request) -> bytes:
     """The bytes of a response to `request`. Raises `WrongResponse`."""
     status = response.status
-    beginning = status, request.closing, response.fields
-    start = _starts.get(beginning)
-    if start is None:
-        start = _start(*beginning)
-        remember(_starts, beginning, start)
+    start = _start(status, request.closing, response.fields)
     if request.told is not None:
         request.answered(status)
     if status in BODILESS:
@@ -58,7 +47,7 @@ def render(response: Response, request: Request) -> bytes:
     if isinstance(body, str):
         if body.isascii() and request.head.method != "HEAD":
             return f"{start}Content-Length: {len(body)}\r\n\r\n{body}".encode()
-        body = body.encode("utf-8", "replace")
+        body = encoded(body)
     end = f"{start}Content-Length: {len(body)}\r\n\r\n".encode()
     return end if request.head.method == "HEAD" else end + body
 
@@ -71,6 +60,7 @@ def start_of(response: Response, request: Request, field: str) -> bytes:
     return f"{start}{field}\r\n\r\n".encode() if field else f"{start}\r\n".encode()
 
 
+@lru_cache(1000)
 def _start(status: int, closing: bool, fields: Fields) -> str:
     """The status line and the fields, but for the length."""
     # Those below 200 are followed by another one: for the client there would be no answer.

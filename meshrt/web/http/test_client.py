@@ -10,8 +10,8 @@ from meshrt.values import Map, Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.values.structs.http_response import HttpResponse
 from meshrt.web.http.request_parser import HttpError, Request, RequestParser
-from meshrt.web.http.response import Deferred, Response
-from meshrt.web.http.response_writer import SWITCHING, WrongResponse, render
+from meshrt.web.http.response import Deferred, Response, WrongResponse
+from meshrt.web.http.response_writer import SWITCHING, render
 from meshrt.web.http.routes import Router, Routes
 
 if TYPE_CHECKING:
@@ -67,7 +67,7 @@ def dispatch(
     asked.old = True
     recorder: Any = _Recorder(body)
     request = Request(asked, recorder)
-    request.body = body
+    request.body = body.encode()
     response = yield from call(me, asked.handler, request)
     try:
         if response.status == SWITCHING:

@@ -27,8 +27,6 @@ PROCESS_WIDE = {
     "multicore.serialization": {"_read", "_written"},
     "node.wire.messages": {"MESSAGES"},
     "process.observe.process_info": {"_NAMES"},
-    "web.http.request_parser": {"_names"},
-    "web.http.response_writer": {"_starts"},
     "web.http.routes": {"_NO_PARAMETERS"},
     # `restart_numbers` resets the counter.
     "process.core.spawning": {"FUNCTIONS", "_numbers"},

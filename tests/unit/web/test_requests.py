@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -86,12 +87,35 @@ def test_whatever_comes_is_read_or_refused(parts: list[bytes]) -> None:
         assert 400 <= refusal.status < 600
 
 
-def test_many_different_heads_are_not_all_remembered() -> None:
-    reader = heads()
-    for number in range(5000):
-        data = f"GET /{number} HTTP/1.1\r\nHost: x\r\nX-{number}: {number}\r\n\r\n".encode()
-        got = reader.read(data)
-        assert got is not None
-        assert (got[0].path, got[0].fields[f"x-{number}"]) == (f"/{number}", str(number))
-    assert len(reader._lines) <= 1000
-    assert len(reader._blocks) <= 1000
+CHUNKED_HEAD = b"PUT / HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n"
+
+
+@pytest.mark.parametrize("content", [b"a", b"\r\n\r\n", b"0\r\n\r\n"])
+def test_python_work_does_not_grow_with_the_number_of_chunks(
+    content: bytes, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    pieces: list[bytes] = []
+    feed = Chunked._feed
+    monkeypatch.setattr(Chunked, "_feed", lambda *args: (pieces.append(args[1]), feed(*args)))
+    data = CHUNKED_HEAD + chunks([content] * 50_000)
+    found = read(iter([data * 2]))
+    assert [body for *_, body in found] == [content * 50_000] * 2
+    assert len(pieces) < 5000
+
+
+def test_chunked_body_is_limited() -> None:
+    assert Chunked(5).take(chunks([b"abc", b"de"]))
+    with pytest.raises(HttpError) as refusal:
+        Chunked(5).take(chunks([b"abc", b"def"]))
+    assert refusal.value.status == 413
+
+
+def test_absolute_target_replaces_the_host_field() -> None:
+    data = b"GET http://a:1?q HTTP/1.1\r\nA: 1\r\nHOST: b\r\nB: 2\r\n\r\n"
+    assert read(iter([data])) == [("GET", "/", {"host": "a:1", "a": "1", "b": "2"}, b"")]
+
+
+def test_upgrade_request_keeps_its_fields_and_its_chunked_body() -> None:
+    head = CHUNKED_HEAD[:-2] + b"Connection: upgrade\r\nUpgrade: h2c\r\n\r\n"
+    ((_, _, fields, body),) = read(iter([head + chunks([b"abc"])]))
+    assert (fields["upgrade"], body) == ("h2c", b"abc")
