@@ -22,6 +22,7 @@ from meshrt.process.core.scheduler import scheduler
 from meshrt.repl.hot_reload import Modules, initialise
 from meshrt.repl.pretty import shown
 from meshrt.system.stdio import write_error
+from meshrt.values.panic import StartupFailure
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 STOPPED: Final = Reason("custom", "stopped")
@@ -118,6 +119,8 @@ class Evaluator:
             reason = signal.reason
             _forgive(me)
             return Outcome("signal", "" if reason is STOPPED else _told(reason))
+        except StartupFailure:
+            return Outcome("signal")
         except SystemExit as request:
             return Outcome("exit", str(request.code or 0))
         except KeyboardInterrupt:

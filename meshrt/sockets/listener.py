@@ -14,6 +14,7 @@ from meshrt.crash_report import system_text
 from meshrt.sockets.reactor import NEVER, READ, Reactor
 from meshrt.sockets.tls import Handshake
 from meshrt.system.stdio import write_error
+from meshrt.values.panic import StartupFailure
 
 # How many connections wait for being accepted, and how many are in one round.
 _BACKLOG: Final = 1024
@@ -50,18 +51,22 @@ def announce(
     connected: Callable[[Any], object],
     tls: ssl.SSLContext | None = None,
     only: str = "",
-) -> Listener | None:
-    """Listen on `port`, and say so on standard error; or why that cannot be, and give None. `kind`
-    is what listens, on `address` in words: that of `only`, or all."""
+) -> Listener:
+    """Listen on `port` of the address `only`, or of all, and report that on standard error.
+
+    `kind` names the server in the report, and `address` stands for all addresses there. If the port
+    cannot be opened, report the reason and raise `StartupFailure`.
+    """
     if only:
         address = f"[{only}]" if ":" in only else only
     try:
         stream = listen(port, only)
-    except (OSError, OverflowError) as failure:
-        why = system_text(failure)
+    except (OSError, OverflowError, TypeError) as failure:
+        # Python raises TypeError for an address that cannot be encoded.
+        why = "invalid address" if isinstance(failure, TypeError) else system_text(failure)
         text = f"[mesh-rt] Failed to start {kind} server on {address}:{port}: {why}\n"
         write_error(text, report=True)
-        return None
+        raise StartupFailure from None
     port = stream.getsockname()[1]
     listener = Listener(reactor, stream, connected, tls)
     write_error(f"[mesh-rt] {kind} server listening on {address}:{port}\n", report=True)

@@ -14,14 +14,17 @@ from typing import Any, Final
 from meshrt.crash_report import system_text
 from meshrt.sockets.reactor import READ, WRITE, Reactor
 from meshrt.system.stdio import write_error
+from meshrt.values.panic import StartupFailure
 
 HANDSHAKE: Final = 10.0
 """Seconds that a handshake may take."""
 
 
-def context(certificate: str, key: str) -> ssl.SSLContext | None:
-    """What a server needs to know: the files of its certificate chain and its private key, in PEM.
-    If they are of no use a line on standard error says why, and there is none."""
+def context(certificate: str, key: str) -> ssl.SSLContext:
+    """Return a server context for the PEM files of a certificate chain and its private key.
+
+    If they cannot be loaded, report the reason on standard error and raise `StartupFailure`.
+    """
     made = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     made.minimum_version = ssl.TLSVersion.TLSv1_2
     made.set_alpn_protocols(["http/1.1"])
@@ -31,7 +34,7 @@ def context(certificate: str, key: str) -> ssl.SSLContext | None:
     except (OSError, ValueError) as failure:
         why = str(failure) if isinstance(failure, ssl.SSLError) else system_text(failure)
         write_error(f"[mesh-rt] Failed to load TLS certificates: {why}\n", report=True)
-        return None
+        raise StartupFailure from None
     return made
 
 

@@ -88,10 +88,11 @@ def serve(
     has a process that calls `on_connect` with the connection, `on_message` with each text message,
     and finally `on_close`. `on_connect` may also take the request's target and headers, and then
     rejects the client by returning 0. `on_close` may also take a code and a reason. The server
-    rejects binary messages and pages from other origins, unless options allow them.
+    rejects binary messages and pages from other origins, unless options allow them. If the port
+    cannot be opened, the program exits with status 1.
 
-    Example: Ws.serve(fn conn -> 1 end, fn conn, text -> Ws.send(conn, text) end,
-        fn conn -> 1 end, 65536) == ()
+    Example: (if Env.args() == ["serve"] do Ws.serve(fn conn -> 1 end,
+        fn conn, text -> Ws.send(conn, text) end, fn conn -> 1 end, 8080) end) == ()
     """
     serve_with(on_connect, on_message, on_close, port, default_options())
 
@@ -131,8 +132,8 @@ def serve_tls(
     """As `Ws.serve`, encrypted. The last two are the files of the certificate chain and of its
     private key, in PEM.
 
-    Example: Ws.serve_tls(fn conn -> 1 end, fn conn, text -> 1 end,
-        fn conn -> 1 end, 0, "none", "none") == ()
+    Example: (if Env.args() == ["serve"] do Ws.serve_tls(fn conn -> 1 end,
+        fn conn, text -> 1 end, fn conn -> 1 end, 443, "chain.pem", "key.pem") end) == ()
     """
     serve_tls_with(on_connect, on_message, on_close, port, certificate, key, default_options())
 
@@ -160,9 +161,7 @@ def serve_tls_with(
     from meshrt.web.websocket.connection import Callbacks
     from meshrt.web.websocket.server import serve
 
-    tls = context(certificate, key)
-    if tls is not None:
-        serve(Callbacks(on_connect, on_message, on_close, options), port, tls)
+    serve(Callbacks(on_connect, on_message, on_close, options), port, context(certificate, key))
 
 
 @mesh("Ws.send", "(Int, String) -> Int", process=True, parks=True)

@@ -9,3 +9,13 @@ class Panic(Exception):
     def __init__(self, message: str) -> None:
         super().__init__(message)
         self.message = message
+
+
+class StartupFailure(SystemExit):
+    """A server could not start, and the reason has been reported.
+
+    The program exits with status 1, so that a service manager notices. Only the REPL continues.
+    """
+
+    def __init__(self) -> None:
+        super().__init__(1)

@@ -44,8 +44,6 @@ fn serve(node :: String, port :: Int) do
     |> HTTP.ws_route("/live", fn _ -> () end, heard, fn _ -> () end)
     |> HTTP.static("/", "${Env.folder()}/public")
     |> HTTP.serve(port)
-  # It only returns if it cannot have the port.
-  exit(1)
 end
 
 fn main() do

@@ -132,7 +132,7 @@ def test_a_port_that_is_taken(start: Callable[[str], Program]) -> None:
     port = port_of(start(SERVER))
     second = start(SERVER.replace("), 0)", f"), {port})"))
     status, _, errors = second.end()
-    assert status == 0
+    assert status == 1
     assert errors == (
         f"[mesh-rt] Failed to start HTTP server on [::]:{port}: "
         "Address already in use (os error 98)\n"

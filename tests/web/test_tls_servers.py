@@ -86,7 +86,6 @@ def test_certificates_that_are_of_no_use(authority: TestAuthority, tmp_path: Pat
     with killing_programs():
         for first, second, is_right in reasons:
             program = Program(PROGRAM, first, second)
-            for _ in range(2):
-                found = program.error(r"^\[mesh-rt\] Failed to load TLS certificates: (.*)$")
-                assert is_right(found[1]), found[1]
-            assert program.end()[0] == 0
+            found = program.error(r"^\[mesh-rt\] Failed to load TLS certificates: (.*)$")
+            assert is_right(found[1]), found[1]
+            assert program.end()[0] == 1

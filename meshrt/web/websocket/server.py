@@ -12,7 +12,7 @@ from meshrt.web.websocket.connection import Callbacks, Server, WebSocketConnecti
 
 
 def serve(callbacks: Callbacks, port: int, tls: ssl.SSLContext | None = None) -> None:
-    """Listen on `port` from now on. If that cannot be a line says why."""
+    """Listen on `port` from now on. Raises `StartupFailure` if the port cannot be opened."""
     server = Server(current_reactor(), callbacks)
 
     def connected(stream: Any) -> None:
@@ -21,8 +21,6 @@ def serve(callbacks: Callbacks, port: int, tls: ssl.SSLContext | None = None) ->
 
     kind = "WebSocket" if tls is None else "WebSocket TLS"
     listener = announce(kind, "0.0.0.0", server.reactor, port, connected, tls)
-    if listener is None:
-        return
     scheduler.hold("WebSocket server")
 
     async def finish() -> None:
