@@ -2,12 +2,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Generator
 from itertools import chain
-from typing import Any
+from types import GeneratorType
+from typing import TYPE_CHECKING, Any
 
 from meshrt.values import Panic
-from meshrt.web.http.request_parser import Head, Request, Target
+from meshrt.values.preemption_marks import preemptible_in_callback
+from meshrt.web.http.request_parser import BadRequest, Head, Request, Target
 from meshrt.web.http.response import Deferred, Response, encoded
+from meshrt.web.http.response_writer import rejection
+
+if TYPE_CHECKING:
+    from meshrt.process.core.process import Process
 
 
 class _Origin:
@@ -37,13 +44,22 @@ def request_of(values: Any) -> Request:
     return request
 
 
+@preemptible_in_callback
+def answer(me: Process, handler: Callable[..., Any], values: Any) -> Generator[Any, Any, Any]:
+    """Return the response of `handler(me, request)` to the result of `request_to_wire`."""
+    try:
+        response = handler(me, request_of(values))
+        return (yield from response) if response.__class__ is GeneratorType else response
+    except BadRequest as error:
+        return rejection(error)
+
+
 def response_to_wire(response: Response) -> tuple[Any, ...]:
     """Return a response as plain values. Panics if it is a file or a stream, or is not Unicode."""
     if isinstance(response, Deferred):
         raise Panic("HTTP.clustered: a file or a stream cannot be sent to another node")
     for text in (response.body, *chain.from_iterable(response.fields)):
-        if isinstance(text, str):
-            encoded(text)
+        encoded(text)
     return response.status, response.body, response.fields
 
 

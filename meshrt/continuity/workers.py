@@ -70,9 +70,9 @@ class _Task:
         """What the function returns, or the generator of one that may wait."""
         record = self.record
         if record.home:
-            from meshrt.continuity.http_codec import request_of
+            from meshrt.continuity.http_codec import answer
 
-            return FUNCTIONS[record.work, 1][0](me, request_of(record.payload))
+            return answer(me, FUNCTIONS[record.work, 1][0], record.payload)
         arity, _ = DECLARED.works[record.work]
         arguments = (record.payload,) if arity else ()
         return FUNCTIONS[record.work, arity][0](me, *arguments)

@@ -42,6 +42,7 @@ LOCAL_MODULES = frozenset(
             "Query",
             "Repo",
             "Request",
+            "Response",
             "Sqlite",
             "Supervisor",
         ),

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
     from meshrt.process import Process
     from meshrt.values import Map
-    from meshrt.values.structs.http_response import HttpResponse
+    from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
     from meshrt.web.http.routes import Router
     from meshrt.web.websocket.options import Options
 
@@ -153,7 +153,7 @@ def static(router: Router, prefix: str, folder: str) -> Router:
 
     prefix = "/" + prefix.strip("/")
     handler = Suspending(Folder(prefix, folder).answer)
-    return router.with_route(None, f"{prefix.rstrip('/')}/*", handler)
+    return router.with_route("GET", f"{prefix.rstrip('/')}/*", handler)
 
 
 @mesh("HTTP.file", "(String) -> Response", process=True)
@@ -184,6 +184,23 @@ def stream(status: int, headers: Map, function: Callable[..., Any]) -> Response:
     from meshrt.web.http.streams import Streamed
 
     return Streamed(status, tuple(headers.items()), function)
+
+
+@mesh(
+    "HTTP.stream_bytes",
+    "(Int, Map<String, String>, ((Bytes) -> Bool) -> A) -> Response",
+    process=True,
+)
+def stream_bytes(status: int, headers: Map, function: Callable[..., Any]) -> Response:
+    """Like `HTTP.stream`, but the function writes bytes. The default `Content-Type` is
+    `application/octet-stream`.
+
+    Example: HTTP.dispatch(HTTP.on_get(HTTP.router(), "/a", fn r -> HTTP.stream_bytes(200, %{},
+        fn write do write(Bytes.from_list([97])) end) end), "GET", "/a", "").body == "a"
+    """
+    from meshrt.web.http.streams import Streamed
+
+    return Streamed(status, tuple(headers.items()), function, binary=True)
 
 
 @mesh("HTTP.on_upload", "(Router, String, Int, (Request) -> Response) -> Router", process=True)
@@ -240,9 +257,10 @@ def with_header(response: Response, name: str, value: str) -> Response:
 
 @mesh("HTTP.set_cookie", "(Response, String, String, Int) -> Response", process=True)
 def set_cookie(response: Response, name: str, value: str, seconds: int) -> Response:
-    """The answer with a cookie for the whole site, which scripts in the page cannot read, and other
-    sites cannot make the client send with a form. The client keeps it for so many seconds: 0
-    removes it, and a negative number keeps it until the browser is closed.
+    """Returns the response with a cookie that has `Path=/`, `HttpOnly` and `SameSite=Lax`, and
+    `Secure` if the server uses TLS. The client keeps it for `seconds`: 0 removes it, and a negative
+    number keeps it until the browser closes. Panics if the name is invalid, or if the encoded
+    cookie exceeds the 4096 bytes that browsers store.
 
     Example: Map.get(HTTP.dispatch(HTTP.route(HTTP.router(), "/",
         fn r -> HTTP.set_cookie(HTTP.response(200, ""), "id", "a b", 60) end), "GET", "/",
@@ -251,6 +269,27 @@ def set_cookie(response: Response, name: str, value: str, seconds: int) -> Respo
     from meshrt.web.http.cookies import cookie
 
     return response.with_field("Set-Cookie", cookie(name, value, seconds))
+
+
+@mesh(
+    "HTTP.set_cookie/5",
+    "(Response, String, String, Int, Map<String, String>) -> Response",
+    process=True,
+)
+def set_cookie_with_attributes(
+    response: Response, name: str, value: str, seconds: int, attributes: Map
+) -> Response:
+    """Like `HTTP.set_cookie`, with attributes (RFC 6265) that replace the defaults: `Path`,
+    `Domain`, `Max-Age`, `Expires` (ISO 8601), `SameSite` (`Strict`, `Lax` or `None`), and
+    `HttpOnly`, `Secure` and `Partitioned` (`true` or `false`). Panics if an attribute is invalid.
+
+    Example: Response.header(HTTP.set_cookie(HTTP.response(200, ""), "id", "7", -1,
+        %{"Path" => "/app", "HttpOnly" => "false", "Secure" => "true"}), "Set-Cookie")
+        == Some("id=7; Path=/app; SameSite=Lax; Secure")
+    """
+    from meshrt.web.http.cookies import cookie
+
+    return response.with_field("Set-Cookie", cookie(name, value, seconds, attributes.items()))
 
 
 @mesh(
@@ -288,8 +327,8 @@ def clustered(name: str, count: int, handler: Callable[..., Any]) -> Callable[..
 def dispatch(
     me: Process, router: Router, method: str, target: str, body: str
 ) -> Generator[Any, Any, HttpResponse]:
-    """What the router answers to a request with that method, path and query, and body: for tests,
-    which need no port then. A handler that panics does so here.
+    """Returns the router's response to a request, without a network, for tests. The response has no
+    `Date`. Panics if the handler panics, or if the body of the response is not UTF-8.
 
     Example: HTTP.dispatch(HTTP.router(), "GET", "/", "").body == "Not Found"
     """
@@ -316,12 +355,49 @@ def dispatch_with_headers(
     return (yield from dispatch(me, router, method, target, body, headers))
 
 
+@mesh(
+    "HTTP.dispatch_bytes",
+    "(Router, String, String, Bytes) -> HttpBytesResponse",
+    suspends=True,
+)
+def dispatch_bytes(
+    me: Process, router: Router, method: str, target: str, body: bytes
+) -> Generator[Any, Any, HttpBytesResponse]:
+    """Like `HTTP.dispatch`, but the bodies of the request and the response are bytes.
+
+    Example: HTTP.dispatch_bytes(HTTP.route(HTTP.router(), "/", fn r -> HTTP.response(200,
+        Request.body(r)) end), "PUT", "/", Bytes.from_list([255])).status == 400
+    """
+    from meshrt.web.http.test_client import dispatch_bytes
+
+    return (yield from dispatch_bytes(me, router, method, target, body))
+
+
+@mesh(
+    "HTTP.dispatch_bytes/5",
+    "(Router, String, String, Bytes, Map<String, String>) -> HttpBytesResponse",
+    suspends=True,
+)
+def dispatch_bytes_with_headers(
+    me: Process, router: Router, method: str, target: str, body: bytes, headers: Map
+) -> Generator[Any, Any, HttpBytesResponse]:
+    """Like `HTTP.dispatch_bytes`, with request headers.
+
+    Example: HTTP.dispatch_bytes(HTTP.router(), "PUT", "/", Bytes.from_list([255]),
+        %{"Content-Type" => "image/png"}).status == 404
+    """
+    from meshrt.web.http.test_client import dispatch_bytes
+
+    return (yield from dispatch_bytes(me, router, method, target, body, headers))
+
+
 @mesh("HTTP.serve", "(Router, Int) -> ()", suspends=True)
 def serve(me: Process, router: Router, port: int) -> Generator[Any, Any, None]:
-    """Listens on a port and answers requests, each connection in a process of its own. It does not
-    return, unless the port cannot be had. 0 is a free port, which the line on standard error names.
+    """Listens on a port and serves each connection in its own process. Does not return. Port 0
+    picks a free port, which is reported on standard error. If the port cannot be opened, the
+    program exits with status 1.
 
-    Example: HTTP.serve(HTTP.router(), 65536) == ()
+    Example: (if Env.args() == ["serve"] do HTTP.serve(HTTP.router(), 8080) end) == ()
     """
     from meshrt.web.http.server import serve
 
@@ -330,10 +406,10 @@ def serve(me: Process, router: Router, port: int) -> Generator[Any, Any, None]:
 
 @mesh("HTTP.serve/3", "(Router, Int, String) -> ()", suspends=True)
 def serve_on(me: Process, router: Router, port: int, address: str) -> Generator[Any, Any, None]:
-    """As `HTTP.serve`, on one address of this machine: who comes by another one finds nobody.
-    Programs on this machine reach `127.0.0.1`.
+    """Like `HTTP.serve`, but listens on one address. With `127.0.0.1`, only programs on this
+    machine can connect.
 
-    Example: HTTP.serve(HTTP.router(), 65536, "127.0.0.1") == ()
+    Example: (if Env.args() == ["serve"] do HTTP.serve(HTTP.router(), 8080, "127.0.0.1") end) == ()
     """
     from meshrt.web.http.server import serve
 
@@ -344,17 +420,17 @@ def serve_on(me: Process, router: Router, port: int, address: str) -> Generator[
 def serve_tls(
     me: Process, router: Router, port: int, certificate: str, key: str
 ) -> Generator[Any, Any, None]:
-    """As `HTTP.serve`, encrypted. The last two are the files of the certificate chain and of its
-    private key, in PEM.
+    """Like `HTTP.serve`, with TLS. `certificate` and `key` are the paths of the certificate chain
+    and the private key, in PEM. If they cannot be loaded, the program exits with status 1. Every
+    cookie gets the attribute `Secure`.
 
-    Example: HTTP.serve_tls(HTTP.router(), 0, "no such file", "none either") == ()
+    Example: (if Env.args() == ["serve"] do
+        HTTP.serve_tls(HTTP.router(), 443, "chain.pem", "key.pem") end) == ()
     """
     from meshrt.sockets.tls import context
     from meshrt.web.http.server import serve
 
-    tls = context(certificate, key)
-    if tls is not None:
-        yield from serve(me, router, port, tls)
+    yield from serve(me, router, port, context(certificate, key))
 
 
 @mesh("HTTP.response", "(Int, String) -> Response", process=True)
@@ -363,6 +439,17 @@ def response(status: int, body: str) -> Response:
 
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/",
         fn r -> HTTP.response(418, "tea") end), "GET", "/", "").status == 418
+    """
+    return Response(status, body)
+
+
+@mesh("HTTP.response_bytes", "(Int, Bytes) -> Response", process=True)
+def response_bytes(status: int, body: bytes) -> Response:
+    """Returns a response with a binary body. Its `Content-Type` is `application/octet-stream`
+    unless `HTTP.with_header` sets another one.
+
+    Example: Response.header(HTTP.response_bytes(200, Bytes.from_list([255])), "Content-Type")
+        == Some("application/octet-stream")
     """
     return Response(status, body)
 

@@ -32,24 +32,35 @@ def path(request: Request) -> str:
 
 @mesh("Request.body", "(Request) -> String", process=True, reads=True)
 def body(request: Request) -> str:
-    """The body as text; empty if there is none.
+    """Returns the body as a string, which is empty if there is no body. If the body is not UTF-8,
+    the handler stops and the server responds with 400.
 
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/u/:id",
         fn r -> HTTP.response(200, Request.body(r)) end), "POST", "/u/7", "hi").body == "hi"
     """
-    from meshrt.web.http.request_parser import valid_text
+    return request.text()
 
-    return valid_text(request.body, "the request body")
+
+@mesh("Request.body_bytes", "(Request) -> Bytes", process=True, reads=True)
+def body_bytes(request: Request) -> bytes:
+    """Returns the body exactly as the client sent it.
+
+    Example: HTTP.dispatch_bytes(HTTP.route(HTTP.router(), "/", fn r -> HTTP.response_bytes(200,
+        Request.body_bytes(r)) end), "PUT", "/", Bytes.from_list([255])).body
+        == Bytes.from_list([255])
+    """
+    return request.body
 
 
 @mesh("Request.header", "(Request, String) -> Option<String>", process=True, reads=True)
 def header(request: Request, name: str) -> Variant:
-    """A header, by its name in any case.
+    """Returns the header with that name, ignoring case. If its value is not UTF-8, the handler stops
+    and the server responds with 400.
 
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/u/:id", fn r -> HTTP.response(200,
         "${Request.header(r, "X-Own")}") end), "GET", "/u/7?q=1", "").body == "None"
     """
-    return _option(request.head.fields.get(name.lower()))
+    return _option(request.header(name))
 
 
 @mesh("Request.query", "(Request, String) -> Option<String>", process=True, reads=True)
@@ -78,7 +89,8 @@ def param(request: Request, name: str) -> Variant:
 
 @mesh("Request.cookie", "(Request, String) -> Option<String>", process=True, reads=True)
 def cookie(request: Request, name: str) -> Variant:
-    """A cookie that `HTTP.set_cookie` has set.
+    """Returns the percent-decoded value of a cookie. If the value is not UTF-8, the handler stops and
+    the server responds with 400.
 
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/", fn r -> HTTP.response(200,
         "${Request.cookie(r, "id")}") end), "GET", "/", "").body == "None"

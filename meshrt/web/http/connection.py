@@ -24,9 +24,9 @@ from meshrt.sockets.reactor import NEVER, READ
 from meshrt.system.stdio import write_error
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.body_parser import Body, Chunked, FixedLengthBody
-from meshrt.web.http.request_parser import BODY, CHUNKED, HttpError, Request
+from meshrt.web.http.request_parser import BODY, CHUNKED, BadRequest, HttpError, Request
 from meshrt.web.http.response import Deferred, Response, WrongResponse
-from meshrt.web.http.response_writer import plain, protocol_error_response, render
+from meshrt.web.http.response_writer import plain, protocol_error_response, rejection, render
 
 if TYPE_CHECKING:
     from meshrt.sockets.reactor import Reactor
@@ -50,15 +50,19 @@ _MORE: Final = object()
 
 
 class Server:
-    """What the connections of a server have in common: the reactor, who reads heads and knows the
-    routes, and the others. `ended` is set when the last one has ended, of a server that accepts no
-    more; None before."""
+    """The state that the connections of a server share.
 
-    __slots__ = ("connections", "ended", "parser", "reactor")
+    Attributes:
+        secure: Whether the server uses TLS.
+        ended: None until the server stops accepting. Then it is set when the last connection closes.
+    """
 
-    def __init__(self, reactor: Reactor, parser: RequestParser) -> None:
+    __slots__ = ("connections", "ended", "parser", "reactor", "secure")
+
+    def __init__(self, reactor: Reactor, parser: RequestParser, secure: bool = False) -> None:
         self.reactor = reactor
         self.parser = parser
+        self.secure = secure
         self.connections: set[HttpConnection] = set()
         self.ended: trio.Event | None = None
 
@@ -214,7 +218,7 @@ class HttpConnection(Connection):
                 return None
             self._begun = False
             head, end = found
-            request = Request(head, self)
+            request = Request(head, self, self.server.secure)
             length = head.length
             if not length:
                 self.buffer = self.buffer[end:]
@@ -334,6 +338,8 @@ def answer(me: Process, connection: HttpConnection, request: Request) -> Generat
                 request.answered(refusal.status)
                 connection.refuse(refusal.status)
                 return
+            except BadRequest as error:
+                response = rejection(error)
             except Exception as failure:
                 report(failure, title=f"[mesh-rt] HTTP handler panicked ({request.named})")
                 response = plain(500)

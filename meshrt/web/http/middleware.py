@@ -13,8 +13,8 @@ from meshrt import log
 from meshrt.json.encode import json_string
 from meshrt.process.core.suspending import call
 from meshrt.values.preemption_marks import preemptible_in_callback
-from meshrt.web.http.response import Response
-from meshrt.web.http.response_writer import JSON, PACKED, SWITCHING
+from meshrt.web.http.response import Response, encoded
+from meshrt.web.http.response_writer import PACKED, SWITCHING
 from meshrt.web.http.static_files import TEXTS, FileResponse
 
 if TYPE_CHECKING:
@@ -36,21 +36,21 @@ def compress(
         return response
     if response.__class__ is FileResponse:
         return response.compressed()
-    names = {name.lower(): value for name, value in response.fields}
+    names = {name.lower(): value for name, value in response.all_fields}
     body = response.body
     if (
         response.__class__ is not Response
         or len(body) < _SMALLEST
         or "content-encoding" in names
-        or not names.get("content-type", JSON).startswith(TEXTS)
+        or not names.get("content-type", "").startswith(TEXTS)
     ):
         return response
-    data = body.encode("utf-8", "replace") if isinstance(body, str) else body
+    data = encoded(body)
     if len(data) < _IN_PLACE:
         packed = gzip.compress(data, 5)
     else:
         packed = yield from me.trio(to_thread.run_sync, gzip.compress, data, 5)
-    return Response(response.status, packed, (*response.fields, *PACKED))
+    return Response(response.status, packed, (*response.all_fields, *PACKED))
 
 
 def _accepts_gzip(request: Request) -> bool:

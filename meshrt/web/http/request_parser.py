@@ -193,20 +193,31 @@ class Request:
         file: The path of the file that holds the body of an upload.
         closing: Whether the connection closes after the response.
         origin: The connection.
+        secure: Whether the connection uses TLS.
         told: A callback that receives the status of the response.
     """
 
-    __slots__ = ("body", "closing", "file", "head", "origin", "told")
+    __slots__ = ("body", "closing", "file", "head", "origin", "secure", "told")
 
     file: str
     told: Callable[[int], object] | None
 
-    def __init__(self, head: Head, origin: Any) -> None:
+    def __init__(self, head: Head, origin: Any, secure: bool = False) -> None:
         self.head = head
         self.closing = head.closing
         self.origin = origin
+        self.secure = secure
         self.body = b""
         self.told = None
+
+    def text(self) -> str:
+        """Return the body as a string. Raises `BadRequest` if it is not UTF-8."""
+        return valid_text(self.body, "the request body")
+
+    def header(self, name: str) -> str | None:
+        """Return the header `name`, ignoring case. Raises `BadRequest` if it is not UTF-8."""
+        value = self.head.fields.get(name.lower())
+        return value and valid_text(value, f"the header {name}")
 
     def answered(self, status: int) -> None:
         """Report the status that the client receives."""

@@ -1,6 +1,6 @@
-"""What a handler answers.
+"""The response that a handler returns.
 
-A program that only makes responses loads nothing else of the server: this imports next to nothing.
+This module has few imports, so that a program that only creates responses does not load the server.
 """
 
 from __future__ import annotations
@@ -19,22 +19,32 @@ if TYPE_CHECKING:
 Fields = tuple[tuple[str, str], ...]
 """Names and values, in order."""
 
+BODILESS = frozenset({204, 304})
+"""The statuses of responses that have no body."""
+
 
 class WrongResponse(Panic):
     """A response that cannot be sent. The message says why."""
 
 
-def encoded(text: str) -> bytes:
+def encoded(text: str | bytes) -> bytes:
     """Return `text` in UTF-8. Raises `WrongResponse` if it contains a lone surrogate."""
     try:
-        return text.encode()
+        return text.encode() if isinstance(text, str) else text
     except UnicodeEncodeError:
         raise WrongResponse("the response contains a string that is not valid Unicode") from None
 
 
+def typed(status: int, fields: Fields, binary: bool) -> Fields:
+    """Return `fields` with the default `Content-Type` for a text or binary body, if they have none."""
+    if status in BODILESS or any(name.lower() == "content-type" for name, _ in fields):
+        return fields
+    default = "application/octet-stream" if binary else "application/json; charset=utf-8"
+    return (("Content-Type", default), *fields)
+
+
 class Response:
-    """What a handler answers. `fields` are names and values, in order; the body's type among them
-    if it is not `JSON`."""
+    """A response. `fields` are the headers that the program has set."""
 
     __slots__ = ("body", "fields", "status")
 
@@ -42,6 +52,19 @@ class Response:
         self.status = status
         self.body = body
         self.fields = fields
+
+    @property
+    def all_fields(self) -> Fields:
+        """The fields, including the default `Content-Type`."""
+        return typed(self.status, self.fields, isinstance(self.body, bytes))
+
+    def for_request(self, request: Request) -> Response:
+        """Return this response with the knowledge about `request` that `preview` needs."""
+        return self
+
+    def preview(self) -> Response:
+        """Return a response with the status and fields that would be sent now. May park."""
+        return self
 
     def with_field(self, name: str, value: str) -> Response:
         """With one more field."""

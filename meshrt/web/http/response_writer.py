@@ -1,17 +1,16 @@
-"""Responses, and their bytes."""
+"""Serialization of responses (RFC 9112)."""
 
 from __future__ import annotations
 
 import re
 from functools import lru_cache
 from http import HTTPStatus
+from time import time
 from typing import Final
+from wsgiref.handlers import format_date_time
 
-from meshrt.web.http.request_parser import TOKEN, Head, Request
-from meshrt.web.http.response import Fields, Response, WrongResponse, encoded
-
-JSON: Final = "application/json; charset=utf-8"
-"""What a body is if nobody says otherwise."""
+from meshrt.web.http.request_parser import TOKEN, BadRequest, Head, Request
+from meshrt.web.http.response import BODILESS, Fields, Response, WrongResponse, encoded, typed
 
 PACKED: Final = (("Content-Encoding", "gzip"), ("Vary", "Accept-Encoding"))
 """The fields of a body that is compressed."""
@@ -19,75 +18,81 @@ PACKED: Final = (("Content-Encoding", "gzip"), ("Vary", "Accept-Encoding"))
 REASONS: Final = {status.value: status.phrase for status in HTTPStatus}
 
 _WRONG_VALUE: Final = re.compile(r"[\r\n\0]")
-
-# These follow from the body and the connection, whatever a handler says.
-_OWN: Final = frozenset({"content-length", "connection", "transfer-encoding"})
+_SECURE: Final = re.compile(r";\s*secure\s*(?:[;=]|$)", re.I | re.A)
 
 SWITCHING: Final = 101
 """The status after which a connection speaks another protocol."""
 
-# Those whose answers have no body. 304 tells the length that there would be, if it tells one.
-BODILESS: Final = frozenset({204, 304})
+# These follow from the body and the connection, whatever a handler says.
+_OWN: Final = frozenset({"content-length", "connection", "transfer-encoding"})
 
 
-def plain(status: int) -> Response:
-    """An answer of the server itself."""
-    return Response(status, REASONS[status])
+def plain(status: int, fields: Fields = ()) -> Response:
+    """Return a response whose body is the reason phrase of `status`."""
+    return Response(status, REASONS[status], fields)
+
+
+def rejection(error: BadRequest) -> Response:
+    """Return the response to a request that its handler could not read."""
+    text = f"{REASONS[error.status]}: {error.message}"
+    return Response(error.status, text, (("Content-Type", "text/plain; charset=utf-8"),))
 
 
 def render(response: Response, request: Request) -> bytes:
-    """The bytes of a response to `request`. Raises `WrongResponse`."""
+    """Serialize a response to `request`. Raises `WrongResponse`."""
     status = response.status
-    start = _start(status, request.closing, response.fields)
+    body = response.body
+    binary = body.__class__ is bytes
+    start = _start(status, response.fields, binary, request.closing, request.secure, time() // 1)
+    if isinstance(body, str):
+        body = body.encode() if body.isascii() else encoded(body)
     if request.told is not None:
         request.answered(status)
     if status in BODILESS:
-        return f"{start}\r\n".encode()
-    body = response.body
-    if isinstance(body, str):
-        if body.isascii() and request.head.method != "HEAD":
-            return f"{start}Content-Length: {len(body)}\r\n\r\n{body}".encode()
-        body = encoded(body)
-    end = f"{start}Content-Length: {len(body)}\r\n\r\n".encode()
-    return end if request.head.method == "HEAD" else end + body
+        return start + b"\r\n"
+    sent = b"" if request.head.method == "HEAD" else body
+    return b"%bContent-Length: %d\r\n\r\n%b" % (start, len(body), sent)
 
 
-def start_of(response: Response, request: Request, field: str) -> bytes:
-    """The head of a response whose body is not its text. `field` tells where that ends. Raises
-    `WrongResponse`."""
-    start = _start(response.status, request.closing, response.fields)
-    request.answered(response.status)
-    return f"{start}{field}\r\n\r\n".encode() if field else f"{start}\r\n".encode()
+def start_of(response: Response, request: Request, framing: str) -> bytes:
+    """Serialize the head of a response whose body is sent separately. Raises `WrongResponse`.
+
+    `framing` is the field that says where the body ends, or "" if it ends with the connection.
+    """
+    status = response.status
+    start = _start(status, response.all_fields, False, request.closing, request.secure, time() // 1)
+    request.answered(status)
+    return start + (f"{framing}\r\n\r\n".encode() if framing else b"\r\n")
 
 
-@lru_cache(1000)
-def _start(status: int, closing: bool, fields: Fields) -> str:
-    """The status line and the fields, but for the length."""
-    # Those below 200 are followed by another one: for the client there would be no answer.
+@lru_cache(256)
+def _start(
+    status: int, fields: Fields, binary: bool, closing: bool, secure: bool, second: float
+) -> bytes:
+    """Serialize the status line and all fields except the length. `second` is the Unix time."""
+    # A client would take a status below 200 for an interim response, and keep waiting.
     if not 200 <= status <= 999:
         raise WrongResponse(f"there is no status {status}")
     lines = [f"HTTP/1.1 {status} {REASONS.get(status, 'Unknown')}"]
-    names = set()
-    own: list[str] = []
-    for name, value in fields:
+    if not any(name.lower() == "date" for name, _ in fields):
+        lines.append(f"Date: {format_date_time(second)}")
+    if closing:
+        lines.append("Connection: close")
+    for name, value in typed(status, fields, binary):
         if TOKEN.fullmatch(name) is None:
             raise WrongResponse(f"{name!r} is no name of a header")
         if _WRONG_VALUE.search(value):
             raise WrongResponse(f"header {name} has a line break or a NUL in it")
         lower = name.lower()
-        names.add(lower)
+        if secure and lower == "set-cookie" and not _SECURE.search(value):
+            value += "; Secure"
         if lower not in _OWN:
-            own.append(f"{name}: {value}")
-    if "content-type" not in names and status not in BODILESS:
-        lines.append(f"Content-Type: {JSON}")
-    if closing:
-        lines.append("Connection: close")
-    start = "\r\n".join([*lines, *own, ""])
-    return start if start.isascii() else start.encode("utf-8", "replace").decode()
+            lines.append(f"{name}: {value}")
+    return encoded("\r\n".join([*lines, ""]))
 
 
 def protocol_error_response(status: int) -> bytes:
-    """The answer to what is no request, after which the connection ends."""
+    """Serialize the response to a protocol error, after which the connection closes."""
     request = Request(Head("GET", "/"), None)
     request.closing = True
     return render(plain(status), request)

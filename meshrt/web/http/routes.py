@@ -10,10 +10,10 @@ import re
 from collections.abc import Callable, Generator, Mapping
 from typing import TYPE_CHECKING, Any, Final
 
-from meshrt.process.core.suspending import Suspending
+from meshrt.process.core.suspending import Suspending, call
 from meshrt.values.preemption_marks import preemptible_in_callback
-from meshrt.web.http.request_parser import Target
-from meshrt.web.http.response_writer import plain
+from meshrt.web.http.request_parser import BadRequest, Target
+from meshrt.web.http.response_writer import plain, rejection
 
 if TYPE_CHECKING:
     from meshrt.process.core.process import Process
@@ -70,10 +70,6 @@ class Router:
         return f"#Router<{len(self.routes)} routes>"
 
 
-def _not_found(_request: Request) -> Response:
-    return plain(404)
-
-
 class Routes:
     """The routes of a router, to be looked up by `find`."""
 
@@ -91,7 +87,8 @@ class Routes:
                 self._parameters.append((method, segments, wrapped))
             else:
                 self._exact.setdefault(pattern, []).append((method, wrapped))
-        self._missing = Target(self._wrap(_not_found), _NO_PARAMETERS)
+        self._methods = sorted({method for method, *_ in router.routes if method} | {"HEAD"})
+        self._missing = Target(self._wrap(self._unmatched), _NO_PARAMETERS)
 
     def find(self, method: str, path: str) -> Target:
         """The handler, inside of its middleware, and the parameters that the path has for it."""
@@ -105,17 +102,23 @@ class Routes:
             if (wanted is None or wanted == method) and len(pattern) == len(segments):
                 found = _match(pattern, segments)
                 if found is not None:
-                    return target._replace(parameters=found, path=_as_matched(path, pattern))
+                    return Target(target.handler, found, target.upload, _as_matched(path, pattern))
         for wanted, pattern, target in self._wildcards:
             if (wanted is None or wanted == method) and len(pattern) <= len(segments):
                 found = _match(pattern, segments)
                 if found is not None:
-                    return target._replace(parameters=found, path=_as_matched(path, pattern))
+                    return Target(target.handler, found, target.upload, _as_matched(path, pattern))
         return self._missing
+
+    def _unmatched(self, request: Request) -> Response:
+        """Return 405 if the path has routes for other methods (RFC 9110, 15.5.6), and else 404."""
+        path = request.head.path
+        allowed = [name for name in self._methods if self.find(name, path) is not self._missing]
+        return plain(405, (("Allow", ", ".join(allowed)),)) if allowed else plain(404)
 
     def _wrap(self, handler: Handler) -> Handler:
         for middleware in reversed(self._middleware):
-            handler = _around(middleware, handler)
+            handler = _around(middleware, _as_next(handler))
         return handler
 
 
@@ -150,7 +153,27 @@ def _around(middleware: Handler, following: Handler) -> Handler:
         return Suspending(wait)
 
     @preemptible_in_callback
-    def call(request: Request) -> Any:
+    def run(request: Request) -> Any:
         return middleware(request, following)
 
-    return call
+    return run
+
+
+def _as_next(handler: Handler) -> Handler:
+    """Wrap a handler so that middleware sees the response that the client would receive."""
+
+    @preemptible_in_callback
+    def wait(me: Process, request: Request) -> Generator[Any, Any, Any]:
+        try:
+            return (yield from call(me, handler, request)).for_request(request)
+        except BadRequest as error:
+            return rejection(error)
+
+    @preemptible_in_callback
+    def run(request: Request) -> Any:
+        try:
+            return handler(request).for_request(request)
+        except BadRequest as error:
+            return rejection(error)
+
+    return Suspending(wait) if handler.__class__ is Suspending else run

@@ -23,14 +23,14 @@ if TYPE_CHECKING:
 def serve(
     me: Process, router: Router, port: int, tls: ssl.SSLContext | None = None, address: str = ""
 ) -> Generator[Any, Any, None]:
-    """Listen on `port`, of one address or of all, and serve for ever. Returns if that cannot be,
-    after a line that says why."""
-    server = Server(current_reactor(), RequestParser(Routes(router).find))
+    """Listen on `port` of `address`, or of all addresses, and serve until the program stops.
+
+    Raises `StartupFailure` if the port cannot be opened.
+    """
+    server = Server(current_reactor(), RequestParser(Routes(router).find), tls is not None)
     kind = "HTTP" if tls is None else "HTTPS"
     connected = partial(HttpConnection, server)
     listener = announce(kind, "[::]", server.reactor, port, connected, tls, address)
-    if listener is None:
-        return
     for route in router.idle():
         write_error(f"[mesh-rt] HTTP route that never matches: {route}\n", report=True)
     scheduler.hold("HTTP server")

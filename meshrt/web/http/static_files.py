@@ -17,6 +17,7 @@ from urllib.parse import quote, unquote_to_bytes
 
 from trio import to_thread
 
+from meshrt.system.offload import OFFLOAD
 from meshrt.web.http.response import Deferred, Response
 from meshrt.web.http.response_writer import PACKED, plain, start_of
 
@@ -76,13 +77,14 @@ class FileResponse(Deferred):
     below `root` is followed when the file is opened.
     """
 
-    __slots__ = ("_packed", "_path", "_root")
+    __slots__ = ("_packed", "_path", "_request", "_root")
 
     def __init__(self, path: str, root: str | None = None) -> None:
         super().__init__(200, "", ())
         self._path = path
         self._root = root
         self._packed = False
+        self._request: Request | None = None
 
     def compressed(self) -> FileResponse:
         """The same, compressed if it is text."""
@@ -96,53 +98,74 @@ class FileResponse(Deferred):
         of_file = ("content-type", "content-disposition", "content-encoding")
         return tuple(field for field in self.fields if field[0].lower() not in of_file)
 
+    def for_request(self, request: Request) -> Response:
+        made = copy(self)
+        made._request = request
+        return made
+
+    def preview(self) -> Response:
+        if self._request is None:
+            return self
+        try:
+            file, size, changed = OFFLOAD.wait(_open, self._path, self._root)
+        except (OSError, ValueError):
+            return plain(404, self._added)
+        file.close()
+        return self._select(self._request, size, changed)[0]
+
     def follow(
         self, me: Process, connection: HttpConnection, request: Request
     ) -> Generator[Any, Any, object]:
-        """Send as much of it as the client wants. 404 if there is none."""
+        """Send the part of the file that the client asks for, or 404 if there is no file."""
         try:
             file, size, changed = yield from me.trio(
                 to_thread.run_sync, _open, self._path, self._root
             )
         except (OSError, ValueError):
-            missing = plain(404)
-            connection.respond(
-                request, Response(404, missing.body, (*missing.fields, *self._added))
-            )
+            connection.respond(request, plain(404, self._added))
             return False
         with file:
-            type_ = content_type(self._path)
-            packed = self._packed and size <= _PACKED_AT_MOST and type_.startswith(TEXTS)
-            # Ranges count the bytes of what the tag is for.
-            tag = f'"{changed:x}-{size:x}{"-gzip" if packed else ""}"'
-            fields = (
-                ("Content-Type", type_),
-                ("Last-Modified", formatdate(changed // 1_000_000_000, usegmt=True)),
-                ("ETag", tag),
-                ("Accept-Ranges", "bytes"),
-                *self.fields,
-            )
-            if _is_known(request, tag, changed):
-                connection.respond(request, Response(304, "", (*fields[1:3], *self._added)))
+            response, part = self._select(request, size, changed)
+            if part is None:
+                if response.status == 200:
+                    response.body = yield from me.trio(to_thread.run_sync, _pack, file)
+                connection.respond(request, response)
                 return False
-            if packed:
-                data = yield from me.trio(to_thread.run_sync, _pack, file)
-                connection.respond(request, Response(200, data, (*fields, *PACKED)))
-                return False
-            wanted = _range(request, size, tag)
-            if wanted is None:
-                unsatisfied = (("Content-Range", f"bytes */{size}"), *self._added)
-                connection.respond(request, Response(416, "", unsatisfied))
-                return False
-            first, end = wanted
-            response = Response(200, "", fields)
-            if (first, end) != (0, size):
-                covered = ("Content-Range", f"bytes {first}-{end - 1}/{size}")
-                response = Response(206, "", (*fields, covered))
+            first, end = part
             connection.send(start_of(response, request, f"Content-Length: {end - first}"))
             if request.head.method != "HEAD":
                 yield from self._send(me, connection, file, first, end)
             return connection.closed
+
+    def _select(
+        self, request: Request, size: int, changed: int
+    ) -> tuple[Response, tuple[int, int] | None]:
+        """Return the response without its body, and the start and end offsets of the part to send.
+
+        There are no offsets if the response has no body, or if the body is the compressed file.
+        """
+        type_ = content_type(self._path)
+        packed = self._packed and size <= _PACKED_AT_MOST and type_.startswith(TEXTS)
+        # Ranges count the bytes of what the tag is for.
+        tag = f'"{changed:x}-{size:x}{"-gzip" if packed else ""}"'
+        fields = (
+            ("Content-Type", type_),
+            ("Last-Modified", formatdate(changed // 1_000_000_000, usegmt=True)),
+            ("ETag", tag),
+            ("Accept-Ranges", "bytes"),
+            *self.fields,
+        )
+        if _is_known(request, tag, changed):
+            return Response(304, "", (*fields[1:3], *self._added)), None
+        if packed:
+            return Response(200, "", (*fields, *PACKED)), None
+        part = _range(request, size, tag)
+        if part is None:
+            return Response(416, "", (("Content-Range", f"bytes */{size}"), *self._added)), None
+        if part == (0, size):
+            return Response(200, "", fields), part
+        covered = ("Content-Range", f"bytes {part[0]}-{part[1] - 1}/{size}")
+        return Response(206, "", (*fields, covered)), part
 
     def _send(
         self, me: Process, connection: HttpConnection, file: BinaryIO, first: int, end: int
@@ -246,8 +269,6 @@ class Folder:
 
     def answer(self, me: Process, request: Request) -> Generator[Any, Any, Response]:
         """The response to `request`."""
-        if request.head.method not in ("GET", "HEAD"):
-            return Response(405, "Method Not Allowed", (("Allow", "GET, HEAD"),))
         below = request.head.path.removeprefix(self._prefix)
         try:
             name = unquote_to_bytes(below.lstrip("/")).decode()

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any, Final
 from meshrt.crash_report import report
 from meshrt.process.core.suspending import Suspending, call
 from meshrt.values.preemption_marks import preemptible_in_callback
-from meshrt.web.http.response import Deferred, Response
-from meshrt.web.http.response_writer import BODILESS, start_of
+from meshrt.web.http.response import BODILESS, Deferred, Fields, Response, encoded
+from meshrt.web.http.response_writer import start_of
 
 if TYPE_CHECKING:
     from meshrt.process.core.process import Process
@@ -25,14 +25,14 @@ _AHEAD: Final = 65536
 
 
 class Streamed(Deferred):
-    """An answer whose body `function(write)` writes."""
+    """A response whose body `function(write)` writes, as bytes if `binary` and else as strings."""
 
     __slots__ = ("_function",)
 
     def __init__(
-        self, status: int, fields: tuple[tuple[str, str], ...], function: Callable[..., Any]
+        self, status: int, fields: Fields, function: Callable[..., Any], binary: bool = False
     ) -> None:
-        super().__init__(status, "", fields)
+        super().__init__(status, b"" if binary else "", fields)
         self._function = function
 
     @preemptible_in_callback
@@ -51,8 +51,8 @@ class Streamed(Deferred):
         if request.head.method == "HEAD":
             return False
 
-        def write(me: Process, text: str) -> Generator[Any, Any, bool]:
-            data = text.encode("utf-8", "replace")
+        def write(me: Process, piece: str | bytes) -> Generator[Any, Any, bool]:
+            data = encoded(piece)
             if data:
                 connection.send(b"%x\r\n%b\r\n" % (len(data), data) if chunked else data)
             if len(connection.unsent) > _AHEAD:

@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, Any
 from meshrt.process.core.suspending import call
 from meshrt.values import Map, Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
-from meshrt.values.structs.http_response import HttpResponse
-from meshrt.web.http.request_parser import HttpError, Request, RequestParser
+from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
+from meshrt.web.http.request_parser import BadRequest, HttpError, Request, RequestParser
 from meshrt.web.http.response import Deferred, Response, WrongResponse
-from meshrt.web.http.response_writer import SWITCHING, render
+from meshrt.web.http.response_writer import SWITCHING, rejection, render
 from meshrt.web.http.routes import Router, Routes
 
 if TYPE_CHECKING:
@@ -26,9 +26,9 @@ class _Recorder:
     unsent = b""
     streaming = False
 
-    def __init__(self, body: str) -> None:
-        self.data = b""
-        self._body = body.encode("utf-8", "replace")
+    def __init__(self, body: bytes) -> None:
+        self.data = bytearray()
+        self._body = body
 
     def piece(self, _me: Process) -> Generator[Any, Any, bytes]:
         yield from ()
@@ -52,35 +52,56 @@ class _Recorder:
 def dispatch(
     me: Process, router: Router, method: str, target: str, body: str, headers: Map | None = None
 ) -> Generator[Any, Any, HttpResponse]:
-    """What a client would get. Fails with what it could not send, and as the handler does."""
+    """Call `dispatch_bytes` with a text body. Panics if the body of the response is not UTF-8."""
+    data = body.encode("utf-8", "surrogatepass")
+    response = yield from dispatch_bytes(me, router, method, target, data, headers)
+    try:
+        return HttpResponse(response.status, response.body.decode(), response.headers)
+    except UnicodeDecodeError:
+        raise Panic("HTTP.dispatch: the response is not UTF-8. Use HTTP.dispatch_bytes") from None
+
+
+@preemptible_in_callback
+def dispatch_bytes(
+    me: Process, router: Router, method: str, target: str, body: bytes, headers: Map | None = None
+) -> Generator[Any, Any, HttpBytesResponse]:
+    """Return the response that a client would receive, without `Date` so that it is repeatable.
+
+    Panics if the request is malformed, if the handler panics, or if the response cannot be sent.
+    """
     fields = {"Host": "localhost", **dict(headers.items() if headers is not None else ())}
     lines = "".join(f"{name}: {value}\r\n" for name, value in fields.items())
     head = f"{method} {target} HTTP/1.1\r\n{lines}\r\n"
     try:
-        read = RequestParser(Routes(router).find).read(head.encode("utf-8", "replace"))
+        read = RequestParser(Routes(router).find).read(head.encode("utf-8", "surrogatepass"))
     except HttpError:
         read = None
     if read is None:
         raise Panic(f"HTTP.dispatch: {method} {target} is no request")
     asked, _ = read
-    # Else the body might come in chunks.
+    # A response to an HTTP/1.0 client is never chunked.
     asked.old = True
     recorder: Any = _Recorder(body)
     request = Request(asked, recorder)
-    request.body = body.encode()
-    response = yield from call(me, asked.handler, request)
+    request.body = body
+    try:
+        response = yield from call(me, asked.handler, request)
+    except BadRequest as error:
+        response = rejection(error)
     try:
         if response.status == SWITCHING:
-            # From here on it is no HTTP.
-            return HttpResponse(SWITCHING, "", Map())
+            # What follows is not HTTP.
+            return HttpBytesResponse(SWITCHING, b"", Map())
         if isinstance(response, Deferred):
             yield from response.follow(me, recorder, request)
         else:
             recorder.respond(request, response)
     except WrongResponse as wrong:
         raise Panic(f"HTTP.dispatch: {wrong}") from None
-    start, _, rest = recorder.data.partition(b"\r\n\r\n")
-    status, *rows = start.decode("utf-8", "replace").split("\r\n")
+    start, _, rest = bytes(recorder.data).partition(b"\r\n\r\n")
+    status, *rows = start.decode().split("\r\n")
+    if not any(name.lower() == "date" for name, _ in response.fields):
+        rows = [row for row in rows if not row.startswith("Date: ")]
     pairs = [row.split(": ", 1) for row in rows if row != "Connection: close"]
     found = Map.from_pairs((name.lower(), value) for name, value in pairs)
-    return HttpResponse(int(status.split(" ")[1]), rest.decode("utf-8", "replace"), found)
+    return HttpBytesResponse(int(status.split(" ")[1]), rest, found)

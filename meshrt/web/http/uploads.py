@@ -6,7 +6,7 @@ import os
 import tempfile
 from collections.abc import Callable, Generator
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, BinaryIO
 
 from trio import to_thread
 
@@ -27,17 +27,33 @@ class Upload:
 
     @preemptible_in_callback
     def answer(self, me: Process, request: Request) -> Generator[Any, Any, Response]:
-        """Receive the body, and call the handler. The file is removed afterwards, unless it has
-        been moved."""
+        """Write the body to a temporary file, call the handler, and remove the file."""
         descriptor, path = yield from me.trio(to_thread.run_sync, tempfile.mkstemp, ".upload")
         try:
-            with os.fdopen(descriptor, "wb", buffering=0) as file:
+            with os.fdopen(descriptor, "wb") as file:
                 connection = request.origin
                 while data := (yield from connection.piece(me)):
-                    yield from me.trio(to_thread.run_sync, file.write, data)
+                    yield from me.trio(to_thread.run_sync, _write, file, data)
             request.file = path
             response: Response = yield from call(me, self._handler, request)
-            return response
-        finally:
-            with suppress(OSError):
-                os.unlink(path)
+        except Exception:
+            yield from me.trio(to_thread.run_sync, _remove, path)
+            raise
+        except BaseException:
+            # A process that is exiting cannot wait for a thread.
+            _remove(path)
+            raise
+        yield from me.trio(to_thread.run_sync, _remove, path)
+        return response
+
+
+def _write(file: BinaryIO, data: bytes) -> None:
+    """Write all of `data` or raise. An unbuffered write to a full disk would write only a part."""
+    file.write(data)
+    file.flush()
+
+
+def _remove(path: str) -> None:
+    """Remove a file unless the handler has moved it. For a large file, this takes long."""
+    with suppress(OSError):
+        os.unlink(path)
