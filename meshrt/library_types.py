@@ -237,6 +237,7 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
         LibraryType("Query", ("meshrt.sql.query.Query",), unsendable="a query"),
         LibraryType("Expr", ("meshrt.sql.expression.Expression",), unsendable="an SQL expression"),
         LibraryType("Changeset", ("meshrt.sql.changeset.Changeset",), unsendable="a changeset"),
+        LibraryType("FormPart", ("meshrt.values.structs.form_part.FormPart",)),
         LibraryType("BootstrapStatus", ("meshrt.values.structs.bootstrap_status.BootstrapStatus",)),
         *(
             LibraryType(name, (f"meshrt.values.structs.continuity.{name}",))

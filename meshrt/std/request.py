@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 from meshrt.library import mesh
-from meshrt.values import NONE, Some, Variant
+from meshrt.values import NONE, List, Map, Some, Variant
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
+    from collections.abc import Generator
+    from typing import Any
+
+    from meshrt.process import Process
     from meshrt.web.http.request_parser import Request
 
 
@@ -52,10 +56,40 @@ def body_bytes(request: Request) -> bytes:
     return request.body
 
 
+@mesh("Request.form", "(Request) -> Map<String, String>", suspends=True)
+def form(me: Process, request: Request) -> Generator[Any, Any, Map]:
+    """Returns the text fields of a URL-encoded or multipart form. Of several fields with one name,
+    the last wins; `Request.parts` returns all of them, and the files. Fails like `Request.parts`,
+    and with 400 if a field is not UTF-8.
+
+    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/", fn r -> HTTP.response(200,
+        Map.get(Request.form(r), "tea")) end), "POST", "/", "tea=earl+grey").body == "earl grey"
+    """
+    from meshrt.web.http import forms
+
+    return forms.text_fields((yield from forms.parts(me, request)))
+
+
+@mesh("Request.parts", "(Request) -> List<FormPart>", suspends=True)
+def parts(me: Process, request: Request) -> Generator[Any, Any, List]:
+    """Returns the fields and files of a multipart (RFC 7578) or URL-encoded form, in order. A
+    `FormPart` has `name`, `filename :: Option<String>`, `content_type` and `body :: Bytes`. The
+    client chooses `filename`, so never use it as a path. Each call parses the body again. The
+    handler stops and the server responds with 400 if the form is malformed, with 413 if it has more
+    than 10,000 parts, and with 415 if the body is not a form.
+
+    Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/", fn r -> HTTP.response(200,
+        List.head(Request.parts(r)).name) end), "POST", "/", "tea=green").body == "tea"
+    """
+    from meshrt.web.http import forms
+
+    return List.adopt((yield from forms.parts(me, request)))
+
+
 @mesh("Request.header", "(Request, String) -> Option<String>", process=True, reads=True)
 def header(request: Request, name: str) -> Variant:
-    """Returns the header with that name, ignoring case. If its value is not UTF-8, the handler stops
-    and the server responds with 400.
+    """Returns the header with that name, ignoring case. If its value is not UTF-8, the handler
+    stops and the server responds with 400.
 
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/u/:id", fn r -> HTTP.response(200,
         "${Request.header(r, "X-Own")}") end), "GET", "/u/7?q=1", "").body == "None"
@@ -89,8 +123,8 @@ def param(request: Request, name: str) -> Variant:
 
 @mesh("Request.cookie", "(Request, String) -> Option<String>", process=True, reads=True)
 def cookie(request: Request, name: str) -> Variant:
-    """Returns the percent-decoded value of a cookie. If the value is not UTF-8, the handler stops and
-    the server responds with 400.
+    """Returns the percent-decoded value of a cookie. If the value is not UTF-8, the handler
+    stops and the server responds with 400.
 
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/", fn r -> HTTP.response(200,
         "${Request.cookie(r, "id")}") end), "GET", "/", "").body == "None"

@@ -59,6 +59,12 @@ class Page:
         """Wait until the page has come that was asked for."""
         self._browser.event("Page.loadEventFired", self._session)
 
+    def wait_for_path(self, path: str) -> None:
+        """Wait until a navigation has loaded the page at `path`."""
+        self.loaded()
+        while self.value("location.pathname") != path:
+            self.loaded()
+
     def reload(self) -> None:
         """Load the page again."""
         self.ask("Page.reload")

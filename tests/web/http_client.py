@@ -60,7 +60,10 @@ class Client:
         return rest
 
     def head(self) -> tuple[int, dict[str, str]]:
-        """Status and fields of the next answer."""
+        """Return the status and the fields of the next response.
+
+        Every final response must have a `Date`. It is left out of the result, because it varies.
+        """
         while b"\r\n\r\n" not in self._rest:
             data = self.socket.recv(65536)
             assert data, f"the connection ended after {self._rest!r}"
@@ -72,7 +75,10 @@ class Client:
         fields = [line.split(": ", 1) for line in lines]
         names = [name.lower() for name, _ in fields]
         assert len(set(names)) == len(names), lines
-        return int(found[1]), {name.lower(): value for name, value in fields}
+        status, by_name = int(found[1]), {name.lower(): value for name, value in fields}
+        date = by_name.pop("date", "")
+        assert status < 200 or re.fullmatch(r"\w{3}, \d\d \w{3} \d{4} [\d:]{8} GMT", date), lines
+        return status, by_name
 
     def take(self, size: int) -> bytes:
         """The next bytes, so many."""

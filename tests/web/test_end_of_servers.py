@@ -137,3 +137,21 @@ def test_a_port_that_is_taken(start: Callable[[str], Program]) -> None:
         f"[mesh-rt] Failed to start HTTP server on [::]:{port}: "
         "Address already in use (os error 98)\n"
     )
+
+
+def test_failed_server_in_another_process_exits_the_program(
+    start: Callable[[str], Program],
+) -> None:
+    program = start("""
+actor sockets() do
+  Ws.serve(fn conn -> 1 end, fn conn, text -> 1 end, fn conn -> 1 end, 65536)
+end
+
+fn main() do
+  spawn(sockets)
+  HTTP.serve(HTTP.router(), 0)
+end
+""")
+    status, _, errors = program.end()
+    assert status == 1
+    assert "Failed to start WebSocket server" in errors

@@ -45,6 +45,12 @@ def test_requests(ports: tuple[int, int], context: ssl.SSLContext) -> None:
             assert client.answer().body == "0123456789" * (1 << 20)
 
 
+def test_cookies_are_secure(ports: tuple[int, int], context: ssl.SSLContext) -> None:
+    with Client(ports[1], context) as client:
+        cookie = client.ask("/login").fields["set-cookie"]
+    assert cookie == "id=7; Path=/; HttpOnly; SameSite=Lax; Secure"
+
+
 def test_websockets(ports: tuple[int, int], context: ssl.SSLContext) -> None:
     with Peer(ports[0], "/", context) as peer:
         for size in (5, 500_000):

@@ -310,6 +310,15 @@ BUILT_IN_STRUCTS: dict[str, StructInfo] = {
             "error": STRING,
         },
     ),
+    "FormPart": _built_in_struct(
+        "FormPart",
+        {
+            "name": STRING,
+            "filename": TCon("Option", (STRING,)),
+            "content_type": STRING,
+            "body": TCon("Bytes"),
+        },
+    ),
     "ContinuityAuthorityStatus": _built_in_struct(
         "ContinuityAuthorityStatus",
         {"cluster_role": STRING, "promotion_epoch": INT, "replication_health": STRING},

@@ -2,6 +2,7 @@
 
 request_parser, body_parser  parsing of requests, without I/O
 cookies                      cookie headers
+forms                        URL-encoded and multipart forms
 response                     the response that a handler returns
 response_writer              serialization of responses
 static_files                 static files, ranges and conditional requests

@@ -54,7 +54,7 @@ class Server:
 
     Attributes:
         secure: Whether the server uses TLS.
-        ended: None until the server stops accepting. Then it is set when the last connection closes.
+        ended: None while the server accepts connections. Set when the last one has closed.
     """
 
     __slots__ = ("connections", "ended", "parser", "reactor", "secure")

@@ -275,7 +275,7 @@ class RequestParser:
         return Head(method, path, query, lines, target, framing), end
 
     def _parse_line(self, line: bytes) -> tuple[str, str, str, bool, str, Target]:
-        """Return the method, path, query, whether it is HTTP/1.0, the host if any, and the route."""
+        """Return the method, path, query, whether it is HTTP/1.0, any host, and the route."""
         try:
             found = _LINE.fullmatch(line.removeprefix(b"\r\n").decode())
         except UnicodeDecodeError:

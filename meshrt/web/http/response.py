@@ -36,7 +36,7 @@ def encoded(text: str | bytes) -> bytes:
 
 
 def typed(status: int, fields: Fields, binary: bool) -> Fields:
-    """Return `fields` with the default `Content-Type` for a text or binary body, if they have none."""
+    """Return `fields` with the default `Content-Type` of a text or binary body, if needed."""
     if status in BODILESS or any(name.lower() == "content-type" for name, _ in fields):
         return fields
     default = "application/octet-stream" if binary else "application/json; charset=utf-8"

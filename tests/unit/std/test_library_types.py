@@ -34,6 +34,7 @@ from meshrt.values import (
 from meshrt.values.collections.iter import Iter
 from meshrt.values.decimal import decimal_of
 from meshrt.values.structs.bootstrap_status import BootstrapStatus
+from meshrt.values.structs.form_part import FormPart
 from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
 from meshrt.web.http.response import Response
 from meshrt.web.http.routes import Router
@@ -70,6 +71,7 @@ VALUES: dict[str, Any] = {
     "Query": Query("a"),
     "Expr": Expression("a"),
     "Changeset": Changeset(EMPTY, EMPTY, EMPTY),
+    "FormPart": FormPart("a", Some("a.txt"), "text/plain", b""),
     "BootstrapStatus": BootstrapStatus("standalone", "", "", 0),
 }
 OF_RUNNING_PROGRAMS = {"Pid", "Request", "PgConn", "PoolHandle"}

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from meshrt.web.http.request_parser import Head, Request
-from meshrt.web.http.response_writer import Response
+from meshrt.web.http.response import Response
 from meshrt.web.http.routes import Router, Routes
 
 
@@ -36,7 +36,7 @@ MIXED = router((None, "/*"), ("GET", "/u/:id"), ("GET", "/u/me"))
         (router((None, "/api/*")), "GET", "/api/", ("1", {})),
         (router((None, "/api/*")), "GET", "/api/a/b", ("1", {})),
         (router((None, "/api/*")), "GET", "/apis", ("Not Found", {})),
-        (router(("GET", "/a")), "POST", "/a", ("Not Found", {})),
+        (router(("GET", "/a")), "POST", "/a", ("Method Not Allowed", {})),
         (router(("GET", "/a")), "GET", "/a/", ("Not Found", {})),
         (router((None, "/a/:x/:x")), "GET", "/a/1/2", ("1", {"x": "2"})),
         (router((None, "/a/:x/*")), "GET", "/a/1/2/3", ("1", {"x": "1"})),
@@ -48,6 +48,22 @@ MIXED = router((None, "/*"), ("GET", "/u/:id"), ("GET", "/u/me"))
 )
 def test_routes(routes: Router, method: str, path: str, expected: tuple[str, object]) -> None:
     assert asked(routes, method, path) == expected
+
+
+@pytest.mark.parametrize(
+    ("method", "path", "allowed"),
+    [
+        ("DELETE", "/u/me", "GET, HEAD, PATCH, POST, PUT"),
+        ("POST", "/u/7", "GET, HEAD, PATCH"),
+        ("HEAD", "/u", "PATCH"),
+    ],
+)
+def test_wrong_method_gets_405_with_the_methods_of_all_matching_routes(
+    method: str, path: str, allowed: str
+) -> None:
+    routes = router(("PUT", "/u/me"), ("POST", "/u/me"), ("GET", "/u/:id"), ("PATCH", "/u/*"))
+    response = Routes(routes).find(method, path).handler(Request(Head(method, path), None))
+    assert (response.status, response.fields) == (405, (("Allow", allowed),))
 
 
 def test_routes_that_never_match_are_known() -> None:

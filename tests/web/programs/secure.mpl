@@ -25,6 +25,7 @@ fn main() do
   let router = HTTP.router()
     |> HTTP.ws_route("/live", fn _ -> 1 end, fn _, _ -> 1 end, fn _ -> 1 end, options)
     |> HTTP.on_post("/echo", fn request -> HTTP.response(200, Request.body(request)) end)
+    |> HTTP.on_get("/login", fn _ -> HTTP.set_cookie(HTTP.response(200, ""), "id", "7", -1) end)
     |> HTTP.on_get("/big", fn request -> HTTP.response(200, doubled("0123456789", 20)) end)
   HTTP.serve_tls(router, 0, certificate, key)
 end

@@ -1,0 +1,164 @@
+"""HTML forms: `multipart/form-data` (RFC 7578) and URL-encoded bodies (WHATWG URL, section 5)."""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from io import BytesIO
+from typing import TYPE_CHECKING, Any, Final
+from urllib.parse import unquote_to_bytes
+
+from multipart import (  # type: ignore[import-untyped]
+    MultipartError,
+    MultipartSegment,
+    ParserLimitReached,
+    PushMultipartParser,
+    parse_options_header,
+)
+from trio import to_thread
+
+from meshrt.values import NONE, Map, Panic, Some
+from meshrt.values.structs.form_part import FormPart
+from meshrt.web.http.request_parser import BODY, HEAD, BadRequest, Request, valid_text
+
+if TYPE_CHECKING:
+    from meshrt.process.core.process import Process
+
+PARTS: Final = 10_000
+"""The maximum number of fields and files in a form."""
+
+# The number of bytes that are parsed before other processes get a turn: 5 ms of work at worst.
+_WINDOW: Final = 16 << 10
+
+# The number of bytes that are read at a time from the file of an upload.
+_READ: Final = 1 << 20
+
+_URL_ENCODED: Final = "application/x-www-form-urlencoded"
+_TEXT: Final = "text/plain"
+
+
+def parts(me: Process, request: Request) -> Generator[Any, Any, list[FormPart]]:
+    """Return the fields and files of the form in the body of `request`, in order.
+
+    Raises `BadRequest` with status 400 if the form is malformed, 413 if it exceeds a limit, and 415
+    if the body is not a form.
+    """
+    kind, options = parse_options_header(request.header("Content-Type") or _URL_ENCODED)
+    parser: _UrlEncoded | _Multipart
+    try:
+        if kind == _URL_ENCODED:
+            parser = _UrlEncoded()
+        elif kind == "multipart/form-data":
+            parser = _Multipart(options.get("boundary", ""))
+        else:
+            raise BadRequest("the request body is not a form", 415)
+        if hasattr(request, "file"):
+            with (yield from me.trio(to_thread.run_sync, open, request.file, "rb")) as file:
+                while data := (yield from me.trio(to_thread.run_sync, file.read, _READ)):
+                    yield from _feed(parser, data)
+        else:
+            yield from _feed(parser, request.body)
+        parser.close()
+    except MultipartError as error:
+        status = 413 if isinstance(error, ParserLimitReached) else 400
+        raise BadRequest(f"invalid multipart form: {error.args[0]}", status) from None
+    except OSError as error:
+        raise Panic(f"cannot read the form from {request.file}: {error.strerror}") from None
+    return parser.parts
+
+
+def text_fields(found: list[FormPart]) -> Map:
+    """Return the parts that are not files. Raises `BadRequest` if one is not UTF-8."""
+    fields = [part for part in found if part.filename is NONE]
+    # The body of an upload can be so large that decoding it would stall other processes.
+    if sum(len(part.body) for part in fields) > BODY:
+        raise BadRequest("the text fields of the form are too large", 413)
+    return Map.from_pairs((part.name, valid_text(part.body, "a form field")) for part in fields)
+
+
+def _feed(parser: _UrlEncoded | _Multipart, data: bytes) -> Generator[Any, Any, None]:
+    for start in range(0, len(data), _WINDOW):
+        if start:
+            yield True
+        parser.feed(data[start : start + _WINDOW])
+        _check_count(parser.parts)
+
+
+def _check_count(found: list[FormPart]) -> None:
+    if len(found) > PARTS:
+        raise BadRequest(f"the form has more than {PARTS} fields", 413)
+
+
+class _Multipart:
+    """An incremental parser for `multipart/form-data`. Raises `MultipartError`."""
+
+    def __init__(self, boundary: str) -> None:
+        self.parts: list[FormPart] = []
+        self._parser = PushMultipartParser(boundary)
+        self._segment: Any = None
+        self._body = BytesIO()
+
+    def feed(self, data: bytes) -> None:
+        for event in self._parser.parse(data):
+            if isinstance(event, MultipartSegment):
+                if not event.name:
+                    raise MultipartError("A part has no name")
+                self._segment, self._body = event, BytesIO()
+            elif event is not None:
+                self._body.write(event)
+            else:
+                segment = self._segment
+                filename = NONE if segment.filename is None else Some(segment.filename)
+                kind = segment.header("Content-Type", _TEXT)
+                self.parts.append(FormPart(segment.name, filename, kind, self._body.getvalue()))
+
+    def close(self) -> None:
+        self._parser.close()
+
+
+class _UrlEncoded:
+    """An incremental parser for `application/x-www-form-urlencoded`. Raises `BadRequest`."""
+
+    def __init__(self) -> None:
+        self.parts: list[FormPart] = []
+        # The end of the input so far, if it may be an incomplete percent-escape.
+        self._rest = b""
+        # The name of the current field once its `=` has arrived, and the text after that.
+        self._name: bytes | None = None
+        self._text = BytesIO()
+
+    def feed(self, data: bytes) -> None:
+        data = self._rest + data
+        cut = data.rfind(b"%", -2)
+        data, self._rest = (data, b"") if cut < 0 else (data[:cut], data[cut:])
+        *complete, last = data.split(b"&")
+        for piece in complete:
+            self._append(piece)
+            self._end_field()
+        self._append(last)
+
+    def close(self) -> None:
+        # Separators end the last field, and show that `_rest` is not the start of an escape.
+        self.feed(b"&&")
+        _check_count(self.parts)
+
+    def _append(self, piece: bytes) -> None:
+        if self._name is None:
+            name, equals, piece = piece.partition(b"=")
+            self._text.write(_unquoted(name))
+            if self._text.tell() > HEAD:
+                raise BadRequest("the name of a form field is too long", 413)
+            if not equals:
+                return
+            self._name, self._text = self._text.getvalue(), BytesIO()
+        self._text.write(_unquoted(piece))
+
+    def _end_field(self) -> None:
+        text = self._text.getvalue()
+        if text or self._name is not None:
+            name, value = (text, b"") if self._name is None else (self._name, text)
+            self.parts.append(FormPart(valid_text(name, "a form field"), NONE, _TEXT, value))
+            self._name, self._text = None, BytesIO()
+
+
+def _unquoted(text: bytes) -> bytes:
+    return unquote_to_bytes(text.replace(b"+", b" "))

@@ -1,0 +1,83 @@
+"""Parsing of URL-encoded and multipart forms."""
+
+from __future__ import annotations
+
+from typing import Any
+from urllib.parse import parse_qsl
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from meshrt.web.http import forms
+from meshrt.web.http.request_parser import BadRequest, Head, Request
+
+URL_ENCODED = "application/x-www-form-urlencoded"
+MULTIPART = "multipart/form-data; boundary=x"
+PART = b'--x\r\nContent-Disposition: form-data; name="a"\r\n\r\n1\r\n'
+END = b"--x--\r\n"
+
+
+def parse(content_type: str, body: bytes) -> tuple[list[tuple[str, bytes]], int]:
+    """Return the names and bodies of the parts, and how often other processes got a turn."""
+    lines = f"\r\nContent-Type: {content_type}\r\n\r\n".encode()
+    request = Request(Head("POST", "/", "", lines), None)
+    request.body = body
+    me: Any = None
+    steps, turns = forms.parts(me, request), 0
+    try:
+        while True:
+            next(steps)
+            turns += 1
+    except StopIteration as end:
+        return [(part.name, part.body) for part in end.value], turns
+
+
+@given(st.text("a1=&%+26", max_size=30), st.integers(1, 5))
+def test_url_encoded_form_matches_urllib_wherever_it_is_cut(text: str, window: int) -> None:
+    pairs = parse_qsl(text, keep_blank_values=True, encoding="latin-1")
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(forms, "_WINDOW", window)
+        if all(name.isascii() for name, _ in pairs):
+            expected = [(name, value.encode("latin-1")) for name, value in pairs]
+            assert parse(URL_ENCODED, text.encode())[0] == expected
+        else:
+            with pytest.raises(BadRequest):
+                parse(URL_ENCODED, text.encode())
+
+
+@pytest.mark.parametrize(
+    ("content_type", "body"),
+    [
+        (URL_ENCODED, b"a=" + b"%" * 100_000),
+        (URL_ENCODED, b"&" * 100_000),
+        (MULTIPART, PART * 2000 + END),
+    ],
+    ids=["escapes", "separators", "parts"],
+)
+def test_other_processes_run_while_a_form_is_parsed(content_type: str, body: bytes) -> None:
+    assert parse(content_type, body)[1] >= len(body) // 20_000
+
+
+REJECTED = {
+    "not a form": (415, "application/json", b"{}"),
+    "too many fields": (413, URL_ENCODED, b"a&" * forms.PARTS + b"a"),
+    "long field name": (413, URL_ENCODED, b"a" * 9000),
+    "too many parts": (413, MULTIPART, PART * (forms.PARTS + 1) + END),
+    "long header": (413, MULTIPART, PART.replace(b'"a"', b"a" * 5000) + END),
+    "no boundary": (400, "multipart/form-data", PART + END),
+    "other boundary": (400, "multipart/form-data; boundary=y", PART + END),
+    "empty": (400, MULTIPART, b""),
+    "truncated": (400, MULTIPART, PART),
+    "no name": (400, MULTIPART, PART.replace(b'; name="a"', b"") + END),
+    "no disposition": (400, MULTIPART, b"--x\r\n\r\n1\r\n" + END),
+    "name is not UTF-8": (400, MULTIPART, PART.replace(b'"a"', b'"\xff"') + END),
+}
+
+
+@pytest.mark.parametrize("name", REJECTED)
+def test_invalid_form_is_rejected(name: str) -> None:
+    status, content_type, body = REJECTED[name]
+    with pytest.raises(BadRequest) as rejected:
+        parse(content_type, body)
+    assert rejected.value.status == status
