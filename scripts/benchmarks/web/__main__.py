@@ -25,7 +25,7 @@ from typing import NamedTuple
 from scripts.benchmarks.local import markdown, text
 from scripts.benchmarks.options import Parser, setting
 from scripts.benchmarks.remote.sides import Failed, answer
-from scripts.benchmarks.web.load import REQUESTS
+from scripts.benchmarks.web.load import BROWSER_FIELDS, request
 from tests.support.free_ports import free_ports
 
 HERE = Path(__file__).parent
@@ -34,7 +34,7 @@ ROOT = HERE.parents[2]
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Task:
-    """`name`: see `load.REQUESTS`. `goals`: how many times as many requests as each peer Mesh
+    """`name`: see `load.request`. `goals`: how many times as many requests as each peer Mesh
     should answer. `latency` means: what counts is the median, with at most so many ms."""
 
     title: str
@@ -187,7 +187,9 @@ def _beside(command: list[str]) -> list[str]:
 def _by_wrk(port: int, connections: int, seconds: float) -> Found:
     """As `measure`, with a connection for each request. The program only takes whole seconds."""
     command = ["wrk", "-t1", f"-c{connections}", f"-d{max(1, round(seconds))}", "--latency"]
-    command += ["-H", "Connection: close", f"http://127.0.0.1:{port}/hello"]
+    for field in (*BROWSER_FIELDS, "Connection: close"):
+        command += ["-H", field]
+    command += ["-s", str(HERE / "vary.lua"), f"http://127.0.0.1:{port}/hello"]
     run = subprocess.run(_beside(command), capture_output=True, text=True, check=False)
     rate = re.search(r"Requests/sec:\s+([\d.]+)", run.stdout)
     times = dict(re.findall(r"^\s+(50|99)%\s+([\d.]+[um]?s)$", run.stdout, re.MULTILINE))
@@ -213,7 +215,7 @@ def memory(connections: int = 2000) -> tuple[float, float]:
             return int(fields.partition("VmRSS:")[2].split()[0])
 
         def ask(stream: socket.socket) -> None:
-            stream.sendall(REQUESTS["hello"])
+            stream.sendall(request("hello"))
             assert stream.recv(1000).startswith(b"HTTP/1.1 200")
 
         with ExitStack() as open_:

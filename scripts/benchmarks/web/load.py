@@ -11,23 +11,62 @@ from __future__ import annotations
 import select
 import socket
 import sys
+from itertools import count
 from time import perf_counter
 
 from tests.support.websocket_frames import client_frame
 
 _BODY = b"x" * 10_240
 
-REQUESTS = {
-    "hello": b"GET /hello HTTP/1.1\r\nHost: localhost\r\nUser-Agent: bench\r\nAccept: */*\r\n\r\n",
-    "item": (
-        b"GET /items/42 HTTP/1.1\r\nHost: localhost\r\nUser-Agent: bench\r\nAccept: */*\r\n\r\n"
+BROWSER_FIELDS = (
+    "Host: localhost",
+    'sec-ch-ua: "Chromium";v="131", "Not_A Brand";v="24"',
+    "sec-ch-ua-mobile: ?0",
+    'sec-ch-ua-platform: "Linux"',
+    "User-Agent: Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) "
+    "Chrome/131.0.0.0 Safari/537.36",
+    "Accept: */*",
+    "Sec-Fetch-Site: same-origin",
+    "Sec-Fetch-Mode: cors",
+    "Sec-Fetch-Dest: empty",
+    "Referer: http://localhost/teas",
+    "Accept-Encoding: gzip, deflate, br, zstd",
+    "Accept-Language: en-US,en;q=0.9",
+    "Cookie: theme=dark; session=########",
+)
+"""The header fields of a `fetch` call in Chromium. `request` replaces the `#` signs."""
+
+
+def _template(line: str, *fields: str, body: bytes = b"") -> list[bytes]:
+    head = "\r\n".join([f"{line} HTTP/1.1", *BROWSER_FIELDS, *fields, "\r\n"])
+    return (head.encode() + body).split(b"########")
+
+
+_KEEP_ALIVE = "Connection: keep-alive"
+
+_TEMPLATES = {
+    "hello": _template("GET /hello", _KEEP_ALIVE),
+    "item": _template("GET /items/########", _KEEP_ALIVE),
+    "echo": _template(
+        "POST /echo",
+        *(_KEEP_ALIVE, "Content-Type: text/plain", f"Content-Length: {len(_BODY)}"),
+        body=_BODY,
     ),
-    "echo": b"POST /echo HTTP/1.1\r\nHost: localhost\r\nContent-Type: text/plain\r\n"
-    b"Content-Length: %d\r\n\r\n%b" % (len(_BODY), _BODY),
-    "new": b"GET /hello HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n",
-    "ws": client_frame(1, b"x" * 32),
+    "new": _template("GET /hello", "Connection: close"),
+    "ws": [client_frame(1, b"x" * 32)],
 }
-"""What is sent again and again. `new` takes a connection for each request."""
+
+_numbers = count()
+
+
+def request(task: str) -> bytes:
+    """Return the next request of `task`: hello, item, echo, new or ws.
+
+    No two HTTP requests are equal, so a cache of request heads gains nothing. `new` needs a
+    connection for each request.
+    """
+    return (b"%08x" % next(_numbers)).join(_TEMPLATES[task])
+
 
 _HANDSHAKE = (
     b"GET / HTTP/1.1\r\nHost: localhost\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
@@ -45,7 +84,7 @@ def connect(port: int, task: str) -> tuple[socket.socket, int]:
         while b"\r\n\r\n" not in answer:
             answer += stream.recv(4096)
         return stream, 34
-    stream.sendall(REQUESTS[task])
+    stream.sendall(request(task))
     answer = b""
     while b"\r\n\r\n" not in answer:
         answer += stream.recv(65536)
@@ -61,7 +100,6 @@ def connect(port: int, task: str) -> tuple[socket.socket, int]:
 
 def ask(port: int, connections: int, seconds: float, task: str) -> list[float]:
     """The times that answers took."""
-    data = REQUESTS[task]
     poll = select.epoll()
     open_: dict[int, list[object]] = {}
     times: list[float] = []
@@ -70,7 +108,7 @@ def ask(port: int, connections: int, seconds: float, task: str) -> list[float]:
         stream.setblocking(False)
         open_[stream.fileno()] = [stream, 0, perf_counter()]
         poll.register(stream, select.EPOLLIN)
-        stream.send(data)
+        stream.send(request(task))
     end = perf_counter() + seconds
     while (now := perf_counter()) < end:
         for number, _event in poll.poll(1):
@@ -81,13 +119,12 @@ def ask(port: int, connections: int, seconds: float, task: str) -> list[float]:
                 now = perf_counter()
                 times.append(now - state[2])  # type: ignore[operator]
                 state[1], state[2] = 0, now
-                stream.send(data)  # type: ignore[attr-defined]
+                stream.send(request(task))  # type: ignore[attr-defined]
     return times
 
 
 def ask_anew(port: int, seconds: float) -> list[float]:
     """As `ask`, with a new connection each time, sixteen at once."""
-    data = REQUESTS["new"]
     poll = select.epoll()
     open_: dict[int, tuple[socket.socket, float]] = {}
     times: list[float] = []
@@ -106,7 +143,7 @@ def ask_anew(port: int, seconds: float) -> list[float]:
         for number, event in poll.poll(1):
             stream, since = open_[number]
             if event & select.EPOLLOUT:
-                stream.send(data)
+                stream.send(request("new"))
                 poll.modify(stream, select.EPOLLIN)
             elif not stream.recv(65536):
                 times.append(perf_counter() - since)
