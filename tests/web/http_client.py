@@ -62,7 +62,8 @@ class Client:
     def head(self) -> tuple[int, dict[str, str]]:
         """Return the status and the fields of the next response.
 
-        Every final response must have a `Date`. It is left out of the result, because it varies.
+        Every response except `100 Continue` must have a `Date`. It varies, so the result
+        leaves it out.
         """
         while b"\r\n\r\n" not in self._rest:
             data = self.socket.recv(65536)
@@ -77,7 +78,7 @@ class Client:
         assert len(set(names)) == len(names), lines
         status, by_name = int(found[1]), {name.lower(): value for name, value in fields}
         date = by_name.pop("date", "")
-        assert status < 200 or re.fullmatch(r"\w{3}, \d\d \w{3} \d{4} [\d:]{8} GMT", date), lines
+        assert status == 100 or re.fullmatch(r"\w{3}, \d\d \w{3} \d{4} [\d:]{8} GMT", date), lines
         return status, by_name
 
     def take(self, size: int) -> bytes:

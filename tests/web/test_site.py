@@ -59,6 +59,12 @@ def test_websockets_on_the_port_of_the_server(site: int) -> None:
             assert client.ask("/").body == "page"
 
 
+def test_handshake_with_invalid_utf8_is_rejected(site: int) -> None:
+    with Client(site) as client:
+        client.send(handshake("/live/x", X_Name="latin").replace(b"latin", b"\xe4"))
+        assert client.answer().body == "Bad Request: a header is not valid UTF-8"
+
+
 def test_a_handshake_goes_through_middleware(site: int) -> None:
     with Client(site) as client:
         client.send(handshake("/live/x", X_Forbidden="yes"))

@@ -65,6 +65,11 @@ def start_of(response: Response, request: Request, framing: str) -> bytes:
     return start + (f"{framing}\r\n\r\n".encode() if framing else b"\r\n")
 
 
+def date_field(second: float | None = None) -> str:
+    """Return the `Date` field for a Unix time, by default now (RFC 9110, section 6.6.1)."""
+    return f"Date: {format_date_time(second)}"
+
+
 @lru_cache(256)
 def _start(
     status: int, fields: Fields, binary: bool, closing: bool, secure: bool, second: float
@@ -75,7 +80,7 @@ def _start(
         raise WrongResponse(f"there is no status {status}")
     lines = [f"HTTP/1.1 {status} {REASONS.get(status, 'Unknown')}"]
     if not any(name.lower() == "date" for name, _ in fields):
-        lines.append(f"Date: {format_date_time(second)}")
+        lines.append(date_field(second))
     if closing:
         lines.append("Connection: close")
     for name, value in typed(status, fields, binary):

@@ -8,6 +8,7 @@ from hashlib import sha1
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from meshrt.web.http.response_writer import date_field
 from meshrt.web.websocket import origins
 
 if TYPE_CHECKING:
@@ -35,6 +36,7 @@ class Refusal(NamedTuple):
         """Return the complete HTTP response."""
         return (
             f"HTTP/1.1 {self.status.value} {self.status.phrase}\r\nContent-Type: text/plain\r\n"
+            f"{date_field()}\r\n"
             f"Connection: close\r\nContent-Length: {len(self.body)}\r\n\r\n{self.body}"
         ).encode("ascii")
 
@@ -57,6 +59,11 @@ def _syntax_error(head: Head) -> str:
     fields = head.fields
     if head.method != "GET" or head.length:
         return "method must be GET"
+    try:
+        # The program receives all headers as strings.
+        head.field_lines.decode()
+    except UnicodeDecodeError:
+        return "a header is not valid UTF-8"
     if "websocket" not in _options(fields.get("upgrade", "")):
         return "missing or invalid Upgrade header"
     if "upgrade" not in _options(fields.get("connection", "")):
@@ -86,5 +93,5 @@ def accept_response(head: Head, protocol: str | None) -> bytes:
     selected = f"Sec-WebSocket-Protocol: {protocol}\r\n" if protocol else ""
     return (
         b"HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
-        b"Sec-WebSocket-Accept: %b\r\n%b\r\n"
-    ) % (b64encode(sha1(key + _GUID).digest()), selected.encode())
+        b"Sec-WebSocket-Accept: %b\r\n%b%b\r\n\r\n"
+    ) % (b64encode(sha1(key + _GUID).digest()), selected.encode(), date_field().encode())

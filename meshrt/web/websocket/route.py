@@ -7,7 +7,6 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING, Any
 
 from meshrt.sockets.reactor import current_reactor
-from meshrt.sockets.tls import EncryptedSocket
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import Deferred, Response
 from meshrt.web.websocket import handshake
@@ -55,9 +54,7 @@ def handler(callbacks: Callbacks) -> Callable[[Request], Response]:
     """Return a request handler that upgrades acceptable handshakes and rejects other requests."""
 
     def upgrade(request: Request) -> Response:
-        # A request from `HTTP.dispatch` has no socket.
-        is_tls = isinstance(getattr(request.origin, "socket", None), EncryptedSocket)
-        refusal = handshake.check(request.head, callbacks.options, is_tls)
+        refusal = handshake.check(request.head, callbacks.options, request.secure)
         if refusal is None:
             return Upgrade(callbacks)
         if refusal.status == HTTPStatus.FORBIDDEN:
