@@ -90,6 +90,7 @@ REFUSED = {
     "HTTP/2 by prior knowledge": (505, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"),
     "a garbled version": (400, got("GET /echo HTTP/1.x")),
     "no version": (400, got("GET /echo")),
+    "a fragment after a long host": (400, got(f"GET http://{'a' * 8000}# HTTP/1.1")),
     "another protocol": (400, got("GET /echo RTSP/1.0")),
     "a coding before chunked": (400, posted("Transfer-Encoding: gzip, chunked\r\n", "0\r\n\r\n")),
     "two blanks": (400, got("GET  /echo HTTP/1.1")),

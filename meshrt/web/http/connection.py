@@ -364,7 +364,7 @@ def answer(me: Process, connection: HttpConnection, request: Request) -> Generat
             if following is not None:
                 ahead += 1
                 if ahead % _IN_A_ROW == 0:
-                    yield True
+                    yield me.yield_turn()
             else:
                 if connection.closed:
                     return

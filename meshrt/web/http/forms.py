@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Generator
 from io import BytesIO
 from typing import TYPE_CHECKING, Any, Final
@@ -26,8 +27,8 @@ if TYPE_CHECKING:
 PARTS: Final = 10_000
 """The maximum number of fields and files in a form."""
 
-# The number of bytes that are parsed before other processes get a turn: 5 ms of work at worst.
-_WINDOW: Final = 16 << 10
+# The number of bytes that are parsed before other processes get a turn: a few ms at worst.
+_WINDOW: Final = 4 << 10
 
 # The number of bytes that are read at a time from the file of an upload.
 _READ: Final = 1 << 20
@@ -54,9 +55,9 @@ def parts(me: Process, request: Request) -> Generator[Any, Any, list[FormPart]]:
         if hasattr(request, "file"):
             with (yield from me.trio(to_thread.run_sync, open, request.file, "rb")) as file:
                 while data := (yield from me.trio(to_thread.run_sync, file.read, _READ)):
-                    yield from _feed(parser, data)
+                    yield from _feed(me, parser, data)
         else:
-            yield from _feed(parser, request.body)
+            yield from _feed(me, parser, request.body)
         parser.close()
     except MultipartError as error:
         status = 413 if isinstance(error, ParserLimitReached) else 400
@@ -75,10 +76,10 @@ def text_fields(found: list[FormPart]) -> Map:
     return Map.from_pairs((part.name, valid_text(part.body, "a form field")) for part in fields)
 
 
-def _feed(parser: _UrlEncoded | _Multipart, data: bytes) -> Generator[Any, Any, None]:
+def _feed(me: Process, parser: _UrlEncoded | _Multipart, data: bytes) -> Generator[Any, Any, None]:
     for start in range(0, len(data), _WINDOW):
         if start:
-            yield True
+            yield me.yield_turn()
         parser.feed(data[start : start + _WINDOW])
         _check_count(parser.parts)
 
@@ -130,7 +131,7 @@ class _UrlEncoded:
         data = self._rest + data
         cut = data.rfind(b"%", -2)
         data, self._rest = (data, b"") if cut < 0 else (data[:cut], data[cut:])
-        *complete, last = data.split(b"&")
+        *complete, last = re.split(rb"&+", data)
         for piece in complete:
             self._append(piece)
             self._end_field()

@@ -42,7 +42,7 @@ ANY_REQUEST_LINE: Final = b"POST / HTTP/1.1"
 
 TOKEN: Final = re.compile(r"[!#$%&'*+\-.^_`|~0-9A-Za-z]+")
 _LINE: Final = re.compile(rf"({TOKEN.pattern}) ([^\x00-\x20\x7f]+) HTTP/([0-9])(?:\.([0-9]))?")
-_ABSOLUTE: Final = re.compile(r"https?://([^/?#]+)([^#]*)", re.I | re.A)
+_ABSOLUTE: Final = re.compile(r"https?://([^/?#]+)((?:[/?][^#]*)?)", re.I | re.A)
 _HOST: Final = re.compile(r"(?:\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9\-._~%!$&'()*+,;=]*)(?::[0-9]*)?")
 _LONE: Final = re.compile(rb"(?<!\r)\n|\r(?=[^\n])")
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
 from typing import Any
 from urllib.parse import parse_qsl
 
@@ -23,7 +24,7 @@ def parse(content_type: str, body: bytes) -> tuple[list[tuple[str, bytes]], int]
     lines = f"\r\nContent-Type: {content_type}\r\n\r\n".encode()
     request = Request(Head("POST", "/", "", lines), None)
     request.body = body
-    me: Any = None
+    me: Any = SimpleNamespace(yield_turn=lambda: True)
     steps, turns = forms.parts(me, request), 0
     try:
         while True:
@@ -56,7 +57,7 @@ def test_url_encoded_form_matches_urllib_wherever_it_is_cut(text: str, window: i
     ids=["escapes", "separators", "parts"],
 )
 def test_other_processes_run_while_a_form_is_parsed(content_type: str, body: bytes) -> None:
-    assert parse(content_type, body)[1] >= len(body) // 20_000
+    assert parse(content_type, body)[1] >= len(body) // 5000
 
 
 REJECTED = {
