@@ -78,6 +78,12 @@ def test_routes(workers: list[Worker]) -> None:
     assert b.who("fail") == '{"error":"panic"}'
     b.write("get|fail|")
     b.expect("503")
+    # Each request has its own key, so most of these fall to another node.
+    for _ in range(10):
+        a.write("binary|bytes|")
+        assert a.match("binary (.*)")[1] == "200 ff"
+        a.write("binary|text|")
+        assert a.match(r"binary (\d+) .*")[1] == "400"
 
 
 def held_up_elsewhere(workers: list[Worker], name: str) -> Worker:

@@ -17,6 +17,7 @@ pub fn hello(request :: Request) -> Response do
   case Request.param(request, "name") do
     Some("fail") -> panic("no such name")
     Some("wait") -> hold_up(Request.body(request))
+    Some("bytes") -> HTTP.response_bytes(200, Request.body_bytes(request))
     Some("linger") -> linger(Request.body(request))
     Some(name) -> HTTP.response(200, "${name} at ${Node.self()}: ${Request.body(request)}")
     None -> HTTP.response(404, "")
@@ -68,6 +69,10 @@ fn obey(verb :: String, key :: String, text :: String) do
     "ask" -> record(Continuity.status(key))
     "get" -> println("${HTTP.dispatch(router(), "GET", "/hello/${key}", text).status}")
     "who" -> println("who ${HTTP.dispatch(router(), "POST", "/hello/${key}", text).body}")
+    "binary" -> do
+      let response = HTTP.dispatch_bytes(router(), "POST", "/hello/${key}", Bytes.from_list([255]))
+      println("binary ${response.status} ${Hex.encode(response.body)}")
+    end
     "state" -> println("state ${Continuity.authority_status()}")
     _ -> println("cannot ${verb}")
   end
