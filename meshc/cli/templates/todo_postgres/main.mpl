@@ -18,6 +18,6 @@ fn main() do
       HTTP.serve(build_router(), port())
     end
   end
-  # The database or the port cannot be had: whoever has started the program is to notice.
+  # `HTTP.serve` does not return, so the setup has failed. A service manager must notice that.
   exit(1)
 end
