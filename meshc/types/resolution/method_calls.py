@@ -253,15 +253,18 @@ class _Undecided:
 
 
 def _owners(cx: Context, name: str, arity: int) -> list[str]:
-    """The types of the library that may be meant by a method call with so many arguments, the
-    receiver included. Where the running program tells some apart from all others, it is one of
-    these: so a function that the library gets for another type changes no program."""
+    """Return the library types that have the method `name` with `arity`, counting the receiver.
+
+    Types that are dispatched by class win, and then those whose function has priority. A function
+    that is added to another type therefore does not change the meaning of a program.
+    """
     types = list(LIBRARY_TYPES)
     if is_field(cx, name):
         types = [owner for owner in types if not comes_last(f"{owner}.{name}")]
     owners = [owner for owner in types if _has_method(owner, name, arity)]
     return (
         [owner for owner in owners if owner in RECEIVERS]
+        or [owner for owner in owners if not comes_last(f"{owner}.{name}")]
         or owners
         or [owner for owner in types if _has_method(owner, name, None)]
     )

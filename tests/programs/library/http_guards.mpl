@@ -7,7 +7,10 @@ fn guard(request :: Request, next) -> Response do
   end
 end
 
-fn path(request) = HTTP.response(200, Request.path(request))
+# `Response` has a `body` too, but an unannotated receiver is a request.
+fn text(request) = request.body()
+
+fn path(request) = HTTP.response(200, Request.path(request) <> text(request))
 
 fn main() do
   let router = HTTP.router()
