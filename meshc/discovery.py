@@ -18,6 +18,8 @@ import os
 from meshc import MANIFEST as MANIFEST
 from meshc import PACKAGES
 from meshc import ProjectError as ProjectError
+from meshc.confinement import find_files, readable
+from meshrt.system.ownership import is_own
 
 MAIN = ("main.mpl",)
 TEST_SUFFIX = ".test.mpl"
@@ -64,13 +66,13 @@ def discover(path: str, *, packages: bool = True) -> Inputs:
     Raises ProjectError when there is nothing there or a file cannot be read.
     """
     if os.path.isdir(path):
-        names = sorted(_walk(path, ()))
+        names = _modules(path)
         files = [_read_input(path, name) for name in names]
         manifest = _manifest(path)
         for package in _package_roots(path, manifest) if packages else ():
             # What the project has itself comes before what a package brings.
             own = {MAIN, *names}
-            files += [_read_input(package, n) for n in sorted(_walk(package, ())) if n not in own]
+            files += [_read_input(package, n) for n in _modules(package) if n not in own]
         return Inputs(path, False, manifest, files)
     if not os.path.exists(path):
         what = "File" if path.endswith(".mpl") else "Project directory"
@@ -88,7 +90,11 @@ def discover(path: str, *, packages: bool = True) -> Inputs:
 
 
 def project_root(directory: str) -> str | None:
-    """The nearest directory at or above `directory` with a manifest, else with a `main.mpl`."""
+    """Return the nearest directory at or above `directory` with a manifest, else with a `main.mpl`.
+
+    A candidate counts only if it and that file belong to the current user, to root or to the owner
+    of `directory`. Otherwise any user could turn `/tmp` into the project of everything below it.
+    """
     return _nearest(directory, MANIFEST) or _nearest(directory, MAIN[0])
 
 
@@ -98,13 +104,25 @@ def is_module(path: str) -> bool:
     return os.path.isfile(path) and name != MAIN[0] and project_root(directory) is not None
 
 
-def _nearest(directory: str, name: str) -> str | None:
-    while not os.path.isfile(os.path.join(directory, name)):
+def _nearest(start: str, name: str) -> str | None:
+    directory = start
+    while not _marks_project(os.path.join(directory, name), start):
         above = os.path.dirname(directory)
         if above == directory:
             return None
         directory = above
     return directory
+
+
+def _marks_project(path: str, start: str) -> bool:
+    """Return whether `path` is a file that a search from the directory `start` can trust."""
+    if not os.path.isfile(path):
+        return False
+    try:
+        statuses = os.lstat(path), os.stat(os.path.dirname(path) or os.curdir)
+        return all(is_own(each) or each.st_uid == os.stat(start).st_uid for each in statuses)
+    except OSError:
+        return False
 
 
 def _with_imports(root: str, file: InputFile) -> list[InputFile]:
@@ -121,6 +139,7 @@ def _with_imports(root: str, file: InputFile) -> list[InputFile]:
                 if "/".join(parts) not in found:
                     shown = os.path.relpath(place)
                     shown = place if shown.startswith(os.pardir) else shown
+                    readable(place, *parts)
                     imported = _read_input("" if shown == os.curdir else shown, parts)
                     found[imported.relative] = imported
                     pending.append(imported)
@@ -159,12 +178,12 @@ def _path_of(root: str, module: list[str]) -> tuple[str, ...] | None:
 
 def _manifest(root: str) -> bytes | None:
     path = os.path.join(root, MANIFEST)
-    return _read(path, path) if os.path.isfile(path) else None
+    return _read(readable(root, MANIFEST), path) if os.path.isfile(path) else None
 
 
 def _package_roots(root: str, manifest: bytes | None) -> list[str]:
     """The directories of the packages that a project can import from."""
-    installed = _packages(os.path.join(root, *PACKAGES))
+    installed = _packages(root, *PACKAGES)
     if not may_depend(manifest):
         return installed
     from meshc.manifest.installed import package_roots
@@ -178,38 +197,25 @@ def may_depend(manifest: bytes | None) -> bool:
     return manifest is not None and b"=" in manifest.partition(b"dependencies")[2]
 
 
-def _packages(directory: str) -> list[str]:
-    """The directories with a manifest below `directory`, in the order of their names."""
+def _packages(root: str, *parts: str) -> list[str]:
+    """Return the directories with a manifest at or below `root/parts`, sorted by name."""
+    if not os.path.isdir(os.path.join(root, *parts)):
+        return []
+    directory = readable(root, *parts)
     if os.path.exists(os.path.join(directory, MANIFEST)):
         return [directory]
-    if not os.path.isdir(directory):
-        return []
     try:
         with os.scandir(directory) as entries:
-            inside = sorted(e.path for e in entries if e.is_dir(follow_symlinks=False))
+            inside = sorted(e.name for e in entries if e.is_dir(follow_symlinks=False))
     except OSError as error:
         raise ProjectError(f"Failed to read '{directory}': {error.strerror or error}") from None
-    return [package for path in inside for package in _packages(path)]
+    return [package for name in inside for package in _packages(directory, name)]
 
 
-def _walk(root: str, prefix: tuple[str, ...]) -> list[tuple[str, ...]]:
-    directory = os.path.join(root, *prefix)
-    found: list[tuple[str, ...]] = []
-    try:
-        with os.scandir(directory) as entries:
-            for entry in entries:
-                name = entry.name
-                if name.startswith("."):
-                    continue
-                # Links to directories are not followed: they could lead in circles.
-                if entry.is_dir(follow_symlinks=False):
-                    if name != "target" and not os.path.exists(os.path.join(entry.path, MANIFEST)):
-                        found += _walk(root, (*prefix, name))
-                elif name.endswith(".mpl") and not name.endswith(TEST_SUFFIX) and entry.is_file():
-                    found.append((*prefix, name))
-    except OSError as error:
-        raise ProjectError(f"Failed to read '{directory}': {error.strerror or error}") from None
-    return found
+def _modules(root: str) -> list[tuple[str, ...]]:
+    """Return the path components of the modules of a project or package, sorted."""
+    found = find_files(root, ".mpl", nested_projects=False)
+    return [parts for parts in found if not parts[-1].endswith(TEST_SUFFIX)]
 
 
 def _read_input(root: str, parts: tuple[str, ...]) -> InputFile:

@@ -23,6 +23,7 @@ from io import BytesIO
 from types import CodeType
 
 from meshc.build.program import ENTRY_MODULE, Program
+from meshc.confinement import writable
 from meshc.discovery import ProjectError
 
 _MAIN = """\
@@ -117,9 +118,10 @@ def _last_part(path: str) -> str:
 
 
 def unpacked_directory(path: str, output: str) -> str:
-    """Where the unpacked modules go: `target/NAME` in the project (or beside the file)."""
+    """Return the directory for the unpacked modules: `target/NAME` in the project, or beside the
+    file. Raises ProjectError if the path passes through a link."""
     base = path if os.path.isdir(path) else os.path.dirname(path)
-    return os.path.join(base, "target", os.path.basename(output))
+    return writable(base, "target", os.path.basename(output))
 
 
 def write_runnable(program: Program, output: str) -> None:
@@ -138,7 +140,8 @@ def write_runnable(program: Program, output: str) -> None:
         raise ProjectError(f"cannot write '{output}': a directory of that name is in the way")
     temporary = f"{output}.{os.getpid()}.tmp"
     try:
-        with open(temporary, "wb") as file:
+        # "x" does not follow a link, and `os.replace` replaces the link itself.
+        with open(temporary, "xb") as file:
             file.write(launcher + archive.getvalue())
         umask = os.umask(0)
         os.umask(umask)
@@ -153,9 +156,9 @@ def write_runnable(program: Program, output: str) -> None:
 def write_unpacked(program: Program, folder: str) -> None:
     """Write the same files as a directory, in place of an earlier one."""
     try:
-        shutil.rmtree(os.path.join(folder, "mesh"), ignore_errors=True)
+        shutil.rmtree(writable(folder, "mesh"), ignore_errors=True)
         for path, data in files_of(program).items():
-            full = os.path.join(folder, *path.split("/"))
+            full = writable(folder, path)
             os.makedirs(os.path.dirname(full), exist_ok=True)
             with open(full, "wb") as file:
                 file.write(data)

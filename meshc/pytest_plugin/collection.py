@@ -22,8 +22,9 @@ from meshc.cli.report import Reporter
 from meshc.cli.testing.results import FileResult, TestResult
 from meshc.cli.testing.runner import Options, Runner
 from meshc.cli.testing.targets import project_modules, select
+from meshc.confinement import readable
 from meshc.diagnostics import render
-from meshc.discovery import ProjectError
+from meshc.discovery import ProjectError, project_root
 from meshc.modules.desugar_tests import listed_tests
 from meshc.source import Source
 from meshc.syntax import parse
@@ -41,7 +42,12 @@ class TestFile(pytest.File):
     _error = ""
 
     def collect(self) -> Iterator[TestItem]:
-        """The tests, by the names that `meshc test` shows."""
+        """Yield the tests, under the names that `meshc test` shows."""
+        root = project_root(str(self.path.parent)) or str(self.path.parent)
+        try:
+            readable(root, os.path.relpath(self.path, root))
+        except ProjectError as error:
+            raise self.CollectError(str(error)) from None
         shown = os.path.relpath(self.path)
         source = Source(shown, self.path.read_text(encoding="utf-8"))
         module, problems = parse(source)

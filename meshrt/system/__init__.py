@@ -4,6 +4,7 @@ stdio            standard output and standard error
 terminal         escapes untrusted text for terminals and logs; ANSI styles
 redaction        hides the credentials in URLs
 offload          the hook that runs blocking calls in a thread
+ownership        file ownership checks
 gc_tuning        garbage collector thresholds
 recursion_limit  the stack size and the recursion limit
 """

@@ -31,6 +31,8 @@ def site(directory: str, project: str | None, *, no_color: bool = False) -> int:
     modules = [] if analysis is None else analysis.modules
     try:
         count = write_site(Path(directory), modules_of_library(), title, modules)
+    except ProjectError as error:
+        return reporter.refusal(error)
     except OSError as error:
         return reporter.failure(f"cannot write the site: {error.strerror}: '{error.filename}'")
     reporter.status(f"{count} pages; the first is {os.path.join(directory, 'index.html')}")

@@ -5,14 +5,15 @@ from __future__ import annotations
 import gc
 import os
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from itertools import takewhile
 from time import monotonic
 from typing import NamedTuple
 
 from meshc.cli.commands.fmt_cache import FormattedTexts
 from meshc.cli.report import Reporter
-from meshc.discovery import TEST_SUFFIX, ProjectError
+from meshc.confinement import find_files
+from meshc.discovery import TEST_SUFFIX, ProjectError, project_root
 from meshrt.system.terminal import ERASE_TO_END_OF_LINE, escape_controls, escape_lines
 
 STDIN = "-"
@@ -47,12 +48,13 @@ def format_paths(paths: Sequence[str], options: Options, reporter: Reporter | No
 
 
 def files_at(path: str) -> list[str]:
-    """The `.mpl` files at a path, sorted; hidden names and `target` directories are left out.
+    """Return the `.mpl` files at a path, sorted, without hidden names and `target` directories.
 
-    Raises ProjectError when there is none.
+    Raises ProjectError if there are none, or if one is a link that leaves the project.
     """
     if os.path.isdir(path):
-        found = sorted(_below(path), key=lambda file: file.split(os.sep))
+        root = project_root(os.path.abspath(path))
+        found = [os.path.join(path, *parts) for parts in find_files(path, ".mpl", root=root)]
         if not found:
             raise ProjectError(f"No .mpl files found at '{path}'")
         return found
@@ -61,22 +63,6 @@ def files_at(path: str) -> list[str]:
     if not path.endswith(".mpl"):
         raise ProjectError(f"'{path}' is not a .mpl file")
     return [path]
-
-
-def _below(directory: str) -> Iterator[str]:
-    try:
-        with os.scandir(directory) as entries:
-            for entry in entries:
-                if entry.name.startswith("."):
-                    continue
-                # Links to directories are not followed: they could lead in circles.
-                if entry.is_dir(follow_symlinks=False):
-                    if entry.name != "target":
-                        yield from _below(entry.path)
-                elif entry.name.endswith(".mpl") and entry.is_file():
-                    yield entry.path
-    except OSError as error:
-        raise ProjectError(f"Failed to read '{directory}': {error.strerror or error}") from None
 
 
 class _Run:

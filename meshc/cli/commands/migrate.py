@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 from meshc.build.cache import fetch, key_of, store
 from meshc.build.program import ENTRY_MODULE, Program
 from meshc.cli.report import Reporter
+from meshc.confinement import readable, writable
 from meshc.discovery import InputFile, Inputs, ProjectError, discover
 
 if TYPE_CHECKING:
@@ -67,7 +68,7 @@ def migrate(directory: str, action: str, name: str) -> int:
         run = _Run(directory, url, reporter)
         {"up": run.up, "down": run.down, "status": run.status}[action]()
         return 0
-    except _Failed as failure:
+    except (_Failed, ProjectError) as failure:
         return reporter.failure(f"meshc migrate: {failure}") if str(failure) else 1
 
 
@@ -76,13 +77,14 @@ def _generate(directory: str, name: str, reporter: Reporter) -> None:
         raise _Failed("the migration needs a name")
     if not re.fullmatch("[a-z0-9_]+", name):
         raise _Failed(f"'{name}' is no name for a migration: use a-z, 0-9 and _ only")
+    folder = writable(directory, FOLDER)
     moment = datetime.now(UTC)
-    while glob(f"{moment:%Y%m%d%H%M%S}_*.mpl", root_dir=os.path.join(directory, FOLDER)):
+    while glob(f"{moment:%Y%m%d%H%M%S}_*.mpl", root_dir=folder):
         moment += timedelta(seconds=1)
     file = f"{moment:%Y%m%d%H%M%S}_{name}.mpl"
     try:
-        os.makedirs(os.path.join(directory, FOLDER), exist_ok=True)
-        with open(os.path.join(directory, FOLDER, file), "x", encoding="utf-8") as new:
+        os.makedirs(folder, exist_ok=True)
+        with open(os.path.join(folder, file), "x", encoding="utf-8") as new:
             new.write(_NEW)
     except OSError as error:
         raise _Failed(f"cannot write {FOLDER}/{file}: {error.strerror}") from None
@@ -157,11 +159,12 @@ class _Run:
         """The migrations with their paths, in order of their versions."""
         from meshrt.sql.migrations import Migration
 
-        folder = os.path.normpath(os.path.join(self.directory, FOLDER))
+        folder = os.path.normpath(readable(self.directory, FOLDER))
         found: dict[Migration, str] = {}
         for name in sorted(os.listdir(folder)) if os.path.isdir(folder) else ():
             parts = _FILE.fullmatch(name)
             if parts and int(parts[1]) < 1 << 63:
+                readable(self.directory, FOLDER, name)
                 found[Migration(int(parts[1]), parts[2])] = os.path.join(folder, name)
         ordered = sorted(found)
         for one, other in pairwise(ordered):

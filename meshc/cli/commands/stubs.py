@@ -8,6 +8,7 @@ from meshc.bindings.modules import bindings
 from meshc.bindings.stubs import stub_files
 from meshc.build.pipeline import CompilationFailed, analyse_program
 from meshc.cli.report import Reporter
+from meshc.confinement import writable
 from meshc.discovery import ProjectError, discover
 from meshc.importer import package_name
 
@@ -28,9 +29,16 @@ def stubs(path: str, output: str | None, *, no_color: bool = False) -> int:
     for relative, text in stub_files(bindings(analysis, inputs, package_name(path))).items():
         file = os.path.join(base, relative)
         try:
+            if output is None and os.path.isdir(path) and os.sep in relative:
+                # The first component is the project, which the user may have named by a link.
+                writable(path, relative.partition(os.sep)[2])
+            else:
+                writable(base, relative)
             os.makedirs(os.path.dirname(file), exist_ok=True)
             with open(file, "w", encoding="utf-8") as stub:
                 stub.write(text)
+        except ProjectError as error:
+            return reporter.refusal(error)
         except OSError as error:
             return reporter.failure(f"Failed to write '{file}': {error.strerror or error}")
         reporter.status(file if output is not None else os.path.relpath(file))

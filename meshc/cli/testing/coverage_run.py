@@ -19,6 +19,7 @@ from meshc.build.module_cache import ModuleCache
 from meshc.build.pipeline import CompilationFailed, analyse_program, program_of
 from meshc.cli.testing.coverage_plugin import CoveredFile, MeshFiles, covered_file
 from meshc.cli.testing.targets import program_of as inputs_of
+from meshc.confinement import writable
 from meshc.discovery import Inputs, ProjectError
 from meshc.modules.naming import python_name
 from meshrt.system.terminal import escape_controls
@@ -99,9 +100,12 @@ def report(files: dict[str, CoveredFile], html: str | None, lcov: str | None) ->
         if lcov is not None:
             coverage.lcov_report(outfile=lcov)
         if html is not None:
+            # coverage.py chooses the file names, and overwrites existing files.
+            for name in os.listdir(html) if os.path.isdir(html) else ():
+                writable(html, name)
             plugin.for_pages = True
             coverage.html_report(directory=html, title="Coverage")
-    except CoverageException as error:
+    except (CoverageException, ProjectError) as error:
         raise OSError(str(error)) from None
     return table.getvalue() + _unsent(files)
 

@@ -121,6 +121,8 @@ class Runner:
         program = None
         found: list[Diagnostic] = []
         try:
+            # Reject a link here, where the error is reported for the file.
+            snapshots_of(result.file)
             program, found = compile_program(
                 program_of(self.project, result.file),
                 self.options.disabled_passes,

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from dataclasses import dataclass
 
+from meshc.confinement import find_files, writable
 from meshc.discovery import (
     MAIN,
     MANIFEST,
@@ -45,20 +46,18 @@ def select(path: str | None) -> Selection:
         if path is not None:
             raise ProjectError(
                 f"Could not resolve a Mesh project root for test target '{target}'; "
-                f"no {MANIFEST} or {MAIN[0]} was found there or above"
+                f"no {MANIFEST} or {MAIN[0]} was found there or above (those of other users are "
+                "ignored)"
             )
         root = target
-    files = (
-        [target]
-        if is_file
-        else sorted(_below(target, TEST_SUFFIX), key=lambda name: name.split(os.sep))
-    )
+    files = [target] if is_file else _below(target, TEST_SUFFIX)
     return Selection(root, [_shown(file) for file in files])
 
 
 def snapshots_of(file: str) -> str:
-    """The path of the file with the snapshots of a test file."""
-    return file.removesuffix(".mpl") + SNAPSHOTS
+    """Return the path of a test file's snapshot file. Raises ProjectError if it is a link."""
+    directory, name = os.path.split(file)
+    return writable(directory, name.removesuffix(".mpl") + SNAPSHOTS)
 
 
 def orphaned_snapshots(path: str | None) -> list[str]:
@@ -98,20 +97,8 @@ def program_of(project: Inputs, file: str) -> Inputs:
 
 
 def _below(directory: str, suffix: str) -> list[str]:
-    found: list[str] = []
-    try:
-        with os.scandir(directory) as entries:
-            for entry in entries:
-                if entry.name.startswith("."):
-                    continue
-                if entry.is_dir(follow_symlinks=False):
-                    if entry.name != "target":
-                        found += _below(entry.path, suffix)
-                elif entry.name.endswith(suffix) and entry.is_file():
-                    found.append(entry.path)
-    except OSError as error:
-        raise ProjectError(f"Failed to read '{directory}': {error.strerror or error}") from None
-    return found
+    found = find_files(directory, suffix, root=project_root(directory))
+    return [os.path.join(directory, *parts) for parts in found]
 
 
 def _shown(path: str) -> str:

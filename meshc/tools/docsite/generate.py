@@ -10,6 +10,7 @@ from importlib.resources import files
 from pathlib import Path
 from typing import Final
 
+from meshc.confinement import writable
 from meshc.tools.docsite.guide_sources import documents
 from meshc.tools.docsite.library import Module, library_section
 from meshc.tools.docsite.markdown import Text, rendered
@@ -52,7 +53,14 @@ _NUMBER: Final = re.compile(r"^\d+-")
 def write_site(
     directory: Path, library: Sequence[Module], title: str, modules: list[TypedModule]
 ) -> int:
-    """Write guide, library and, if there is one, a program: how many pages. Raises OSError."""
+    """Write the guide, the library and a program's `modules`, and return the number of pages.
+
+    Raises OSError, or ProjectError if a link inside `directory` is in the way.
+    """
+
+    def output(name: str) -> Path:
+        return Path(writable(str(directory), name))
+
     sections = [*_document_sections(), library_section(library)]
     if modules:
         project = project_section(title, modules)
@@ -63,16 +71,16 @@ def write_site(
     assets = files("meshc.tools.docsite") / "assets"
     directory.mkdir(parents=True, exist_ok=True)
     for name in ("style.css", "search.js"):
-        (directory / name).write_bytes((assets / name).read_bytes())
-    (directory / "index.js").write_text(search_index(sections), encoding="utf-8")
+        output(name).write_bytes((assets / name).read_bytes())
+    output("index.js").write_text(search_index(sections), encoding="utf-8")
     pages = [home, *(page for section in sections for page in section.pages)]
     for page in pages:
-        path = directory / page.path
+        path = output(page.path)
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(written_page(page, sections, NAME), encoding="utf-8")
     source = documents()
     for picture in source.glob("*.png") if source is not None else ():
-        shutil.copy(picture, directory / "documents" / picture.name)
+        shutil.copyfile(picture, output(f"documents/{picture.name}"))
     return len(pages)
 
 

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 from urllib.parse import quote, unquote, urlsplit
 
+from meshc.confinement import find_files
 from meshc.discovery import TEST_SUFFIX, InputFile, Inputs, ProjectError, discover, project_root
 from meshc.source import Source
 from meshc.tools.ide.workspace import Analysis, Workspace
@@ -166,21 +167,24 @@ class Projects:
             return Project(root, Workspace(Inputs(root, False, None, [])), found)
 
     def with_tests(self, project: Project) -> None:
-        """Let the project know all its test files: what is renamed, say, has to be so in them
-        too."""
+        """Add the project's test files, which requests such as a rename must cover too.
+
+        Raises ResponseError if they cannot be listed.
+        """
         if project.has_tests or not project.root:
             return
+        try:
+            found = find_files(project.root, TEST_SUFFIX)
+        except ProjectError as problem:
+            raise ResponseError(str(problem), INVALID_PARAMS) from None
         project.has_tests = True
         known = set(project.workspace.files)
-        for directory, names, files in os.walk(project.root):
-            names[:] = [name for name in names if name != "target" and not name.startswith(".")]
-            for name in files:
-                path = os.path.join(directory, name)
-                relative = project.relative(path)
-                if name.endswith(TEST_SUFFIX) and relative not in known:
-                    with open(path, "rb") as file:
-                        text = file.read().decode("utf-8", "replace")
-                    project.workspace.change(relative, path, text)
+        for relative in map("/".join, found):
+            if relative not in known:
+                path = os.path.join(project.root, relative)
+                with open(path, "rb") as file:
+                    text = file.read().decode("utf-8", "replace")
+                project.workspace.change(relative, path, text)
 
     def all(self) -> list[Project]:
         """The projects that have been asked for."""

@@ -1,0 +1,28 @@
+"""File ownership checks, which keep other users' files from being loaded as code."""
+
+from __future__ import annotations
+
+import os
+from stat import S_IWOTH
+
+
+def is_own(status: os.stat_result) -> bool:
+    """Return whether a file belongs to the current user or to root."""
+    return status.st_uid in (0, os.geteuid())
+
+
+def is_shared(directory: os.stat_result) -> bool:
+    """Return whether every user can create files in a directory, as in `/tmp`."""
+    return bool(directory.st_mode & S_IWOTH)
+
+
+def is_planted(path: str, status: os.stat_result) -> bool:
+    """Return whether another user has created `path` in a shared directory that is not theirs.
+
+    `status` is the result of `os.lstat(path)`. Linux applies the same rule for
+    `fs.protected_symlinks` (see proc(5)). Raises OSError if the directory cannot be examined.
+    """
+    if is_own(status):
+        return False
+    directory = os.stat(os.path.dirname(path) or os.curdir)
+    return is_shared(directory) and status.st_uid != directory.st_uid
