@@ -1,11 +1,16 @@
 """`python -m meshc`."""
 
+import os
 import sys
 
 if __name__ == "__main__":
+    # Python puts the current directory first on the module path. Even in last place, a file there
+    # would run in place of an optional import, such as `msvcrt` in `subprocess`.
     if not sys.flags.safe_path:
-        # The current directory: a `random.py` there is the program's, and nobody else's.
-        sys.path.append(sys.path.pop(0))
+        first = sys.path.pop(0)
+        if __file__ == os.path.join(first, "meshc", "__main__.py"):
+            # This is a checkout that may not be installed, and `meshrt` is beside `meshc`.
+            sys.path.append(first)
     try:
         from meshc.cli import main
 

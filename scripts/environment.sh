@@ -14,6 +14,12 @@ say() {
     printf '%s\n' "$*" >&2
 }
 
+# in_root COMMAND...: run a command in the checkout. Python imports modules from the current
+# directory, and uv reads its settings there, so they must not start in the user's directory.
+in_root() (
+    cd "$root" && "$@"
+)
+
 ensure_environment() {
     environment_is_current "$@" || make_environment "$@"
 }
@@ -83,7 +89,7 @@ make_environment() {
 # What an ordinary installation does. Where PYTHONDONTWRITEBYTECODE is set, as in many containers,
 # every start would compile them anew.
 compile_sources() {
-    "$root/.venv/bin/python" -m compileall -q "$root/meshc" "$root/meshrt" > /dev/null 2>&1 || true
+    in_root .venv/bin/python -m compileall -q "$root/meshc" "$root/meshrt" > /dev/null 2>&1 || true
 }
 
 reusable_environment() {
@@ -110,17 +116,21 @@ create_and_install() {
 
 create_environment() {
     python=
+    wanted=${MESH_PYTHON:-}
+    case $wanted in
+        [!/]*/*) wanted=$PWD/$wanted ;;
+    esac
     if command -v uv > /dev/null 2>&1; then
-        uv venv --quiet --python "${MESH_PYTHON:->=3.11}" "$root/.venv"
+        in_root uv venv --quiet --python "${wanted:->=3.11}" "$root/.venv"
     else
-        find_python && "$python" -m venv "$root/.venv"
+        find_python && in_root "$python" -m venv "$root/.venv"
     fi
 }
 
 find_python() {
-    for python in ${MESH_PYTHON:+"$MESH_PYTHON"} python3 python3.14 python3.13 python3.12 \
+    for python in ${wanted:+"$wanted"} python3 python3.14 python3.13 python3.12 \
         python3.11 python; do
-        if "$python" -c 'import sys, venv, ensurepip; sys.exit(sys.version_info < (3, 11))' \
+        if in_root "$python" -c 'import sys, venv, ensurepip; sys.exit(sys.version_info < (3, 11))' \
             > /dev/null 2>&1; then
             return
         fi

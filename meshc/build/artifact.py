@@ -56,7 +56,7 @@ built={built}
 if [ -n "${{MESH_PYTHON:-}}" ]; then exec "$MESH_PYTHON" "$0" "$@"; fi
 if [ -x "$built" ]; then exec "$built" "$0" "$@"; fi
 for python in python{major}.{minor} python3 python; do
-    if "$python" -c 'import sys, meshrt; sys.exit(sys.version_info[:2] != ({major}, {minor}))' \\
+    if "$python" -Pc 'import sys, meshrt; sys.exit(sys.version_info[:2] != ({major}, {minor}))' \\
         > /dev/null 2>&1; then exec "$python" "$0" "$@"; fi
 done
 echo "error: no Python {major}.{minor} with the Mesh runtime was found; set MESH_PYTHON" >&2

@@ -23,6 +23,7 @@ import time
 
 from meshc.build.program import Program
 from meshc.discovery import Inputs
+from meshrt.system.ownership import is_own
 
 try:  # The extension module alone loads in a tenth of the time of hashlib.
     from _blake2 import blake2b
@@ -101,14 +102,24 @@ def sources_fingerprint(*folders: str) -> bytes:
 
 
 def directory() -> str | None:
-    """Where entries are kept; None when there is no home directory."""
+    """Return the cache directory, which is created if necessary.
+
+    Returns None if it cannot be created or belongs to another user. Entries contain code, and
+    eviction deletes files, so another user must not control the directory.
+    """
     base = os.environ.get("XDG_CACHE_HOME", "")
     if not os.path.isabs(base):
         home = os.path.expanduser("~")
         if not os.path.isabs(home):
             return None
         base = os.path.join(home, ".cache")
-    return os.path.join(base, "mesh-py")
+    folder = os.path.join(base, "mesh-py")
+    try:
+        if not os.path.lexists(folder):
+            os.makedirs(folder, mode=0o700, exist_ok=True)
+        return folder if is_own(os.lstat(folder)) and is_own(os.stat(folder)) else None
+    except OSError:
+        return None
 
 
 def fetch(key: str) -> Program | None:
@@ -118,6 +129,8 @@ def fetch(key: str) -> Program | None:
         return None
     try:
         with open(os.path.join(folder, key), "rb") as file:
+            if not is_own(os.fstat(file.fileno())):
+                return None
             data = file.read()
     except OSError:
         return None
@@ -148,7 +161,6 @@ def store(key: str, program: Program) -> None:
         content = marshal.dumps(
             (paths, stamps, program.codes, program.uses_processes, program.warnings)
         )
-        os.makedirs(folder, mode=0o700, exist_ok=True)
         with open(temporary, "wb") as file:
             file.write(MAGIC + blake2b(content, digest_size=DIGEST_BYTES).digest() + content)
         os.replace(temporary, os.path.join(folder, key))

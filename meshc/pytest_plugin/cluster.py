@@ -33,7 +33,7 @@ class Cluster:
         """Start nodes that can do what is in a project, whose `main` they do not run, and connect
         with them: their names. Raises RuntimeError if one does not come up; it has said why on
         standard error."""
-        command = [sys.executable, "-m", "meshc.pytest_plugin.node_main", os.fspath(project)]
+        command = [sys.executable, "-P", "-m", "meshc.pytest_plugin.node_main", os.fspath(project)]
         first = len(self._members) + 1
         started = [
             subprocess.Popen(

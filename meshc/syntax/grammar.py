@@ -29,6 +29,7 @@ from zlib import crc32
 
 from meshc.syntax import peg_engine
 from meshc.syntax.token_kinds import CODE, regex_class
+from meshrt.system.ownership import is_own
 
 _DIRECTORY = os.path.dirname(os.path.abspath(__file__))
 # Whoever installs the package may be the first to use it, and not the only one.
@@ -172,7 +173,7 @@ def _load(name: str) -> Any:
         path = os.path.join(directory, file_name)
         try:
             with open(path, "rb") as file:
-                if hasattr(os, "getuid") and os.fstat(file.fileno()).st_uid not in (0, os.getuid()):
+                if not is_own(os.fstat(file.fileno())):
                     continue  # a pickle can run code: only from the user or the system
                 rules = pickle.load(file)
             if "chunk" in rules:

@@ -99,7 +99,8 @@ class ForkServer:
         path = [*sys.path, os.path.dirname(meshrt.__path__[0])]
         command = _COMMAND.format(path=path, descriptor=descriptor, depth=sys.getrecursionlimit())
         self._process = subprocess.Popen(
-            [sys.executable, "-S", "-c", command],
+            # Without -P, Python 3.13 imports `linecache` from the current directory.
+            [sys.executable, "-P", "-S", "-c", command],
             stdin=connection.life.fileno(),
             stdout=subprocess.DEVNULL,
             pass_fds=[descriptor],

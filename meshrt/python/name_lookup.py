@@ -11,6 +11,7 @@ import sys
 from importlib import import_module
 
 from meshrt.python.exception_mapping import text_of
+from meshrt.python.module_path import add_project
 from meshrt.values.panic import Panic
 
 TYPE_CHECKING = False
@@ -68,10 +69,10 @@ def _find_project(module: dict[str, Any]) -> None:
     file: str = module.get("__file__") or ""
     if file.endswith(".mpl"):
         root = os.path.dirname(os.path.abspath(file))
-        for _ in range(module["__mesh__"].count(".")):
-            root = os.path.dirname(root)
+        # A `main.mpl` that is not the entry file is named `Main.Main`, but is in the root.
+        if module["__mesh__"] != "Main.Main" or os.path.basename(root).lower() == "main":
+            for _ in range(module["__mesh__"].count(".")):
+                root = os.path.dirname(root)
     else:
         root = os.path.dirname(os.path.abspath(sys.argv[0]))
-    if root not in sys.path:
-        installed = (at for at, path in enumerate(sys.path) if path.endswith("-packages"))
-        sys.path.insert(next(installed, len(sys.path)), root)
+    add_project(root)

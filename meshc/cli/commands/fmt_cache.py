@@ -50,7 +50,6 @@ class FormattedTexts:
         hashes = [*(_read(self.path) | self.new)][-LIMIT:]
         temporary = f"{self.path}.{os.getpid()}"
         try:
-            os.makedirs(os.path.dirname(self.path), mode=0o700, exist_ok=True)
             with open(temporary, "wb") as file:
                 file.write(b"".join(hashes))
             os.replace(temporary, self.path)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from importlib.util import find_spec
 
 from meshc.cli.commands.explain import print_page
 from meshc.cli.report import Reporter
@@ -11,8 +12,13 @@ from meshrt.system.terminal import escape_lines
 
 
 def python(name: str) -> int:
-    """Print a declaration for the function, class or value of that name; gives the exit status."""
+    """Print a declaration for the named function, class or value, and return the exit status."""
+    package = name.partition(".")[0]
+    # Inspecting a module runs it. Files in the current directory must not stand in for an installed
+    # package or for its optional imports.
+    is_installed = package.isidentifier() and package != "__main__" and find_spec(package)
     try:
-        return print_page(escape_lines(propose(name, os.getcwd())) + "\n")
+        declaration = propose(name, "" if is_installed else os.getcwd())
+        return print_page(escape_lines(declaration) + "\n")
     except Unknown as reason:
         return Reporter().failure(str(reason))

@@ -41,7 +41,6 @@ def save_failed(root: str, results: Sequence[FileResult]) -> None:
             known[path] = names
     path = _path(root)
     try:
-        os.makedirs(os.path.dirname(path), mode=0o700, exist_ok=True)
         with open(f"{path}.{os.getpid()}", "w", encoding="utf-8") as file:
             json.dump(known, file)
         os.replace(file.name, path)

@@ -130,7 +130,6 @@ def _write(path: str | None, answers: list[Any]) -> None:
         return
     temporary = f"{path}.{os.getpid()}"
     try:
-        os.makedirs(os.path.dirname(path), mode=0o700, exist_ok=True)
         with open(temporary, "w", encoding="utf-8") as file:
             json.dump(answers, file)
         os.replace(temporary, path)

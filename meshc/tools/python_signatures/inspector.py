@@ -21,6 +21,7 @@ from importlib import import_module
 from typing import Any
 
 from meshc.diagnostics.suggest import suggest
+from meshrt.python.module_path import add_project
 
 
 class Missing(Exception):
@@ -161,8 +162,7 @@ def main() -> None:
     with open(os.devnull, "w") as nothing:
         os.dup2(nothing.fileno(), 1)
         os.dup2(nothing.fileno(), 2)
-    installed = (at for at, path in enumerate(sys.path) if path.endswith("-packages"))
-    sys.path.insert(next(installed, len(sys.path)), sys.argv[1])
+    add_project(sys.argv[1])
     for line in sys.stdin:
         kind, *question = json.loads(line)
         answer: Any

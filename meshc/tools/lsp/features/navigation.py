@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+from meshc.build import cache
 from meshc.tools.ide.name_table import DEFINITION
 from meshc.tools.ide.symbol_info import library_functions, type_of_node
 from meshc.tools.ide.symbols import Occurrence, Symbol
@@ -133,11 +134,10 @@ def _documentation(symbol: Symbol) -> list[dict[str, Any]] | None:
             line = len(lines)
         lines += [f"fn {function.heading}", f"  # {function.doc}"]
         lines += [f"  # Example: {function.example}", ""] if function.example else [""]
-    if not lines:
+    folder = cache.directory()
+    if not lines or folder is None:
         return None
-    directory = Path(
-        os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "mesh-py", "library"
-    )
+    directory = Path(folder, "library")
     page = directory / f"{module or 'prelude'}.txt"
     text = "\n".join(lines)
     if not page.exists() or page.read_text() != text:
