@@ -7,23 +7,41 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from meshc import MANIFEST, ProjectError
+from meshc.confinement import readable
 from meshc.manifest.schema import Dependency, Manifest, read
 
 
 class Requirement(NamedTuple):
-    """A dependency, and the manifest in `directory` that names it."""
+    """A dependency, and the manifest in `directory` that names it.
+
+    If that manifest is part of a fetched package, `fetched` is the package and its directory.
+    """
 
     dependency: Dependency
     directory: str
     manifest: Manifest
+    fetched: tuple[Dependency, str] | None = None
 
     def refusal(self, message: str, label: str, *helps: str) -> ProjectError:
         """What to raise if it cannot be had."""
         return self.manifest.refusal(self.dependency.name, message, label, *helps)
 
     def local_directory(self) -> str:
-        """The directory that a path dependency is. Raises ProjectError if it is none."""
+        """Return the directory of a path dependency.
+
+        Raises ProjectError if it is missing, or outside the fetched package that names it.
+        """
         path = os.path.normpath(os.path.join(self.directory, self.dependency.source))
+        if self.fetched is not None:
+            package, root = self.fetched
+            try:
+                readable(root, os.path.relpath(path, root))
+            except ProjectError:
+                message = (
+                    f"the path of `{self.dependency.name}` leaves the package `{package.name}`"
+                )
+                label = "a fetched package may only name directories inside itself"
+                raise self.refusal(message, label) from None
         if not os.path.isdir(path):
             name = self.dependency.name
             message = f"the package `{name}` is not in '{path}'"
@@ -49,12 +67,13 @@ def _visit(
     chain: tuple[str, ...],
     found: dict[str, tuple[Requirement, str]],
     locate: Callable[[Requirement], str],
+    fetched: tuple[Dependency, str] | None = None,
 ) -> None:
     manifest = manifest_in(directory)
     for dependency in manifest.dependencies if manifest is not None else ():
         assert manifest is not None
         name = dependency.name
-        wish = Requirement(dependency, directory, manifest)
+        wish = Requirement(dependency, directory, manifest, fetched)
         if name in chain:
             circle = " -> ".join((*chain[chain.index(name) :], name))
             message = f"Dependency cycle detected: {circle}"
@@ -66,9 +85,26 @@ def _visit(
                 label = f"{_shown(wish)}; in {other.manifest.text.path}: {_shown(other)}"
                 raise wish.refusal(message, label, "all who use a package must name the same one")
             continue
+        if dependency.kind == "git":
+            _check_repository(wish, [other.dependency for other, _ in found.values()])
         package = locate(wish)
         found[name] = wish, package
-        _visit(package, (*chain, name), found, locate)
+        inside = fetched if dependency.kind == "path" else (dependency, package)
+        _visit(package, (*chain, name), found, locate, inside)
+
+
+def _check_repository(wish: Requirement, others: list[Dependency]) -> None:
+    """Raise ProjectError if it is unsafe to install a git dependency beside `others`."""
+    name = wish.dependency.name
+    if wish.dependency.is_local and wish.fetched and not wish.fetched[0].is_local:
+        message = f"the package `{wish.fetched[0].name}` names a repository on this machine"
+        raise wish.refusal(message, "a downloaded package may only name remote repositories")
+    for other in others:
+        # Some file systems ignore case.
+        outer, inner = sorted((f"{name.lower()}/", f"{other.name.lower()}/"), key=len)
+        if other.kind == "git" and inner.startswith(outer):
+            message = f"Dependency conflict: `{other.name}` and `{name}` would share a directory"
+            raise wish.refusal(message, "rename one of the dependencies")
 
 
 def _refuse_namesakes(found: dict[str, tuple[Requirement, str]]) -> None:
@@ -86,8 +122,8 @@ def _refuse_namesakes(found: dict[str, tuple[Requirement, str]]) -> None:
 
 
 def manifest_in(directory: str) -> Manifest | None:
-    """The manifest of a directory, if it has one. Raises ProjectError for a faulty one."""
-    path = os.path.join(directory, MANIFEST)
+    """Return the manifest of a directory, or None. Raises ProjectError for an invalid one."""
+    path = readable(directory, MANIFEST)
     try:
         with open(path, "rb") as file:
             return read(file.read(), path)

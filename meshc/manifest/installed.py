@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 
 from meshc import PACKAGES
+from meshc.confinement import writable
 from meshc.manifest.graph import Requirement, resolve
 from meshc.manifest.lock import read_lock
 
@@ -45,19 +46,23 @@ def package_roots(root: str) -> list[str]:
 
 
 def checkout_directory(root: str, name: str) -> str:
-    """Where the repository of a package is, for the project in `root`."""
-    return os.path.join(root, *CHECKOUTS, name)
+    """Return the directory of a git dependency. Raises ProjectError if a link leads to it."""
+    return writable(root, *CHECKOUTS, name)
 
 
 def release_directory(root: str, name: str, version: str) -> str:
-    """Where a published version of a package is, for the project in `root`."""
-    return os.path.join(root, *PACKAGES, f"{name}@{version}")
+    """Return the directory of a published package. Raises ProjectError if a link leads to it."""
+    return writable(root, *PACKAGES, f"{name}@{version}")
 
 
 def checked_out(directory: str) -> str | None:
-    """The commit that `meshc deps` has checked out in a directory, if it has."""
+    """Return the commit that `meshc deps` has installed in a directory, or None.
+
+    Git refuses to check out a path that contains `.git`, so a cloned project cannot forge this.
+    Raises ProjectError if a link leads to the file.
+    """
     try:
-        with open(os.path.join(directory, ".git", "HEAD"), encoding="ascii") as file:
-            return file.read().strip()
+        with open(writable(directory, ".git", "HEAD"), encoding="ascii") as file:
+            return file.read(100).strip()
     except (OSError, ValueError):
         return None

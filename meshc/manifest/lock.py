@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-import os
 import tomllib
 from collections.abc import Iterable
 from json import dumps
 from typing import NamedTuple
 
 from meshc import ProjectError
-from meshc.manifest.schema import REVISIONS, Dependency, is_name, is_version
+from meshc.confinement import readable
+from meshc.manifest.schema import REVISIONS, Dependency, is_commit, is_name, is_version, redacted
 
 LOCK = "mesh.lock"
 FORMAT = 1
@@ -27,31 +27,41 @@ class Locked(NamedTuple):
     sha256: str | None = None
 
     def answers(self, dependency: Dependency) -> bool:
-        """Whether a manifest still asks for this package of a repository."""
-        return (self.source, self.wanted) == (dependency.source, dependency.revision)
+        """Return whether this entry is valid for a git dependency. A `rev` overrules the lock."""
+        kind, name = dependency.revision or ("", "")
+        return (
+            redacted(self.source) == redacted(dependency.source)
+            and self.wanted == dependency.revision
+            and (self.revision == name if kind == "rev" else is_commit(self.revision))
+        )
 
 
 def read_lock(root: str) -> dict[str, Locked]:
-    """The packages that are locked in a project, by name; none without a lock. Raises ProjectError
-    if it is damaged."""
-    path = os.path.join(root, LOCK)
+    """Return the locked packages of a project by name, or none if it has no lock file.
+
+    Raises ProjectError if the file is damaged or is a link that leaves the project.
+    """
+    path = readable(root, LOCK)
     try:
         with open(path, "rb") as file:
             packages = tomllib.load(file).get("packages", [])
         return {package["name"]: _locked(package) for package in packages}
     except FileNotFoundError:
         return {}
-    except (OSError, ValueError, TypeError, KeyError, AttributeError) as error:
-        raise ProjectError(f"Failed to read '{path}': {error!r}; delete it") from None
+    except (OSError, ValueError, TypeError, KeyError, AttributeError, RecursionError) as error:
+        reason = f"an entry has no {error}" if isinstance(error, KeyError) else error
+        raise ProjectError(f"Failed to read '{path}': {reason}; delete it") from None
 
 
 def _locked(package: dict[str, str]) -> Locked:
     wanted = next(((key, package[key]) for key in REVISIONS if key in package), None)
     name, source, revision = (package[key] for key in ("name", "source", "revision"))
     version = package.get("version", "")
-    if not is_name(name) or not is_version(version or revision):
-        # They are parts of paths.
-        raise ValueError(f"no package can be called {name} {version}")
+    # These values become parts of paths and arguments of git.
+    if not is_name(name) or not is_version(revision) or version not in ("", revision):
+        raise ValueError(f"the entry {name!r} has an invalid name, version or revision")
+    if not isinstance(source, str):
+        raise ValueError(f"the source of {name!r} is not a string")
     return Locked(name, version, source, revision, wanted, package.get("sha256"))
 
 

@@ -27,6 +27,8 @@ REVISIONS = ("rev", "tag", "branch")
 _NAME = re.compile(r"\w[\w.+-]*(/\w[\w.+-]*)?", re.ASCII)
 _VERSION = re.compile(r"\w[\w.+-]*", re.ASCII)
 _COMMIT = re.compile(r"[0-9a-f]{40}([0-9a-f]{24})?")
+# A URL ends at a quote, unless the quote is part of a password.
+_URL = r"""(?<![\w+.-])[\w+.-]++://(?:[^"'\r\n]|["'](?=[^\s"',}\]#]*@))*"""
 _POSITION = re.compile(r" \(at (?:line (\d+), column (\d+)|end of document)\)$")
 
 
@@ -34,7 +36,7 @@ class ManifestError(ProjectError):
     """A faulty manifest; `diagnostics` say where."""
 
     def __init__(self, message: str, diagnostics: Iterable[Diagnostic] = ()) -> None:
-        super().__init__(message)
+        super().__init__(redacted(message))
         self.diagnostics = list(diagnostics)
 
 
@@ -47,10 +49,17 @@ class Dependency(NamedTuple):
     source: str
     revision: tuple[str, str] | None = None
 
+    @property
+    def is_local(self) -> bool:
+        """Whether this is a git repository on this machine (see git-clone(1), "Git URLs")."""
+        has_host = ":" in self.source.partition("/")[0]
+        return self.kind == "git" and (not has_host or self.source.startswith("file://"))
+
 
 class Manifest(NamedTuple):
     """A valid manifest. `entrypoint` is in normal form; `requires` are packages of Python, as pip
-    takes them; `warnings` are about keys that mean nothing."""
+    takes them; `warnings` are about keys that mean nothing. `text` is for diagnostics, so the
+    credentials in its URLs are hidden."""
 
     text: Source
     name: str
@@ -61,9 +70,27 @@ class Manifest(NamedTuple):
     warnings: tuple[Diagnostic, ...]
 
     def refusal(self, name: str, message: str, label: str, *helps: str) -> ManifestError:
-        """What to raise if a dependency, which is well written, cannot be had."""
-        span = _place(self.text, ("dependencies", name), value=False) or Span(0, 1)
+        """Return the error for the dependency `name`, which is valid but cannot be used."""
+        return self.error_at(("dependencies", name), message, label, *helps)
+
+    def error_at(self, path: Path, message: str, label: str, *helps: str) -> ManifestError:
+        """Return an error that points at the TOML key `path`. Credentials in URLs are hidden."""
+        span = _place(self.text, path, value=False) or Span(0, 1)
         return ManifestError(message, [_diagnostic(self.text, span, message, label, *helps)])
+
+
+def redacted(text: str) -> str:
+    """Return `redact_url(text)`. Most starts skip that import, which compiles several patterns."""
+    if "@" not in text and "=" not in text:
+        return text
+    from meshrt.system.redaction import redact_url
+
+    return redact_url(text)
+
+
+def is_commit(text: str) -> bool:
+    """Return whether this is a full SHA-1 or SHA-256 commit hash."""
+    return _COMMIT.fullmatch(text) is not None
 
 
 def is_name(text: str) -> bool:
@@ -83,11 +110,14 @@ def read(data: bytes, shown: str) -> Manifest:
     Raises ManifestError for bad TOML, values of a wrong type, a missing name or version, an invalid
     entrypoint or dependency, and the section `[cluster]`, which declarations have replaced."""
     try:
-        text = Source(shown, data.decode("utf-8"))
+        written = data.decode("utf-8")
     except UnicodeDecodeError:
         raise ManifestError(f"Failed to parse {shown}: the file is not valid UTF-8") from None
+    # URLs are redacted one at a time, so that the quotes around them stay intact.
+    hidden = re.sub(_URL, lambda url: redacted(url[0]), written) if "://" in written else written
+    text = Source(shown, hidden)
     try:
-        document = tomllib.loads(text.text)
+        document = tomllib.loads(written)
     except tomllib.TOMLDecodeError as error:
         raise _bad_toml(text, str(error)) from None
     return _Reader(text, document).manifest()
@@ -97,7 +127,9 @@ def _bad_toml(text: Source, message: str) -> ManifestError:
     found = _POSITION.search(message)
     at = len(text.text)
     if found is not None and found[1]:
-        at = text.line_starts()[int(found[1]) - 1] + int(found[2]) - 1
+        # Redaction may have shortened the line.
+        column = min(int(found[2]) - 1, len(text.line_text(int(found[1]))))
+        at = text.line_starts()[int(found[1]) - 1] + column
     problem = message[: found.start()] if found is not None else message
     return _error(text, Span(at, at + 1), problem, "here the text is no TOML")
 
@@ -110,13 +142,19 @@ def _error(text: Source, span: Span | None, message: str, label: str, *helps: st
 def _diagnostic(text: Source, span: Span, message: str, label: str, *helps: str) -> Diagnostic:
     from meshc.diagnostics.diagnostic import Diagnostic
 
-    return Diagnostic("CFG0002", message, text, span, label=label, helps=list(helps))
+    message, label, *advice = map(redacted, (message, label, *helps))
+    return Diagnostic("CFG0002", message, text, span, label=label, helps=advice)
 
 
 def _place(text: Source, path: Path, *, value: bool) -> Span | None:
     """The place of a key or its value, or of the table that it would be in."""
     from meshc.manifest.toml_spans import places
 
+    try:
+        tomllib.loads(text.text)
+    except tomllib.TOMLDecodeError:
+        # Redaction has removed a part of an escape sequence, and `places` needs valid TOML.
+        return None
     known = places(text.text)
     place = known.get(path)
     if place is not None:
@@ -264,6 +302,12 @@ class _Reader:
                 label = f"this is {_kind(table[key])}"
                 self._wrong((*path, key), message, label, value=True)
                 return None
+            value = table.get(key, "")
+            if "\0" in value or (kind == "git" and value.startswith("-")):
+                message = f"`{key}` of dependency `{name}` is invalid"
+                label = "it starts with `-` or contains a NUL character"
+                self._wrong((*path, key), message, label, value=True)
+                return None
         if {"tag", "branch"} <= table.keys() and kind == "git":
             message = f"dependency `{name}` has a tag and a branch"
             help_ = "a tag stays at its commit, a branch moves on: keep the one that is meant"
@@ -281,7 +325,7 @@ class _Reader:
             self._wrong(path, message, "this is not exact", help_, value=True)
             return None
         revision = next(((key, table[key]) for key in REVISIONS if key in table), None)
-        if revision is not None and revision[0] == "rev" and not _COMMIT.fullmatch(revision[1]):
+        if revision is not None and revision[0] == "rev" and not is_commit(revision[1]):
             message = f"`{revision[1]}` is no full commit hash"
             help_ = "`git rev-parse HEAD` prints one; a tag or a branch has a key of its own"
             self._wrong((*path[:-1], "rev"), message, "40 hex digits", help_, value=True)

@@ -2,27 +2,38 @@
 
 from __future__ import annotations
 
-import importlib.util
 import os
 import shutil
-import subprocess
-import sys
 from collections.abc import Mapping
 from contextlib import suppress
 
 from meshc.cli.report import Reporter
+from meshc.confinement import is_within, writable
 from meshc.discovery import MANIFEST, ProjectError
 from meshc.manifest.graph import Requirement, manifest_in, resolve
 from meshc.manifest.installed import checkout_directory, release_directory
 from meshc.manifest.lock import LOCK, Locked, lock_text, read_lock
-from meshc.tools.packages.git import check_out, has_changed
-from meshc.tools.packages.registry import ARCHIVE, SETTING, fetch, is_installed
+from meshc.tools.packages.contents import InvalidPackage
+from meshc.tools.packages.git import fetch_commit, restore_commit
+from meshc.tools.packages.pip import install_requirements, requirements_of
+from meshc.tools.packages.registry import (
+    ARCHIVE,
+    SETTING,
+    fetch_release,
+    restore_release,
+    without_credentials,
+)
+from meshrt.system.redaction import redact_url
 
 
 def install(directory: str, *, update: bool = False, registry: str | None = None) -> int:
-    """Fetch what the project in a directory depends on, as it is locked, or else lock it. `update`:
-    lock the newest commits anew. `registry`: where published packages are. Gives the exit
-    status."""
+    """Install the dependencies of the project in `directory`, and return the exit status.
+
+    Args:
+        directory: The project.
+        update: Whether to lock the newest commits instead of keeping the locked ones.
+        registry: The directory or URL of the registry. The default is `MESH_REGISTRY`.
+    """
     reporter = Reporter()
     try:
         manifest = manifest_in(directory)
@@ -33,14 +44,16 @@ def install(directory: str, *, update: bool = False, registry: str | None = None
         reporter.diagnostics(manifest.warnings)
         packages = _Packages(directory, update, registry or os.environ.get(SETTING), reporter)
         found = resolve(directory, packages.locate)
+        requires = list(requirements_of(manifest, is_dependency=False))
+        for theirs in filter(None, map(manifest_in, found.values())):
+            requires += requirements_of(theirs, is_dependency=True)
         packages.remove_others(found)
         packages.lock()
-        requires = list(manifest.requires)
-        for package in found.values():
-            theirs = manifest_in(package)
-            requires += theirs.requires if theirs is not None else ()
     except ProjectError as error:
         return reporter.refusal(error)
+    except OSError as error:
+        path = error.filename or directory
+        return reporter.failure(f"Failed to write '{path}': {error.strerror or error}")
     if not found and not requires:
         reporter.status("No dependencies")
     elif found:
@@ -64,9 +77,13 @@ class _Packages:
         self.changed = False
 
     def locate(self, wish: Requirement) -> str:
-        """The directory of a package, which is there afterwards."""
+        """Install a package if necessary, and return its directory."""
         locate = {"path": self._local, "git": self._repository, "version": self._release}
-        directory, locked = locate[wish.dependency.kind](wish)
+        try:
+            directory, locked = locate[wish.dependency.kind](wish)
+        except InvalidPackage as error:
+            message = f"the package `{wish.dependency.name}` cannot be unpacked: {error}"
+            raise wish.refusal(message, "this package") from None
         self.found.append(locked)
         return directory
 
@@ -76,31 +93,31 @@ class _Packages:
 
     def _repository(self, wish: Requirement) -> tuple[str, Locked]:
         dependency = wish.dependency
-        known = self.locked.get(dependency.name)
-        directory = checkout_directory(self.root, dependency.name)
-        keeps = known is not None and known.answers(dependency) and not self.update
-        if not keeps or not os.path.isdir(directory):
-            self.reporter.status(f"  Fetching {dependency.name} from {dependency.source}")
-        elif has_changed(directory):
-            self.restores(dependency.name)
-        commit = check_out(wish, directory, known.revision if known and keeps else None)
-        return directory, Locked(
-            dependency.name, "", dependency.source, commit, dependency.revision
-        )
+        name, source = dependency.name, redact_url(dependency.source)
+        known = self.locked.get(name)
+        directory = checkout_directory(self.root, name)
+        commit = known.revision if known and known.answers(dependency) and not self.update else None
+        if commit is None or not self._restored(name, restore_commit(self.root, directory, commit)):
+            self.reporter.status(f"  Fetching {name} from {source}")
+            commit = fetch_commit(wish, self.root, directory, commit)
+        return directory, Locked(name, "", source, commit, dependency.revision)
 
     def _release(self, wish: Requirement) -> tuple[str, Locked]:
         name, version = wish.dependency.name, wish.dependency.source
         known = self.locked.get(name)
         directory = release_directory(self.root, name, version)
-        is_known = known is not None and known.revision == version and os.path.isdir(directory)
-        if known is not None and is_known and is_installed(directory, known):
-            return directory, known
-        if is_known:
-            self.restores(name)
+        origin = ""
+        if known is not None and known.revision == version and known.sha256 is not None:
+            known = known._replace(source=without_credentials(known.source))
+            if self._restored(name, restore_release(self.root, directory, known)):
+                return directory, known
+            if not self.registry and "://" in known.source:
+                # Only the lock file names this server, so the user should see it.
+                origin = f" from {redact_url(known.source)}"
         else:
-            self.reporter.status(f"  Fetching {name} {version}")
-        os.makedirs(os.path.dirname(directory), exist_ok=True)
-        locked = fetch(wish, directory, known, self.registry)
+            known = None
+        self.reporter.status(f"  Fetching {name} {version}{origin}")
+        locked = fetch_release(wish, self.root, directory, known, self.registry)
         self.changed = True
         # Modules of two versions would be in each other's way.
         beside = os.path.dirname(directory)
@@ -108,39 +125,45 @@ class _Packages:
             path = os.path.join(beside, other)
             is_version = other.startswith(f"{name.rpartition('/')[2]}@") and os.path.isdir(path)
             if is_version and path != directory:
-                _remove(path)
+                _remove(writable(beside, other))
         return directory, locked
 
-    def restores(self, name: str) -> None:
-        """Tell that a package becomes what it was."""
-        self.reporter.status(f"  Restoring {name}, which is not as it was fetched")
-        self.changed = True
+    def _restored(self, name: str, had_changed: bool | None) -> bool:
+        """Report the result of restoring a package, and return whether the package is installed."""
+        if had_changed:
+            self.reporter.status(f"  Restoring {name}, which is not as it was fetched")
+            self.changed = True
+        return had_changed is not None
 
     def remove_others(self, needed: Mapping[str, str]) -> None:
-        """Remove what was fetched before and is none of the directories `needed`, by the names of
-        packages: its modules could still be imported, or would be in the way of others."""
+        """Remove the locked packages that are no longer needed, so that they cannot be imported.
+
+        `needed` maps the names of the current packages to their directories.
+        """
+        kept = [os.path.abspath(directory) for directory in needed.values()]
         for name, locked in self.locked.items():
             if locked.revision == "local":
                 continue
-            directory = checkout_directory(self.root, name)
-            if locked.sha256 is not None:
-                directory = release_directory(self.root, name, locked.version)
-            if needed.get(name) != directory and os.path.isdir(directory):
+            if locked.sha256 is None:
+                directory = checkout_directory(self.root, name)
+            else:
+                directory = release_directory(self.root, name, locked.revision)
+            # The directory of `owner/name` lies inside that of `owner`.
+            path = os.path.abspath(directory)
+            is_used = any(is_within(path, other) or is_within(other, path) for other in kept)
+            if not is_used and os.path.isdir(directory):
                 _remove(directory)
                 if name not in needed:
                     self.reporter.status(f"  Removed {name}, which nothing needs any more")
 
     def lock(self) -> None:
-        """Write `mesh.lock`, if it says something else."""
+        """Write `mesh.lock` if its content changes. Raises ProjectError and OSError."""
         path = os.path.join(self.root, LOCK)
         text = lock_text(self.found)
-        try:
-            if not os.path.exists(path) or lock_text(self.locked.values()) != text:
-                with open(path, "w", encoding="utf-8") as file:
-                    file.write(text)
-                self.changed = True
-        except OSError as error:
-            raise ProjectError(f"Failed to write '{path}': {error.strerror or error}") from None
+        if not os.path.exists(path) or lock_text(self.locked.values()) != text:
+            with open(writable(self.root, LOCK), "w", encoding="utf-8") as file:
+                file.write(text)
+            self.changed = True
 
 
 def _remove(directory: str) -> None:
@@ -151,16 +174,7 @@ def _remove(directory: str) -> None:
 
 
 def _install_python(requires: list[str], reporter: Reporter) -> int:
-    status = subprocess.run([*_installer(), *requires], check=False).returncode
-    if status:
+    if not install_requirements(requires):
         return reporter.failure("the Python packages could not be installed")
     reporter.status(f"Installed {len(requires)} dependencies")
     return 0
-
-
-def _installer() -> list[str]:
-    """The beginning of a command line that installs packages into this environment."""
-    uv = shutil.which("uv")
-    if importlib.util.find_spec("pip") is None and uv is not None:
-        return [uv, "pip", "install", "--python", sys.executable]
-    return [sys.executable, "-m", "pip", "install", "--disable-pip-version-check"]

@@ -1,102 +1,228 @@
-"""Packages in git repositories: clones below `.mesh/deps`, each at one commit."""
+"""Git dependencies: the files of one commit each, below `.mesh/deps`.
+
+A directory below `.mesh` may have come with a cloned project, and the configuration of a repository
+can name commands. Git therefore runs only on bare repositories that this module has just created.
+It reads an installed package's objects, but never its configuration. Git does not write the working
+tree either, so hooks, filters and submodules have no effect.
+"""
 
 from __future__ import annotations
 
 import os
-import shutil
 import subprocess
+from contextlib import suppress
+from tempfile import TemporaryFile
+from typing import NamedTuple
 
+from meshc.confinement import writable
 from meshc.manifest.graph import Requirement
 from meshc.manifest.installed import checked_out
+from meshc.manifest.lock import LOCK
+from meshc.tools.packages.contents import (
+    MAX_ENTRIES,
+    File,
+    InvalidPackage,
+    Limits,
+    install,
+    is_intact,
+    scratch_directory,
+)
+from meshc.tools.packages.programs import search_path
 
-_PLACES = {"GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"}
+MAX_BYTES = 250_000_000
+"""The limit on the total size of the files of a commit."""
+
+_MAX_LISTING_BYTES = MAX_ENTRIES * 1000
+# `ext::` and other remote helpers run commands.
+_PROTOCOLS = "file:git:http:https:ssh"
+_SETTINGS = "-c", f"core.hooksPath={os.devnull}", "-c", "clone.defaultRemoteName=origin"
+# Git sets these for its hooks, from which meshc may be started.
+_REPOSITORY_VARIABLES = {
+    *("GIT_DIR", "GIT_COMMON_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_QUARANTINE_PATH"),
+    *("GIT_OBJECT_DIRECTORY", "GIT_ALTERNATE_OBJECT_DIRECTORIES"),
+}
 
 
-def check_out(wish: Requirement, directory: str, commit: str | None) -> str:
-    """Let `directory` be the repository that a dependency names, at a commit: the given one, or
-    else the newest that the dependency allows. Gives the commit. Raises ProjectError if it cannot
-    be had."""
-    is_there = commit is not None and checked_out(directory) == commit and _url(wish, directory)
-    if commit is not None and is_there and not has_changed(directory):
-        return commit
-    fresh = not _url(wish, directory)
-    if fresh:
-        _clone(wish, directory)
-    if commit is None or not _has(wish, directory, commit):
-        if not fresh:
-            _git(wish, directory, "fetch", "--quiet", "--force", "--tags", "--prune", "origin")
-            _git(wish, directory, "remote", "set-head", "origin", "--auto")
-        commit = _wanted(wish, directory) if commit is None else commit
-    _git(wish, directory, "checkout", "--quiet", "--force", "--detach", commit)
-    _git(wish, directory, "clean", "--quiet", "--force", "-d")
+class GitError(Exception):
+    """A failed git command. The text is the first line of its error output."""
+
+
+def fetch_commit(wish: Requirement, root: str, directory: str, locked: str | None) -> str:
+    """Clone a dependency, install it in `directory` and return its commit.
+
+    Args:
+        wish: The dependency.
+        root: The project's directory.
+        directory: The destination, which the caller has checked with `writable`.
+        locked: The commit in the lock file, or None for the newest that the dependency allows.
+
+    Raises:
+        ProjectError: The clone fails, or the commit is missing or does not match the manifest.
+        InvalidPackage: The commit has an unsafe path or exceeds a limit.
+        OSError: The files cannot be written.
+    """
+    dependency = wish.dependency
+    url = dependency.source
+    if dependency.is_local and "://" not in url:
+        url = os.path.join(os.path.abspath(wish.directory), url)
+    with scratch_directory(root) as scratch:
+        repository = _Repository(os.path.join(scratch, "clone"))
+        try:
+            # `--no-local` treats a repository on disk as untrusted (see git(1), "Security").
+            options = "--quiet", "--bare", "--no-local", "--template="
+            repository.run("clone", *options, "--", url, repository.path)
+            commit = _select_commit(wish, repository, locked)
+            files = repository.files(commit)
+            # The URL may contain a password.
+            repository.run("config", "--remove-section", "remote.origin")
+            repository.run("update-ref", "--no-deref", "HEAD", commit)
+        except GitError as error:
+            raise wish.refusal(
+                f"the package `{dependency.name}` cannot be fetched",
+                str(error),
+                f"the repository is {dependency.source}",
+            ) from None
+        install(files, directory, scratch, git=repository.path)
     return commit
 
 
-def has_changed(directory: str) -> bool:
-    """Whether the files of a clone are others than those of its commit."""
-    return bool(_run(directory, "status", "--porcelain").stdout)
+def restore_commit(root: str, directory: str, commit: str) -> bool | None:
+    """Undo any changes to an installed package, without using the network.
+
+    Returns whether files had changed, or None if `directory` does not hold `commit` and the package
+    must be fetched. The arguments and errors are those of `fetch_commit`.
+    """
+    if checked_out(directory) != commit:
+        return None
+    objects = os.path.abspath(writable(directory, ".git", "objects"))
+    if _refers_elsewhere(objects):
+        return None
+    with scratch_directory(root) as scratch:
+        path = os.path.join(scratch, "reader")
+        algorithm = "sha1" if len(commit) == 40 else "sha256"
+        try:
+            _Repository(path).run("init", "--bare", "--template=", f"--object-format={algorithm}")
+            files = _Repository(path, objects).files(commit)
+        except GitError:
+            return None
+        if is_intact(files, directory):
+            return False
+        install(files, directory, scratch, git=os.path.dirname(objects))
+    return True
 
 
-def _clone(wish: Requirement, directory: str) -> None:
-    """Clone beside the place first: what is there is whole."""
-    part = f"{directory}.part"
-    for path in (part, directory):
-        shutil.rmtree(path, ignore_errors=True)
-    os.makedirs(os.path.dirname(directory), exist_ok=True)
-    url = wish.dependency.source
-    arguments = ("clone", "--quiet", "--no-checkout", "--", url, os.path.abspath(part))
-    # A relative path begins at the manifest that has it.
-    _git(wish, wish.directory, *arguments)
-    _git(wish, part, "config", "mesh.url", url)
-    os.replace(part, directory)
+def _refers_elsewhere(objects: str) -> bool:
+    """Return whether an object directory has links or alternates, which a clone never has."""
+    for directory, directories, files in os.walk(objects):
+        paths = (os.path.join(directory, name) for name in (*directories, *files))
+        if "alternates" in files or any(map(os.path.islink, paths)):
+            return True
+    return False
 
 
-def _url(wish: Requirement, directory: str) -> bool:
-    """Whether the directory is a clone of the repository that is wanted."""
-    if checked_out(directory) is None:
-        return False
-    return _run(directory, "config", "mesh.url").stdout.strip() == wish.dependency.source
+def _select_commit(wish: Requirement, repository: _Repository, locked: str | None) -> str:
+    """Return the commit to install. A locked commit must be one that the manifest allows."""
+    dependency = wish.dependency
+    kind, name = dependency.revision or ("branch", "")
+    prefix = {"rev": "", "tag": "refs/tags/", "branch": "refs/heads/"}[kind]
+    newest = repository.commit(prefix + name if name else "HEAD")
+    wanted = f"{kind} `{name}`" if name else "default branch"
+    if newest is None or (kind == "rev" and newest != name):
+        message = f"the repository of `{dependency.name}` has no {wanted}"
+        raise wish.refusal(message, dependency.source)
+    if locked is None or locked == newest:
+        return newest
+    if kind == "branch":
+        with suppress(GitError):
+            repository.run("merge-base", "--is-ancestor", locked, newest)
+            return locked
+    raise wish.refusal(
+        f"{LOCK} has the commit {locked} for `{dependency.name}`, which does not match "
+        f"its {wanted}",
+        f"the {wanted} is at {newest}",
+        f"either {LOCK} was edited, or the repository's history was rewritten",
+        "review the change, and then accept it with `meshc deps --update`",
+    )
 
 
-def _has(wish: Requirement, directory: str, commit: str) -> bool:
-    return _run(directory, "cat-file", "-e", f"{commit}^{{commit}}").returncode == 0
+class _Repository(NamedTuple):
+    """A bare repository at the absolute `path`, which may read another directory's `objects`."""
 
+    path: str
+    objects: str | None = None
 
-def _wanted(wish: Requirement, directory: str) -> str:
-    """The commit that the dependency names."""
-    kind, name = wish.dependency.revision or ("branch", "HEAD")
-    reference = {"rev": name, "tag": f"refs/tags/{name}", "branch": f"refs/remotes/origin/{name}"}
-    found = _run(directory, "rev-parse", "--verify", "--quiet", f"{reference[kind]}^{{commit}}")
-    if found.returncode:
-        message = f"the repository of `{wish.dependency.name}` has no {kind} `{name}`"
-        raise wish.refusal(message, wish.dependency.source)
-    return found.stdout.strip()
+    def commit(self, reference: str) -> str | None:
+        """Return the hash of the commit that a reference names, or None."""
+        try:
+            return self.run("rev-parse", "--verify", f"{reference}^{{commit}}").decode().strip()
+        except GitError:
+            return None
 
+    def files(self, commit: str) -> dict[str, File]:
+        """Return the files of a commit, without submodules. Raises GitError and InvalidPackage."""
+        limits = Limits(MAX_BYTES)
+        blobs = []
+        # With `-t`, a tree of nothing but directories also reaches the limit.
+        listing = self.run("ls-tree", "-r", "-t", "-l", "-z", commit, limit=_MAX_LISTING_BYTES)
+        for line in listing.split(b"\0")[:-1]:
+            details, _, path = line.partition(b"\t")
+            mode, kind, name, size = details.split()
+            if kind == b"blob":
+                if not size.isdigit():
+                    raise GitError(f"the object {name.decode()} is missing")
+                limits.admit(os.fsdecode(path), int(size))
+                blobs.append((os.fsdecode(path), mode, name, int(size)))
+        names = b"".join(name + b"\n" for _, _, name, _ in blobs)
+        output = self.run("cat-file", "--batch", stdin=names, limit=MAX_BYTES + len(listing))
+        files = {}
+        end = -1
+        for relative, mode, _, length in blobs:
+            # Each object is a header line, the content and a newline.
+            start = output.index(b"\n", end + 1) + 1
+            end = start + length
+            files[relative] = File(output[start:end], mode == b"100755", mode == b"120000")
+        return files
 
-def _git(wish: Requirement, directory: str, *arguments: str) -> None:
-    done = _run(directory, *arguments)
-    if done.returncode:
-        said = done.stderr.strip().splitlines() or ["git failed"]
-        message = f"the package `{wish.dependency.name}` cannot be fetched"
-        raise wish.refusal(message, said[0], f"the repository is {wish.dependency.source}")
+    def run(self, *arguments: str, stdin: bytes = b"", limit: int = 1 << 20) -> bytes:
+        """Run git and return its output.
 
+        Raises GitError if it fails, and InvalidPackage if it prints more than `limit` bytes.
+        """
+        with TemporaryFile() as given, TemporaryFile() as errors:
+            given.write(stdin)
+            given.seek(0)
+            try:
+                process = subprocess.Popen(
+                    ["git", *_SETTINGS, *arguments],
+                    cwd=os.path.dirname(self.path),
+                    env=self._environment(),
+                    stdin=given,
+                    stdout=subprocess.PIPE,
+                    stderr=errors,
+                )
+            except OSError as error:
+                raise GitError(f"git cannot be started: {error.strerror}") from None
+            with process:
+                assert process.stdout is not None
+                output = process.stdout.read(limit + 1)
+                if len(output) > limit:
+                    process.kill()
+                    raise InvalidPackage("it has too many files")
+            if process.returncode:
+                errors.seek(0)
+                first = errors.readline(2000).decode(errors="replace").strip()
+                raise GitError(first or "git failed")
+        return output
 
-def _run(directory: str, *arguments: str) -> subprocess.CompletedProcess[str]:
-    # Within a hook of git, its variables would lead to another repository.
-    environment = {key: value for key, value in os.environ.items() if key not in _PLACES}
-    environment |= {"GIT_TERMINAL_PROMPT": "0", "LC_ALL": "C"}
-    try:
-        return subprocess.run(
-            ["git", *arguments],
-            cwd=directory or None,
-            env=environment,
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            text=True,
-            errors="replace",
-            check=False,
-        )
-    except FileNotFoundError as error:
-        return subprocess.CompletedProcess(
-            arguments, 127, "", f"git cannot be started: {error.strerror}"
-        )
+    def _environment(self) -> dict[str, str]:
+        inherited = {k: v for k, v in os.environ.items() if k not in _REPOSITORY_VARIABLES}
+        return {
+            "GIT_ALLOW_PROTOCOL": _PROTOCOLS,
+            **inherited,
+            **({"GIT_OBJECT_DIRECTORY": self.objects} if self.objects else {}),
+            "GIT_DIR": self.path,
+            "GIT_NO_LAZY_FETCH": "1",
+            "GIT_TERMINAL_PROMPT": "0",
+            "LC_ALL": "C",
+            "PATH": search_path(),
+        }

@@ -1,40 +1,42 @@
-"""Published packages: a directory of archives, which any web server can offer.
+"""Package registry: a directory of archives, which any web server can offer.
 
-Each package has a folder by its name, with `VERSION.tar.gz` for every version and `SHA256SUMS`, a
-list of them as `sha256sum` writes and checks it.
+Each package has a directory with its name. It holds `VERSION.tar.gz` for every version, and their
+checksums in `SHA256SUMS`, in the format of `sha256sum`.
 """
 
 from __future__ import annotations
 
-import gzip
 import hashlib
-import io
 import os
-import shutil
-import tarfile
-import zlib
-from collections.abc import Iterator
+from base64 import b64encode
 from http.client import HTTPException
+from typing import Any
 from urllib.error import URLError
-from urllib.request import urlopen
+from urllib.parse import unquote_to_bytes, urlsplit
+from urllib.request import HTTPRedirectHandler, Request, build_opener
 
 from meshc import ProjectError
+from meshc.confinement import readable, writable
 from meshc.discovery import MANIFEST, discover
 from meshc.manifest.graph import Requirement, manifest_in
-from meshc.manifest.lock import Locked
+from meshc.manifest.lock import LOCK, Locked
 from meshc.manifest.schema import is_name, is_version
+from meshc.tools.packages.archive import MAX_BYTES, pack, unpack
+from meshc.tools.packages.contents import InvalidPackage, install, is_intact, scratch_directory
+from meshrt.system.redaction import redact_url
 
 SUMS = "SHA256SUMS"
 ARCHIVE = ".tar.gz"
-LARGEST = 50_000_000
-PATIENCE = 30.0
+TIMEOUT_SECONDS = 30.0
 SETTING = "MESH_REGISTRY"
 
 
 def publish(directory: str, registry: str) -> str:
-    """Put the project in `directory` among the packages of a registry, which is a directory; gives
-    the path of the archive. Raises ProjectError for one that others could not use, and for a
-    version that is there."""
+    """Add the project in `directory` to the registry directory, and return the archive's path.
+
+    The archive holds the manifest and the modules, without tests and dependencies. Raises
+    ProjectError if others could not use the package, or if the version exists.
+    """
     manifest = manifest_in(directory)
     if manifest is None:
         raise ProjectError(f"there is no {MANIFEST} in '{directory}'")
@@ -47,153 +49,183 @@ def publish(directory: str, registry: str) -> str:
         if dependency.kind == "path":
             message = f"others do not have the directory of `{dependency.name}`"
             raise manifest.refusal(dependency.name, message, "publish it, and name its version")
-    folder = os.path.join(registry, manifest.name)
-    path = os.path.join(folder, f"{manifest.version}{ARCHIVE}")
+        if redact_url(dependency.source) != dependency.source:
+            message = f"publishing would reveal the credentials in the URL of `{dependency.name}`"
+            raise manifest.refusal(dependency.name, message, "use a git credential helper instead")
+    path = writable(registry, manifest.name, f"{manifest.version}{ARCHIVE}")
+    sums_path = writable(registry, manifest.name, SUMS)
     if os.path.exists(path):
         raise ProjectError(f"'{path}' exists: a version is published once")
-    data = archive(directory)
+    inputs = discover(directory, packages=False)
+    assert inputs.manifest is not None
+    data = pack({file.relative: file.data for file in inputs.files} | {MANIFEST: inputs.manifest})
     try:
-        os.makedirs(folder, exist_ok=True)
+        unpack(data)
+        os.makedirs(os.path.dirname(path), exist_ok=True)
         with open(path, "xb") as file:
             file.write(data)
-        with open(os.path.join(folder, SUMS), "a", encoding="utf-8") as sums:
-            sums.write(f"{hashlib.sha256(data).hexdigest()}  {os.path.basename(path)}\n")
+        with open(sums_path, "a", encoding="utf-8") as sums:
+            sums.write(f"{_checksum(data)}  {os.path.basename(path)}\n")
+    except InvalidPackage as error:
+        raise ProjectError(f"the package `{manifest.name}` cannot be published: {error}") from None
     except OSError as error:
         raise ProjectError(f"Failed to write '{path}': {error.strerror or error}") from None
     return path
 
 
-def archive(directory: str) -> bytes:
-    """The manifest and all modules of a project, without tests and packages. The same files give
-    the same bytes."""
-    packed = io.BytesIO()
-    files = {file.relative: file.data for file in discover(directory, packages=False).files}
-    with open(os.path.join(directory, MANIFEST), "rb") as manifest:
-        files[MANIFEST] = manifest.read()
-    with (
-        gzip.GzipFile("", "wb", fileobj=packed, mtime=0) as compressed,
-        tarfile.open(fileobj=compressed, mode="w") as tar,
-    ):
-        for name in sorted(files):
-            member = tarfile.TarInfo(name)
-            member.size = len(files[name])
-            tar.addfile(member, io.BytesIO(files[name]))
-    return packed.getvalue()
+def fetch_release(
+    wish: Requirement, root: str, directory: str, locked: Locked | None, registry: str | None
+) -> Locked:
+    """Download a published version, install it in `directory` and return its lock entry.
 
+    Args:
+        wish: The dependency.
+        root: The project's directory.
+        directory: The destination, which the caller has checked with `writable`.
+        locked: The lock entry for this version, if any. The archive must have its checksum.
+        registry: A directory or its URL. The source in `locked` is used only if this is None.
 
-def fetch(wish: Requirement, directory: str, locked: Locked | None, registry: str | None) -> Locked:
-    """Install the version that a dependency names in `directory`, from where it was locked or else
-    from a registry: a directory or the URL of one. Raises ProjectError if it cannot be had, or is
-    not what was published."""
+    Raises:
+        ProjectError: The archive is unavailable or has the wrong checksum.
+        InvalidPackage: The archive is damaged, unsafe or too large.
+        OSError: The files cannot be written.
+    """
     name, version = wish.dependency.name, wish.dependency.source
-    if locked is None or locked.revision != version or locked.sha256 is None:
-        if not registry:
-            message = f"it is not said where `{name}` is published"
-            help_ = f"`meshc deps --registry URL` or {SETTING}: a directory, or the URL of one"
-            raise wish.refusal(message, "this is a published version", help_)
-        sums = _read(wish, f"{registry.rstrip('/')}/{name}/{SUMS}").decode("utf-8", "replace")
-        known = {
-            file.removesuffix(ARCHIVE): sum_
-            for sum_, _, file in (line.partition("  ") for line in sums.splitlines())
-        }
-        if version not in known:
-            message = f"`{name}` has no version {version}"
-            raise wish.refusal(message, "not published", f"there are {', '.join(known)}")
-        source = f"{registry.rstrip('/')}/{name}/{version}{ARCHIVE}"
-        if "://" not in source:
-            source = os.path.abspath(source)
-        locked = Locked(name, version, source, version, None, known[version])
-    data = _kept(directory, locked) or _read(wish, locked.source)
-    if hashlib.sha256(data).hexdigest() != locked.sha256:
+    path = f"{name}/{version}{ARCHIVE}"
+    if registry:
+        checksum = _published_checksum(wish, registry)
+        if locked is not None and locked.sha256 != checksum:
+            raise wish.refusal(
+                f"{LOCK} and the registry have different checksums for `{name}` {version}",
+                f"the registry is {registry}",
+                f"either {LOCK} was edited, or the package was replaced or is in another registry",
+                f"to accept this registry's package, delete the entry for `{name}` from {LOCK}",
+            )
+        if locked is None:
+            source = f"{_public_location(registry)}/{path}"
+            locked = Locked(name, version, source, version, None, checksum)
+    elif locked is not None and locked.source.endswith(f"/{path}"):
+        registry = locked.source.removesuffix(path)
+    else:
+        message = f"it is not said where `{name}` is published"
+        help_ = f"`meshc deps --registry URL` or {SETTING}: a directory, or the URL of one"
+        raise wish.refusal(message, "this is a published version", help_)
+    data = _read(wish, registry, path)
+    if _checksum(data) != locked.sha256:
         message = f"the archive of `{name}` {version} is not what was published"
-        raise wish.refusal(message, "its checksum is another one", f"it came from {locked.source}")
-    _unpack(wish, data, directory)
+        raise wish.refusal(message, "its checksum differs", f"it came from {registry}")
+    files = unpack(data)
+    with scratch_directory(root) as scratch:
+        saved = os.path.join(scratch, "archive")
+        with open(saved, "xb") as file:
+            file.write(data)
+        install(files, directory, scratch)
+        os.replace(saved, directory + ARCHIVE)
     return locked
 
 
-def is_installed(directory: str, locked: Locked) -> bool:
-    """Whether a package is in `directory` as it was published: no file is changed, lacks, or was
-    added."""
-    data = _kept(directory, locked)
-    if data is None:
-        return False
-    there = {
-        os.path.relpath(os.path.join(folder, name), directory).replace(os.sep, "/")
-        for folder, _, names in os.walk(directory)
-        for name in names
-    }
-    for name, content in _members(data):
-        if name not in there:
-            return False
-        there.remove(name)
-        with open(os.path.join(directory, name), "rb") as file:
-            if file.read() != content:
-                return False
-    return not there
+def restore_release(root: str, directory: str, locked: Locked) -> bool | None:
+    """Undo any changes to an installed package, from the archive that is kept beside it.
 
-
-def _kept(directory: str, locked: Locked) -> bytes | None:
-    """The archive from which a directory was unpacked, if it is still there."""
-    try:
-        with open(directory + ARCHIVE, "rb") as file:
-            data = file.read()
-    except OSError:
+    Returns whether files had changed, or None if that archive is not the locked one and the package
+    must be fetched. The arguments and errors are those of `fetch_release`.
+    """
+    path = writable(*os.path.split(directory + ARCHIVE))
+    if not os.path.isfile(path):
         return None
-    return data if hashlib.sha256(data).hexdigest() == locked.sha256 else None
+    with open(path, "rb") as file:
+        data = file.read(MAX_BYTES + 1)
+    if _checksum(data) != locked.sha256:
+        return None
+    files = unpack(data)
+    if is_intact(files, directory):
+        return False
+    with scratch_directory(root) as scratch:
+        install(files, directory, scratch)
+    return True
 
 
-def _read(wish: Requirement, place: str) -> bytes:
-    """What is at a URL or path."""
+def without_credentials(location: str) -> str:
+    """Return a URL without its `user:password@`. A path is returned unchanged."""
+    scheme, separator, rest = location.partition("://")
+    authority, slash, path = rest.partition("/")
+    return scheme + separator + authority.rpartition("@")[2] + slash + path
+
+
+def _public_location(registry: str) -> str:
+    """Return the location of a registry as the lock file records it."""
+    location = without_credentials(registry) if "://" in registry else os.path.abspath(registry)
+    return location.rstrip("/")
+
+
+def _checksum(data: bytes) -> str:
+    return hashlib.sha256(data).hexdigest()
+
+
+def _published_checksum(wish: Requirement, registry: str) -> str:
+    name, version = wish.dependency.name, wish.dependency.source
+    sums = _read(wish, registry, f"{name}/{SUMS}").decode("utf-8", "replace")
+    known = {
+        file.removesuffix(ARCHIVE): checksum
+        for checksum, _, file in (line.partition("  ") for line in sums.splitlines())
+    }
+    if version not in known:
+        message = f"`{name}` has no version {version}"
+        raise wish.refusal(message, "not published", f"there are {', '.join(known)}")
+    return known[version]
+
+
+def _read(wish: Requirement, registry: str, path: str) -> bytes:
+    """Return the file at the relative `path` in a registry. Raises ProjectError."""
+    place = f"{registry.rstrip('/')}/{path}"
     try:
-        if place.startswith(("http://", "https://")):
-            with urlopen(place, timeout=PATIENCE) as answer:
-                data: bytes = answer.read(LARGEST + 1)
+        if "://" in registry:
+            data = _download(place)
         else:
-            with open(place, "rb") as file:
-                data = file.read(LARGEST + 1)
+            with open(readable(registry, path), "rb") as file:
+                data = file.read(MAX_BYTES + 1)
     except (OSError, ValueError, HTTPException) as error:
         reason = error.reason if isinstance(error, URLError) else getattr(error, "strerror", None)
         message = f"the package `{wish.dependency.name}` cannot be fetched: {reason or error}"
         raise wish.refusal(message, "this one", f"it should be at {place}") from None
-    if len(data) > LARGEST:
-        raise wish.refusal(f"'{place}' is too large", f"packages have up to {LARGEST} bytes")
+    if len(data) > MAX_BYTES:
+        raise wish.refusal(f"'{place}' is too large", f"the limit is {MAX_BYTES} bytes")
     return data
 
 
-def _unpack(wish: Requirement, data: bytes, directory: str) -> None:
-    """Write the files of an archive, and keep it beside them. What is in `directory` is whole."""
-    part = f"{directory}.part"
-    shutil.rmtree(part, ignore_errors=True)
+def _download(url: str) -> bytes:
+    """Return at most `MAX_BYTES + 1` bytes from a URL.
+
+    Credentials in the URL are sent as Basic authentication (RFC 7617), but not after a redirect.
+    """
     try:
-        for name, content in _members(data):
-            target = os.path.join(part, name)
-            os.makedirs(os.path.dirname(target), exist_ok=True)
-            with open(target, "wb") as file:
-                file.write(content)
-        with open(directory + ARCHIVE, "wb") as file:
-            file.write(data)
-    except _NoFile as error:
-        message = f"the archive of `{wish.dependency.name}` has a member that is no file: {error}"
-        raise wish.refusal(message, "this package") from None
-    except (tarfile.TarError, EOFError, zlib.error, OSError) as error:
-        message = f"the archive of `{wish.dependency.name}` cannot be unpacked: {error}"
-        raise wish.refusal(message, "this package") from None
-    shutil.rmtree(directory, ignore_errors=True)
-    os.replace(part, directory)
+        parts = urlsplit(url)
+        is_valid = parts.scheme in ("http", "https") and parts.port != 0
+    except ValueError:
+        # The exception may quote a part of the password.
+        is_valid = False
+    if not is_valid or "?" in url or "#" in url:
+        raise ValueError(
+            "the registry must be an http or https URL without a query; "
+            "percent-encode special characters in a password"
+        )
+    request = Request(without_credentials(url))
+    if parts.username is not None:
+        credentials = unquote_to_bytes(f"{parts.username}:{parts.password or ''}")
+        request.add_unredirected_header("Authorization", f"Basic {b64encode(credentials).decode()}")
+    with build_opener(_SafeRedirects).open(request, timeout=TIMEOUT_SECONDS) as response:
+        data: bytes = response.read(MAX_BYTES + 1)
+    return data
 
 
-class _NoFile(Exception):
-    """A member of an archive that is a link or a device, or would lie outside of the package; its
-    text is the name."""
+class _SafeRedirects(HTTPRedirectHandler):
+    """Redirect handler that never drops TLS and never reads the body of a redirect."""
 
-
-def _members(data: bytes) -> Iterator[tuple[str, bytes]]:
-    """The files of an archive, by their paths. Raises `_NoFile`, and what tarfile does for one that
-    is damaged."""
-    with tarfile.open(fileobj=io.BytesIO(data), mode="r:gz") as tar:
-        for member in tar:
-            content = tar.extractfile(member) if member.isreg() else None
-            leads_out = os.path.isabs(member.name) or os.pardir in member.name.split("/")
-            if content is None or leads_out or "\\" in member.name:
-                raise _NoFile(member.name)
-            yield member.name, content.read()
+    def redirect_request(
+        self, req: Request, fp: Any, code: int, msg: str, headers: Any, newurl: str
+    ) -> Request | None:
+        # urllib would read the body, without a size limit.
+        fp.close()
+        if urlsplit(newurl).scheme not in ("https", req.type):
+            raise URLError(f"the registry redirects to the insecure URL {newurl}")
+        return super().redirect_request(req, fp, code, msg, headers, newurl)

@@ -1,0 +1,59 @@
+"""Installation of `[python] requires` into the environment that runs meshc."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+import sys
+from collections.abc import Sequence
+from importlib.util import find_spec
+
+from packaging.requirements import InvalidRequirement, Requirement
+
+from meshc.manifest.schema import Manifest
+from meshc.tools.packages.programs import search_path
+
+
+def requirements_of(manifest: Manifest, *, is_dependency: bool) -> tuple[str, ...]:
+    """Return the Python requirements of a manifest, after validating them against PEP 508.
+
+    Raises ProjectError for any other text, which pip could take for an option or a path. Only the
+    project itself may give a URL: a dependency could use one to replace the project's packages.
+    """
+    for index, text in enumerate(manifest.requires):
+        place = "python", "requires", str(index)
+        try:
+            url = Requirement(text).url
+        except InvalidRequirement:
+            raise manifest.error_at(
+                place,
+                f"`{text}` is not a Python requirement",
+                "options and paths are not allowed",
+                "write a name and a version, such as `numpy>=2`; set PIP_INDEX_URL to use "
+                "another index",
+            ) from None
+        if url is not None and is_dependency:
+            raise manifest.error_at(
+                place,
+                f"the package `{manifest.name}` requires a Python package from a URL",
+                "only the project's own manifest may give a URL",
+                "require the package by name here, and give the URL in the project's manifest",
+            )
+    return manifest.requires
+
+
+def install_requirements(requirements: Sequence[str]) -> bool:
+    """Install validated requirements with pip, or with uv if pip is missing. Return success."""
+    path = search_path()
+    uv = shutil.which("uv", path=path)
+    if find_spec("pip") is None and uv is not None:
+        command = [uv, "pip", "install", "--python", sys.executable]
+    else:
+        command = [sys.executable, "-P", "-m", "pip", "install", "--disable-pip-version-check"]
+    # In the project's directory, uv would read `uv.toml`, and pip would take the valid package name
+    # `x.zip` for a file.
+    done = subprocess.run(
+        [*command, "--", *requirements], cwd=os.sep, env=os.environ | {"PATH": path}, check=False
+    )
+    return done.returncode == 0
