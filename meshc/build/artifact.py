@@ -25,6 +25,7 @@ from types import CodeType
 from meshc.build.program import ENTRY_MODULE, Program
 from meshc.confinement import writable
 from meshc.discovery import ProjectError
+from meshrt.system.ownership import is_shared
 
 _MAIN = """\
 # A compiled Mesh program. The modules beside this file are sourceless byte code.
@@ -54,7 +55,7 @@ _LAUNCHER = """\
 # A Mesh program for Python {major}.{minor}: these lines find it, the rest is a zip archive.
 built={built}
 if [ -n "${{MESH_PYTHON:-}}" ]; then exec "$MESH_PYTHON" "$0" "$@"; fi
-if [ -x "$built" ]; then exec "$built" "$0" "$@"; fi
+if [ -x "$built" ]{guard}; then exec "$built" "$0" "$@"; fi
 for python in python{major}.{minor} python3 python; do
     if "$python" -Pc 'import sys, meshrt; sys.exit(sys.version_info[:2] != ({major}, {minor}))' \\
         > /dev/null 2>&1; then exec "$python" "$0" "$@"; fi
@@ -133,6 +134,7 @@ def write_runnable(program: Program, output: str) -> None:
             target.writestr(zipfile.ZipInfo(path, _EPOCH), data)
     launcher = _LAUNCHER.format(
         built=_shell_quoted(sys.executable),
+        guard=_ownership_guard(sys.executable),
         major=sys.version_info.major,
         minor=sys.version_info.minor,
     ).encode("utf-8", "surrogateescape")
@@ -164,6 +166,20 @@ def write_unpacked(program: Program, folder: str) -> None:
                 file.write(data)
     except OSError as error:
         raise ProjectError(f"cannot write '{folder}': {error.strerror or error}") from None
+
+
+def _ownership_guard(python: str) -> str:
+    """Return the shell conditions under which the launcher may trust the path `python`.
+
+    Once an environment in a directory such as `/tmp` is gone, any user can recreate its path.
+    """
+    guard = ""
+    path = python
+    while (parent := os.path.dirname(path)) != path:
+        if os.path.isdir(parent) and is_shared(os.stat(parent)):
+            guard += f" && [ -O {_shell_quoted(path)} ] && [ ! -L {_shell_quoted(path)} ]"
+        path = parent
+    return guard
 
 
 def _shell_quoted(text: str) -> str:

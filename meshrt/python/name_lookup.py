@@ -9,6 +9,7 @@ from __future__ import annotations
 import os
 import sys
 from importlib import import_module
+from importlib.machinery import all_suffixes
 
 from meshrt.python.exception_mapping import text_of
 from meshrt.python.module_path import add_project
@@ -26,8 +27,8 @@ def package(dotted: str) -> Any:
 
     Raises Panic if there is none.
     """
-    _find_project(sys._getframe(1).f_globals)
     first, *rest = dotted.split(".")
+    _find_project(sys._getframe(1).f_globals, first)
     found: Any = _module(first)
     path = first
     for part in rest:
@@ -63,9 +64,12 @@ def _module(name: str) -> Any:
         raise Panic(f"cannot import `{name}`: {text_of(failure)}") from failure
 
 
-def _find_project(module: dict[str, Any]) -> None:
-    """Put the directory of the project that an emitted module belongs to on the module path. A
-    built program has it where its runnable file lies."""
+def _find_project(module: dict[str, Any], wanted: str) -> None:
+    """Put the directory of an emitted module's project on the module path.
+
+    A built program uses the directory of its runnable file. A directory that is not a project may
+    hold unrelated files, so it is added only if it has the top-level module `wanted`.
+    """
     file: str = module.get("__file__") or ""
     if file.endswith(".mpl"):
         root = os.path.dirname(os.path.abspath(file))
@@ -75,4 +79,8 @@ def _find_project(module: dict[str, Any]) -> None:
                 root = os.path.dirname(root)
     else:
         root = os.path.dirname(os.path.abspath(sys.argv[0]))
-    add_project(root)
+    signs = ["mesh.toml", "main.mpl"]
+    if wanted not in sys.stdlib_module_names:
+        signs += [wanted, *(wanted + suffix for suffix in all_suffixes())]
+    if root not in sys.path and any(os.path.exists(os.path.join(root, name)) for name in signs):
+        add_project(root)
