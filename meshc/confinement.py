@@ -6,7 +6,8 @@ has named it or it has been checked in the same way.
 
 Reads may follow a link that stays inside the root. Writes and deletions follow no link, because a
 link inside the root can still point to `.git/hooks` or to source files. Neither uses a file that
-another user has created in a shared directory such as `/tmp`.
+another user has created in a shared directory such as `/tmp`. `meshc fmt` rewrites the source files
+that it has read, so it uses the rule for reads.
 
 A warm start runs this module, so it imports nothing expensive.
 """

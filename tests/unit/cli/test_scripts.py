@@ -196,6 +196,18 @@ def test_the_lock_of_a_dead_process_is_ignored(project: Path) -> None:
     assert run(project, "on")[0] == "ran on\n"
 
 
+def test_setup_does_not_start_python_in_the_current_directory(
+    project: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Python would import a `venv.py` or `compileall.py` from there."""
+    python = project.parent / "python3"
+    record = f'[ "$1" = -P ] || pwd -P >> "{project.parent}/directories"\ncase'
+    python.write_text(python.read_text().replace("case", record, 1))
+    monkeypatch.chdir(project.parent)
+    assert run(project, "on")[0] == "ran on\n"
+    assert set((project.parent / "directories").read_text().splitlines()) == {str(project)}
+
+
 def test_without_a_suitable_python(project: Path) -> None:
     python = project.parent / "python3"
     python.write_text("#!/bin/sh\nexit 1\n")
