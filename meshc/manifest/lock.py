@@ -9,7 +9,8 @@ from typing import NamedTuple
 
 from meshc import ProjectError
 from meshc.confinement import readable
-from meshc.manifest.schema import REVISIONS, Dependency, is_commit, is_name, is_version, redacted
+from meshc.manifest.schema import REVISIONS, Dependency, is_commit, is_name, is_version
+from meshrt.system.terminal import hide_passwords
 
 LOCK = "mesh.lock"
 FORMAT = 1
@@ -30,7 +31,7 @@ class Locked(NamedTuple):
         """Return whether this entry is valid for a git dependency. A `rev` overrules the lock."""
         kind, name = dependency.revision or ("", "")
         return (
-            redacted(self.source) == redacted(dependency.source)
+            (self.source == dependency.source or self.source == hide_passwords(dependency.source))
             and self.wanted == dependency.revision
             and (self.revision == name if kind == "rev" else is_commit(self.revision))
         )

@@ -9,26 +9,24 @@ from packaging.requirements import InvalidRequirement, Requirement
 
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.manifest.schema import read
-from meshc.source import Span
-from meshrt.system.redaction import redact_url
+from meshc.source import Source, Span
 
 
 def missing(manifest: bytes, shown: str) -> list[Diagnostic]:
-    """Return a warning for each required package that is missing or has another version.
-
-    `manifest` is the content of `mesh.toml`, and `shown` is its path in messages.
-    """
-    parsed = read(manifest, shown)
+    """A warning for each package that this environment lacks, or has in another version. `shown` is
+    the path of the manifest."""
+    text = manifest.decode("utf-8")
     found = []
-    for written in parsed.requires:
-        problem = redact_url(_problem(written))
+    for written in read(manifest, shown).requires:
+        problem = _problem(written)
         if problem:
-            visible = redact_url(written)
-            start = max(parsed.text.text.find(visible), 0)
-            span = Span(start, start + len(visible))
+            start = max(text.find(written), 0)
+            span = Span(start, start + len(written))
             helps = ["`meshc deps` installs what is listed here"]
             found.append(
-                Diagnostic("W0007", problem, parsed.text, span, helps=helps, severity="warning")
+                Diagnostic(
+                    "W0007", problem, Source(shown, text), span, helps=helps, severity="warning"
+                )
             )
     return found
 

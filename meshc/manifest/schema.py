@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from meshc import ProjectError
 from meshc.source import Source, Span
+from meshrt.system.terminal import hide_passwords
 
 if TYPE_CHECKING:
     from meshc.diagnostics.diagnostic import Diagnostic
@@ -27,8 +28,6 @@ REVISIONS = ("rev", "tag", "branch")
 _NAME = re.compile(r"\w[\w.+-]*(/\w[\w.+-]*)?", re.ASCII)
 _VERSION = re.compile(r"\w[\w.+-]*", re.ASCII)
 _COMMIT = re.compile(r"[0-9a-f]{40}([0-9a-f]{24})?")
-# A URL ends at a quote, unless the quote is part of a password.
-_URL = r"""(?<![\w+.-])[\w+.-]++://(?:[^"'\r\n]|["'](?=[^\s"',}\]#]*@))*"""
 _POSITION = re.compile(r" \(at (?:line (\d+), column (\d+)|end of document)\)$")
 
 
@@ -36,7 +35,7 @@ class ManifestError(ProjectError):
     """A faulty manifest; `diagnostics` say where."""
 
     def __init__(self, message: str, diagnostics: Iterable[Diagnostic] = ()) -> None:
-        super().__init__(redacted(message))
+        super().__init__(hide_passwords(message))
         self.diagnostics = list(diagnostics)
 
 
@@ -58,8 +57,7 @@ class Dependency(NamedTuple):
 
 class Manifest(NamedTuple):
     """A valid manifest. `entrypoint` is in normal form; `requires` are packages of Python, as pip
-    takes them; `warnings` are about keys that mean nothing. `text` is for diagnostics, so the
-    credentials in its URLs are hidden."""
+    takes them; `warnings` are about keys that mean nothing."""
 
     text: Source
     name: str
@@ -74,18 +72,9 @@ class Manifest(NamedTuple):
         return self.error_at(("dependencies", name), message, label, *helps)
 
     def error_at(self, path: Path, message: str, label: str, *helps: str) -> ManifestError:
-        """Return an error that points at the TOML key `path`. Credentials in URLs are hidden."""
+        """Return an error that points at the TOML key `path`."""
         span = _place(self.text, path, value=False) or Span(0, 1)
         return ManifestError(message, [_diagnostic(self.text, span, message, label, *helps)])
-
-
-def redacted(text: str) -> str:
-    """Return `redact_url(text)`. Most starts skip that import, which compiles several patterns."""
-    if "@" not in text and "=" not in text:
-        return text
-    from meshrt.system.redaction import redact_url
-
-    return redact_url(text)
 
 
 def is_commit(text: str) -> bool:
@@ -110,14 +99,11 @@ def read(data: bytes, shown: str) -> Manifest:
     Raises ManifestError for bad TOML, values of a wrong type, a missing name or version, an invalid
     entrypoint or dependency, and the section `[cluster]`, which declarations have replaced."""
     try:
-        written = data.decode("utf-8")
+        text = Source(shown, data.decode("utf-8"))
     except UnicodeDecodeError:
         raise ManifestError(f"Failed to parse {shown}: the file is not valid UTF-8") from None
-    # URLs are redacted one at a time, so that the quotes around them stay intact.
-    hidden = re.sub(_URL, lambda url: redacted(url[0]), written) if "://" in written else written
-    text = Source(shown, hidden)
     try:
-        document = tomllib.loads(written)
+        document = tomllib.loads(text.text)
     except tomllib.TOMLDecodeError as error:
         raise _bad_toml(text, str(error)) from None
     return _Reader(text, document).manifest()
@@ -127,9 +113,7 @@ def _bad_toml(text: Source, message: str) -> ManifestError:
     found = _POSITION.search(message)
     at = len(text.text)
     if found is not None and found[1]:
-        # Redaction may have shortened the line.
-        column = min(int(found[2]) - 1, len(text.line_text(int(found[1]))))
-        at = text.line_starts()[int(found[1]) - 1] + column
+        at = text.line_starts()[int(found[1]) - 1] + int(found[2]) - 1
     problem = message[: found.start()] if found is not None else message
     return _error(text, Span(at, at + 1), problem, "here the text is no TOML")
 
@@ -142,19 +126,13 @@ def _error(text: Source, span: Span | None, message: str, label: str, *helps: st
 def _diagnostic(text: Source, span: Span, message: str, label: str, *helps: str) -> Diagnostic:
     from meshc.diagnostics.diagnostic import Diagnostic
 
-    message, label, *advice = map(redacted, (message, label, *helps))
-    return Diagnostic("CFG0002", message, text, span, label=label, helps=advice)
+    return Diagnostic("CFG0002", message, text, span, label=label, helps=list(helps))
 
 
 def _place(text: Source, path: Path, *, value: bool) -> Span | None:
     """The place of a key or its value, or of the table that it would be in."""
     from meshc.manifest.toml_spans import places
 
-    try:
-        tomllib.loads(text.text)
-    except tomllib.TOMLDecodeError:
-        # Redaction has removed a part of an escape sequence, and `places` needs valid TOML.
-        return None
     known = places(text.text)
     place = known.get(path)
     if place is not None:

@@ -23,7 +23,7 @@ from meshc.tools.packages.registry import (
     restore_release,
     without_credentials,
 )
-from meshrt.system.redaction import redact_url
+from meshrt.system.terminal import hide_passwords
 
 
 def install(directory: str, *, update: bool = False, registry: str | None = None) -> int:
@@ -93,7 +93,7 @@ class _Packages:
 
     def _repository(self, wish: Requirement) -> tuple[str, Locked]:
         dependency = wish.dependency
-        name, source = dependency.name, redact_url(dependency.source)
+        name, source = dependency.name, hide_passwords(dependency.source)
         known = self.locked.get(name)
         directory = checkout_directory(self.root, name)
         commit = known.revision if known and known.answers(dependency) and not self.update else None
@@ -113,7 +113,7 @@ class _Packages:
                 return directory, known
             if not self.registry and "://" in known.source:
                 # Only the lock file names this server, so the user should see it.
-                origin = f" from {redact_url(known.source)}"
+                origin = f" from {known.source}"
         else:
             known = None
         self.reporter.status(f"  Fetching {name} {version}{origin}")

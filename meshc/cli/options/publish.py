@@ -27,16 +27,13 @@ def add_options(parser: Parser) -> None:
 
 def execute(options: argparse.Namespace) -> int:
     from meshc.tools.packages.registry import SETTING, publish
-    from meshrt.system.redaction import redact_url
 
     reporter = Reporter()
     registry = options.registry or os.environ.get(SETTING)
     if not registry:
         raise UsageError(f"--registry DIR or {SETTING} says where to")
     if "://" in registry:
-        raise UsageError(
-            f"'{redact_url(registry)}' is no directory: publish to the one that the server offers"
-        )
+        raise UsageError(f"'{registry}' is no directory: publish to the one that the server offers")
     try:
         reporter.status(f"  Published: {publish(options.path, registry)}")
     except ProjectError as error:
