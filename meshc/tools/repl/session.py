@@ -83,6 +83,7 @@ class Session:
         self._files: list[InputFile] = []
         self._everywhere: list[str] = []
         self._shared = ModuleCache()
+        self._uses_project = False
         self.project(files)
 
     def project(self, files: Sequence[InputFile]) -> tuple[str, ...]:
@@ -281,7 +282,12 @@ class Session:
     def _analyse(
         self, source: Source, needed: Sequence[tree.Statement], items: Iterable[tree.Statement]
     ) -> _Made:
-        """The program with one more module, and an empty entry module that imports it."""
+        """Analyze the program with one more module, and an empty entry module that imports it.
+
+        The project is left out until an input needs it. Loading a module runs its top-level `let`s
+        and imports its Python packages, which must not happen just because the REPL was started in
+        a cloned project.
+        """
         self._count += 1
         name = f"Repl{self._count}"
         file = InputFile(f"repl{self._count}.mpl", source.path, b"")
@@ -291,11 +297,18 @@ class Session:
         self._shared.parsed[file] = module, []
         start = InputFile(_ENTRY, _ENTRY, f"import {name}\n".encode())
         files = [*self._files, file, start]
+        used = self._used_modules(module)
+        analysis = None
+        if self._project and not (used or self._uses_project):
+            try:
+                analysis = self._analysed(files)
+            except (CompilationFailed, ProjectError):
+                # The input may still be valid with an impl of the project, so check it again.
+                self._shared.checked.pop(module.tree, None)
         try:
-            analysis = self._analysed([*self._project, *files])
+            analysis = analysis or self._analysed([*self._project, *files])
         except (CompilationFailed, ProjectError) as failure:
             found = failure.diagnostics if isinstance(failure, CompilationFailed) else []
-            used = self._used_modules(module)
             own = bool(found) and all(each.source is source for each in found)
             if own or len(used) == len(self._project):
                 raise
@@ -324,6 +337,7 @@ class Session:
         self, made: _Made, defines: dict[str, Known], used: dict[str, Known] | None = None
     ) -> Prepared:
         codes = program_of(made.analysis, shared=self._shared).codes
+        self._uses_project |= any(each.name in self.modules for each in made.analysis.modules)
         # The program that runs has an entry module of its own.
         codes = {name: code for name, code in codes.items() if name != ENTRY_MODULE}
         names = plan(made.typed).names

@@ -304,6 +304,17 @@ def test_what_is_saved_can_be_entered_again(tmp_path: Path) -> None:
     assert again.stdout.splitlines() == first[:-1]
 
 
+def test_the_project_is_not_run_until_an_input_needs_it(tmp_path: Path) -> None:
+    (tmp_path / "main.mpl").write_text("")
+    (tmp_path / "loud.mpl").write_text(
+        'let announced = println("project ran")\n'
+        "interface Twice do\n  fn twice(self) -> Int\nend\n"
+        "impl Twice for Int do\n  fn twice(self) -> Int = self * 2\nend\n"
+    )
+    done = repl("let n = 1 + 1\nnope\nn\nn.twice()\nn\n", tmp_path)
+    assert done.stdout == "Defined: n :: Int\n2 :: Int\nproject ran\n4 :: Int\n2 :: Int\n"
+
+
 def test_reloading_while_processes_run(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("fn main() = println(1)\n")
     module = tmp_path / "tax.mpl"
