@@ -123,6 +123,7 @@ def test_completion(terminal: Terminal) -> None:
     terminal.ask("let customers = [3]", "Defined: customers")
     terminal.wait_for("mesh>")
     terminal.type("custo\t")
-    terminal.wait_for("customers")
+    # The editor may draw the typed text and the completion separately.
+    terminal.wait_for("mers")
     terminal.type("\r")
     terminal.wait_for("[3] :: List<Int>\n")
