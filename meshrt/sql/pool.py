@@ -291,10 +291,9 @@ def _sqlite(path: str) -> Opener:
 
 def _postgres(url: str, patient: bool) -> Opener:
     def opener(me: Process, seconds: float) -> Generator[Any, Any, Variant]:
-        from meshrt.sql.postgres.lazy_open import open_session
-        from meshrt.sql.postgres.url import SCHEMES
+        from meshrt.sql.postgres.lazy_open import is_conninfo, open_session
 
-        if not url.startswith(SCHEMES):
+        if not is_conninfo(url):
             return _UNKNOWN
         opened = yield from open_session(me, url, seconds)
         if patient and isinstance(opened, Ok):

@@ -18,9 +18,12 @@ if TYPE_CHECKING:
 
 @mesh("Pg.connect", "(String) -> Result<PgConn, String>", suspends=True)
 def connect(me: Process, url: str) -> Generator[Any, Any, Variant]:
-    """Connects to a database: `postgres://user:password@host:port/database`, with `?sslmode=` and
-    `disable`, `prefer` or `require` behind it. The connection is closed by `Pg.close`, or when
-    nobody has it any more. Several processes may use it: statements run one after the other.
+    """Connects to a database. `url` is a connection string as for `psql`: either
+    `postgres://user:password@host:port/database?option=value` or `host=db dbname=shop`. The `PG*`
+    environment variables, the service file and the password file supply the rest. Use
+    `sslmode=verify-full` to require TLS and to verify the server. Processes may share the
+    connection, which runs one statement at a time. It closes on `Pg.close`, or when no process
+    refers to it. An `Err` never contains the password.
 
     Example: Pg.connect("localhost") == Err("URL must start with postgres:// or postgresql://")
     """

@@ -30,7 +30,6 @@ _LOOK = 0.2
 # For tests nothing has to survive the machine.
 _SETTINGS = {
     "listen_addresses": "127.0.0.1",
-    "unix_socket_directories": "",
     "max_connections": "200",
     "ssl": "on",
     "fsync": "off",
@@ -42,6 +41,8 @@ _SETTINGS = {
 
 # Members of these roles have passwords.
 _ACCESS = """
+local all all trust
+host all from_file 127.0.0.1/32 scram-sha-256
 host all +with_scram 127.0.0.1/32 scram-sha-256
 host all +with_md5 127.0.0.1/32 md5
 host all +with_password 127.0.0.1/32 password
@@ -73,6 +74,7 @@ def running(folder: Path) -> Iterator[str]:
     if user is not None:
         shutil.chown(key, user)
     settings = [f"--{name}={value}" for name, value in _SETTINGS.items()]
+    settings.append(f"--unix_socket_directories={folder}")
     settings += [f"--ssl_cert_file={certificate}", f"--ssl_key_file={key}"]
     command = [programs / "postgres", "-D", data, "-p", str(port), *settings]
     with subprocess.Popen(

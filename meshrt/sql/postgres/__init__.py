@@ -1,7 +1,6 @@
 """The PostgreSQL driver. It uses psycopg's non-blocking libpq binding, with the socket in the
 reactor.
 
-    url                  connection URLs
     lazy_open            the import of psycopg on first use
     connecting           connection set-up
     results              result rows and server errors

@@ -1,97 +1,133 @@
-"""From an address to an open connection of libpq, while other processes go on."""
+"""Connection set-up through libpq, without blocking other processes.
+
+libpq reads the connection string, the `PG*` environment variables and the service file. Its
+non-blocking interface leaves two things to the caller: name resolution, which would block, and
+`connect_timeout` (PostgreSQL manual, "Database Connection Control Functions"). The blocking
+interface is no alternative, because psycopg holds the GIL while it runs.
+"""
 
 from __future__ import annotations
 
 import errno
 import os
+import re
 import socket
 import ssl
-from typing import Final
+from math import inf
+from typing import Final, NamedTuple
 
 import trio
 from psycopg import OperationalError, pq
 from trio.lowlevel import wait_readable, wait_writable
 
-from meshrt.sql.postgres.url import Address
+Options = dict[str, str]
 
-# For how long one may take.
-_SECONDS: Final = 10.0
+# The seconds that each address may take if `connect_timeout` is not set.
+_DEFAULT_TIMEOUT: Final = 10
 
 _SYSTEM_ERRORS: Final = {os.strerror(number): number for number in errno.errorcode}
+_TIMED_OUT: Final = os.strerror(errno.ETIMEDOUT)
 
-# Where systems keep the certificates of public authorities, if Python's own place has none.
-_AUTHORITIES: Final = (
+# The usual CA bundles, for a Python that does not know the system's.
+_CA_BUNDLES: Final = (
     "/etc/ssl/certs/ca-certificates.crt",
     "/etc/pki/tls/certs/ca-bundle.crt",
     "/etc/ssl/ca-bundle.pem",
     "/etc/ssl/cert.pem",
 )
 
+_OPTION_NAME: Final = re.compile(r' for connection option "\w+"\Z')
+
+_ESCAPE_HINT: Final = "percent-encode special characters in a URL, such as %40 for @ and %2F for /"
+
 
 class ConnectionFailed(Exception):
-    """The text says why, as programs get it."""
+    """A failure to connect. The message is for the program, and never contains a password."""
 
 
-async def connect(address: Address, seconds: float) -> pq.abc.PGconn:
-    """A connection that does not block. Raises `ConnectionFailed`."""
-    with trio.move_on_after(max(0.0, min(seconds, _SECONDS))):
-        return await _connect(address, await _resolve(address))
-    raise ConnectionFailed(f"connection failed: {_system_text(os.strerror(errno.ETIMEDOUT))}")
+class _Address(NamedTuple):
+    """One place to try. The fields are libpq's options; `hostaddr` is empty for a Unix socket."""
+
+    host: str
+    hostaddr: str
+    port: str
 
 
-async def _resolve(address: Address) -> list[str]:
+async def connect(conninfo: str, seconds: float) -> pq.abc.PGconn:
+    """Open a non-blocking connection, in at most `seconds` for all hosts together.
+
+    `conninfo` is a URL or a list of `key=value` pairs. Raises `ConnectionFailed`.
+    """
+    given = _parse(conninfo)
     try:
-        found = await trio.socket.getaddrinfo(address.host, address.port, type=socket.SOCK_STREAM)
-    except (OSError, UnicodeError) as error:
-        reason = error.strerror if isinstance(error, OSError) else str(error)
-        raise ConnectionFailed(f"DNS resolution failed: {reason}") from None
-    if not found:
-        raise ConnectionFailed("could not resolve host")
-    return [str(sockaddr[0]) for *_, sockaddr in found]
+        with trio.move_on_after(max(0.0, seconds)):
+            return await _connect(given)
+    except ConnectionFailed:
+        if not _may_have_misplaced_password(given):
+            raise
+        raise ConnectionFailed(
+            "connection failed: the reason is hidden, because a part of the password may have "
+            f"been read as the host, user or database; {_ESCAPE_HINT}"
+        ) from None
+    raise ConnectionFailed(explain(_TIMED_OUT))
 
 
-async def _connect(address: Address, numbers: list[str]) -> pq.abc.PGconn:
-    connection = pq.PGconn.connect_start(_settings(address, numbers))
+def _parse(conninfo: str) -> Options:
+    """Return the options that the connection string itself contains."""
+    if "\0" in conninfo:
+        raise ConnectionFailed("URL contains null byte")
     try:
-        while True:
-            if connection.status == pq.ConnStatus.BAD:
-                raise ConnectionFailed(explain(connection.get_error_message()))
-            step = connection.connect_poll()
-            if step == pq.PollingStatus.OK:
-                connection.nonblocking = 1
-                return connection
-            if step == pq.PollingStatus.READING:
-                await wait_readable(connection.socket)
-            elif step == pq.PollingStatus.WRITING:
-                await wait_writable(connection.socket)
+        return _options(pq.Conninfo.parse(os.fsencode(conninfo)))
+    except UnicodeError:
+        raise ConnectionFailed("URL is not valid Unicode") from None
     except OperationalError as error:
-        connection.finish()
-        raise ConnectionFailed(explain(str(error))) from None
-    except BaseException:
-        connection.finish()
-        raise
+        reason = _without_input(str(error))
+        raise ConnectionFailed(f"invalid connection string: {reason}; {_ESCAPE_HINT}") from None
 
 
-def _settings(address: Address, numbers: list[str]) -> bytes:
-    """What libpq wants to know."""
-    settings = {
-        "host": ",".join([address.host] * len(numbers)),
-        "hostaddr": ",".join(numbers),
-        "port": str(address.port),
-        "user": address.user,
-        "dbname": address.database,
-        "client_encoding": "UTF8",
-        "gssencmode": "disable",
-        "sslmode": address.mode,
-    }
-    if address.password is not None:
-        settings["password"] = address.password
-    if address.mode == "require":
-        # libpq's own `require` would take any certificate.
-        settings["sslmode"] = "verify-full"
-        if "PGSSLROOTCERT" not in os.environ:
-            settings["sslrootcert"] = _authorities()
-    return " ".join(f"{name}={_quoted(value)}" for name, value in settings.items()).encode()
+def _options(found: list[pq.ConninfoOption]) -> Options:
+    return {each.keyword.decode(): os.fsdecode(each.val) for each in found if each.val is not None}
+
+
+def _may_have_misplaced_password(given: Options) -> bool:
+    """Detect typing errors that move a password into an option that error messages show.
+
+    In `postgres://ann:p@ss@db`, libpq reads `ss@db` as the host.
+    """
+    return (
+        any("@" in given.get(name, "") for name in ("host", "port", "dbname"))
+        or ":" in given.get("user", "")
+        or any("password=" in value for name, value in given.items() if name != "password")
+    )
+
+
+async def _connect(given: Options) -> pq.abc.PGconn:
+    effective = _with_defaults(given)
+    options = given | {"client_encoding": "UTF8"}
+    if effective.get("sslrootcert") == "system" and effective.get("sslmode") == "verify-full":
+        options |= {"sslrootcert": _ca_bundle(), "sslmode": "verify-full"}
+    timeout = _timeout(effective)
+    addresses = await _addresses(effective)
+    while addresses:
+        lists = map(",".join, zip(*addresses, strict=True))
+        connection = _start(options | dict(zip(_Address._fields, lists, strict=True)))
+        try:
+            if await _establish(connection, timeout):
+                return connection
+            # libpq moves on after other failures, but cannot be told to skip a silent server.
+            silent = _current(connection)
+        except BaseException:
+            connection.finish()
+            raise
+        connection.finish()
+        others = [address for address in addresses if not _matches(address, silent)]
+        addresses = others if len(others) < len(addresses) else addresses[1:]
+    raise ConnectionFailed(explain(_TIMED_OUT))
+
+
+def _start(options: Options) -> pq.abc.PGconn:
+    pairs = (f"{name}={_quoted(value)}" for name, value in options.items())
+    return pq.PGconn.connect_start(os.fsencode(" ".join(pairs)))
 
 
 def _quoted(value: str) -> str:
@@ -99,27 +135,123 @@ def _quoted(value: str) -> str:
     return f"'{value}'"
 
 
-def _authorities() -> str:
-    """The file with the certificates of public authorities."""
-    for path in (ssl.get_default_verify_paths().cafile, *_AUTHORITIES):
-        if path is not None and os.path.isfile(path):
-            return path
+def _with_defaults(given: Options) -> Options:
+    """Return the options after libpq has added the service file and the environment.
+
+    libpq has no function for this. An invalid `gssencmode` makes it stop after it has merged the
+    options, and before it uses the network.
+    """
+    connection = _start(given | {"gssencmode": "stop"})
+    try:
+        message = connection.get_error_message()
+        if "gssencmode" not in message:
+            raise ConnectionFailed(explain(message))
+        return _options(connection.info)
+    finally:
+        connection.finish()
+
+
+def _ca_bundle() -> str:
+    """Return the value for `sslrootcert=system`.
+
+    The OpenSSL in `psycopg[binary]` looks for the system's certificates in its build directory.
+    """
+    if pq.__impl__ == "binary":
+        for path in (ssl.get_default_verify_paths().cafile, *_CA_BUNDLES):
+            if path is not None and os.path.isfile(path):
+                return path
     return "system"
 
 
+def _timeout(options: Options) -> float:
+    """Return the seconds that each address may take."""
+    try:
+        seconds = int(options.get("connect_timeout", _DEFAULT_TIMEOUT))
+        return float(seconds) if seconds > 0 else inf
+    except (ValueError, OverflowError):
+        raise ConnectionFailed("connection failed: connect_timeout must be an integer") from None
+
+
+async def _addresses(options: Options) -> list[_Address]:
+    """Resolve the host names. Like libpq, skip a name that is unknown if there are others."""
+    hosts, numbers, ports = (options.get(name, "").split(",") for name in _Address._fields)
+    count = max(len(hosts), len(numbers))
+    hosts, numbers = (each * count if each == [""] else each for each in (hosts, numbers))
+    ports = ports * count if len(ports) == 1 else ports
+    addresses: list[_Address] = []
+    reason = "no address"
+    for host, number, port in zip(hosts, numbers, ports, strict=True):
+        if not re.fullmatch(r"\s*\+?[0-9]*\s*", port):
+            raise ConnectionFailed("invalid port: it must be a number")
+        if number or not host or host.startswith(("/", "@")):
+            addresses.append(_Address(host, number, port))
+            continue
+        try:
+            found = await trio.socket.getaddrinfo(host, None, type=socket.SOCK_STREAM)
+        except OSError as error:
+            reason = str(error.strerror)
+        except UnicodeError:
+            reason = "invalid host name"
+        else:
+            addresses += (_Address(host, str(place[0]), port) for *_, place in found)
+    if not addresses:
+        raise ConnectionFailed(f"DNS resolution failed: {reason}")
+    return addresses
+
+
+async def _establish(connection: pq.abc.PGconn, timeout: float) -> bool:
+    """Drive libpq until it is connected. Return False if an address takes over `timeout` seconds."""
+    address = None
+    step: int = pq.PollingStatus.WRITING
+    with trio.CancelScope() as scope:
+        while step != pq.PollingStatus.OK:
+            if connection.status == pq.ConnStatus.BAD:
+                raise ConnectionFailed(explain(connection.get_error_message()))
+            if address != (address := _current(connection)):
+                scope.deadline = trio.current_time() + timeout
+            wait = wait_readable if step == pq.PollingStatus.READING else wait_writable
+            await wait(connection.socket)
+            step = connection.connect_poll()
+        connection.nonblocking = 1
+        return True
+    return False
+
+
+def _current(connection: pq.abc.PGconn) -> _Address:
+    """Return the address that libpq is trying."""
+    return _Address(*map(os.fsdecode, (connection.host, connection.hostaddr, connection.port)))
+
+
+def _matches(address: _Address, current: _Address) -> bool:
+    """Compare with the address that libpq reports, in which it has filled the empty fields."""
+    return all(mine in ("", theirs) for mine, theirs in zip(address, current, strict=True))
+
+
 def explain(message: str) -> str:
-    """What a program gets for a message of libpq about a failure to connect."""
-    # One line for each address that was tried, with advice behind it.
-    line = message.strip().partition("\n")[0]
-    _, failed, reason = line.partition(" failed: ")
-    reason = reason if failed else line
+    """Convert libpq's report of a failed connection into the error that the program gets."""
+    # The report has a line for each attempt, and indented lines of advice.
+    lines = [line for line in message.strip().splitlines() if not line.startswith("\t")]
+    attempts = [line.partition(" failed: ")[2] for line in lines if line.startswith("connection ")]
+    # A server that answered says more than an address that refused the connection.
+    reasons = sorted(filter(None, attempts), key=lambda reason: reason in _SYSTEM_ERRORS)
+    reason = reasons[0] if reasons else message.strip()
     if reason.startswith("FATAL:"):
         return reason.removeprefix("FATAL:").strip()
+    if reason.startswith("invalid "):
+        reason = _without_input(reason)
     if "SSL" in reason or "certificate" in reason:
         return f"TLS: {reason}"
-    return f"connection failed: {_system_text(reason)}"
-
-
-def _system_text(reason: str) -> str:
     number = _SYSTEM_ERRORS.get(reason)
-    return reason if number is None else f"{reason} (os error {number})"
+    return f"connection failed: {reason}" + (f" (os error {number})" if number else "")
+
+
+def _without_input(message: str) -> str:
+    """Remove the parts of the connection string that a message of libpq quotes.
+
+    libpq does not escape quotes in them, so this removes everything from the first quote on.
+    """
+    message = message.strip()
+    if message.startswith('missing "="'):
+        return 'missing "=" after a word'
+    option = _OPTION_NAME.search(message)
+    return message.partition('"')[0].rstrip(": ") + (option[0] if option else "")

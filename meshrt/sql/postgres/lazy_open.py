@@ -1,13 +1,13 @@
-"""Opens connections, and loads what is needed for it at the first."""
+"""Opening of sessions. The first one imports psycopg."""
 
 from __future__ import annotations
 
+import re
 import sys
 from collections.abc import Generator
 from math import inf
 from typing import TYPE_CHECKING, Any, Final
 
-from meshrt.sql.postgres.url import Address, InvalidAddress
 from meshrt.values import Err, Ok, Variant
 
 if TYPE_CHECKING:
@@ -19,17 +19,20 @@ _NOT_INSTALLED: Final = (
 )
 
 
+def is_conninfo(text: str) -> bool:
+    """Return whether `text` starts like a URL or a list of `key=value` pairs for libpq."""
+    return re.match(r"postgres(ql)?://|\s*\w+\s*=", text) is not None
+
+
 def open_session(me: Process, url: str, seconds: float = inf) -> Generator[Any, Any, Variant]:
-    """`Ok` of a `PostgresSession`, or `Err`, also if it takes longer than so many seconds."""
-    try:
-        address = Address(url)
-    except InvalidAddress as error:
-        return Err(str(error))
-    result: Variant = yield from me.trio(_open, address, seconds)
+    """Return `Ok` of a `PostgresSession`, or `Err` if connecting fails or exceeds `seconds`."""
+    if not is_conninfo(url):
+        return Err("URL must start with postgres:// or postgresql://")
+    result: Variant = yield from me.trio(_open, url, seconds)
     return result
 
 
-async def _open(address: Address, seconds: float) -> Variant:
+async def _open(url: str, seconds: float) -> Variant:
     from trio import to_thread
 
     try:
@@ -41,7 +44,7 @@ async def _open(address: Address, seconds: float) -> Variant:
     from meshrt.sql.postgres.session import PostgresSession
 
     try:
-        return Ok(PostgresSession(await connect(address, seconds)))
+        return Ok(PostgresSession(await connect(url, seconds)))
     except ConnectionFailed as error:
         return Err(str(error))
 

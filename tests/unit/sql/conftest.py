@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import faulthandler
+import os
 from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
 
 from meshrt.process import run
+from tests.postgres.databases import connect
 
 
 @pytest.fixture(autouse=True)
@@ -33,3 +35,11 @@ def in_process() -> Callable[[Callable[..., Any]], Any]:
         return results[0]
 
     return start
+
+
+@pytest.fixture
+def control(postgres: str) -> Any:
+    """A libpq connection to the suite's own server, for tests that need its roles or TLS."""
+    if "MESH_TEST_DATABASE_URL" in os.environ:
+        pytest.skip("the server of MESH_TEST_DATABASE_URL is used as it is")
+    return connect(postgres)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import signal
 import subprocess
 import sys
@@ -390,14 +389,6 @@ def test_the_transaction_of_a_killed_process_is_rolled_back(
 # ---------------------------------------------------------------- who may connect, and how
 
 
-@pytest.fixture
-def control(postgres: str) -> Any:
-    """A connection to the tests' own server; another one knows neither these roles nor TLS."""
-    if "MESH_TEST_DATABASE_URL" in os.environ:
-        pytest.skip("the server of MESH_TEST_DATABASE_URL is used as it is")
-    return connect(postgres)
-
-
 def outcome(me: Any, url: str) -> Generator[Any, Any, str]:
     """Whether the connection is encrypted, or why there is none."""
     result: Any = yield from open_session(me, url)
@@ -431,29 +422,6 @@ def test_passwords(in_process: InProcess, postgres: str, control: Any) -> None:
             f'Err(password authentication failed for user "{method}")',
         )
     ]
-
-
-def test_encryption(
-    in_process: InProcess, postgres: str, control: Any, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    certificate = control.exec_(b"SHOW ssl_cert_file").get_value(0, 0).decode()
-    local = postgres.replace("127.0.0.1", "localhost").partition("?")[0]
-
-    def main(me: Any) -> Any:
-        found = []
-        for mode in ("disable", "prefer", "require"):
-            found.append((yield from outcome(me, f"{local}?sslmode={mode}")))
-        monkeypatch.setenv("PGSSLROOTCERT", str(Path(certificate).with_name("ca.pem")))
-        found.append((yield from outcome(me, f"{local}?sslmode=require")))
-        other = local.replace("localhost", "127.0.0.1")
-        found.append((yield from outcome(me, f"{other}?sslmode=require")))
-        return found
-
-    plain, preferred, unknown, required, misnamed = in_process(main)
-    assert plain == "Ok([%{ssl => f}])"
-    assert preferred == required == "Ok([%{ssl => t}])"
-    assert unknown == "Err(TLS: SSL error: certificate verify failed)"
-    assert misnamed.startswith("Err(TLS: server certificate for")
 
 
 # ---------------------------------------------------------------- programs
