@@ -96,7 +96,7 @@ def _digits(text: str, at: int, most: int) -> str:
 
 
 def _read_offset(text: str, at: int, found: dict[str, Any]) -> int:
-    """`+0200`, `+02:00`, perhaps with seconds, or `Z`."""
+    """Read `Z`, `+02`, `+0200` or `+02:00`, optionally with seconds. Return the end, or -1."""
     if text[at : at + 1] in ("Z", "z"):
         found["z"] = 0
         return at + 1
@@ -111,9 +111,9 @@ def _read_offset(text: str, at: int, found: dict[str, Any]) -> int:
             break
         parts.append(part)
         at += len(colon) + 2
-    if sign not in ("+", "-") or len(parts) < 2 or len(parts[0]) < 2:
+    if sign not in ("+", "-") or len(parts[0]) < 2:
         return -1
-    hours, minutes, seconds = (int(part) for part in (*parts, "0")[:3])
+    hours, minutes, seconds = (int(part) for part in (*parts, "0", "0")[:3])
     if hours > 23 or minutes > 59 or seconds > 59:
         return -1
     offset = hours * 3600 + minutes * 60 + seconds

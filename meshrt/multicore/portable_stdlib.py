@@ -14,7 +14,7 @@ PORTABLE_MODULES = frozenset(
         *("Display", "Div", "Env", "Eq", "File", "Float", "Hash", "Hex", "Int", "Iter", "Iterable"),
         *("Iterator", "JSON", "Json", "List", "Map", "Math", "Mod", "Mul", "Neg", "Not", "Option"),
         *("Ord", "Path", "Queue", "Random", "Range", "Regex", "Result", "Set", "String", "Sub"),
-        *("Html", "Tuple", "Url"),
+        *("Html", "Sql", "Tuple", "Url"),
     }
 )
 

@@ -8,7 +8,9 @@ pool_transaction               transactions on a connection from the pool
 execute                        execution of statements through a pool
 rows                           result rows
 row_decoding                   run-time support of `deriving(Row)`
+timestamps                     the text forms of timestamps
 fragment                       parameterized SQL fragments
+unquoted                       validation of aliases and of function and type names
 expression, comparison, query  the query builder
 dml                            INSERT, UPDATE and DELETE
 ddl, partitions                CREATE, ALTER and DROP, and table partitions

@@ -3,48 +3,49 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from typing import Any, Final
+from typing import Any
 
 from meshrt.sql.constraint_errors import OTHER, refusal
 from meshrt.sql.fragment import ByDialect, Text, parameter
 from meshrt.sql.handle import message
-from meshrt.sql.row_decoding import BOOLS
+from meshrt.sql.row_decoding import BOOLS, RowMismatch, row_bytes, row_datetime, row_float
 from meshrt.system.stdio import write_error
 from meshrt.values import Map, display
 from meshrt.values.decimal import parsed_decimal
-from meshrt.values.number import parsed_float, parsed_int
+from meshrt.values.number import parsed_int
+from meshrt.values.sql_strings import NULL, Blob
 
-# What is written for a text; None if it is no value of the type.
+
+def _timestamp(text: str) -> str:
+    """Validate a timestamp. The text stays as it is, so that it keeps its microseconds."""
+    row_datetime(text)
+    return text
+
+
+# Each parser returns None or raises `RowMismatch` if the text is no value of the type.
 _PARSERS: dict[str, Callable[[str], Any]] = {
     "BIGINT": parsed_int,
-    "DOUBLE PRECISION": parsed_float,
+    "DOUBLE PRECISION": row_float,
     "NUMERIC": parsed_decimal,
     "BOOLEAN": lambda text: BOOLS.get(text.lower()),
+    "BYTEA": lambda text: Blob(row_bytes(text)),
+    "TIMESTAMPTZ": _timestamp,
 }
-
-# Types of columns that may be empty, and what they are otherwise.
-_OPTIONAL: Final = {f"{type_} NULL": type_ for type_ in (*_PARSERS, "TEXT")}
 
 
 class Changeset:
-    """`data` is what is in the table already, `changes` are the new values; `errors` has the first
-    one of each field. All are maps from names to texts. `emptied` are the fields that become NULL,
-    which reads as `""` in `changes`, too; `booleans` are those that were read as a Bool."""
+    """Input for a row. `data` has the stored values, `changes` the new ones, and `errors` the first
+    error of each field. All three map field names to Strings. `booleans` are the fields that were
+    parsed as a Bool."""
 
-    __slots__ = ("booleans", "changes", "data", "emptied", "errors")
+    __slots__ = ("booleans", "changes", "data", "errors")
 
     def __init__(
-        self,
-        data: Map,
-        changes: Map,
-        errors: Map,
-        emptied: frozenset[str] = frozenset(),
-        booleans: frozenset[str] = frozenset(),
+        self, data: Map, changes: Map, errors: Map, booleans: frozenset[str] = frozenset()
     ) -> None:
         self.data = data
         self.changes = changes
         self.errors = errors
-        self.emptied = emptied
         self.booleans = booleans
 
     def __eq__(self, other: object) -> bool:
@@ -54,7 +55,8 @@ class Changeset:
         return hash(self._parts())
 
     def _parts(self) -> tuple[Map, Map, Map, frozenset[str], frozenset[str]]:
-        return (self.data, self.changes, self.errors, self.emptied, self.booleans)
+        nulls = frozenset(name for name, value in self.changes.pairs() if value is NULL)
+        return (self.data, self.changes, self.errors, nulls, self.booleans)
 
     def mesh_display(self) -> str:
         return f"Changeset(changes: {display(self.changes)}, errors: {display(self.errors)})"
@@ -64,19 +66,19 @@ class Changeset:
         if field in self.errors:
             return self
         errors = self.errors.put(field, message)
-        return Changeset(self.data, self.changes, errors, self.emptied, self.booleans)
+        return Changeset(self.data, self.changes, errors, self.booleans)
 
     def new_value(self, field: str) -> str | None:
         """The new value of a field; None if it stays as it is, or will have none."""
         value: str | None = self.changes.get(field, None)
-        return None if field in self.emptied else value
+        return None if value is NULL else value
 
     def columns(self) -> list[tuple[str, Text]]:
         """The changes as they are written into a table."""
         return [(name, self._written(name, value)) for name, value in self.changes.pairs()]
 
     def _written(self, name: str, value: str) -> Text:
-        if name in self.emptied:
+        if value is NULL:
             return ("NULL",)
         if name in self.booleans:
             # SQLite would keep `true` as a text, and take it for false.
@@ -90,34 +92,41 @@ class Changeset:
         if text == OTHER:
             for name, value in self.changes.pairs():
                 # No text of PostgreSQL has one.
-                if "\0" in value:
+                if "\0" in value and not isinstance(value, Blob):
                     return self.with_error(name, "is invalid")
             write_error(f"[mesh-rt] changeset for {table}: {message(error)}\n", report=True)
         return self.with_error(field, text)
 
 
 def cast(data: Map, params: Map, allowed: Iterable[str], types: Iterable[str]) -> Changeset:
-    """Take the allowed fields out of `params`. Those that `types` names, as `field:SQLTYPE`, are
-    read as such a value and written as the database does it. An empty text is no value for
-    `SQLTYPE NULL`."""
+    """Take the allowed fields from `params`, and parse those that `types` lists as `field:SQLTYPE`.
+
+    `SQLTYPE NULL` marks an optional column. A blank input for it is NULL, unless the type has an
+    empty value, as TEXT does.
+    """
     changes, errors = Map(), Map()
-    emptied: set[str] = set()
     booleans: set[str] = set()
     type_of = dict(entry.split(":", 1) for entry in types if ":" in entry)
     for name in allowed:
         if name in params:
-            value = params.get(name)
-            type_ = type_of.get(name, "")
-            parse = _PARSERS.get(_OPTIONAL.get(type_, type_))
-            if type_ in _OPTIONAL and not (value if parse is None else value.strip()):
-                emptied.add(name)
-                changes = changes.put(name, "")
-                continue
-            parsed = value if parse is None else parse(value)
+            parsed = _parsed(params.get(name), type_of.get(name, ""))
             if parsed is None:
                 errors = errors.put(name, "is invalid")
             else:
                 changes = changes.put(name, display(parsed))
             if isinstance(parsed, bool):
                 booleans.add(name)
-    return Changeset(data, changes, errors, frozenset(emptied), frozenset(booleans))
+    return Changeset(data, changes, errors, frozenset(booleans))
+
+
+def _parsed(text: str, type_: str) -> Any:
+    """Return the value of an input, or None if it is invalid for the type."""
+    parse = _PARSERS.get(type_.removesuffix(" NULL"))
+    if parse is None:
+        return text
+    if type_.endswith(" NULL") and not text.strip() and not isinstance(text, Blob):
+        return NULL
+    try:
+        return parse(text)
+    except RowMismatch:
+        return None

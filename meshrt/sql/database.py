@@ -30,7 +30,7 @@ if TYPE_CHECKING:
             self, me: Process, sql: str, parameters: Sequence[str]
         ) -> Generator[Any, Any, Variant]:
             """`Ok` of a `List` of rows: each a `Map` from column names to texts, in the order of
-            the columns; NULL is `""`. Also of what `RETURNING` gives."""
+            the columns; NULL is `sql_strings.NULL`. Also of what `RETURNING` gives."""
             ...
 
         def execute(

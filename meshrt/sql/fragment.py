@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from meshrt.values import Panic, inspect
+from meshrt.values.sql_strings import NULL
 
 if TYPE_CHECKING:
     from meshrt.sql.database import Dialect
@@ -34,6 +35,9 @@ class ByDialect(NamedTuple):
 Text = tuple[str | BoundParameters | ByDialect, ...]
 
 EVERYTHING: Final[Text] = ("*",)
+
+LONGEST_NAME: Final = 63
+"""The bytes of a name that PostgreSQL keeps. It drops the rest without an error."""
 
 
 def identifier(name: str) -> str:
@@ -135,6 +139,10 @@ def _write(text: Text, sqlite: bool, write: Callable[[str], None], parameters: l
             _write(piece.sqlite if sqlite else piece.postgresql, sqlite, write, parameters)
 
 
+def _shown(value: str) -> str:
+    return "NULL" if value is NULL else inspect(value)
+
+
 class SqlValue:
     """A value of the program that is a piece of SQL. Two are equal if the same is written for
     them; the text form ends with the parameters, as a comment."""
@@ -152,4 +160,4 @@ class SqlValue:
 
     def mesh_display(self) -> str:
         sql, parameters = render(self.text())
-        return f"{sql} -- [{', '.join(map(inspect, parameters))}]" if parameters else sql
+        return f"{sql} -- [{', '.join(map(_shown, parameters))}]" if parameters else sql

@@ -147,8 +147,12 @@ class Handle:
         return self.session.execute(me, sql, parameters)
 
     def run(self, me: Process, sql: str) -> Generator[Any, Any, Variant]:
-        """`Ok(())` when a statement has run that gives nothing, or `Err`."""
-        result = yield from self.session.execute(me, sql, ())
+        """Run BEGIN, COMMIT or ROLLBACK. Return `Ok(())` or `Err`."""
+        # PostgreSQL answers the COMMIT of an aborted transaction with a rollback, and no error.
+        lost = sql == "COMMIT" and self.session.aborted
+        result = yield from self.session.execute(me, "ROLLBACK" if lost else sql, ())
+        if lost:
+            return Err("current transaction is aborted, and has been rolled back")
         return Err(message(result._0)) if isinstance(result, Err) else Ok(None)
 
     @preemptible_in_callback

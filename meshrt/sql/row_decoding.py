@@ -6,8 +6,12 @@ Row, a function from a row to the struct that is made of the functions here.
 
 from __future__ import annotations
 
-from meshrt.values import NONE, Err, List, Map, Ok, Panic, Some, Variant
+from math import inf
+
+from meshrt.sql.rows import sqlite_text
+from meshrt.values import NONE, Err, List, Map, Ok, Panic, Some, Variant, float_text
 from meshrt.values.number import parsed_float, parsed_int
+from meshrt.values.sql_strings import EMPTY, NULL, Blob
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -28,8 +32,8 @@ class RowMismatch(Exception):
     """A row does not have the columns of the wanted type."""
 
 
-def decode_row(row: Map, decode: Callable[[Map], Any]) -> Variant:
-    """`Ok` of the value that `decode` makes of a row, or `Err` of what is wrong with it."""
+def decode_row(row: Any, decode: Callable[[Any], Any]) -> Variant:
+    """Return `Ok(decode(row))` for a row or a single column, or `Err` if it does not match."""
     try:
         return Ok(decode(row))
     except RowMismatch as mismatch:
@@ -69,13 +73,40 @@ def row_column(row: Map, name: str, parse: Parse) -> Any:
 
 
 def row_optional(row: Map, name: str, parse: Parse) -> Variant:
-    """The value of a column that may be absent or empty."""
-    text = row.get(name, None)
-    return Some(parse(text)) if text else NONE
+    """Return `None` if a column is absent, NULL or blank.
+
+    An empty BLOB is a value, and so is a database's empty text in a `String?` field.
+    """
+    text = row.get(name, NULL)
+    if text or isinstance(text, Blob) or (text is EMPTY and parse is row_string):
+        return Some(parse(text))
+    return NONE
 
 
 def row_string(text: str) -> str:
-    return text
+    """Return the plain text, so that a field of type String never holds NULL."""
+    return str(text)
+
+
+def row_bytes(text: str) -> bytes:
+    """Return binary data, also from its text in PostgreSQL's hex format."""
+    if isinstance(text, Blob):
+        return text.data
+    try:
+        if text.startswith("\\x"):
+            return bytes.fromhex(text[2:])
+    except ValueError:
+        pass
+    raise _unparsed(text, "Bytes")
+
+
+def row_datetime(text: str) -> int:
+    from meshrt.sql.timestamps import parse_timestamp
+
+    instant = parse_timestamp(text)
+    if instant is None:
+        raise _unparsed(text, "DateTime")
+    return instant
 
 
 def row_int(text: str) -> int:
@@ -87,7 +118,8 @@ def row_int(text: str) -> int:
 
 def row_float(text: str) -> float:
     number = parsed_float(text)
-    if number is None:
+    # A numeric column can hold a finite number that is beyond the range of Float.
+    if number is None or (number in (inf, -inf) and "inf" not in text.lower()):
         raise _unparsed(text, "Float")
     return number
 
@@ -96,6 +128,9 @@ def row_decimal(text: str) -> Any:
     from meshrt.values.decimal import parsed_decimal
 
     number = parsed_decimal(text)
+    if number is None and ("e+" in text or "e-" in text) and (real := parsed_float(text)):
+        # SQLite keeps a NUMERIC as a float, and small and large floats have an exponent.
+        number = parsed_decimal(float_text(real)) if sqlite_text(real) == text else None
     if number is None:
         raise _unparsed(text, "Decimal")
     return number

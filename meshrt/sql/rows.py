@@ -7,6 +7,7 @@ from math import inf
 from meshrt.values import Ok, Variant
 from meshrt.values.collections.list import List
 from meshrt.values.collections.map import Map
+from meshrt.values.sql_strings import EMPTY, NULL, Blob, SqlString
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -28,11 +29,17 @@ class Columns:
         self._differ = len(set(names)) == len(names)
 
     def table(self, rows: Sequence[Sequence[str | None]]) -> List:
-        """A `List` of rows; None is NULL."""
-        texts = [["" if v is None else v for v in row] if None in row else row for row in rows]
+        """Return a `List` of rows. None becomes `NULL`, and an empty text `EMPTY`."""
+        texts = [row if all(row) else [*map(_marked, row)] for row in rows]
         if self._differ:
             return List.adopt(Map.alike(self._names, texts))
         return List.adopt([Map.from_pairs(zip(self._names, row, strict=True)) for row in texts])
+
+
+def _marked(value: str | None) -> str:
+    if value is None:
+        return NULL
+    return value if value or isinstance(value, SqlString) else EMPTY
 
 
 def sqlite_table(names: Sequence[str], rows: Iterable[Sequence[Any]]) -> List:
@@ -41,24 +48,24 @@ def sqlite_table(names: Sequence[str], rows: Iterable[Sequence[Any]]) -> List:
 
 
 def sqlite_text(value: Any) -> str:
-    """A value in SQLite's text form. Texts and blobs end at a NUL."""
+    """Return the String for a value. A BLOB that is valid UTF-8 reads as that text."""
     kind = value.__class__
     if kind is bytes:
-        value = value.decode("utf-8", "replace")
-        kind = str
-    if kind is str:
-        text: str = value
-        return text if "\0" not in text else text[: text.index("\0")]
+        try:
+            return Blob(value, value.decode())
+        except UnicodeDecodeError:
+            return Blob(value)
     if value is None:
-        return ""
+        return NULL
     return _real(value) if kind is float else str(value)
 
 
 def _real(value: float) -> str:
-    """As SQLite's `printf("%!.15g")`: always with a point."""
+    """Format a float in SQLite's style, with a point, but with all the digits that identify it."""
     if value in (inf, -inf):
         return "Inf" if value > 0 else "-Inf"
-    digits, exponent, power = f"{value or 0.0:.15g}".partition("e")
+    text = f"{value:.15g}"
+    digits, exponent, power = (text if float(text) == value else repr(value)).partition("e")
     return f"{digits if '.' in digits else f'{digits}.0'}{exponent}{power}"
 
 

@@ -32,10 +32,11 @@ def cast(data: Map, params: Map, allowed: List) -> Changeset:
     "(Map<String, String>, Map<String, String>, List<Atom>, List<String>) -> Changeset",
 )
 def cast_with_types(data: Map, params: Map, allowed: List, types: List) -> Changeset:
-    """`Changeset.cast` for columns of types, each `field:SQLTYPE`, as `__column_types__()` of a
-    struct gives them. What is no such value gets the error `is invalid`. An empty text for an
-    optional field is no value: NULL. `__field_types__()` calls all but Int, Float and Bool TEXT,
-    which is not checked.
+    """`Changeset.cast` that also checks types. Each entry of `types` is `field:SQLTYPE`, as in
+    a struct's `__column_types__()`. An input of the wrong type gets the error `is invalid`. A
+    blank input for an optional field becomes NULL, except that a `String?` keeps `""`; pass
+    `Sql.null()` to clear it. `__field_types__()` reports every type but Int, Float and Bool as
+    TEXT, which is not checked.
 
     Example: Changeset.get_change( \
         Changeset.cast_with_types(%{}, %{"n" => " 07 "}, [:n], ["n:BIGINT"]), :n) == "7"

@@ -1,4 +1,4 @@
-"""`Sqlite`: databases in files. Parameters and values are texts; NULL reads as `""`."""
+"""`Sqlite`: databases in files. Values are Strings; see `Sql` for NULL and bytes."""
 
 from __future__ import annotations
 
@@ -76,8 +76,8 @@ def execute_now(db: Database, sql: str, params: List) -> Variant:
     alone=execute_now,
 )
 def execute(me: Process, db: Handle, sql: str, params: List) -> Generator[Any, Any, Variant]:
-    """Runs the first statement of a text, with a parameter for each `?`: how many rows it has
-    inserted, changed or deleted. The error is SQLite's message.
+    """Runs one statement, with a parameter for each `?`, and returns the number of rows that it
+    inserted, changed or deleted. The error is SQLite's message. Several statements are an `Err`.
 
     Example: Sqlite.execute(Sqlite.open(":memory:")?, "CREATE TABLE tea (name TEXT)", [])? == 0
     """
@@ -97,8 +97,8 @@ def query_now(db: Database, sql: str, params: List) -> Variant:
     alone=query_now,
 )
 def query(me: Process, db: Handle, sql: str, params: List) -> Generator[Any, Any, Variant]:
-    """Runs the first statement of a text, with a parameter for each `?`: all rows, each a map from
-    the names of the columns to their values. Parameters are TEXT, also where a number is compared
+    """Runs one statement, with a parameter for each `?`, and returns all rows, each as a map from
+    column names to values. Parameters are TEXT, also where a number is compared
     with no column; write `CAST(? AS INTEGER)` there.
 
     Example: Sqlite.query(Sqlite.open(":memory:")?, "SELECT ? AS a", ["x"])? == [%{"a" => "x"}]

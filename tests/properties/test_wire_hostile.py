@@ -112,7 +112,7 @@ json_like = st.recursive(
     lambda inner: st.one_of(
         st.lists(inner, max_size=4),
         st.dictionaries(st.one_of(st.integers(-11, 3), st.text(max_size=3)), inner, max_size=4),
-        st.tuples(st.integers(-10, -1), inner).map(lambda pair: {pair[0]: pair[1]}),
+        st.tuples(st.integers(-11, -1), inner).map(lambda pair: {pair[0]: pair[1]}),
         st.tuples(st.sampled_from(["Option", "Result", "Ordering"]), inner, inner).map(
             lambda parts: {-2: parts[0], 0: parts[1], 1: parts[2]}
         ),

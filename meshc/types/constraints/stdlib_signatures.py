@@ -41,7 +41,7 @@ _TRAIT_MODULES = (
 _WITHOUT_FLAT_NAMES = frozenset(
     {
         *("Int", "Float", "Math", "Iter", "Job", "Timer", "Process", "Node", "Global", "Ws"),
-        *("Expr", "Query", "Repo", "Changeset", "Migration", "Orm"),
+        *("Expr", "Query", "Repo", "Changeset", "Migration", "Orm", "Sql"),
     }
 )
 

@@ -11,7 +11,7 @@ from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ERROR, TCon, Type, prune
 
-_COLUMNS = frozenset({"Int", "Float", "Decimal", "Bool", "String"})
+_COLUMNS = frozenset({"Int", "Float", "Decimal", "Bool", "String", "Bytes", "DateTime"})
 
 
 def check_conversions(cx: Context, info: StructInfo | SumInfo) -> None:
@@ -63,7 +63,7 @@ def _check_column(cx: Context, owner: str, what: str, type_: Type, span: Span) -
         f"{what} has type {show(type_)} which cannot be mapped from a row",
         span,
         label=f"no column of a row gives this, so `{owner}` cannot derive `Row`",
-        helps=["a row gives Int, Float, Decimal, Bool, String, and Option of these"],
+        helps=["use Int, Float, Decimal, Bool, String, Bytes, DateTime, or an Option of these"],
     )
 
 

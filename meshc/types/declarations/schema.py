@@ -10,7 +10,7 @@ Column = tuple[str, bool]
 """The name of a type, and whether it is optional."""
 
 _SQL = {"Int": "BIGINT", "Float": "DOUBLE PRECISION", "Bool": "BOOLEAN"}
-_EXACT = _SQL | {"Decimal": "NUMERIC"}
+_EXACT = _SQL | {"Decimal": "NUMERIC", "Bytes": "BYTEA", "DateTime": "TIMESTAMPTZ"}
 _RELATIONS = ("belongs_to", "has_many", "has_one")
 _TIMESTAMPS = ("inserted_at", "updated_at")
 

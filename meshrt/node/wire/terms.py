@@ -15,6 +15,7 @@ RANGE     ``{-7: [start, stop]}``
 ATOM      ``{-8: "ok"}``
 PID       ``{-9: ["app@host:4000", creation, number]}``
 DECIMAL   ``{-10: "1.50"}``
+SQL       ``{-11: nil}``, ``{-11: ""}``, ``{-11: [data, text]}``: see `sql_strings`
 ========  ===========================================================================
 
 What a program's own struct or variant is called ends with a digest of the types of its parts: two
@@ -54,8 +55,9 @@ from meshrt.values.collections.queue import Queue
 from meshrt.values.collections.range import Range
 from meshrt.values.collections.set import Set
 from meshrt.values.decimal import Decimal, decimal_of, is_decimal
+from meshrt.values.sql_strings import EMPTY, NULL, Blob, SqlString
 
-STRUCT, VARIANT, LIST, MAP, SET, QUEUE, RANGE, ATOM, PID, DECIMAL = range(-1, -11, -1)
+STRUCT, VARIANT, LIST, MAP, SET, QUEUE, RANGE, ATOM, PID, DECIMAL, SQL = range(-1, -12, -1)
 
 MAX_ARRAY: Final = 2048
 """Items in one msgpack array or map."""
@@ -68,6 +70,7 @@ MAX_ATOMS: Final = 65_536
 INT_MAX: Final = 2**63 - 1
 
 _unpack: Callable[..., Any] = msgpack.unpackb
+_SQL_STRINGS: Final = frozenset(SqlString.__subclasses__())
 _LONG_ARRAY = re.compile(rb"\xdc(?!\x08\x00)[\x08-\xff]|\xdd")
 _LARGE_INT = re.compile(rb"\xcf[\x80-\xff]")
 
@@ -114,8 +117,8 @@ class TermCodec:
         # Those of them that peers have brought in.
         self._new_atoms = 0
         self._encoders: dict[type, Callable[[Any], Any]] = {
-            List: lambda value: _pieces(LIST, value.to_python()),
-            Map: lambda value: _pieces(MAP, [part for pair in value.pairs() for part in pair]),
+            List: lambda value: _encode_list(value.to_python()),
+            Map: _encode_map,
             Set: lambda value: _pieces(SET, value.to_python()),
             Queue: lambda value: _pieces(QUEUE, value.items.to_python()),
             Range: lambda value: {RANGE: (value.start, value.stop)},
@@ -133,6 +136,7 @@ class TermCodec:
             ATOM: self._atom,
             PID: self._pid,
             DECIMAL: _decimal,
+            SQL: _sql_string,
         }
         self.pack_raw: Callable[[Any], bytes] = msgpack.Packer(default=self._encode_other).pack
         """As `pack`, without its checks: it raises anything, and does not look at the length of
@@ -388,6 +392,39 @@ def _variant_encoder(cls: type[Variant]) -> Callable[[Any], dict[Any, Any]]:
         return lambda value: {VARIANT: type_name, 0: variant_name, 1: payload(value)}
     parts_of = cls.mesh_parts
     return lambda value: dict(zip(keys, (*head, *parts_of(value))))  # noqa: B905 - as in `_struct`
+
+
+def _encode_list(items: list[Any]) -> dict[int, Any]:
+    return _pieces(LIST, _with_sql_strings(items) if items and isinstance(items[0], str) else items)
+
+
+def _encode_map(value: Map) -> dict[int, Any]:
+    parts = [part for pair in value.pairs() for part in pair]
+    return _pieces(MAP, _with_sql_strings(parts) if parts and isinstance(parts[1], str) else parts)
+
+
+def _with_sql_strings(items: list[Any]) -> list[Any]:
+    """Encode NULL and blobs in a row or in parameters. msgpack would keep only their text."""
+    if _SQL_STRINGS.isdisjoint(map(type, items)):
+        return items
+    return [{SQL: _sql_term(item)} if isinstance(item, SqlString) else item for item in items]
+
+
+def _sql_term(text: SqlString) -> object:
+    if isinstance(text, Blob):
+        return text.data, str(text)
+    return None if text is NULL else ""
+
+
+def _sql_string(pairs: list[tuple[Any, Any]]) -> str:
+    match pairs[0][1]:
+        case None:
+            return NULL
+        case "":
+            return EMPTY
+        case (bytes(data), str(text)):
+            return Blob(data, text)
+    raise ProtocolError("malformed SQL value")
 
 
 def _pieces(kind: int, items: list[Any]) -> dict[int, Any]:

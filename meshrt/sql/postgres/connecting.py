@@ -200,7 +200,7 @@ async def _addresses(options: Options) -> list[_Address]:
 
 
 async def _establish(connection: pq.abc.PGconn, timeout: float) -> bool:
-    """Drive libpq until it is connected. Return False if an address takes over `timeout` seconds."""
+    """Drive libpq until it is connected. Return False if an address exceeds `timeout`."""
     address = None
     step: int = pq.PollingStatus.WRITING
     with trio.CancelScope() as scope:

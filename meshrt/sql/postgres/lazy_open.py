@@ -6,6 +6,7 @@ import re
 import sys
 from collections.abc import Generator
 from math import inf
+from time import monotonic
 from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.values import Err, Ok, Variant
@@ -28,8 +29,17 @@ def open_session(me: Process, url: str, seconds: float = inf) -> Generator[Any, 
     """Return `Ok` of a `PostgresSession`, or `Err` if connecting fails or exceeds `seconds`."""
     if not is_conninfo(url):
         return Err("URL must start with postgres:// or postgresql://")
-    result: Variant = yield from me.trio(_open, url, seconds)
-    return result
+    due = monotonic() + seconds
+    opened: Any = yield from me.trio(_open, url, seconds)
+    if isinstance(opened, Err):
+        return opened
+    started: Variant = Err("interrupted")
+    try:
+        started = yield from opened._0.start(me, due - monotonic())
+        return started
+    finally:
+        if not isinstance(started, Ok):
+            opened._0.close()
 
 
 async def _open(url: str, seconds: float) -> Variant:

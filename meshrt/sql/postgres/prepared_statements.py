@@ -10,6 +10,7 @@ error.
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Iterable
 from typing import Final
@@ -39,13 +40,12 @@ class Plans:
     """`names` has the names of those that are prepared, None for a plan that is not to be used.
     With `discarded` the server still has some that are not in it."""
 
-    __slots__ = ("_number", "_uses", "discarded", "names")
+    __slots__ = ("_uses", "discarded", "names")
 
     def __init__(self) -> None:
         self.names: dict[str, bytes | None] = {}
         self.discarded = False
         self._uses: dict[str, int] = {}
-        self._number = 0
 
     def due(self, sql: str) -> bool:
         """Count a use of a text without a plan: whether it is time to prepare it."""
@@ -62,9 +62,9 @@ class Plans:
         return True
 
     def new_name(self) -> bytes:
-        """A name that the server does not know."""
-        self._number += 1
-        return b"mesh%d" % self._number
+        """Return a random name. Behind a pooler that goes undetected, a counter would name the
+        statements of other clients."""
+        return b"mesh_" + os.urandom(16).hex().encode()
 
     def prepared(self, sql: str, name: bytes, types: Iterable[int]) -> None:
         """The server has the text under that name, with parameters of these types."""

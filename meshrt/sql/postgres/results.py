@@ -6,11 +6,13 @@ from functools import lru_cache
 from typing import Final
 
 from psycopg import pq
-from psycopg.adapt import AdaptersMap, Transformer
+from psycopg.abc import Buffer
+from psycopg.adapt import AdaptersMap, Loader, Transformer
 from psycopg.types.string import TextLoader
 
 from meshrt.sql.rows import Columns
 from meshrt.values import EMPTY_LIST, Err, Ok, Variant
+from meshrt.values.sql_strings import Blob
 
 _FIELDS: Final = (
     pq.DiagnosticField.SQLSTATE,
@@ -25,41 +27,57 @@ _DONE: Final = (int(pq.ExecStatus.COMMAND_OK), int(pq.ExecStatus.EMPTY_QUERY))
 _FAILED: Final = int(pq.ExecStatus.FATAL_ERROR)
 
 
+BYTEA: Final = 17
+"""The OID of the type."""
+
+_FLOATS: Final = (700, 701, 1021, 1022)
+
+_NOT_UTF8: Final = Err("read query: a text in the result is not valid UTF-8")
+_ROUNDED: Final = Err(
+    "read query: the server rounds floats, and a connection pooler does not keep the setting that "
+    "prevents it: run ALTER ROLE ... SET extra_float_digits = 3"
+)
+
+
+class _BlobLoader(Loader):
+    def load(self, data: Buffer) -> Blob:
+        return Blob(pq.Escaping().unescape_bytea(bytes(data)))
+
+
 class _Texts:
-    """Makes psycopg read values of every type as texts."""
+    """The context in which psycopg reads a `bytea` as a `Blob`, and all other types as text."""
 
     connection = None
 
     def __init__(self) -> None:
         self.adapters = AdaptersMap()
         self.adapters.register_loader(0, TextLoader)
+        self.adapters.register_loader(BYTEA, _BlobLoader)
 
 
 # In C it takes a quarter of the time that it takes to ask for each value.
 _transformer: Final = Transformer(_Texts())
 
 
-def rows(result: pq.abc.PGresult) -> Variant:
-    """`Ok` of the rows, or `Err`."""
+def rows(result: pq.abc.PGresult, rounds_floats: bool) -> Variant:
+    """Return `Ok` of the rows, or `Err`. With `rounds_floats`, a column of floats is an error."""
     if result.status != _TUPLES:
         return Ok(EMPTY_LIST) if result.status in _DONE else Err(error(result))
     numbers = range(result.nfields)
-    columns = _columns(*map(result.fname, numbers))
+    if rounds_floats and any(result.ftype(number) in _FLOATS for number in numbers):
+        return _ROUNDED
     try:
+        columns = _columns(*map(result.fname, numbers))
         _transformer.set_pgresult(result)
         values = _transformer.load_rows(0, result.ntuples, tuple)
     except UnicodeDecodeError:
-        # A database that has no encoding gives what it was given.
-        values = [
-            tuple(_text(result.get_value(row, column)) for column in numbers)
-            for row in range(result.ntuples)
-        ]
+        return _NOT_UTF8
     return Ok(columns.table(values))
 
 
 @lru_cache(1_000)
 def _columns(*names: bytes | None) -> Columns:
-    return Columns([_text(name) for name in names])
+    return Columns([(name or b"").decode() for name in names])
 
 
 def count(result: pq.abc.PGresult) -> Variant:
@@ -78,7 +96,3 @@ def error(result: pq.abc.PGresult) -> str:
         # One of libpq.
         return f"read query: {result.get_error_message()}"
     return b"\t".join(fields).decode("utf-8", "replace")
-
-
-def _text(value: bytes | None) -> str:
-    return (value or b"").decode("utf-8", "replace")

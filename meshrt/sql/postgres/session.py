@@ -10,7 +10,7 @@ anybody else gets the connection.
 
 from __future__ import annotations
 
-from collections.abc import Generator, Sequence
+from collections.abc import Callable, Generator, Sequence
 from contextlib import suppress
 from time import monotonic
 from typing import Any, Final, Literal
@@ -21,10 +21,11 @@ from psycopg import OperationalError, pq
 from meshrt.process import Process, scheduler
 from meshrt.sockets.reactor import NEVER, READ, WRITE, current_reactor
 from meshrt.sql.postgres.prepared_statements import DOUBTFUL, Plans
-from meshrt.sql.postgres.results import count, rows
+from meshrt.sql.postgres.results import BYTEA, count, rows
 from meshrt.sql.wait_queue import WaitQueue
-from meshrt.values import Err, Variant
+from meshrt.values import Err, Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
+from meshrt.values.sql_strings import NULL, Blob
 
 # For how many seconds the server may say nothing: in the middle of a statement, and after it was
 # told to stop. How long it may take to tell it.
@@ -45,29 +46,48 @@ _CLOSED: Final = Err("connection is closed")
 # What the server would say if libpq could send it.
 _NULL_BYTE: Final = Err('22021\t\t\t\tinvalid byte sequence for encoding "UTF8": 0x00')
 
+# Floats are exact only if `extra_float_digits` is positive. The server does not report its changes.
+_PROBE: Final = (
+    "SELECT pg_catalog.pg_backend_pid()::text AS pid,"
+    " pg_catalog.current_setting('extra_float_digits') AS digits"
+)
+_EXACT_FLOATS: Final = b"SET extra_float_digits = 3"
+_RESETS: Final = (b"RESET", b"DISCARD ALL")
+
 Result = pq.abc.PGresult
 
 
 class PostgresSession:
-    """`usable` is False when the connection is closed or lost. For `patience` seconds the server
-    may be silent in the middle of a statement."""
+    """A connection. Call `start` before the first statement.
+
+    Attributes:
+        usable: False after the connection is closed or lost.
+        patience: The seconds for which the server may be silent during a statement.
+        pooled: Whether a connection pooler or another proxy stands before the server.
+        subscriber: A function that receives `Ok((channel, payload))` for each notification, and
+            `Err(reason)` when the connection closes.
+    """
 
     __slots__ = (
         "_asked",
         "_connection",
         "_copying",
         "_ending",
+        "_floats_in_doubt",
         "_number",
         "_plans",
         "_process",
         "_reactor",
         "_result",
         "_rolling_back",
+        "_rounds_floats",
         "_stopping",
         "_taken",
         "_waiters",
         "due",
         "patience",
+        "pooled",
+        "subscriber",
         "usable",
     )
 
@@ -88,6 +108,10 @@ class PostgresSession:
         self._stopping = False
         self._rolling_back = False
         self._ending = False
+        self.pooled = False
+        self._floats_in_doubt = False
+        self._rounds_floats = False
+        self.subscriber: Callable[[Variant], object] | None = None
         self.usable = True
         self.patience = _SILENCE
         self.due = NEVER
@@ -96,13 +120,30 @@ class PostgresSession:
 
     # What processes ask for.
 
+    def start(self, me: Process, seconds: float) -> Generator[Any, Any, Variant]:
+        """Learn how the server behaves, within `seconds`. Return `Ok(self)` or `Err`."""
+        usual, self.patience = self.patience, min(seconds, self.patience)
+        found: Any = yield from self.query(me, _PROBE, ())
+        self.patience = usual
+        if isinstance(found, Err):
+            # A server that lacks these functions, such as PgBouncer's console, is still usable.
+            self.pooled = True
+            return Ok(self) if self.usable and "\t" in found._0 else found
+        # A pooler invents the process ID that it announces. It may run each transaction on another
+        # server connection, so this session must not leave prepared statements or settings there.
+        self.pooled = found._0[0]["pid"] != str(self._connection.backend_pid)
+        rounds = int(found._0[0]["digits"]) < 1
+        self._rounds_floats = rounds and self.pooled
+        self._floats_in_doubt = rounds and not self.pooled
+        return Ok(self)
+
     @preemptible_in_callback
     def query(
         self, me: Process, sql: str, parameters: Sequence[str]
     ) -> Generator[Any, Any, Variant]:
         """`Ok` of the rows that a statement gives, or `Err`."""
         result = yield from self._run(me, sql, parameters)
-        return result if isinstance(result, Err) else rows(result)
+        return result if isinstance(result, Err) else rows(result, self._rounds_floats)
 
     def execute(
         self, me: Process, sql: str, parameters: Sequence[str]
@@ -155,19 +196,36 @@ class PostgresSession:
         try:
             if not self.usable:
                 return _CLOSED
-            values = [parameter.encode() for parameter in parameters]
-            if b"\0" in b"".join(values):
-                return _NULL_BYTE
+            values: list[bytes | None] = []
+            types = None
+            for text in parameters:
+                if isinstance(text, Blob):
+                    types = types or [0] * len(parameters)
+                    types[len(values)] = BYTEA
+                    values.append(text.data)
+                elif "\0" in text:
+                    return _NULL_BYTE
+                else:
+                    values.append(None if text is NULL else text.encode())
             connection = self._connection
+            for setting in self._wrong_settings():
+                connection.send_query_params(setting, [])
+                self._ask(me)
+                answer: Result | Err = yield
+                if isinstance(answer, Err) or answer.status != _COMMAND:
+                    return answer
+                if setting is _EXACT_FLOATS:
+                    # A rollback would undo it.
+                    self._floats_in_doubt = connection.transaction_status != _IDLE
             name = self._plans.names.get(sql)
-            if name is None or connection.transaction_status != _IDLE:
-                return (yield from self._unprepared(me, sql, values))
+            if name is None or types or connection.transaction_status != _IDLE:
+                return (yield from self._unprepared(me, sql, values, types))
             connection.send_query_prepared(name, values)
             self._ask(me)
             result: Result | Err = yield
             state = _state(result)
             if state.startswith(DOUBTFUL):
-                result = yield from self._unprepared(me, sql, values)
+                result = yield from self._unprepared(me, sql, values, None)
                 if _state(result) != state:
                     self._plans.forget()
             return result
@@ -175,25 +233,47 @@ class PostgresSession:
             if self._connection.status == _BAD:
                 self.close()
             return Err(f"send query: {_waiters(error)}")
+        except UnicodeEncodeError:
+            return Err("send query: the statement or a parameter is not valid Unicode")
         finally:
             self._settle()
 
+    def _wrong_settings(self) -> list[bytes]:
+        """Return the statements that restore the settings on which exact results depend."""
+        connection = self._connection
+        wrong = []
+        # The server reports these two, and a pooler keeps them for each client.
+        if not (connection.parameter_status(b"DateStyle") or b"ISO").startswith(b"ISO"):
+            wrong.append(b"SET DateStyle = ISO")
+        if connection.parameter_status(b"client_encoding") not in (b"UTF8", None):
+            wrong.append(b"SET client_encoding = UTF8")
+        if self._floats_in_doubt:
+            wrong.append(_EXACT_FLOATS)
+        return wrong if wrong and connection.transaction_status != _ABORTED else []
+
     def _unprepared(
-        self, me: Process, sql: str, values: list[bytes]
+        self, me: Process, sql: str, values: list[bytes | None], types: list[int] | None
     ) -> Generator[Any, Any, Result | Err]:
-        """The result of a text without the help of a plan. It may get one on this occasion."""
+        """Run a statement without a plan, and prepare it if it is used often.
+
+        `types` has the OID of each binary parameter, and 0 for each text.
+        """
         if "\0" in sql:
             return Err("send query: SQL contains null byte")
         connection = self._connection
-        if connection.transaction_status == _IDLE and self._plans.due(sql):
+        if not self.pooled and connection.transaction_status == _IDLE and self._plans.due(sql):
             last = yield from self._prepare(me, sql)
             if isinstance(last, Err):
                 return last
-        connection.send_query_params(sql.encode(), values)
+        formats = types and [int(oid != 0) for oid in types]
+        connection.send_query_params(sql.encode(), values, types, formats)
         self._ask(me)
         result: Result | Err = yield
         if not isinstance(result, Err) and result.status == _COMMAND:
-            self._plans.done(result.command_status or b"")
+            tag = result.command_status or b""
+            self._plans.done(tag)
+            if tag in _RESETS or (tag == b"SET" and "extra_float_digits" in sql.lower()):
+                self._floats_in_doubt = not self.pooled
         return result
 
     def _prepare(self, me: Process, sql: str) -> Generator[Any, Any, Result | Err]:
@@ -300,6 +380,7 @@ class PostgresSession:
                     return
                 result = connection.get_result()
                 if result is None:
+                    self._pass_notifications()
                     if self._asked:
                         self._answered()
                     return
@@ -313,6 +394,14 @@ class PostgresSession:
                 self.due = monotonic() + self.patience
         except OperationalError as error:
             self._lose(_waiters(error))
+        except UnicodeDecodeError:
+            self._lose("a notification is not valid UTF-8")
+
+    def _pass_notifications(self) -> None:
+        """Empty libpq's queue of notifications, which would otherwise grow without a limit."""
+        while (found := self._connection.notifies()) is not None:
+            if self.subscriber is not None:
+                self.subscriber(Ok((found.relname.decode(), found.extra.decode())))
 
     def _skip_copy(self) -> bool:
         """Pass over the data of a COPY; False if there is more to come."""
@@ -350,6 +439,11 @@ class PostgresSession:
         # libpq has closed the socket of a connection that is lost.
         with suppress(OSError):
             self._reactor.remove(self._number)
+        if self.subscriber is not None:
+            # Notifications may have arrived together with the end of the connection.
+            with suppress(OperationalError, UnicodeDecodeError):
+                self._pass_notifications()
+            self.subscriber(Err(reason))
         self._connection.finish()
         asked, self._asked = self._asked, False
         if self._process is not None:

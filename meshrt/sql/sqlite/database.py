@@ -9,13 +9,14 @@ from __future__ import annotations
 import os
 import sqlite3
 from collections.abc import Sequence
-from functools import partial
 from math import inf
 from time import monotonic, thread_time
 from typing import Any, Final
 
+from meshrt.sql.sqlite.numbers import InexactNumber, exact_numbers
 from meshrt.sql.sqlite.statement_scanner import Statement, statement
 from meshrt.values import Err, Ok, Variant
+from meshrt.values.sql_strings import NULL, Blob
 
 # How many milliseconds a statement waits for another connection's transaction.
 _PATIENCE: Final = 5_000
@@ -53,8 +54,8 @@ def open_database(path: str, strict: bool = False) -> Variant:
 class Database:
     """An open database. Only one thread at a time may use it, but for `interrupt`.
 
-    A `strict` one refuses what PostgreSQL refuses, too: several statements at once, of which only
-    the first would run, missing parameters, names in double quotes that are unknown, which SQLite
+    A `strict` one refuses what PostgreSQL refuses, too: missing parameters,
+    names in double quotes that are unknown, which SQLite
     takes for texts, and rows that refer to none (`REFERENCES`). And where a failure has made SQLite
     roll a transaction back, it refuses all but `ROLLBACK`: what follows would be kept, each
     statement by itself."""
@@ -69,7 +70,7 @@ class Database:
         # A database in memory has no file.
         self._path = os.path.abspath(path) if path not in ("", ":memory:") else None
         self._file = self._present_file()
-        self._connection.text_factory = partial(str, encoding="utf-8", errors="replace")
+        self._connection.text_factory = _decoded
         self._connection.set_progress_handler(self._is_late, _INSTRUCTIONS)
         if strict:
             self._connection.execute("PRAGMA foreign_keys = ON").close()
@@ -167,7 +168,11 @@ class Database:
             found = self._read(sql, parameters)
             self._wait_for_locks(True)
             before = connection.total_changes
-            self._run(found, parameters).close()
+            cursor = self._run(found, parameters)
+            if not found.selects:
+                # With RETURNING, SQLite commits after the last row, and the commit may fail.
+                cursor.fetchall()
+            cursor.close()
             if connection.total_changes == before:
                 return Ok(0)
             return Ok(connection.execute("SELECT changes()").fetchone()[0])
@@ -184,7 +189,7 @@ class Database:
         return begun
 
     def _read(self, sql: str, parameters: Sequence[str]) -> Statement:
-        """The first statement of a text, which may be run with these parameters."""
+        """Scan a statement. Raises `_Refused` if it cannot run with these parameters."""
         if self.closed:
             raise _Refused("connection is closed")
         if self._aborted:
@@ -192,23 +197,28 @@ class Database:
         if "\0" in sql:
             raise _Refused("SQL contains null byte")
         for parameter in parameters:
-            if "\0" in parameter:
+            if "\0" in parameter and not isinstance(parameter, Blob):
                 raise _Refused("parameter contains null byte")
         found = statement(sql, self.strict)
-        if self.strict:
-            if not found.alone:
-                raise _Refused("cannot run several statements at once")
-            if len(parameters) != found.parameters:
-                raise _Refused(
-                    f"the statement has {found.parameters} parameter(s), {len(parameters)} given"
-                )
+        if not found.alone:
+            raise _Refused("cannot run several statements at once")
+        if self.strict and len(parameters) != found.parameters:
+            raise _Refused(
+                f"the statement has {found.parameters} parameter(s), {len(parameters)} given"
+            )
         return found
 
     def _run(self, found: Statement, parameters: Sequence[str]) -> sqlite3.Cursor:
         connection = self._connection
         was_open = connection.in_transaction
         try:
-            return connection.execute(found.text, _bound(found, parameters))
+            values = _bound(found, parameters)
+            exact_numbers(connection, found.text, values)
+            return connection.execute(found.text, values)
+        except InexactNumber as error:
+            raise _Refused(str(error)) from None
+        except UnicodeEncodeError:
+            raise _Refused("the statement or a parameter is not valid Unicode") from None
         except sqlite3.Error:
             self._aborted = self.strict and was_open and not connection.in_transaction
             raise
@@ -239,11 +249,22 @@ class _Refused(Exception):
     """What SQLite would say to a caller in C, and Python says otherwise."""
 
 
-def _bound(found: Statement, parameters: Sequence[str]) -> Sequence[str | None]:
-    """The values of the parameters; those that are missing are NULL."""
-    given = len(parameters)
-    if given > found.parameters:
+def _decoded(text: bytes) -> str:
+    try:
+        return text.decode()
+    except UnicodeDecodeError:
+        raise _Refused(
+            "a text in the result is not valid UTF-8: select CAST(column AS BLOB) to read its bytes"
+        ) from None
+
+
+def _bound(found: Statement, parameters: Sequence[str]) -> list[Any]:
+    """Return the values to bind. Missing parameters are NULL."""
+    missing = found.parameters - len(parameters)
+    if missing < 0:
         raise _Refused("column index out of range")
-    if given < found.parameters <= _MOST_PARAMETERS:
-        return [*parameters, *[None] * (found.parameters - given)]
-    return parameters
+    values = [
+        None if text is NULL else text.data if isinstance(text, Blob) else text
+        for text in parameters
+    ]
+    return values + [None] * missing if found.parameters <= _MOST_PARAMETERS else values

@@ -142,6 +142,27 @@ def _read(sql: str, strict: bool) -> Statement:
 _read_and_keep: Final = lru_cache(500)(_read)
 
 
+def tokens(sql: str) -> tuple[list[str], dict[int, list[int]]]:
+    """Return the tokens of a statement, and the positions of each parameter by its number.
+
+    Tokens are in lower case, names have no quotes, and every placeholder is `?`.
+    """
+    words: list[str] = []
+    places: dict[int, list[int]] = {}
+    numbers: dict[str, int] = {}
+    highest = 0
+    for token in _TOKEN.finditer(sql):
+        text = token.group()
+        if token.lastgroup == "placeholder":
+            number = _number(text, highest, numbers)
+            highest = max(highest, number)
+            places.setdefault(number, []).append(len(words))
+            words.append("?")
+        elif token.lastgroup != "comment":
+            words.append((text[1:-1] if text[0] in '"`[' else text).lower())
+    return words, places
+
+
 def _name(quoted: str) -> str:
     """A name in double quotes, in backquotes; unchanged if the last quote is missing."""
     if quoted.count('"') % 2:

@@ -33,7 +33,7 @@ fn weigh(db :: SqliteConn) -> Int ! String do
   let _ = Sqlite.begin(db)?
   let _ = Sqlite.execute(db, "delete from plum", [])?
   let _ = Sqlite.rollback(db)?
-  for row in Sqlite.query(db, "select * from plum; drop table plum", [])? do
+  for row in Sqlite.query(db, "select * from plum; -- all", [])? do
     println("${row}")
     case Plum.from_row(row) do
       Ok(plum) -> println("${plum.weight + 0.5} ${plum.ripe} ${plum.note}")

@@ -8,6 +8,7 @@ import sys
 from collections.abc import Callable, Generator
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlsplit
 
 import pytest
 
@@ -16,7 +17,6 @@ from meshrt.process.core.reason import KILLED
 from meshrt.sql import pool as pools
 from meshrt.sql.handle import Handle
 from meshrt.sql.pool import Pool, open_pool
-from meshrt.sql.postgres.url import Address
 from meshrt.std import migration, pg, repo
 from meshrt.values import Err, Map, Ok, display
 from tests.postgres.gate import Gate
@@ -374,9 +374,9 @@ def test_lost_connections_are_replaced(
 
 
 def test_a_server_goes_away_and_comes_back(in_process: InProcess, postgres: str) -> None:
-    address = Address(postgres)
-    gate = Gate(address.host, address.port)
-    server = f"{address.host}:{address.port}"
+    address = urlsplit(postgres)
+    gate = Gate(str(address.hostname), address.port or 5432)
+    server = f"{address.hostname}:{address.port}"
     assert server in postgres, "MESH_TEST_DATABASE_URL has to name the port"
 
     def main(me: Any) -> Any:

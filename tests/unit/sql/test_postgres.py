@@ -75,6 +75,41 @@ def test_values_are_the_texts_of_the_server(answers: Any) -> None:
     ]
 
 
+def test_a_program_cannot_make_results_inexact_by_a_setting(answers: Any) -> None:
+    query = "SELECT 0.1::float8 + 0.2 AS x, '2024-03-10 06:00Z'::timestamptz AS t, $1::text AS s"
+    changes = ["SET DateStyle = German", "SET extra_float_digits = 0", "SET NAMES 'LATIN1'"]
+    found = answers(
+        "!SET TimeZone = 'Asia/Kathmandu'",
+        *(step for change in changes for step in (f"!{change}", (query, "é€"))),
+    )
+    assert found[2::2] == [
+        "Ok([%{x => 0.30000000000000004, t => 2024-03-10 11:45:00+05:45, s => é€}])"
+    ] * len(changes)
+
+
+def test_special_floats_and_invalid_unicode(answers: Any) -> None:
+    sql = "SELECT $1::float8 AS a, $2::float8 AS b, $3::float8 AS c, $4::float4 AS d"
+    assert answers((sql, "-0", "NaN", "-inf", "0.1"), ("SELECT $1", "\udcff")) == [
+        "Ok([%{a => -0, b => NaN, c => -Infinity, d => 0.1}])",
+        "Err(send query: the statement or a parameter is not valid Unicode)",
+    ]
+
+
+def test_the_commit_of_an_aborted_transaction_is_an_error(
+    in_process: InProcess, postgres: str
+) -> None:
+    def main(me: Any) -> Any:
+        db = yield from opened(me, postgres)
+        yield from db.run(me, "BEGIN")
+        yield from db.execute(me, "SELECT 1 / 0", [])
+        return (yield from db.run(me, "COMMIT")), db.session.in_transaction
+
+    assert in_process(main) == (
+        Err("current transaction is aborted, and has been rolled back"),
+        False,
+    )
+
+
 def test_counts(answers: Any) -> None:
     assert answers(
         "!CREATE TABLE t (id int PRIMARY KEY, name text UNIQUE NOT NULL)",

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import sys
 from pathlib import Path
+from typing import Any
 
+from tests.postgres.databases import run
 from tests.support import forking
 
 PROGRAMS = Path(__file__).parent / "programs"
@@ -29,6 +31,21 @@ def test_tables_in_sqlite(tmp_path: Path) -> None:
 
 def test_tables_in_postgresql(postgres: str) -> None:
     assert printed("garden", postgres) == (PROGRAMS / "garden.out").read_text()
+
+
+def test_values_round_trip_in_sqlite() -> None:
+    assert printed("round_trips", "sqlite::memory:") == (PROGRAMS / "round_trips.out").read_text()
+
+
+def test_values_round_trip_in_postgresql_whatever_its_settings(postgres: str, control: Any) -> None:
+    for setting in (
+        "DateStyle = 'SQL, DMY'",
+        "TimeZone = 'America/St_Johns'",
+        "extra_float_digits = -3",
+        "bytea_output = escape",
+    ):
+        run(control, f"ALTER DATABASE {control.db.decode()} SET {setting}")
+    assert printed("round_trips", postgres) == (PROGRAMS / "round_trips.out").read_text()
 
 
 def test_what_only_postgresql_has(postgres: str) -> None:

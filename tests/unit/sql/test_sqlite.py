@@ -35,14 +35,14 @@ VALUES = [
     ("1e15", "1.0e+15"),
     ("123456789012345.0", "123456789012345.0"),
     ("1.25e-7", "1.25e-07"),
-    ("0.1 + 0.2", "0.3"),
-    ("-0.0", "0.0"),
+    ("0.1 + 0.2", "0.30000000000000004"),
+    ("-0.0", "-0.0"),
     ("9e999", "Inf"),
     ("-9e999", "-Inf"),
     ("'a b'", "a b"),
-    ("'a' || char(0) || 'b'", "a"),
-    ("x'6162ff0063'", "ab\N{REPLACEMENT CHARACTER}"),
-    ("cast(x'ff61' as text)", "\N{REPLACEMENT CHARACTER}a"),
+    ("'a' || char(0) || 'b'", "a\0b"),
+    ("x'6162ff0063'", "\\x6162ff0063"),
+    ("x'6162'", "ab"),
 ]
 
 
@@ -52,11 +52,12 @@ def test_values_are_texts(database: Database, expression: str, text: str) -> Non
 
 
 @given(st.integers(-(10**9), 10**9), st.integers(-30, 30))
-def test_reals_are_written_as_sqlite_writes_them(digits: int, power: int) -> None:
+def test_reals_are_written_as_sqlite_writes_them_if_that_is_exact(digits: int, power: int) -> None:
     value = digits * 10.0**power
     with sqlite3.connect(":memory:") as connection:
         (text,) = connection.execute("SELECT printf('%!.15g', ?)", (value,)).fetchone()
-    assert sqlite_text(value) == text
+    assert float(sqlite_text(value)) == value
+    assert sqlite_text(value) == text or float(text) != value
 
 
 def test_columns_keep_their_order_and_the_last_of_equal_names_counts(database: Database) -> None:

@@ -64,7 +64,7 @@ fn main() do
   show(pool)?
 
   # No value passes all checks but one.
-  let emptied = typed(%{"grams" => " ", "rating" => "", "organic" => "", "note" => ""})
+  let emptied = typed(%{"grams" => " ", "rating" => "", "organic" => "", "note" => Sql.null()})
     |> Changeset.validate_number(:grams, 0, -1, -1, -1)
     |> Changeset.validate_length(:note, 3, -1)
     |> Changeset.validate_format(:note, "s")

@@ -1,0 +1,39 @@
+"""Timestamps in the text forms of PostgreSQL (`DateStyle` ISO) and SQLite."""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from meshrt.calendar.civil import year_text
+from meshrt.calendar.iso8601 import format_instant, parse_instant
+
+_TIMESTAMP: Final = re.compile(
+    r"""(?P<year>[+-]?\d{4,6}) (?P<date>-\d\d-\d\d)
+    (?: [T\ ] (?P<minute>\d\d:\d\d) (?P<second>:[\d.]+)? (?P<offset>Z|[+-][\d:]+)? )?
+    (?P<bc>\ BC)?""",
+    re.VERBOSE | re.ASCII,
+)
+
+
+def parse_timestamp(text: str) -> int | None:
+    """Return the milliseconds since 1970, or None if `text` is no date or timestamp.
+
+    A text without an offset is in UTC, and a date is its midnight. Digits after the milliseconds
+    are dropped, as in `DateTime.from_iso8601`.
+    """
+    found = _TIMESTAMP.fullmatch(text.strip())
+    if found is None:
+        return None
+    # The year 1 BC is the year 0 of ISO 8601.
+    year = 1 - int(found["year"]) if found["bc"] else int(found["year"])
+    time = (found["minute"] or "00:00") + (found["second"] or ":00") + (found["offset"] or "Z")
+    return parse_instant(f"{year_text(year)}{found['date']}T{time}")
+
+
+def timestamp_text(instant: int) -> str:
+    """Format milliseconds since 1970 in UTC. PostgreSQL accepts no sign before the year."""
+    text = format_instant(instant)
+    end = text.index("-", 1)
+    year = int(text[:end])
+    return f"{year:04}{text[end:]}" if year > 0 else f"{1 - year:04}{text[end:]} BC"

@@ -1,0 +1,79 @@
+"""`Sql`: NULL, binary data and timestamps in the parameters and rows of both databases.
+
+Parameters and column values are Strings. The Strings for NULL and for binary data keep their
+meaning as long as the program passes them on unchanged.
+"""
+
+from __future__ import annotations
+
+from meshrt.library import mesh
+from meshrt.sql.row_decoding import decode_row, row_bytes, row_datetime
+from meshrt.values import NONE, Some, Variant
+from meshrt.values.sql_strings import NULL, Blob
+
+
+@mesh("Sql.null", "() -> String")
+def null() -> str:
+    """Returns the parameter for NULL. As a String, it equals `""`.
+
+    Example: Sql.to_option(Sql.null()) == None
+    """
+    return NULL
+
+
+@mesh("Sql.from_option", "(Option<String>) -> String")
+def from_option(value: Variant) -> str:
+    """Returns the parameter for an optional value, which is NULL for `None`.
+
+    Example: Sql.to_option(Sql.from_option(Some(""))) == Some("")
+    """
+    return value._0 if isinstance(value, Some) else NULL
+
+
+@mesh("Sql.to_option", "(String) -> Option<String>")
+def to_option(column: str) -> Variant:
+    """Returns `None` if the value of a column is NULL, and otherwise the value, even an empty one.
+
+    Example: Sql.to_option("") == Some("")
+    """
+    return NONE if column is NULL else Some(column)
+
+
+@mesh("Sql.from_bytes", "(Bytes) -> String")
+def from_bytes(data: bytes) -> str:
+    """Returns the parameter for a `bytea` of PostgreSQL or a BLOB of SQLite.
+
+    Example: Sql.to_bytes(Sql.from_bytes(Bytes.from_list([0, 255])))? == Bytes.from_list([0, 255])
+    """
+    return Blob(data)
+
+
+@mesh("Sql.to_bytes", "(String) -> Result<Bytes, String>")
+def to_bytes(column: str) -> Variant:
+    """Returns the data in a `bytea` or BLOB column. NULL and other values are an `Err`.
+
+    Example: Sql.to_bytes("tea") == Err("cannot parse 'tea' as Bytes")
+    """
+    return decode_row(column, row_bytes)
+
+
+@mesh("Sql.from_datetime", "(DateTime) -> String")
+def from_datetime(instant: int) -> str:
+    """Returns the parameter for a timestamp, in UTC. Unlike `DateTime.to_iso8601`, it writes the
+    years before 1 and after 9999 in the form that PostgreSQL accepts.
+
+    Example: Sql.from_datetime(DateTime.from_unix_ms(0)?) == "1970-01-01T00:00:00.000Z"
+    """
+    from meshrt.sql.timestamps import timestamp_text
+
+    return timestamp_text(instant)
+
+
+@mesh("Sql.to_datetime", "(String) -> Result<DateTime, String>")
+def to_datetime(column: str) -> Variant:
+    """Returns the instant in a timestamp or date column, without its microseconds. A value without
+    an offset is in UTC. NULL, `infinity` and other values are an `Err`.
+
+    Example: Sql.to_datetime("1970-01-01 01:00:00+01") == DateTime.from_unix_ms(0)
+    """
+    return decode_row(column, row_datetime)

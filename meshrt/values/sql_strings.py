@@ -1,0 +1,56 @@
+"""The Strings that stand for SQL's NULL, empty text and binary data.
+
+Rows are `Map<String, String>` and parameters are `List<String>`, so these values have to be
+Strings. They behave as their text everywhere, except that the database drivers and `deriving(Row)`
+recognize them. A String that is computed from one of them is plain text.
+"""
+
+from __future__ import annotations
+
+
+class SqlString(str):
+    """A String that means more than its text to a database."""
+
+    __slots__ = ()
+
+    # The runtime and compiled code test for a String with `value.__class__ is str`.
+    __class__ = str  # type: ignore[assignment]
+
+
+class _Null(SqlString):
+    __slots__ = ()
+
+    def __reduce__(self) -> str:
+        return "NULL"
+
+
+NULL = _Null()
+"""NULL, whose text is empty. Test for it with `is`."""
+
+
+class _Empty(SqlString):
+    __slots__ = ()
+
+    def __reduce__(self) -> str:
+        return "EMPTY"
+
+
+EMPTY = _Empty()
+"""An empty text that a database returned. `deriving(Row)` reads it as `Some("")`, whereas a plain
+`""`, such as a blank cell of a CSV file, is `None`."""
+
+
+class Blob(SqlString):
+    """Binary data, which is in `data`. The default text is PostgreSQL's hex format: `\\x00ff`."""
+
+    __slots__ = ("data",)
+
+    data: bytes
+
+    def __new__(cls, data: bytes, text: str | None = None) -> Blob:
+        blob = super().__new__(cls, f"\\x{data.hex()}" if text is None else text)
+        blob.data = data
+        return blob
+
+    def __reduce__(self) -> tuple[type[Blob], tuple[bytes, str]]:
+        return Blob, (self.data, str(self))

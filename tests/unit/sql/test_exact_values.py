@@ -1,0 +1,144 @@
+"""Values are stored and read exactly, or cause an error."""
+
+from __future__ import annotations
+
+import pickle
+import random
+import struct
+from math import isfinite
+from typing import Any
+
+import pytest
+
+from meshrt.calendar.civil import FIRST, LAST
+from meshrt.node.wire.terms import TermCodec
+from meshrt.sql.row_decoding import decode_row, row_float
+from meshrt.sql.sqlite.database import Database
+from meshrt.sql.timestamps import parse_timestamp, timestamp_text
+from meshrt.std import datetime as dates
+from meshrt.values import Err, List, Ok, float_text
+from meshrt.values.sql_strings import EMPTY, NULL, Blob
+from tests.unit.sql.pools import SqlitePool, finished, row
+
+TABLE = "CREATE TABLE t (r REAL, n NUMERIC(30, 2), s TEXT, i INTEGER)"
+
+# SQLite 3.40 converts this text to a neighbouring float.
+HARD = "0.390514"
+LONG = "12345678901234567.89"
+
+
+def stored(database: Database, sql: str, *parameters: str) -> Any:
+    found = database.select(sql, parameters)
+    return found[1] if isinstance(found, tuple) else found
+
+
+def test_floats_of_all_magnitudes_round_trip_in_sqlite() -> None:
+    pool = SqlitePool(TABLE)
+    generator = random.Random(1)
+    numbers = [struct.unpack("d", generator.randbytes(8))[0] for _ in range(1500)]
+    texts = [*map(float_text, filter(isfinite, numbers)), "inf", "-inf", "NaN"]
+    for text in texts:
+        assert pool.database.execute("INSERT INTO t (r, s) VALUES (?, ?)", [text] * 2) == Ok(1)
+    rows = finished(pool.query(None, "SELECT r, s FROM t", []))._0
+    assert [float_text(row_float(each["r"])) for each in rows] == texts
+    assert [each["s"] for each in rows] == texts
+
+
+@pytest.mark.parametrize(
+    "sql",
+    [
+        "INSERT INTO t VALUES (?1, 0, ?2, 0)",
+        "INSERT INTO main.\"T\" (s, i, [R]) VALUES ('', max(1, 2), 0), ($2, 0, $1)",
+        "UPDATE t SET i = max(1, 2), r = :a, s = :b WHERE i = 0",
+        "INSERT INTO t (r, s) SELECT CAST(? AS REAL), ?",
+    ],
+)
+def test_a_float_is_exact_in_a_real_column_and_stays_text_in_a_text_column(sql: str) -> None:
+    database = SqlitePool(TABLE, "INSERT INTO t (i) VALUES (0)").database
+    assert isinstance(database.execute(sql, [HARD, f"{HARD}0"]), Ok)
+    assert stored(database, "SELECT r, s FROM t WHERE r > 0") == [(float(HARD), f"{HARD}0")]
+
+
+@pytest.mark.parametrize(
+    "condition", ["r = ?2", "u.r >= ?2 AND r <= ?2", "r IN (?1, ?2)", "r BETWEEN ?2 AND ?2"]
+)
+def test_a_comparison_finds_the_exact_float(condition: str) -> None:
+    database = SqlitePool(TABLE).database
+    database.execute("INSERT INTO t (r) VALUES (?)", [HARD])
+    assert stored(database, f"SELECT count(*) FROM t u WHERE {condition}", "0", HARD) == [(1,)]
+
+
+@pytest.mark.parametrize(
+    ("sql", "value"),
+    [
+        ("INSERT INTO t (n) VALUES (?)", LONG),
+        ("UPDATE t SET s = 'x', n = ?", LONG),
+        ("INSERT INTO t (n) VALUES (?)", "1234567890123456800.00"),
+        ("INSERT INTO t (i) VALUES (?)", "9223372036854775809"),
+        ("INSERT INTO t (r) VALUES (?)", "9" * 5000),
+    ],
+)
+def test_sqlite_does_not_round_a_long_number_silently(sql: str, value: str) -> None:
+    database = SqlitePool(TABLE).database
+    assert "SQLite would round the value for column" in database.execute(sql, [value])._0  # type: ignore[attr-defined]
+    assert stored(database, "INSERT INTO t (s) VALUES (?) RETURNING s", value) == [(value,)]
+    assert stored(database, "SELECT 1 FROM t WHERE n = ?", value) == []
+
+
+def test_invalid_unicode_is_an_error_in_sqlite() -> None:
+    database = Database(":memory:")
+    assert "not valid UTF-8" in stored(database, "SELECT CAST(x'ff61' AS TEXT)")._0
+    assert "not valid Unicode" in stored(database, "SELECT ?", "\udcff")._0
+
+
+def test_a_commit_that_fails_after_returning_is_an_error() -> None:
+    database = SqlitePool(
+        "CREATE TABLE a (id INTEGER PRIMARY KEY)",
+        "CREATE TABLE b (a REFERENCES a DEFERRABLE INITIALLY DEFERRED)",
+    ).database
+    result = database.execute("INSERT INTO b VALUES (1), (2), (3) RETURNING a", [])
+    assert result == Err("FOREIGN KEY constraint failed")
+
+
+def test_a_second_statement_is_not_dropped() -> None:
+    result = Database(":memory:").execute("CREATE TABLE a (x); CREATE TABLE b (x)", [])
+    assert result == Err("cannot run several statements at once")
+
+
+def test_a_number_beyond_the_floats_is_not_read_as_infinity() -> None:
+    assert isinstance(decode_row("1" + "0" * 400, row_float), Err)
+
+
+def test_null_and_blobs_survive_the_way_to_another_node_or_os_process() -> None:
+    codec = TermCodec(lambda _: None, lambda _: None)
+    values = {"empty": EMPTY, "null": NULL, "blob": Blob(b"a", "a")}
+    for copy in (
+        codec.decode(codec.pack(List.of(row(**values))))[0].values(),
+        codec.decode(codec.pack(List.of(*values.values()))),
+        pickle.loads(pickle.dumps([*values.values()])),
+    ):
+        empty, null, blob = copy
+        assert (empty is EMPTY, null is NULL, blob, blob.data) == (True, True, "a", b"a")
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("2024-03-10 06:00:00+00", "2024-03-10T06:00:00.000Z"),
+        ("2024-03-10 06:00:00.123456-03:30", "2024-03-10T09:30:00.123Z"),
+        ("1890-01-01 00:53:28+00:53:28", "1890-01-01T00:00:00.000Z"),
+    ],
+)
+def test_a_timestamptz_of_postgresql_is_read(text: str, expected: str) -> None:
+    assert dates.from_iso8601(text) == dates.from_iso8601(expected) == Ok(parse_timestamp(text))
+
+
+def test_timestamps() -> None:
+    assert dates.parse("1970-01-01 01:00:00+01", "%Y-%m-%d %H:%M:%S%z") == Ok(0)
+    assert parse_timestamp("1970-01-01 00:00:01.5") == 1500
+    assert parse_timestamp("1970-01-02") == 86_400_000
+    for instant in (FIRST, -1, LAST):
+        assert parse_timestamp(timestamp_text(instant)) == instant
+        assert parse_timestamp(dates.to_iso8601(instant)) == instant
+    for text in ("infinity", "", "10.03.2024 06:00:00 CET", "2024-02-30", "1710050400"):
+        assert parse_timestamp(text) is None
