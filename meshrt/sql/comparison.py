@@ -35,9 +35,11 @@ def compared(value: str) -> Text:
 
 
 def with_operator(name: str, value: str) -> Text:
-    """An operator of `OPERATORS` and the value behind it; `=` for any other name. In SQLite `LIKE`
-    takes capital and small letters for the same, and knows no escapes unless told."""
-    operator = OPERATORS.get(name, "=")
+    """Return the operator `OPERATORS[name]`, followed by the value.
+
+    SQLite's `LIKE` ignores case, and has no escape character by default.
+    """
+    operator = OPERATORS[name]
     text: Text = (operator + " ", *parameter(value))
     if operator == "LIKE":
         return (ByDialect(text, ("GLOB ", *parameter(_glob(value)))),)

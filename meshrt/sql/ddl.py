@@ -10,12 +10,18 @@ import zlib
 from collections.abc import Iterable, Sequence
 from typing import Final, NamedTuple
 
-from meshrt.sql.fragment import Text, identifier, parameter, qualified
+from meshrt.sql.fragment import LONGEST_NAME, Text, identifier, parameter, qualified
 
-_COLUMN: Final = re.compile(r"\s*([^\W\d][\w$]*)\s*:(.*)", re.DOTALL)
+_TOKEN: Final = re.compile(
+    r"""[eE]'(?:[^'\\]|\\.|'')*' | '[^']*' | "[^"]*" | [^\W\d][\w$]*
+      | \$(?P<tag>(?:[^\W\d]\w*)?)\$ .*? \$(?P=tag)\$ | --[^\n]*\n | /\*(?:(?!/\*).)*?\*/
+      | :: | -- | /\* | .""",
+    re.VERBOSE | re.DOTALL,
+)
 
-# PostgreSQL cuts names behind so many bytes.
-_LONGEST_NAME: Final = 63
+
+class SchemaError(Exception):
+    """An invalid description of a column or an index."""
 
 
 class Column(NamedTuple):
@@ -26,15 +32,38 @@ class Column(NamedTuple):
 
 
 def column(entry: str) -> Column:
-    """Read `name:TYPE` or `name:TYPE:CONSTRAINTS`. What does not begin with a name and a colon is
-    SQL as it is."""
-    found = _COLUMN.fullmatch(entry)
-    if found is None:
+    """Parse `name:TYPE` or `name:TYPE:CONSTRAINTS`. An entry without such a colon is SQL.
+
+    Raises `SchemaError` if the entry reaches beyond the definition of one column or constraint.
+    """
+    marks = _top_level(entry)
+    colons = [mark.start() for mark in marks if mark[0] == ":"]
+    if not colons:
         return Column("", entry)
-    name, rest = found.groups()
-    type_, _, constraints = rest.partition(":")
-    parts = (identifier(name), type_.strip(), constraints.strip())
+    if any(mark[0] == "," for mark in marks):
+        raise SchemaError(f"`{entry}` has a comma: describe one column or constraint per entry")
+    first, second = (*colons, len(entry))[:2]
+    name = entry[:first].strip()
+    parts = (identifier(name), entry[first + 1 : second].strip(), entry[second + 1 :].strip())
     return Column(name, " ".join(part for part in parts if part))
+
+
+def _top_level(sql: str) -> list[re.Match[str]]:
+    """Return the tokens outside of brackets.
+
+    Raises `SchemaError` if the text could change the meaning of the statement around it.
+    """
+    found = []
+    depth = 0
+    for token in _TOKEN.finditer(sql):
+        depth += (token[0] in ("(", "[")) - (token[0] in (")", "]"))
+        if depth < 0 or token[0] in (";", "'", '"', "--", "/*"):
+            raise SchemaError(f"`{sql}` has a stray `{token[0]}`")
+        if depth == 0:
+            found.append(token)
+    if depth:
+        raise SchemaError(f"`{sql}` has a bracket that is not closed")
+    return found
 
 
 def create_table(table: str, columns: Iterable[Column]) -> str:
@@ -67,10 +96,6 @@ def has_column(table: str, name: str) -> Text:
     )
 
 
-class SchemaError(Exception):
-    """A description of an index that is none."""
-
-
 def create_index(table: str, entries: Sequence[str], options: str) -> str:
     """An index, unless there is one of that name. Raises SchemaError.
 
@@ -98,11 +123,11 @@ def index_name(table: str, columns: Iterable[str]) -> str:
     """The name of an index that is given none. It is in the schema of its table."""
     name = "_".join(("idx", table.rpartition(".")[2], *columns))
     encoded = name.encode()
-    if len(encoded) <= _LONGEST_NAME:
+    if len(encoded) <= LONGEST_NAME:
         return name
     # Of two names that begin alike, IF NOT EXISTS would pass over the second.
     digest = f"_{zlib.crc32(encoded):08x}"
-    return encoded[: _LONGEST_NAME - len(digest)].decode(errors="ignore") + digest
+    return encoded[: LONGEST_NAME - len(digest)].decode(errors="ignore") + digest
 
 
 def _index_column(entry: str) -> tuple[str, str]:
@@ -123,6 +148,7 @@ def _index_options(options: str) -> tuple[bool, str, str]:
             condition = rest.removeprefix("where:").strip()
             if not condition:
                 raise SchemaError("options: where clause must not be empty")
+            _top_level(condition)
             return unique, name, condition
         token, *more = rest.split(None, 1)
         rest = more[0] if more else ""

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from meshrt.sql.comparison import compared
 from meshrt.sql.fragment import ByDialect, SqlValue, Text, identifier, join, parameter
+from meshrt.sql.unquoted import checked_function, checked_type
 
 if TYPE_CHECKING:
     from typing import Any
@@ -39,9 +40,9 @@ def value(text: str) -> Expression:
 
 
 def call(name: str, arguments: Iterable[Expression]) -> Expression:
-    """The name is written as it is, but for double quotes."""
+    """Return a function call. Panics if `name` is not a name."""
     listing = join(", ", (argument.pieces for argument in arguments))
-    return Expression(name.replace('"', ""), "(", *listing, ")")
+    return Expression(checked_function(name), "(", *listing, ")")
 
 
 def operation(left: Expression, operator: str, right: Expression) -> Expression:
@@ -73,8 +74,8 @@ def case(
 
 
 def cast(converted: Expression, type_: str) -> Expression:
-    """A value as another type, whose name is written as it is, but for double quotes."""
-    name = type_.replace('"', "")
+    """Return a cast. Panics if `type_` is not the name of a type."""
+    name = checked_type(type_)
     return Expression(
         ByDialect((), ("CAST(",)), *converted.pieces, ByDialect((f"::{name}",), (f" AS {name})",))
     )

@@ -1,11 +1,32 @@
-"""Statements from lists of names, in which the placeholders wait for their values (`Orm`)."""
+"""Statements with placeholders, built from lists of names (`Orm`).
+
+Any argument may be untrusted: names are quoted, and operators and directions come from fixed lists.
+"""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Sequence
 from itertools import count
+from typing import Final
 
 from meshrt.sql.fragment import identifier, identifiers
+from meshrt.values import Panic
+
+_UNARY: Final = ("IS NULL", "IS NOT NULL")
+_BINARY: Final = (
+    *("=", "==", "!=", "<>", "<", "<=", ">", ">=", "~", "~*", "!~", "!~*"),
+    *("@>", "<@", "&&", "@@", "?", "?|", "?&"),
+    *("IS", "IS NOT", "IS DISTINCT FROM", "IS NOT DISTINCT FROM", "MATCH"),
+    *(
+        negation + name
+        for name in ("LIKE", "ILIKE", "SIMILAR TO", "GLOB", "REGEXP")
+        for negation in ("", "NOT ")
+    ),
+)
+_DIRECTION: Final = re.compile(
+    r" (?:ASC|DESC)(?: NULLS (?:FIRST|LAST))?\Z", re.IGNORECASE | re.ASCII
+)
 
 
 def select(
@@ -47,23 +68,35 @@ def delete(table: str, wheres: Iterable[str], returning: Sequence[str]) -> str:
 
 
 def _where(entries: Iterable[str], first: int) -> str:
-    """Of entries such as `age >=`, `name` and `sold IS NULL`, the WHERE clause with a blank before
-    it. The first placeholder has the number `first`."""
+    """Return the WHERE clause, with a leading space, for entries such as `age >=` and `name`.
+
+    The first placeholder has the number `first`. Panics on an unknown operator.
+    """
     numbers = count(first)
     conditions: list[str] = []
     for entry in entries:
         name, _, operator = entry.strip().partition(" ")
-        operator = operator.strip() or "="
+        operator = " ".join(operator.split()) or "="
+        if not operator.isascii() or operator.upper() not in (*_UNARY, *_BINARY):
+            raise Panic(
+                f"Orm: invalid condition `{entry}`: write a column and an operator, such as "
+                "`age >=` or `sold IS NULL`"
+            )
         condition = f"{identifier(name)} {operator}"
-        if operator.upper() not in ("IS NULL", "IS NOT NULL"):
+        if operator.upper() not in _UNARY:
             condition += f" ${next(numbers)}"
         conditions.append(condition)
     return f" WHERE {' AND '.join(conditions)}" if conditions else ""
 
 
 def _order(entry: str) -> str:
-    name, _, direction = entry.strip().rpartition(" ")
-    return f"{identifier(name.strip())} {direction.upper()}" if name else f"{identifier(entry)} ASC"
+    """Return an item of ORDER BY. Panics if the column is followed by anything but a direction."""
+    entry = entry.strip()
+    if direction := _DIRECTION.search(entry):
+        return identifier(entry[: direction.start()].strip()) + direction[0].upper()
+    if " " in entry:
+        raise Panic(f"Orm: invalid order `{entry}`: write a column, and then `asc` or `desc`")
+    return f"{identifier(entry)} ASC"
 
 
 def _returning(columns: Sequence[str]) -> str:

@@ -42,8 +42,7 @@ def null() -> Expression:
 
 @mesh("Expr.fn_call", "(String, List<Expr>) -> Expr")
 def fn_call(name: str, arguments: List) -> Expression:
-    """A call of a function of the database. The name is written as it is: never take it from
-    outside.
+    """Calls a function of the database. Panics unless `name` is `function` or `schema.function`.
 
     Example: "${Expr.fn_call("lower", [Expr.column("a")])}" == "lower(\\"a\\")"
     """

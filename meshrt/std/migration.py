@@ -23,13 +23,18 @@ if TYPE_CHECKING:
     suspends=True,
 )
 def create_table(me: Process, pool: Pool, table: str, columns: List) -> Running:
-    """Makes a table, unless there is one. A column is `name:TYPE` or `name:TYPE:CONSTRAINTS`; any
-    other entry is SQL, such as `PRIMARY KEY (a, b)`.
+    """Creates a table unless it exists. A column is `name:TYPE` or `name:TYPE:CONSTRAINTS`. An
+    entry without a colon is SQL, such as `PRIMARY KEY (a, b)`. A column that contains a second
+    definition, and an entry with an unbalanced bracket or quote, are an `Err`.
 
     Example: Migration.create_table(garden()?, "tools", ["id:INTEGER:PRIMARY KEY", "name:TEXT"]) \
         == Ok(0)
     """
-    return (yield from _run(me, pool, ddl.create_table(table, map(ddl.column, columns))))
+    try:
+        statement = ddl.create_table(table, map(ddl.column, columns))
+    except ddl.SchemaError as error:
+        return Err(f"Migration.create_table: {error}")
+    return (yield from _run(me, pool, statement))
 
 
 @mesh("Migration.drop_table", "(PoolHandle, String) -> Result<Int, String>", suspends=True)
@@ -47,7 +52,10 @@ def add_column(me: Process, pool: Pool, table: str, column: str) -> Running:
 
     Example: Migration.add_column(garden()?, "beds", "sown:TEXT:DEFAULT 'never'") == Ok(0)
     """
-    added = ddl.column(column)
+    try:
+        added = ddl.column(column)
+    except ddl.SchemaError as error:
+        return Err(f"Migration.add_column: {error}")
     sqlite = pool.dialect == "sqlite"
     if sqlite and added.name:
         found = yield from running.rows(me, pool, ddl.has_column(table, added.name))

@@ -17,8 +17,9 @@ if TYPE_CHECKING:
 def build_select(
     table: str, columns: List, wheres: List, orders: List, limit: int, offset: int
 ) -> str:
-    """A SELECT. Without columns it has all of them. A condition is `age >=`, `name` (which means
-    `=`) or `sold IS NULL`; an order `name` or `name desc`. A negative limit or offset is none.
+    """Builds a SELECT, of all columns if `columns` is empty. A condition is `age >=`, `name` (which
+    means `=`) or `sold IS NULL`. An order is `name`, `name desc` or `name desc nulls last`. A
+    negative limit or offset is left out. Panics on an unknown operator or direction.
 
     Example: Orm.build_select("t", [], ["age >"], [], 5, -1) \
         == "SELECT * FROM \\"t\\" WHERE \\"age\\" > $1 LIMIT 5"

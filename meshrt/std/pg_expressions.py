@@ -11,8 +11,8 @@ from meshrt.sql.expression import Expression
 
 @mesh("Pg.cast", "(Expr, String) -> Expr")
 def cast(converted: Expression, type_: str) -> Expression:
-    """A value as another type. The name of the type is written as it is: never take it from
-    outside.
+    """Casts a value to a type, such as `date`, `numeric(8, 2)` or `text[]`. Panics if `type_` is
+    not the name of a type.
 
     Example: "${Pg.cast(Expr.column("a"), "date")}" == "\\"a\\"::date"
     """

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from meshrt.library import mesh
 from meshrt.sql import ddl, execute, partitions
-from meshrt.sql.fragment import identifier
+from meshrt.sql.fragment import LONGEST_NAME, identifier
 from meshrt.values import Err, List, Ok
 
 TYPE_CHECKING = False
@@ -57,7 +57,10 @@ def create_range_partitioned_table(
         return Err(str(error))
     if not columns:
         return Err(f"Pg.{function}: at least one column is required")
-    described = [ddl.column(entry) for entry in columns]
+    try:
+        described = [ddl.column(entry) for entry in columns]
+    except ddl.SchemaError as error:
+        return Err(f"Pg.{function}: {error}")
     name, column = table.strip(), partition_column.strip()
     if column not in [each.name for each in described]:
         return Err(f"Pg.{function}: partition column `{column}` is missing from `{name}`")
@@ -113,6 +116,9 @@ def create_daily_partitions_ahead(me: Process, pool: Pool, table: str, days: int
         return Err(str(error))
     if days < 0:
         return Err(f"Pg.{function}: days must be non-negative, got {days}")
+    if len(f"{table.strip()}_YYYYMMDD".encode(errors="replace")) > LONGEST_NAME:
+        # PostgreSQL would shorten the names, and take the partitions of several days for one.
+        return Err(f"Pg.{function}: the names of the partitions would exceed {LONGEST_NAME} bytes")
     for offset in range(days):
         made = yield from pool.execute(me, partitions.create(table.strip(), offset), ())
         if made.__class__ is Err:

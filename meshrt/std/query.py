@@ -7,10 +7,13 @@ from meshrt.library import mesh
 from meshrt.sql.comparison import OPERATORS, compared, with_operator
 from meshrt.sql.fragment import ByDialect, closed, identifier, join, parameter, qualified, raw
 from meshrt.sql.query import Query
+from meshrt.sql.unquoted import checked_alias
 from meshrt.values import Panic
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
+    from collections.abc import Collection
+
     from meshrt.sql.expression import Expression
     from meshrt.values import Atom, List
 
@@ -45,7 +48,7 @@ def where_op(query: Query, field: Atom, operator: Atom, value: str) -> Query:
     Example: "${Query.from("t") |> Query.where_op(:a, :gte, "3")}" \
         == "SELECT * FROM \\"t\\" WHERE \\"a\\" >= $1 -- [\\"3\\"]"
     """
-    condition = with_operator(operator.name, value)
+    condition = with_operator(_chosen(operator, OPERATORS, "operator"), value)
     return query.adding("conditions", identifier(field.name), " ", *condition)
 
 
@@ -278,17 +281,25 @@ def join_(query: Query, type_: Atom, table: str, on: str) -> Query:
 
 @mesh("Query.join_as", "(Query, Atom, String, String, String) -> Query", choices=_JOINS)
 def join_as(query: Query, type_: Atom, table: str, alias: str, on: str) -> Query:
-    """`Query.join` with another name for the table, which is written as it is.
+    """`Query.join` with an alias for the table. Panics if the alias is not a single name.
 
     Example: "${Query.from("t") |> Query.join_as(:inner, "users", "u", "u.id = t.uid")}" \
         == "SELECT * FROM \\"t\\" INNER JOIN \\"users\\" u ON u.id = t.uid"
     """
-    joined = f"{qualified(table)} {closed(alias)}"
+    joined = f"{qualified(table)} {checked_alias(alias)}"
     return query.adding("joins", f"{_kind(type_)} JOIN {joined} ON {closed(on)}")
 
 
 def _kind(type_: Atom) -> str:
-    return type_.name.upper() if type_.name in _JOINS else "INNER"
+    return _chosen(type_, _JOINS, "join").upper()
+
+
+def _chosen(atom: Atom, choices: Collection[str], what: str) -> str:
+    """Return the name of the atom, or panic if it is not among the choices."""
+    if atom.name not in choices:
+        listing = ", ".join(f":{name}" for name in choices)
+        raise Panic(f"Query: unknown {what} :{atom.name}; use one of {listing}")
+    return atom.name
 
 
 @mesh("Query.group_by", "(Query, Atom) -> Query")
@@ -328,7 +339,7 @@ def order_by(query: Query, field: Atom, direction: Atom) -> Query:
     Example: "${Query.from("t") |> Query.order_by(:a, :desc)}" \
         == "SELECT * FROM \\"t\\" ORDER BY \\"a\\" DESC"
     """
-    order = "DESC" if direction.name == "desc" else "ASC"
+    order = _chosen(direction, ("asc", "desc"), "direction").upper()
     return query.adding("orders", f"{identifier(field.name)} {order}")
 
 

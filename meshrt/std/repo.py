@@ -208,10 +208,23 @@ def _update_where(
 ) -> Running:
     if not fields:
         return Err(f"{name}: no fields provided")
-    if not query.conditions:
-        return Err(f"{name}: no WHERE conditions")
+    if refusal := _refusal(query, name):
+        return refusal
     statement = dml.update(table, fields, query.where())
     return (yield from execute.first(me, pool, statement, "update_where: no rows matched"))
+
+
+def _refusal(query: Query, name: str) -> Err | None:
+    """Return an error if the WHERE clause alone would match more rows than the query selects."""
+    if not query.conditions:
+        return Err(f"{name}: no WHERE conditions")
+    bounded = query.limit >= 0 or query.offset > 0
+    if bounded or query.joins or query.group_conditions or query.fragments:
+        return Err(
+            f"{name}: a limit, offset, join, HAVING or fragment would be ignored; "
+            "select the rows with Query.where_sub"
+        )
+    return None
 
 
 @mesh(
@@ -231,15 +244,15 @@ def delete(me: Process, pool: Pool, table: str, id: str) -> Running:
 
 @mesh("Repo.delete_where", "(PoolHandle, String, Query) -> Result<Int, String>", suspends=True)
 def delete_where(me: Process, pool: Pool, table: str, query: Query) -> Running:
-    """Deletes all rows that meet the conditions of a query, of which there must be at least one:
-    how many they were. Nothing else of the query counts, not its limit either.
+    """Deletes the rows that meet the conditions of a query, and returns their number. A query
+    without conditions, or with a limit, offset, join, HAVING or fragment, is an `Err`.
 
     Example: Repo.delete_where(garden()?, "beds",
         Query.from("beds") |> Query.where_op(:width, :gt, "9"))? \
         == 2
     """
-    if not query.conditions:
-        return Err("delete_where: no WHERE conditions")
+    if refusal := _refusal(query, "delete_where"):
+        return refusal
     return (yield from execute.execute(me, pool, dml.delete(table, query.where())))
 
 
@@ -254,8 +267,8 @@ def delete_where_returning(me: Process, pool: Pool, table: str, query: Query) ->
     Example: List.length(Repo.delete_where_returning(garden()?, "beds", \
         Query.from("beds") |> Query.where(:crop, "leek"))?) == 1
     """
-    if not query.conditions:
-        return Err("delete_where_returning: no WHERE conditions")
+    if refusal := _refusal(query, "delete_where_returning"):
+        return refusal
     statement = (*dml.delete(table, query.where()), RETURNING)
     return (yield from execute.rows(me, pool, statement))
 

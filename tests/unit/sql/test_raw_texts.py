@@ -43,7 +43,6 @@ def test_what_is_no_placeholder(before: str) -> None:
         lambda sql: query.having(T, sql, "1"),
         lambda sql: query.join_(T, Atom("inner"), "u", sql),
         lambda sql: query.join_as(T, Atom("inner"), "u", "v", sql),
-        lambda sql: query.join_as(T, Atom("inner"), "u", sql, "true"),
     ],
 )
 def test_comments_end_with_their_text(add: Any) -> None:

@@ -22,6 +22,7 @@ QUERY = (
     .adding("groups", '"g"')
     .changed(limit=3)
 )
+CONDITIONS = QUERY.changed(joins=(), limit=-1)
 NOTHING: Map = Map()
 
 STATEMENTS: list[tuple[str, tuple[Any, ...], str, list[str], Any]] = [
@@ -79,21 +80,21 @@ STATEMENTS: list[tuple[str, tuple[Any, ...], str, list[str], Any]] = [
     ("delete", ("t", "7"), 'DELETE FROM "t" WHERE "id" = $1 RETURNING *', ["7"], Ok(ROW)),
     (
         "update_where",
-        ("t", FIELDS, QUERY),
+        ("t", FIELDS, CONDITIONS),
         'UPDATE "t" SET "a" = $1, "b" = $2 WHERE "x" = $3 RETURNING *',
         ["1", "2", "9"],
         Ok(ROW),
     ),
     (
         "update_where_expr",
-        ("t", EXPRESSIONS, QUERY),
+        ("t", EXPRESSIONS, CONDITIONS),
         'UPDATE "t" SET "n" = ("n" + $1), "m" = $2 WHERE "x" = $3 RETURNING *',
         ["5", "6", "9"],
         Ok(ROW),
     ),
     (
         "delete_where_returning",
-        ("t", QUERY),
+        ("t", CONDITIONS),
         'DELETE FROM "t" WHERE "x" = $1 RETURNING *',
         ["9"],
         Ok(ROWS),
@@ -136,7 +137,7 @@ def test_errors_of_the_database_pass_through(name: str) -> None:
 
 def test_counts_of_changed_rows() -> None:
     pool = NotingPool(Ok(3), Ok(4))
-    assert finished(repo.delete_where(None, pool, "t", QUERY)) == Ok(3)
+    assert finished(repo.delete_where(None, pool, "t", CONDITIONS)) == Ok(3)
     assert finished(repo.execute_raw(None, pool, "VACUUM", List.of())) == Ok(4)
     assert pool.noted == [('DELETE FROM "t" WHERE "x" = $1', ["9"]), ("VACUUM", [])]
 
@@ -146,8 +147,8 @@ REFUSED = [
     ("insert", ("t", NOTHING), "insert: no fields provided"),
     ("insert_expr", ("t", NOTHING), "insert_expr: no fields provided"),
     ("update", ("t", "1", NOTHING), "update: no fields provided"),
-    ("update_where", ("t", NOTHING, QUERY), "update_where: no fields provided"),
-    ("update_where_expr", ("t", NOTHING, QUERY), "update_where_expr: no fields provided"),
+    ("update_where", ("t", NOTHING, CONDITIONS), "update_where: no fields provided"),
+    ("update_where_expr", ("t", NOTHING, CONDITIONS), "update_where_expr: no fields provided"),
     ("insert_or_update", ("t", NOTHING, "k", "v"), "insert_or_update: no fields provided"),
     ("insert_or_update", ("t", FIELDS, "", "v"), "insert_or_update: no conflict targets provided"),
     ("insert_or_update", ("t", FIELDS, "k", ""), "insert_or_update: no update fields provided"),
@@ -188,7 +189,7 @@ WITHOUT_ROWS = [
     ("insert", ("t", FIELDS), "insert: no row returned"),
     ("update", ("t", "7", FIELDS), "update: no row returned (id not found)"),
     ("delete", ("t", "7"), "delete: no row returned (id not found)"),
-    ("update_where", ("t", FIELDS, QUERY), "update_where: no rows matched"),
+    ("update_where", ("t", FIELDS, CONDITIONS), "update_where: no rows matched"),
 ]
 
 

@@ -39,7 +39,7 @@ fn main() do
 
   # All operators; nothing is in no list.
   let compare = fn op -> Query.where_op(i(), :f, op, "v") end
-  for op in [:eq, :neq, :lt, :gt, :lte, :gte, :like, :ilike, :other] do
+  for op in [:eq, :neq, :lt, :gt, :lte, :gte, :like, :ilike] do
     println("${compare(op)}")
   end
   println(
@@ -47,9 +47,8 @@ fn main() do
   )
 
   # Clauses come in one order, whatever that of the calls.
-  let unknown = :other
   println(
-    "${i() |> Query.offset(3) |> Query.fragment("FOR ? UPDATE", ["f"]) |> Query.having("n <", "h") |> Query.group_by_raw("x") |> Query.order_by_raw("r") |> Query.order_by(:s, unknown) |> Query.where(:w, "w") |> Query.select_expr(Expr.value("s")) |> Query.join(:right, "j", "true") |> Query.join(unknown, "k", "true") |> Query.limit(2)}"
+    "${i() |> Query.offset(3) |> Query.fragment("FOR ? UPDATE", ["f"]) |> Query.having("n <", "h") |> Query.group_by_raw("x") |> Query.order_by_raw("r") |> Query.order_by(:s, :asc) |> Query.where(:w, "w") |> Query.select_expr(Expr.value("s")) |> Query.join(:right, "j", "true") |> Query.join(:inner, "k", "true") |> Query.limit(2)}"
   )
   println("${i() |> Query.limit(5) |> Query.offset(6) |> Query.limit(-1) |> Query.offset(-1)}")
   println(
