@@ -1,4 +1,4 @@
-"""`Pg`: connections to PostgreSQL servers. Parameters and values are texts; NULL reads as `""`."""
+"""`Pg`: connections to PostgreSQL servers. Values are Strings; see `Sql` for NULL and bytes."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator
     from typing import Any
 
-    from meshrt.process import Process
+    from meshrt.process import Pid, Process
     from meshrt.sql.handle import Handle
     from meshrt.values.collections.list import List
 
@@ -90,6 +90,39 @@ def query_as(
     return converted((yield from conn.query(me, sql, params.to_python())), from_row)
 
 
+@mesh(
+    "Pg.listen",
+    "(String, List<String>, Pid<T>, (Result<(String, String), String>) -> T)"
+    " -> Result<Pid<()>, String>",
+    suspends=True,
+)
+def listen(
+    me: Process, url: str, channels: List, receiver: Pid, to_message: Callable[..., Any]
+) -> Generator[Any, Any, Variant]:
+    """Subscribes `receiver` to the notifications on `channels`, over a connection of its own to
+    `url`. For each notification, the receiver gets `to_message(Ok((channel, payload)))`. If the
+    connection is lost, it gets `to_message(Err(reason))`, and the subscription ends. Returns the
+    listener process, which is linked to the receiver and exits with it. The result is an `Err` if
+    notifications cannot arrive, as behind a connection pooler in transaction mode.
+
+    Example: Pg.listen("postgres://db/shop", [], Process.self(), fn event -> event end)
+        == Err("Pg.listen: no channels provided")
+    """
+    from meshrt.sql.postgres.listener import start_listener
+
+    return (yield from start_listener(me, url, channels.to_python(), receiver, to_message))
+
+
+@mesh("Pg.unlisten", "(Pid<()>) -> ()", process=True)
+def unlisten(listener: Pid) -> None:
+    """Stops a listener that `Pg.listen` returned, and closes its connection. Notifications that
+    arrived before are still delivered. It does nothing if the listener has exited.
+
+    Example: Pg.unlisten(Process.whereis("no listener")) == ()
+    """
+    listener.send(None)
+
+
 @mesh("Pg.begin", "(PgConn) -> Result<(), String>", suspends=True)
 def begin(me: Process, conn: Handle) -> Generator[Any, Any, Variant]:
     """Begins a transaction: what follows on this connection counts when it is committed.
@@ -101,7 +134,8 @@ def begin(me: Process, conn: Handle) -> Generator[Any, Any, Variant]:
 
 @mesh("Pg.commit", "(PgConn) -> Result<(), String>", suspends=True)
 def commit(me: Process, conn: Handle) -> Generator[Any, Any, Variant]:
-    """Ends the transaction: all that was done in it is kept.
+    """Commits the transaction. If a statement in it has failed, PostgreSQL can only roll it back,
+    and the result is an `Err`.
 
     Example: Pg.commit(db()?) == Err("cannot commit - no transaction is active")
     """

@@ -6,4 +6,5 @@ reactor.
     results              result rows and server errors
     prepared_statements  the prepared-statement cache
     session              a connection that processes share
+    listener             LISTEN and NOTIFY as messages
 """
