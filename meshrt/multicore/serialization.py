@@ -76,7 +76,8 @@ decode: Final = pickle.loads
 
 
 def _reducer(value: Any) -> Callable[[Any], Any]:
-    cls = value.__class__
+    # The Strings of `sql_strings` give `str` as their `__class__`.
+    cls = type(value)
     if isinstance(value, Struct | Variant):
         reduce = _REDUCERS[cls] = _composite(cls)
         return reduce

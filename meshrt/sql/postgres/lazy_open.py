@@ -13,6 +13,7 @@ from meshrt.values import Err, Ok, Variant
 
 if TYPE_CHECKING:
     from meshrt.process import Process
+    from meshrt.sql.postgres.session import PostgresSession
 
 _NOT_INSTALLED: Final = (
     "PostgreSQL needs the package psycopg, which is not installed: "
@@ -30,16 +31,17 @@ def open_session(me: Process, url: str, seconds: float = inf) -> Generator[Any, 
     if not is_conninfo(url):
         return Err("URL must start with postgres:// or postgresql://")
     due = monotonic() + seconds
-    opened: Any = yield from me.trio(_open, url, seconds)
-    if isinstance(opened, Err):
+    opened: Variant = yield from me.trio(_open, url, seconds)
+    if not isinstance(opened, Ok):
         return opened
+    session: PostgresSession = opened._0
     started: Variant = Err("interrupted")
     try:
-        started = yield from opened._0.start(me, due - monotonic())
+        started = yield from session.start(me, due - monotonic())
         return started
     finally:
         if not isinstance(started, Ok):
-            opened._0.close()
+            session.close()
 
 
 async def _open(url: str, seconds: float) -> Variant:

@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 
 from meshrt.calendar.civil import FIRST, LAST
+from meshrt.multicore import serialization
 from meshrt.node.wire.terms import TermCodec
 from meshrt.sql.row_decoding import decode_row, row_float
 from meshrt.sql.sqlite.database import Database
@@ -115,7 +116,7 @@ def test_null_and_blobs_survive_the_way_to_another_node_or_os_process() -> None:
     for copy in (
         codec.decode(codec.pack(List.of(row(**values))))[0].values(),
         codec.decode(codec.pack(List.of(*values.values()))),
-        pickle.loads(pickle.dumps([*values.values()])),
+        pickle.loads(serialization.encode([*values.values()])),
     ):
         empty, null, blob = copy
         assert (empty is EMPTY, null is NULL, blob, blob.data) == (True, True, "a", b"a")
