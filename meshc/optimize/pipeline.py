@@ -18,7 +18,7 @@ from meshc.optimize.inline_comprehensions import inline_comprehensions
 from meshc.optimize.inline_send import inline_sends
 from meshc.optimize.lazy_split import make_splits_lazy
 from meshc.optimize.loop_variables import localize_loop_variables
-from meshc.optimize.ownership.rewrite import change_in_place
+from meshc.optimize.ownership.rewrite import change_in_place, store_through_aliases
 from meshc.optimize.unboxing.rewrite import unbox
 from meshc.optimize.unwrap_results import unwrap_results
 from meshc.types.typed import TypedModule
@@ -81,6 +81,7 @@ def generate(
     module = lower(typed, effects, enabled, runs, measured=measured)
     if enabled & _NESTING_PASSES and _nesting(module) > _MOST_BLOCKS:
         return generate(typed, effects, _NESTING_PASSES.union(disabled), measured=measured)
+    store_through_aliases(module.body)
     return module
 
 

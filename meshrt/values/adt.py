@@ -22,8 +22,8 @@ Emitted code subclasses them:
 
 `mesh_shape` is a digest of the types of the parts, if there are any. Making the class prepares its
 `mesh_parts` (see `meshrt.values.structural`) and enters it in `TYPES`. Values are never changed
-after `__init__`, as far as anybody can tell: emitted code changes those of which it is the only
-owner.
+after `__init__`, except that emitted code updates a value in place if it is the only owner. Such a
+store uses the slot's alias (`meshrt.values.slots`).
 """
 
 from __future__ import annotations
@@ -31,6 +31,7 @@ from __future__ import annotations
 from _operator import attrgetter  # `operator` itself takes longer to load.
 
 from meshrt.values.native_structs import compare_plainly
+from meshrt.values.slots import add_aliases
 from meshrt.values.structural import LEAVES, OWN_EQUALITY, PLAIN, equal, structural_hash
 
 TYPE_CHECKING = False
@@ -169,6 +170,7 @@ class Struct(_Composite):
         slots: tuple[str, ...] = cls.__dict__["__slots__"]
         cls.__match_args__ = slots  # type: ignore[misc]
         cls.mesh_parts = staticmethod(_parts_getter(slots))
+        add_aliases(cls)
         if "mesh_fields" not in cls.__dict__:
             cls.mesh_fields = slots
         if cls.mesh_plain:
@@ -197,6 +199,7 @@ class Variant(_Composite):
         cls.__match_args__ = slots  # type: ignore[misc]
         cls.mesh_parts = staticmethod(_parts_getter(slots))
         if slots:
+            add_aliases(cls)
             cls.mesh_display_layout = _display_layout(cls.mesh_name, len(slots))
             if slots == ("_0",):
                 cls.__eq__ = _has_equal_payload  # type: ignore[method-assign]
@@ -231,13 +234,10 @@ def _hash_of_payload(self: Any) -> int:
 
 
 def update(value: T, **changes: Any) -> T:
-    """The struct `value` with the fields (slot names) in `changes` replaced."""
+    """Return a copy of the struct `value` with `changes`, whose keys are slot names."""
     cls = value.__class__
-    copy = object.__new__(cls)
     slots: tuple[str, ...] = cls.__match_args__
-    for slot in slots:
-        setattr(copy, slot, changes[slot] if slot in changes else getattr(value, slot))
-    return copy
+    return cls(*[changes[slot] if slot in changes else getattr(value, slot) for slot in slots])
 
 
 def implement(mesh_type: str, trait: str, methods: dict[str, Callable[..., Any]]) -> None:

@@ -36,6 +36,9 @@ class Atom:
     def __setattr__(self, name: str, value: object) -> None:
         raise AttributeError("an atom cannot change")
 
+    def __delattr__(self, name: str) -> None:
+        raise AttributeError("an atom cannot change")
+
     def __repr__(self) -> str:
         return f":{self.name}"
 

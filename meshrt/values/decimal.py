@@ -7,6 +7,7 @@ hence a class with operators of its own. It takes 10 ms to import: the first num
 
 from __future__ import annotations
 
+from meshrt.values.slots import add_aliases
 from meshrt.values.to_string import WHITE_SPACE
 
 TYPE_CHECKING = False
@@ -163,3 +164,6 @@ class Decimal:
 
     def __repr__(self) -> str:
         return f"Decimal({self.text()})"
+
+
+add_aliases(Decimal)

@@ -37,6 +37,7 @@ from meshc.optimize.dict_updates import dict_update
 from meshc.optimize.ownership.cfg_builder import flow_of
 from meshc.optimize.ownership.known_calls import MERGES, SEQUENCE_CHANGES, TABLE_CHANGES, KnownCalls
 from meshc.optimize.ownership.sharing import Sites, owned_sites
+from meshrt.values.slots import alias_of
 
 
 def change_in_place(module: ModuleContext, body: Statements) -> None:
@@ -54,6 +55,23 @@ def change_in_place(module: ModuleContext, body: Statements) -> None:
         if sites.get(name) or contains([function], (KeyedOperation, KeyedEntry, KeyIn, KeyNotIn)):
             writer = _Writer(module.reopened(function), classes, sites.get(name, {}))
             function.body = writer.block(function.body)
+
+
+def store_through_aliases(body: Statements) -> None:
+    """Redirect each assignment to a field to the slot's writable alias.
+
+    This runs after all passes, because they match stores with reads by the slot's name."""
+    for node in body:
+        if isinstance(node, ast.Assign):
+            node.targets = [*map(_writable, node.targets)]
+        for block in ("body", "orelse", "finalbody", "handlers"):
+            store_through_aliases(getattr(node, block, []))
+
+
+def _writable(target: ast.expr) -> ast.expr:
+    if isinstance(target, ast.Tuple):
+        return replace(target, elts=[*map(_writable, target.elts)])
+    return replace(target, attr=alias_of(target.attr)) if isinstance(target, Field) else target
 
 
 class _Writer:

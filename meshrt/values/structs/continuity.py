@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from meshrt.values.adt import Struct
+from meshrt.values.slots import alias_of
 
 _DERIVES = frozenset({"Eq", "Hash", "Display", "Debug"})
 
@@ -23,7 +24,7 @@ class ContinuityRecord(Struct):
 
     def __init__(self, *values: str | int | bool) -> None:
         for name, value in zip(self.__slots__, values, strict=True):
-            setattr(self, name, value)
+            setattr(self, alias_of(name), value)
 
 
 class ContinuityAuthorityStatus(Struct):
