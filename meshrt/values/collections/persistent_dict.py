@@ -36,7 +36,7 @@ from itertools import chain, filterfalse, islice
 
 from meshrt.values.collections.chunked import PIECE, mapped
 from meshrt.values.collections.transient_map import TransientMap
-from meshrt.values.collections.undo_log import ABSENT, UndoLog
+from meshrt.values.collections.undo_log import ABSENT, UndoLog, refill
 from meshrt.values.native import are_plain
 from meshrt.values.preemption_marks import (
     preemptible,
@@ -290,9 +290,10 @@ class PersistentDict:
         newer.entries = entries
         newer._undo_log = undo_log
         self._change = (key, entries.get(key, ABSENT), None)
+        # First, because Ctrl-C may interrupt the key's `__hash__`.
+        entries[key] = value
         self._next = newer
         self.entries = None
-        entries[key] = value
         return newer
 
     @preemptible_passthrough
@@ -372,9 +373,7 @@ class PersistentDict:
             undo_log.sort(entries)
         elif entries.__sizeof__() >> 10 > len(entries):
             # Nearly all is gone, and to go through a dict takes as long as it has ever been.
-            kept = entries.copy()
-            entries.clear()
-            entries.update(kept)
+            refill(entries, entries.copy())
         return entries
 
     @preemptible_passthrough

@@ -43,39 +43,36 @@ class UndoLog:
             self.next = len(entries)
 
     def sort(self, entries: dict[Any, Any]) -> None:
-        """Bring the dict into its order."""
+        """Sort the dict into insertion order."""
         places = self.places
         assert places is not None
         keys = sorted(entries, key=places.__getitem__)
-        values = [entries[key] for key in keys]
-        entries.clear()
-        entries.update(zip(keys, values, strict=True))
+        refill(entries, {key: entries[key] for key in keys})
         self.sorted = True
 
     def copied(self, entries: dict[Any, Any]) -> tuple[dict[Any, Any], UndoLog]:
-        """An equal dict to which the same changes apply, with a history of its own."""
+        """Return a copy of the dict, to which the same changes apply, and a new log for it."""
         own = UndoLog()
         if self.tokens is not None:
             own.tokens = {number: bucket[:] for number, bucket in self.tokens.items()}
         if self.places is not None:
-            own.places = self.places.copy()
+            own.places = {key: self.places[key] for key in entries}
             own.next = self.next
             own.sorted = self.sorted
         return entries.copy(), own
 
     def apply(self, entries: dict[Any, Any], change: Change) -> Change:
-        """Make the change and return its inverse. It calls nothing: when the program's stack is
-        used up, this fails as a whole."""
+        """Make the change and return its inverse.
+
+        The dict changes in the last step, so a stack overflow or Ctrl-C leaves it as it was. For
+        that reason a deleted key stays in `places` until the dict is next copied."""
         key, value, place = change
         places = self.places
         before = entries.get(key, ABSENT)
         if value is ABSENT:
+            place = None if places is None else places[key]
             del entries[key]
-            if places is not None:
-                place = places.pop(key)
-                return (place[1], before, place)
-            return (key, before, None)
-        entries[key] = value
+            return (key if place is None else place[1], before, place)
         if before is ABSENT and places is not None:
             if place is None:
                 place = (self.next, key)
@@ -83,4 +80,13 @@ class UndoLog:
             else:
                 self.sorted = False
             places[key] = place
+        entries[key] = value
         return (key, before, None)
+
+
+def refill(entries: dict[Any, Any], content: dict[Any, Any]) -> None:
+    """Replace the content of `entries`. Ctrl-C cannot leave the dict empty."""
+    try:
+        entries.clear()
+    finally:
+        entries.update(content)
