@@ -3,6 +3,8 @@ conversions for declarations, the other way round."""
 
 from __future__ import annotations
 
+from meshc.bindings.context import BindingContext
+from meshc.bindings.type_hints import hint
 from meshc.lower.foreign.conversions import Conversions, bound
 from meshc.types.foreign.marshalling import Marshalling, Unmarshallable
 from meshc.types.terms.term import TCon, TFun, TVar, Type, children, free_variables, prune
@@ -37,7 +39,7 @@ class InboundConversions(Conversions):
         )
 
     def callback(self, type_: TFun, value: str) -> str:
-        """A function of the program for Python code, which calls it as those of the module."""
+        """Return a wrapper for the Mesh function `value` that behaves like an exported function."""
         names = [self.f.names.claim(f"arg{at + 1}") for at in range(len(type_.params))]
         given = [self.argument(t, name) for t, name in zip(type_.params, names, strict=True)]
         result, function = self.f.names.claim("result"), self.f.names.claim("function")
@@ -47,7 +49,10 @@ class InboundConversions(Conversions):
         )
         caller = self.runtime("in_process" if self.is_apart else "in_place", module)
         called = f"{caller}({', '.join([convert, function, *given])})"
-        return bound(function, value, f"lambda {', '.join(names)}: {called}")
+        wrapper = bound(function, value, f"lambda {', '.join(names)}: {called}")
+        assert isinstance(self.f.module, BindingContext)
+        hints = [hint(self.f.module, param, "given") for param in type_.params]
+        return self.annotated(wrapper, names, [*hints, hint(self.f.module, type_.result, "got")])
 
     def _called(self, type_: TFun, value: str) -> str:
         """A function of Python's for the program."""

@@ -25,13 +25,13 @@ from textwrap import indent
 from meshc.bindings.context import BindingContext
 from meshc.bindings.conversions import refusal
 from meshc.bindings.function_builder import FunctionBuilder, Parameters, named
-from meshc.bindings.names import public_name
+from meshc.bindings.names import Renaming, public_name
 from meshc.bindings.type_hints import hint
 from meshc.effects import Unit
 from meshc.lower.pyast.names import slot_name
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.terms.print import show
-from meshc.types.terms.term import Scheme, TFun
+from meshc.types.terms.term import Scheme, TFun, Type
 from meshc.types.typed import Actor, Function, Service, Struct, Sum
 
 
@@ -145,7 +145,7 @@ class Definitions:
             *([repr(doc)] if doc else []),
             f"mesh_class = {cls}",
             f"__match_args__ = {tuple(field for field, _ in fields)!r}",
-            *(f"{field}: {hint(module, type_, 'inside')}" for field, type_ in fields),
+            *(f"{field}: {self._field_hint(type_)}" for field, type_ in fields),
             ast.unparse(routine.definition("__new__", name, body, self.hidden)),
         ]
         if refused is None and all(refusal(t, to_python=True) is None for _, t in fields):
@@ -155,6 +155,11 @@ class Definitions:
             lines += ["@staticmethod", f"def mesh_parts({value}):\n    return ({listed})"]
         meta = module.runtime("meshrt.python.classes", "MeshType")
         return self._named_class(f"{name}(metaclass={meta})", lines)
+
+    def _field_hint(self, type_: Type) -> str:
+        """Return the hint of a field. It avoids built-in names that the module has redefined."""
+        parsed = ast.parse(hint(self.module, type_, "inside"))
+        return ast.unparse(Renaming(self.hidden).visit(parsed))
 
     def _named_class(self, head: str, lines: Iterable[str]) -> ast.stmt:
         body = indent("\n".join(lines) or "pass", "    ")

@@ -70,7 +70,8 @@ def _of_library(module: BindingContext, type_: TCon, way: Way) -> str:
         if way == "inside":
             some = module.names.import_name("meshrt.values", "Some")
             return f"{some} | {module.names.import_name('meshrt.values', 'NoneVariant')}"
-        return f"{hint(module, type_.args[0], way)} | None"
+        some = hint(module, type_.args[0], way)
+        return "None" if some == "None" else f"{some} | None"
     if name == "Result" and way == "got":
         return hint(module, type_.args[0], way)
     found = (_OBJECTS_INSIDE if way == "inside" else _OBJECTS).get(name)

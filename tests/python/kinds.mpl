@@ -60,6 +60,8 @@ end
 
 pub fn half(x :: Float) -> Float = x / 2.0
 
+pub fn int(x :: Float) -> Int = Float.to_int(x)
+
 pub fn aio() -> Int = 1
 
 pub fn called_later(f :: Fun(Int) -> Int, n :: Int) -> Int do
@@ -106,6 +108,54 @@ pub fn divided_here() -> Int do
   Timer.sleep(1)
   divide_by_python()
 end
+
+pub fn repriced(page :: Page, n :: Int) -> Page = if n == 0 do
+  page
+else
+  repriced(%{page | entries: Map.put(page.entries, "n", n)}, n - 1)
+end
+
+pub struct Sample do
+  outcome :: Result<Int, String>
+  price :: Decimal
+  done :: Option<()>
+end
+
+pub fn sample() -> Sample = Sample {
+  outcome: Ok(1),
+  price: Decimal.from(2),
+  done: None
+}
+
+pub type Search do
+  Leaf
+  Node(Search, Int, Search)
+end
+
+fn inserted(tree :: Search, x :: Int) -> Search do
+  case tree do
+    Leaf -> Node(Leaf, x, Leaf)
+    Node(left, y, right) when x < y -> Node(inserted(left, x), y, right)
+    Node(left, y, right) -> Node(left, y, inserted(right, x))
+  end
+end
+
+fn filled(tree :: Search, n :: Int) -> Search = if n == 0 do
+  tree
+else
+  filled(inserted(tree, n), n - 1)
+end
+
+# The optimizer updates this tree in place.
+pub fn search(n :: Int) -> Search = filled(Leaf, n)
+
+@python("f", :here) fn in_place(f :: Fun(Int, List<String>, DateTime) -> Float?) -> Python
+
+@python("f") fn in_thread(f :: Fun((Int, Atom), Page) -> ()) -> Python
+
+pub fn callback_in_place() -> Python = in_place(fn _, _, _ -> Some(1.0) end)
+
+pub fn callback_in_thread() -> Python = in_thread(fn _, _ -> () end)
 
 pub fn queue() -> Queue<Int> = Queue.new()
 

@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+import copy
+import functools
 import importlib
+import inspect
+import pickle
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import Any
+from typing import Any, get_type_hints
 
 import pytest
 
@@ -116,3 +120,67 @@ def test_recursive_structs_in_pydantic(kinds: Any) -> None:
     pydantic = pytest.importorskip("pydantic")
     trees = pydantic.TypeAdapter(kinds.Tree)
     assert trees.validate_json('{"children": [{"children": []}]}') == kinds.Tree([kinds.Tree([])])
+
+
+def test_fields_cannot_be_assigned_or_deleted(kinds: Any) -> None:
+    note, sample = kinds.Note(1, "a", datetime.now(UTC), "new", {}), kinds.sample()
+    for value, field in (
+        (note, "id"),
+        (note.text, "_0"),
+        (note.class_, "name"),
+        (sample.outcome, "_0"),
+        (sample.price, "number"),
+        (kinds.search(3), "_1"),
+        (kinds.repriced(kinds.Page({}), 3), "entries"),
+    ):
+        before = getattr(value, field)
+        with pytest.raises(AttributeError):
+            setattr(value, field, "other")
+        with pytest.raises(AttributeError):
+            delattr(value, field)
+        assert getattr(value, field) is before
+        assert (
+            copy.copy(value) == copy.deepcopy(value) == pickle.loads(pickle.dumps(value)) == value
+        )
+
+
+def test_in_place_updates_work_on_read_only_classes(kinds: Any) -> None:
+    leaf = kinds.Leaf()
+    assert kinds.search(2) == kinds.Node(kinds.Node(leaf, 1, leaf), 2, leaf)
+
+
+def test_a_struct_shares_nothing_with_its_arguments(kinds: Any) -> None:
+    class Array(list[int]):
+        def tolist(self) -> list[int]:
+            return buffer
+
+    buffer, numbers = [1], [2]
+    tags = {"a": Array(), "b": numbers}
+    note = kinds.Note(1, None, datetime.now(UTC), "new", tags)
+    buffer[0] = numbers[0] = 0
+    tags.clear()
+    assert note.tags == {"a": [1], "b": [2]}
+
+
+def test_callbacks_have_type_hints(kinds: Any, mesh: Any) -> None:
+    assert get_type_hints(kinds.callback_in_place()) == {
+        "arg1": int,
+        "arg2": list[str],
+        "arg3": datetime,
+        "return": float | None,
+    }
+    wrapped = functools.wraps(kinds.callback_in_thread())(lambda *_: None)
+    assert str(inspect.signature(wrapped, eval_str=True)) == (
+        "(arg1: tuple[int, str], arg2: object) -> None"
+    )
+    assert get_type_hints(kinds.divider(6)) == {"arg1": int, "return": int}
+
+
+def test_all_exported_names_have_valid_type_hints(kinds: Any) -> None:
+    for module in (kinds, importlib.import_module("kinds.aio")):
+        exported = [getattr(module, name) for name in module.__all__]
+        for each in filter(callable, [*exported, module.Book.start, module.Book.write]):
+            get_type_hints(each)
+            inspect.signature(each, eval_str=True)
+    assert get_type_hints(kinds.set)["return"] == set[str]
+    assert get_type_hints(kinds.Note)["id"] is int

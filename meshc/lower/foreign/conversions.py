@@ -110,7 +110,7 @@ class Conversions:
         return f"{address}({value}, lambda {name}: {self.from_python(message, name)})"
 
     def callback(self, type_: TFun, value: str) -> str:
-        """A function of the program that Python code can call."""
+        """Return the wrapper through which Python code calls the Mesh function `value`."""
         names = [self.f.names.claim(f"arg{at + 1}") for at in range(len(type_.params))]
         given = [self.from_python(t, name) for t, name in zip(type_.params, names, strict=True)]
         result = self.f.names.claim("result")
@@ -123,7 +123,42 @@ class Conversions:
                 called = f"(lambda {result}: {converted})({called})"
             function = bound(own, value, f"lambda {', '.join(names)}: {called}")
         module = "meshrt.python.thread" if self.is_apart else "meshrt.python.exception_mapping"
-        return f"{self.runtime('callback', module)}({function})"
+        guarded = self.f.names.claim("function")
+        listed = ", ".join(names)
+        wrapper = bound(
+            guarded,
+            f"{self.runtime('callback', module)}({function})",
+            f"lambda {listed}: {guarded}({listed})",
+        )
+        return self.annotated(wrapper, names, [*map(self._hint, (*type_.params, type_.result))])
+
+    def annotated(self, function: str, names: list[str], hints: list[str]) -> str:
+        """Return `function` with `hints` for the parameters `names` and for its result."""
+        pairs = zip([*names, "return"], hints, strict=True)
+        listed = ", ".join(f"{name!r}: {hint}" for name, hint in pairs)
+        return f"{self.runtime('annotated')}({function}, {{{listed}}})"
+
+    def _hint(self, type_: Type) -> str:
+        """Return the Python type of the values that a callback takes or returns for `type_`."""
+        type_ = prune(type_)
+        if isinstance(type_, TTuple):
+            return f"tuple[{', '.join(map(self._hint, type_.items))}]" if type_.items else "None"
+        if not isinstance(type_, TCon) or type_.module is not None:
+            return "object"
+        parts = [*map(self._hint, type_.args)]
+        match type_.name:
+            case "List" | "Set" | "Map":
+                cls = "dict" if type_.name == "Map" else type_.name.lower()
+                return f"{cls}[{', '.join(parts)}]"
+            case "Option":
+                return "None" if parts == ["None"] else f"{parts[0]} | None"
+            case "Atom":
+                return "str"
+            case "DateTime":
+                return self.runtime("datetime", "datetime")
+            case "Decimal":
+                return self.runtime("Decimal", "decimal")
+        return _CLASSES.get(type_.name, "object")
 
     # ------------------------------------------------------------------ from Python to Mesh
 
@@ -200,7 +235,11 @@ class Conversions:
         items = f"{self.runtime('pulled', module)}({iterator}, {self.function!r})"
         name = self.f.names.claim("item")
         converted = self.from_python(type_.args[0], name)
-        return f"{made}({items if converted == name else f'({converted} for {name} in {items})'})"
+        if converted != name:
+            # An item of the wrong type is a panic of the function too.
+            checked = self.runtime("pulled", "meshrt.python.exception_mapping")
+            items = f"{checked}(({converted} for {name} in {items}), {self.function!r})"
+        return f"{made}({items})"
 
     def _tuple(self, type_: TTuple, value: str) -> str:
         """By a function of the module, which has a name for each part."""
