@@ -22,6 +22,7 @@ from meshrt.values.builtin import Err
 from meshrt.values.collections.map import KeyNotFound
 from meshrt.values.panic import Panic
 from meshrt.values.preemption_marks import FOREIGN, preemptible_in_callback
+from meshrt.values.python_objects import is_from_key
 from meshrt.values.to_string import display
 
 if TYPE_CHECKING:
@@ -39,6 +40,7 @@ _FIRST, _LAST = 20, 5
 # With MESH_CRASH=full, messages that start like this are followed by Python's traceback.
 _INTERNAL = "internal error"
 _PYTHON = "exception in the Python module"
+_KEY = "hashing or comparing a Python object failed"
 
 
 class UnhandledErr(Panic):
@@ -105,15 +107,17 @@ def report(failure: BaseException, mailbox: object = None, *, title: str = "Mesh
 
 
 def message_of(failure: BaseException) -> str:
-    """What went wrong, in the words of the language."""
+    """Return the message of the panic that `failure` causes."""
     if isinstance(failure, Panic):
         return failure.message
-    if isinstance(failure, ZeroDivisionError):
-        return "division by zero"
     if isinstance(failure, RecursionError):
         return "stack overflow"
     if isinstance(failure, MemoryError) or _too_long(failure):
         return "out of memory"
+    if is_from_key(failure, _from_last_emitted(failure)[1:]):
+        return f"{_KEY}: {type(failure).__name__}: {failure}"
+    if isinstance(failure, ZeroDivisionError):
+        return "division by zero"
     if isinstance(failure, ValueError) and str(failure) == "generator already executing":
         # An adapter of an iterator is a Python generator.
         return "Iter: two processes pull from one iterator"
@@ -176,7 +180,7 @@ def _unexpected(failure: BaseException) -> str:
     if not frames:
         return f"{_INTERNAL}: {text}"
     for frame in frames[1:]:
-        # For example, the `__eq__` method of a Python object that the program compares.
+        # For example, the `__add__` method of a Python object in a generic function.
         module = str(frame.f_globals.get("__name__"))
         package = module.partition(".")[0]
         if package != "meshrt" and package not in sys.stdlib_module_names:
@@ -225,7 +229,7 @@ def _details(failure: BaseException, mailbox: object) -> list[str]:
     """Return the lines of the stack trace and the last message, or Python's traceback for a bug."""
     if isinstance(failure, WorkerPanic):
         return failure.details
-    if message_of(failure).startswith((_INTERNAL, _PYTHON)):
+    if message_of(failure).startswith((_INTERNAL, _PYTHON, _KEY)):
         return _traceback_lines(failure)
     lines = [f"  in {name} at {file}:{line}" for name, file, line in _stack(failure)]
     left_out = len(lines) - _FIRST - _LAST

@@ -21,7 +21,7 @@ from __future__ import annotations
 from types import NoneType
 
 from meshrt.values.atom import Atom
-from meshrt.values.panic import Panic
+from meshrt.values.python_objects import object_panic
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -66,7 +66,7 @@ def distinct(key: Any) -> Any:
 
 
 def equal(a: Any, b: Any) -> bool:
-    """Mesh `==` of two values of one static type."""
+    """Return `a == b` for two values of one static type. Panics if a Python object raises."""
     cls = a.__class__
     if cls in LEAVES:
         same: bool = cls is b.__class__ and a == b
@@ -85,9 +85,12 @@ def equal(a: Any, b: Any) -> bool:
         else:
             pairs_of = getattr(cls, "mesh_pairs", None)
             if pairs_of is None:
-                if a != b:
-                    return False
-                continue
+                try:
+                    if a == b:
+                        continue
+                except Exception as failure:
+                    raise object_panic("comparing", a, failure)  # noqa: B904 - it has its cause
+                return False
             pairs = pairs_of(a, b)
             if pairs is None:
                 return False
@@ -188,8 +191,8 @@ def _foreign_order(a: Any, b: Any) -> int:
         if a == b:
             return 0
         return -1 if a < b else 1
-    except TypeError:
-        raise Panic(f"values of type {a.__class__.__name__} have no order") from None
+    except Exception as failure:
+        raise object_panic("ordering", a, failure)  # noqa: B904 - it has its cause
 
 
 def less(a: Any, b: Any) -> bool:

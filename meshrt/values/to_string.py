@@ -13,6 +13,7 @@ from __future__ import annotations
 from types import NoneType
 
 from meshrt.values.atom import Atom
+from meshrt.values.python_objects import object_text
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -128,11 +129,11 @@ def _write(tokens: list[Any]) -> str:
 
 def _opaque_text(value: Any) -> str:
     is_ours = value.__class__.__module__.startswith("meshrt.")
-    name = getattr(value, "__name__", "<lambda>" if is_ours else None)
-    if callable(value) and name is not None:
+    name = getattr(value, "__name__", "<lambda>" if is_ours else None) if callable(value) else None
+    if name is not None:
         return f"#Function<{'closure' if name == '<lambda>' else name}>"
     # An object of Python's has its own text.
-    return f"#{value.__class__.__name__}" if is_ours else str(value)
+    return f"#{value.__class__.__name__}" if is_ours else object_text(value)
 
 
 def separated(opening: str, values: Any, closing: str) -> list[Any]:

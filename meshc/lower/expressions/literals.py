@@ -66,11 +66,11 @@ def _is_foreign(f: Lowerer, node: tree.Expr) -> bool:
 
 
 def text(f: Lowerer, value: ast.expr, kind: str | None) -> ast.expr:
-    """The text form of a value whose type is called `kind`, for an f-string. `Python`: Python gives
-    it."""
+    """Return the string form of `value` for an f-string. `kind` is the name of its type, or
+    `Python` for any Python object."""
     py = f.py
     if kind == "Python":
-        return py.call("str", [value])
+        return py.call(f.runtime("meshrt.values.python_objects", "object_text"), [value])
     if kind in ("String", "Int", "Json"):
         return value
     if kind == "Bool":

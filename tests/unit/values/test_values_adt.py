@@ -337,7 +337,7 @@ def test_nan_is_neither_less_nor_equal() -> None:
 
 
 def test_what_has_no_order_panics() -> None:
-    with pytest.raises(Panic, match="have no order"):
+    with pytest.raises(Panic, match="ordering a Python `object` raised TypeError"):
         order(object(), object())
 
 
