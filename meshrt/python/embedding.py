@@ -1,7 +1,7 @@
 """Mesh processes inside of a Python program.
 
-They run in the main thread, as `run(function)` has it, or in a thread of their own. Only in the
-main thread are processes that compute interrupted, because signals come there.
+With `run(function)` they run in the main thread, where a timer signal preempts them. Otherwise they
+run in a background thread, and are preempted only after `enable_preemption`.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ import os
 import threading
 from collections.abc import Awaitable, Callable, Iterator
 from concurrent.futures import Future
-from contextlib import contextmanager, suppress
+from contextlib import closing, contextmanager, suppress
 from typing import Any, TypeVar
 
 import trio
@@ -20,6 +20,7 @@ from trio.lowlevel import TrioToken
 from meshrt.process import run as run_processes
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
+from meshrt.process.scheduling.thread_preemption import Ticker
 
 R = TypeVar("R")
 
@@ -28,6 +29,8 @@ _HOLD = "python"
 
 _starting = threading.Lock()
 _thread: threading.Thread | None = None
+_started: Future[TrioToken] = Future()
+_ticker: Ticker | None = None
 
 # Whether this program is the copy of one with processes, without the thread that ran them.
 _forked = False
@@ -52,41 +55,58 @@ def _refuse_in_fork() -> None:
 
 
 def ensure() -> TrioToken:
-    """The loop in which processes run. If there is none it is started, in a thread of its own."""
-    global _thread
+    """Return the token of the loop that runs processes. Start it in a thread if there is none."""
+    global _started, _thread
     _refuse_in_fork()
     token = scheduler.token
     if token is not None:
         return token
     with _starting:
-        if scheduler.token is None:
-            started: Future[TrioToken] = Future()
-            _thread = threading.Thread(target=_run, args=(started,), name="mesh", daemon=True)
-            _thread.start()
+        if scheduler.token is not None:
+            return scheduler.token
+        # The thread is still starting if Ctrl-C interrupted the caller that started it.
+        if _thread is None or _started.done():
+            _started = Future()
+            _thread = threading.Thread(target=_run, args=(_started,), name="mesh", daemon=True)
             atexit.unregister(stop)
             atexit.register(stop)
-            return started.result()
-        return scheduler.token
+            _thread.start()
+        return _started.result()
 
 
 def _run(started: Future[TrioToken]) -> None:
+    global _ticker
+
     def main(_me: Process) -> None:
         scheduler.hold(_HOLD)
         assert scheduler.token is not None
         started.set_result(scheduler.token)
 
-    run_processes(main)
+    _ticker = Ticker()
+    with closing(_ticker):
+        run_processes(main)
+
+
+def enable_preemption() -> None:
+    """Preempt processes in the background thread for the rest of the run.
+
+    Until then, a process that computes keeps every request from reaching the scheduler."""
+    if _ticker is not None:
+        _ticker.start()
 
 
 def stop() -> None:
-    """End the processes that run in a thread of their own, in order, and wait for that. Their
-    `terminate` clauses run. Nothing happens if there are none."""
+    """Stop the processes in the background thread, if there is one, and wait for them to exit.
+
+    Their `terminate` clauses run. A process that is computing is interrupted."""
     global _thread
     thread = _thread
     if thread is None:
         return
     not_in_their_thread()
+    _started.result()
     _end()
+    enable_preemption()
     thread.join()
     _thread = None
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from _signal import NSIG, getsignal  # type: ignore[import-not-found]  # `signal` is slow.
+
 from meshrt.crash_report import message_of
 from meshrt.python.errors import MeshError, MeshPanic, Mismatch, WrappedException
 from meshrt.values import Err, Panic
@@ -14,6 +16,9 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
+HOSTED: list[None] = []
+"""Has an item once a Python program has imported a Mesh package."""
+
 
 def text_of(failure: BaseException) -> str:
     """`TYPE: MESSAGE`; of a value that is not what was declared the message alone."""
@@ -24,8 +29,29 @@ def text_of(failure: BaseException) -> str:
     return f"{name}: {message}" if message else name
 
 
+def _is_from_signal_handler(failure: BaseException) -> bool:
+    """Return whether a signal handler of the host program raised `failure`, as a timeout does.
+
+    A handler that is no longer installed belonged to the code that was called."""
+    if not HOSTED:
+        return False
+    handlers = [*map(_code_of, filter(callable, map(getsignal, range(1, NSIG))))]
+    step = failure.__traceback__
+    while step is not None and step.tb_frame.f_code not in handlers:
+        step = step.tb_next
+    return step is not None
+
+
+def _code_of(handler: Any) -> object:
+    """Return the code of a function, a method, a `functools.partial` or a callable object."""
+    function = getattr(handler, "func", handler)
+    return getattr(function, "__code__", None) or getattr(function.__call__, "__code__", None)
+
+
 def _let_through(failure: BaseException) -> None:
-    """Raise what ends the process or the program, which is no failure of a call."""
+    """Raise `failure` if it stops the process or the program, and so is no failure of the call."""
+    if _is_from_signal_handler(failure):
+        raise failure
     if isinstance(failure, Exception):
         return
     from meshrt.process.core.reason import ExitSignal
@@ -60,8 +86,8 @@ def error_of(failure: BaseException, function: str, caught: type | None = None) 
 
 
 def raised(failure: Exception) -> Exception:
-    """What Python code gets for an exception that has come out of a function of the program."""
-    if isinstance(failure, MeshError | Mismatch):
+    """Return the exception that a Python caller gets when `failure` leaves a Mesh function."""
+    if isinstance(failure, MeshError | Mismatch) or _is_from_signal_handler(failure):
         return failure
     panic = MeshPanic(message_of(failure)).with_traceback(failure.__traceback__)
     panic.__cause__ = failure.__cause__
@@ -97,9 +123,10 @@ def in_place(convert: Callable[[Any], Any], function: Callable[..., Any], *argum
 
 
 def own_panic(failure: Exception) -> Exception:
-    """The panic that a failure of the program's own code is, whatever Python code it goes through.
-    What a conversion has refused stays what it is: a mistake of that Python code."""
-    if isinstance(failure, Panic | Mismatch):
+    """Return a failure of a callback as a panic, which no `Result` of a declaration catches.
+
+    A `Mismatch` and the exception of a signal handler come from Python, and stay as they are."""
+    if isinstance(failure, Panic | Mismatch) or _is_from_signal_handler(failure):
         return failure
     return Panic(message_of(failure)).with_traceback(failure.__traceback__)
 

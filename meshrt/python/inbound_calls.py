@@ -21,7 +21,7 @@ from meshrt.process.core.reason import KILLED, ExitSignal
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.core.spawning import spawn
 from meshrt.process.core.suspending import call
-from meshrt.python.embedding import ensure, not_in_their_thread
+from meshrt.python.embedding import enable_preemption, ensure, not_in_their_thread
 from meshrt.python.errors import MeshPanic
 from meshrt.python.exception_mapping import raised
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -32,9 +32,9 @@ _ENDED: Final = "the Mesh processes have ended"
 
 
 def submit(convert: Callable[[Any], R], function: Callable[..., Any], *arguments: Any) -> Future[R]:
-    """What `convert(function(*arguments))` gives in a process of its own. To cancel it ends the
-    process."""
+    """Run `convert(function(*arguments))` in a new process. Cancelling the future kills it."""
     future: Future[R] = Future()
+    future.add_done_callback(_preempt_if_cancelled)
     token = ensure()
     with suppress(trio.RunFinishedError):
         token.run_sync_soon(scheduler.hooks.in_turn, _begin, future, convert, function, arguments)
@@ -42,8 +42,15 @@ def submit(convert: Callable[[Any], R], function: Callable[..., Any], *arguments
     return submit(convert, function, *arguments)
 
 
+def _preempt_if_cancelled(future: Future[Any]) -> None:
+    if future.cancelled():
+        enable_preemption()
+
+
 def _begin(future: Future[Any], *task: Any) -> None:
-    """In the thread of the processes: start one for the call."""
+    """Spawn the process for a call. This runs in the thread of the processes."""
+    if future.cancelled():
+        return
     if scheduler.ending:
         _finish(future, MeshPanic(_ENDED))
         return

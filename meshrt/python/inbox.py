@@ -6,7 +6,7 @@ import threading
 import weakref
 from collections import deque
 from collections.abc import Awaitable, Callable, Generator
-from concurrent.futures import Future
+from concurrent.futures import Future, wait
 from contextlib import suppress
 from queue import Empty
 from typing import Any
@@ -36,21 +36,27 @@ class Inbox:
         weakref.finalize(self, _end, self.pid.pid).atexit = False
 
     def get(self, timeout: float | None = None) -> Any:
-        """The next message, as Python has such values. Raises `queue.Empty` if there is none for
-        `timeout` seconds."""
+        """Return the next message as a Python value. An interrupted call consumes no message.
+
+        Raises `queue.Empty` if no message arrives within `timeout` seconds."""
         not_in_their_thread()
         message = self._post.take()
         try:
-            return message.result(timeout)
-        except TimeoutError:
-            if message.cancel():
-                raise Empty from None
-            # It has come at the last moment.
-            return message.result()
+            if wait([message], timeout).done:
+                return message.result()
+            raise Empty
+        except BaseException:
+            self._post.withdraw(message)
+            raise
 
     async def aget(self) -> Any:
-        """The next message, awaited in asyncio or in Trio."""
-        return await awaited(self._post.take())
+        """Await the next message in asyncio or Trio. A cancelled call consumes no message."""
+        message = self._post.take()
+        try:
+            return await awaited(message)
+        except BaseException:
+            self._post.withdraw(message)
+            raise
 
 
 class _Post:
@@ -70,14 +76,19 @@ class _Post:
                 self.waiting.append(message)
         return message
 
-    def put(self, message: Any) -> None:
+    def withdraw(self, request: Future[Any]) -> None:
+        """Cancel a request of `take`. If it has its message already, put that back."""
+        if not request.cancel():
+            self.put(request.result(), first=True)
+
+    def put(self, message: Any, *, first: bool = False) -> None:
         with self.lock:
             while self.waiting:
                 waiting = self.waiting.popleft()
                 if waiting.set_running_or_notify_cancel():
                     waiting.set_result(message)
                     return
-            self.messages.append(message)
+            self.messages.insert(0 if first else len(self.messages), message)
 
     def collect(self, me: Process) -> Generator[Any, Any, None]:
         """What the process does."""

@@ -11,7 +11,7 @@ import sys
 from importlib import import_module
 from importlib.machinery import all_suffixes
 
-from meshrt.python.exception_mapping import text_of
+from meshrt.python.exception_mapping import HOSTED, text_of
 from meshrt.python.module_path import add_project
 from meshrt.values.panic import Panic
 
@@ -45,8 +45,10 @@ def package(dotted: str) -> Any:
 
 
 def load_program(modules: Sequence[str]) -> None:
-    """Import the modules of a program that Python code uses, and give their top-level `let`s their
-    values. The others follow those that they import."""
+    """Import a program for a Python host, and evaluate its top-level `let`s.
+
+    `modules` are Python names, with dependencies first."""
+    HOSTED[:] = [None]
     for name in modules:
         __import__(name)
     for name in modules:

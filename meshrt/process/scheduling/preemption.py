@@ -14,8 +14,8 @@ middle of a change. Therefore every frame from the signal down to the step has t
 (`__mesh_preemptible__` in its globals), or of a function that is `preemptible`,
 `preemptible_in_callback` or `preemptible_passthrough` (`meshrt.values.preemption_marks`).
 
-Signals reach Python's main thread only, and there is no such timer on Windows. Elsewhere
-everything works except that an actor that computes keeps the processor.
+Signals reach Python's main thread only, and Windows has no such timer. Without it, an actor that
+computes keeps the CPU until `thread_preemption` is started.
 """
 
 from __future__ import annotations
@@ -174,10 +174,11 @@ def _interval() -> float:
 
 
 def record_preemption() -> None:
-    """A process was pre-empted, and the dispatcher goes on. Leaving a greenlet and coming back
-    copies its C stack; where that is deep, ticks become rarer, to leave time to compute."""
+    """Delay the next tick if the last preemption was slow, to leave time for computing.
+
+    A switch of greenlets copies the C stack, which may be deep."""
     cost = monotonic() - _state.left_at
-    if cost > TICK / 10:
+    if _state.available and cost > TICK / 10:
         signal.setitimer(signal.ITIMER_REAL, TICK + _REST * cost, _interval())
 
 
@@ -204,13 +205,7 @@ def _on_tick(_number: int, frame: FrameType | None) -> None:
         if FOREIGN:
             note_python_code(None, 0.0)
         return
-    if (
-        process.__class__ is not Process
-        # About to wait: a message must not come in between.
-        or process.waiting
-        or process.awaiting is not None
-        or getcurrent() is not scheduler.worker
-    ):
+    if not _is_computing(process):
         return
     sockets = scheduler.sockets
     if sockets is not None:
@@ -241,6 +236,26 @@ def _on_tick(_number: int, frame: FrameType | None) -> None:
         process.budget = 0
         QUEUE.appendleft(_PAUSE)
         return
+    preempt(process)
+
+
+def can_preempt(frame: FrameType) -> bool:
+    """Return whether a process is running and may be preempted at `frame`."""
+    return _is_computing(scheduler.running) and is_safepoint(frame) and may_switch()
+
+
+def _is_computing(process: object) -> bool:
+    return (
+        process.__class__ is Process
+        # A message must not arrive while the process is about to wait.
+        and not process.waiting
+        and process.awaiting is None
+        and getcurrent() is scheduler.worker
+    )
+
+
+def preempt(process: Process) -> None:
+    """Suspend the running `process` until its next turn. Raises its pending exit signal then."""
     _state.looks = 0
     scheduler.background[process] = None
     _state.left_at = monotonic()

@@ -1,0 +1,193 @@
+"""Preemption of processes that run outside of the main thread.
+
+Python runs signal handlers in the main thread only, so the timer of `preemption` cannot interrupt
+another thread. Here a second thread takes the timer's place. At each tick it enables a debugging
+hook in the thread of the processes, and the hook disables itself and preempts the running process.
+
+The hook acts only at function entries and backward jumps. A signal handler can run at these points
+too, so emitted code is prepared for them.
+
+On Python 3.11 the hook displaces the trace function of a debugger. It is therefore not used until
+Python code cancels a call or stops the processes, which would otherwise wait for a computation.
+"""
+
+from __future__ import annotations
+
+import sys
+import threading
+from time import sleep
+from types import CodeType, FrameType
+from typing import Final
+
+from meshrt.process.core.scheduler import scheduler
+from meshrt.process.scheduling.preemption import TICK, can_preempt, preempt
+
+# The number of points at which the hook looks for a safepoint before it waits for the next tick.
+_TRIES: Final = 20
+
+# The seconds between two ticks while the dispatcher sleeps.
+_IDLE_TICK: Final = 0.05
+
+# The number of frames that are watched. The innermost ones may belong to the library.
+_FRAMES: Final = 8
+
+
+class _Hook:
+    """A hook in the thread that creates this object. Another thread calls `arm`."""
+
+    def __init__(self) -> None:
+        self.thread = threading.get_ident()
+        self.tries = 0
+
+    def arm(self) -> None:
+        """Enable the hook."""
+        raise NotImplementedError
+
+    def disarm(self) -> None:
+        """Disable the hook."""
+        raise NotImplementedError
+
+    def close(self) -> None:
+        """Release what the hook uses."""
+
+    def reached(self, frame: FrameType) -> None:
+        """Preempt the process at `frame` if that is safe. Raises its pending exit signal."""
+        self.tries -= 1
+        if can_preempt(frame):
+            self.disarm()
+            # Other processes run during this call, and a hook normally suppresses further hooks.
+            sys.call_tracing(preempt, (scheduler.running,))
+        elif self.tries <= 0:
+            self.disarm()
+
+
+if sys.version_info >= (3, 12):
+
+    class _ThreadHook(_Hook):
+        """Uses `sys.monitoring` (PEP 669) on the functions that the thread is running."""
+
+        def __init__(self) -> None:
+            super().__init__()
+            self.codes: list[CodeType] = []
+            self.tool: int | None = None
+
+        def arm(self) -> None:
+            monitoring, events = sys.monitoring, sys.monitoring.events
+            if self.tool is None:
+                # The other numbers are reserved for debuggers, coverage tools and profilers.
+                self.tool = next((n for n in (4, 3) if monitoring.get_tool(n) is None), None)
+                if self.tool is None:
+                    return
+                monitoring.use_tool_id(self.tool, "mesh")
+                monitoring.register_callback(self.tool, events.PY_START, self.on_event)
+                monitoring.register_callback(self.tool, events.JUMP, self.on_event)
+            self.disarm()
+            self.tries = _TRIES
+            frame = sys._current_frames().get(self.thread)
+            for _ in range(_FRAMES):
+                if frame is not None:
+                    monitoring.set_local_events(
+                        self.tool, frame.f_code, events.PY_START | events.JUMP
+                    )
+                    self.codes.append(frame.f_code)
+                    frame = frame.f_back
+
+        def on_event(self, _code: CodeType, offset: int, target: int = -1) -> None:
+            if target <= offset and threading.get_ident() == self.thread:
+                self.reached(sys._getframe(1))
+
+        def disarm(self) -> None:
+            codes, self.codes = self.codes, []
+            for code in codes if self.tool is not None else ():
+                sys.monitoring.set_local_events(self.tool, code, 0)
+
+        def close(self) -> None:
+            self.disarm()
+            if self.tool is not None:
+                sys.monitoring.free_tool_id(self.tool)
+
+else:
+    from ctypes import PYFUNCTYPE, c_int, c_void_p, py_object, pythonapi
+    from opcode import opmap
+
+    _TraceFunction = PYFUNCTYPE(c_int, c_void_p, py_object, c_int, c_void_p)
+    _thread_state = PYFUNCTYPE(c_void_p)(("PyThreadState_Get", pythonapi))
+    # Private, but Python 3.11 no longer changes, and has no other way to trace another thread.
+    _set_trace = PYFUNCTYPE(c_int, c_void_p, _TraceFunction, py_object)(
+        ("_PyEval_SetTrace", pythonapi)
+    )
+    _ENTRY: Final = bytes((opmap["RESUME"], 0))
+
+    class _ThreadHook(_Hook):
+        """Uses the thread's trace function."""
+
+        def __init__(self) -> None:
+            super().__init__()
+            self.state = _thread_state()
+            self.previous = sys.gettrace()
+            self.first_event = _TraceFunction(self.on_first_event)
+            self.offsets: dict[FrameType, int] = {}
+
+        def arm(self) -> None:
+            self.tries = _TRIES
+            _set_trace(self.state, self.first_event, None)
+
+        def on_first_event(self, _object: int, frame: FrameType | None, *_details: int) -> int:
+            # An exception cannot leave a ctypes callback, so an ordinary trace function takes over.
+            sys.settrace(self.on_event)
+            for _ in range(_FRAMES):
+                if frame is not None:
+                    frame.f_trace = self.on_event
+                    self.offsets[frame] = -1
+                    frame = frame.f_back
+            return 0
+
+        def on_event(self, frame: FrameType, event: str, _argument: object) -> None:
+            offset = frame.f_lasti
+            if event == "call" and frame.f_code.co_code.startswith(_ENTRY, offset):
+                self.reached(frame)
+            elif event == "line" and frame in self.offsets:
+                before, self.offsets[frame] = self.offsets[frame], offset
+                if offset <= before:
+                    self.reached(frame)
+
+        def disarm(self) -> None:
+            sys.settrace(self.previous)
+            while self.offsets:
+                self.offsets.popitem()[0].f_trace = None
+
+        def close(self) -> None:
+            self.disarm()
+
+
+class Ticker:
+    """Preempts the processes of the thread that creates it, from `start` until `close`."""
+
+    def __init__(self) -> None:
+        self._hook = _ThreadHook()
+        self._lock = threading.Lock()
+        self._started = threading.Event()
+        self._closed = False
+        # Not in `start`: an `atexit` function calls that, and cannot start threads on Python 3.12.
+        threading.Thread(target=self._tick, name="mesh-preemption", daemon=True).start()
+
+    def start(self) -> None:
+        """Start the ticks, unless they have started. Any thread may call this."""
+        self._started.set()
+
+    def close(self) -> None:
+        """Stop the ticks. The thread of the processes must call this before it exits."""
+        with self._lock:
+            self._closed = True
+            self._hook.close()
+        self._started.set()
+
+    def _tick(self) -> None:
+        self._started.wait()
+        while True:
+            sleep(TICK if scheduler.parked is None else _IDLE_TICK)
+            with self._lock:
+                if self._closed:
+                    return
+                if scheduler.running is not None:
+                    self._hook.arm()
