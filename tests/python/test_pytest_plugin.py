@@ -156,3 +156,38 @@ def test_the_plugin_loads_no_compiler_without_need(tmp_path: Path) -> None:
         "'meshc.')) and 'pytest' not in m]\n"
     )
     assert "1 passed" in run(tmp_path)
+
+
+TIMED_OUT = {
+    "main.mpl": "fn main() = ()\n",
+    "x.test.mpl": """\
+@python("os.kill(os.getppid(), signal.SIGUSR1)", :here) fn time_out()
+
+test("hangs") do
+  time_out()
+  Timer.sleep(30000)
+end
+""",
+    "conftest.py": """\
+import os, signal, pytest
+
+signal.signal(signal.SIGUSR1, lambda *_: pytest.fail("too slow"))
+
+def pytest_unconfigure():
+    try:
+        os.waitpid(-1, os.WNOHANG)
+    except ChildProcessError:
+        print("no child is left")
+""",
+}
+
+
+@pytest.mark.slow
+def test_a_timeout_kills_the_process_of_a_test_file(tmp_path: Path) -> None:
+    write_files(tmp_path, TIMED_OUT)
+    command = [sys.executable, "-m", "pytest", "-q"]
+    done = subprocess.run(
+        command, cwd=tmp_path, capture_output=True, text=True, timeout=120, check=False
+    )
+    assert "too slow" in done.stdout
+    assert "no child is left" in done.stdout

@@ -10,10 +10,12 @@ from __future__ import annotations
 import json
 import os
 import sys
-from contextlib import AbstractContextManager, nullcontext, suppress
+from collections.abc import Iterator
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from dataclasses import dataclass
 from functools import partial
-from time import monotonic
+from signal import SIGKILL
+from time import monotonic, sleep
 
 from meshc.build.module_cache import ModuleCache
 from meshc.build.pipeline import CompilationFailed, analyse_program, compile_program
@@ -142,7 +144,7 @@ class Runner:
         return program
 
     def run(self, program: Program, result: FileResult, events: Events | None) -> None:
-        """Run a compiled file in a child."""
+        """Run a compiled file in a child process, which is killed if the wait is interrupted."""
         reading, writing = os.pipe()
         child = os.fork()
         if not child:
@@ -150,7 +152,7 @@ class Runner:
             os._exit(self.inside(program, result.file, writing, events))
         os.close(writing)
         failures: int | None = None
-        with os.fdopen(reading, "rb") as pipe:
+        with _killed_on_failure(child), os.fdopen(reading, "rb") as pipe:
             # Not to the end: what the tests have started may hold the other end open.
             while failures is None and (line := pipe.readline()).endswith(b"\n"):
                 match json.loads(line):
@@ -244,3 +246,18 @@ class Runner:
     def styled(self, style: str, text: str) -> str:
         """Return `text` with its control characters escaped, in `style` if colours are on."""
         return styled(escape_controls(text), style if self.color else "")
+
+
+@contextmanager
+def _killed_on_failure(child: int) -> Iterator[None]:
+    """Kill and reap the process `child` if the block raises, for example at a timeout of pytest."""
+    try:
+        yield
+    except BaseException as failure:
+        # Ctrl-C in a terminal has reached the child too, which needs a moment to clean up.
+        deadline = monotonic() + (2 if isinstance(failure, KeyboardInterrupt) else 0)
+        while not os.waitpid(child, os.WNOHANG)[0]:
+            if monotonic() > deadline:
+                os.kill(child, SIGKILL)
+            sleep(0.01)
+        raise
