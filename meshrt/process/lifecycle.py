@@ -173,34 +173,51 @@ async def _call(hook: Callable[[], Awaitable[object]]) -> None:
 
 
 def run(main: Callable[..., Any], *, halt: bool = False) -> int:
-    """Run `main(process)`, plain or a generator function, as process 1, and everything that
-    it starts: the exit status.
+    """Run `main(process)` as process 1 until the program stops, and return the exit status.
 
-    0; 1 if `main` failed; 130 and 143 after SIGINT and SIGTERM. `halt`: what holds the program
-    alive when `main` has returned is ignored."""
+    `main` is a plain function or a generator function. The status is 0, or 1 if `main` failed, or
+    130 and 143 after SIGINT and SIGTERM. With `halt`, holds do not keep the program alive."""
     program = _Program(main, halt)
     _reset()
     if _WATCHING & os.environ.keys():
         from meshrt.process.observe import mailbox_watch
 
         mailbox_watch.install()
-    collector = set_collector()
-    depth = sys.getrecursionlimit()
-    allow_recursion(_DEPTH)
     async_stdio.install()
     thread_offload.install()
     try:
-        trio.run(program.root)
+        with _interpreter_settings():
+            trio.run(program.root)
         status = program.status
     except BaseException as failure:
         status = _status_of(failure)
     finally:
         thread_offload.remove()
         async_stdio.remove()
-        sys.setrecursionlimit(depth)
-        gc.set_threshold(*collector)
         _reset()
     return status if _flush_output() else status or _CLOSED_OUTPUT
+
+
+@contextmanager
+def _interpreter_settings() -> Iterator[None]:
+    """Set the recursion limit and tune the garbage collector for the duration of a run.
+
+    In a background thread the runtime is a guest of a Python program. There it leaves the collector
+    alone and never lowers the limit. A setting that Python code changes during the run stays."""
+    depth, thresholds = sys.getrecursionlimit(), gc.get_threshold()
+    if threading.current_thread() is threading.main_thread():
+        set_collector()
+        allow_recursion(_DEPTH)
+    else:
+        allow_recursion(_DEPTH, least=depth)
+    own_depth, own_thresholds = sys.getrecursionlimit(), gc.get_threshold()
+    try:
+        yield
+    finally:
+        if sys.getrecursionlimit() == own_depth:
+            sys.setrecursionlimit(depth)
+        if gc.get_threshold() == own_thresholds:
+            gc.set_threshold(*thresholds)
 
 
 def _reset() -> None:

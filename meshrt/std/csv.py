@@ -3,7 +3,8 @@ separator, a quote or a line end in it stands in quotes."""
 
 from __future__ import annotations
 
-from _csv import Error, field_size_limit, reader, writer
+from _csv import __spec__ as _spec
+from _frozen_importlib import module_from_spec
 from io import StringIO
 
 from meshrt.library import mesh
@@ -13,13 +14,18 @@ from meshrt.values.collections.chunked import PIECE, join, keyed, mapped
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from _csv import Reader
+    from _csv import Error, Reader, reader, writer
     from collections.abc import Iterator
 
 __mesh_preemptible__ = True
 
-# The module would take no field of more than 131,072 characters.
-field_size_limit((1 << 31) - 1)
+# `_csv` rejects fields of more than 131,072 characters. The limit belongs to the module object, so
+# a private instance leaves the limit of Python code as it is.
+_csv = module_from_spec(_spec)
+_spec.loader.exec_module(_csv)  # type: ignore[union-attr]
+_csv.field_size_limit((1 << 31) - 1)
+if not TYPE_CHECKING:
+    Error, reader, writer = _csv.Error, _csv.reader, _csv.writer
 
 
 @mesh("Csv.parse", "(String) -> Result<List<List<String>>, String>")

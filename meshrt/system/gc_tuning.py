@@ -9,9 +9,6 @@ from __future__ import annotations
 import gc
 
 
-def set_collector() -> tuple[int, int, int]:
-    """Let it look for such objects after 100,000 new ones, not 700, from now on: the thresholds
-    before."""
-    before = gc.get_threshold()
+def set_collector() -> None:
+    """Make the collector look for cycles after 100,000 new objects instead of 700."""
     gc.set_threshold(100_000, 20, 50)
-    return before

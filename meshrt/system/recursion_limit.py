@@ -34,15 +34,16 @@ _ALL_C_CALLS = 16 << 20
 _GUARD = 2 << 20
 
 
-def allow_recursion(depth: int) -> None:
-    """Set the recursion limit to `depth` calls, or what the stack of this thread bears; lets the
-    stack grow."""
+def allow_recursion(depth: int, least: int = 0) -> None:
+    """Enlarge this thread's stack, and set the recursion limit to `depth` calls.
+
+    The limit is lower if the stack cannot hold that many calls, but never below `least`."""
     room = _enlarge()
     if sys.version_info < (3, 12):
         depth = min(depth, _DEPTH_3_11, room // _BYTES_A_LEVEL)
     elif sys.platform == "linux" and room < _ALL_C_CALLS:
         depth = min(depth, room // _BYTES_A_LEVEL)
-    sys.setrecursionlimit(depth)
+    sys.setrecursionlimit(max(depth, least))
 
 
 def _enlarge() -> int:
