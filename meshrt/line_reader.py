@@ -77,26 +77,27 @@ class LineReader:
         return readable(come[0]) if come else None
 
     def texts_come(self) -> Iterator[str]:
-        """The lines that have come, without waiting for more, with U+FFFD for what is not UTF-8.
-        Raises IndexError behind the last one."""
+        """Iterate over the buffered lines without waiting for more.
+
+        The iterator raises IndexError after the last one, and ValueError at invalid UTF-8."""
         come = self._come[1]
         # C code takes each line when it is asked for.
         lines: Iterator[Any] = iter(come.popleft, None)
-        return map(readable, lines) if bytes in set(map(type, come)) else lines
+        return map(text_of, lines) if bytes in set(map(type, come)) else lines
 
     def rest(self) -> str:
-        """All that is left, as it is. Raises OSError, and ValueError if it is not UTF-8."""
+        """Return the remaining input unchanged. Raises OSError, and ValueError at invalid UTF-8."""
+        return text_of(_text_or_bytes(self.rest_as_bytes()))
+
+    def rest_as_bytes(self) -> bytes:
+        """Return the remaining input unchanged. Raises OSError."""
         pieces: list[bytes] = []
         while True:
             reads, ended = self._reads, self._ended
             pieces.append(self._rest_of_come())
             if ended:
-                break
+                return b"".join(pieces)
             OFFLOAD.wait(self._fill, reads)
-        try:
-            return b"".join(pieces).decode()
-        except UnicodeDecodeError:
-            raise ValueError(NOT_UTF8) from None
 
     def _rest_of_come(self) -> bytes:
         """The bytes of the lines that have come, which are taken."""
@@ -128,21 +129,27 @@ class LineReader:
 
 @parks
 def texts_of(reader: LineReader, name: str) -> Iterator[str]:
-    """The lines that are left, with U+FFFD for what is not UTF-8; a failure is a panic of the
-    function `name`."""
+    """Yield the remaining lines. A read error or invalid UTF-8 is a panic of function `name`."""
     try:
         while (line := reader.next()) is not None:
-            yield readable(line)
+            yield text_of(line)
             try:  # noqa: SIM105 - contextlib costs every program 3 ms at its start
                 yield from reader.texts_come()
             except IndexError:
                 pass
-    except OSError as error:
+    except (OSError, ValueError) as error:
         raise Panic(f"{name}: {system_text(error)}") from None
 
 
+def text_of(line: Line) -> str:
+    """Return the line as a string. Raises ValueError if it is not UTF-8."""
+    if isinstance(line, bytes):
+        raise ValueError(NOT_UTF8)
+    return line
+
+
 def readable(line: Line) -> str:
-    """The line with U+FFFD for what is not UTF-8."""
+    """Return the line with U+FFFD in place of invalid UTF-8, for interactive commands."""
     return line.decode("utf-8", "replace") if isinstance(line, bytes) else line
 
 

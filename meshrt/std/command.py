@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from meshrt.crash_report import system_text
 from meshrt.library import mesh
+from meshrt.system.os_strings import to_os
 from meshrt.values import Err, List, Ok, Variant
 
 TYPE_CHECKING = False
@@ -32,10 +33,12 @@ def run_now(program: str, arguments: List) -> Variant:
     alone=run_now,
 )
 def run(me: Any, program: str, arguments: List) -> Generator[Any, Any, Variant]:
-    """Runs another program and waits for its end: `Ok((status, output, errors))`. No shell reads
-    the arguments, so there is nothing to quote. `Err` if it could not be started. The status of one
-    that was ended by a signal is 128 and the signal's number. If the calling process ends, so does
-    the program.
+    """Runs a program, waits for it to exit, and returns `Ok((status, output, errors))`. No shell
+    reads the arguments, so they need no quoting. The status after a signal is 128 plus the signal's
+    number. If the calling process exits, the program is terminated.
+
+    Returns an `Err` if the program cannot start, or if its output is not UTF-8. Use
+    `Command.run_bytes` for such output.
 
     Example: Command.run("echo", ["a  b"]) == Ok((0, "a  b\\n", ""))
     """
@@ -43,16 +46,8 @@ def run(me: Any, program: str, arguments: List) -> Generator[Any, Any, Variant]:
 
 
 def run_with_input_now(program: str, arguments: List, text: str) -> Variant:
-    """`Command.run/3`, while all processes wait."""
-    import subprocess
-
-    try:
-        done = subprocess.run(
-            _words(program, arguments), input=_data(text), capture_output=True, check=False
-        )
-    except (OSError, ValueError) as error:
-        return Err(system_text(error))
-    return Ok(_outcome(done))
+    """Run `Command.run/3` in a program without processes."""
+    return _decoded(program, run_bytes_now(program, arguments, text))
 
 
 @mesh(
@@ -64,18 +59,48 @@ def run_with_input_now(program: str, arguments: List, text: str) -> Variant:
 def run_with_input(
     me: Any, program: str, arguments: List, text: str
 ) -> Generator[Any, Any, Variant]:
-    """As `Command.run`, for a program that reads a text.
+    """Like `Command.run`, with a string for the program's standard input.
 
     Example: Command.run("sort", [], "b\\na\\n") == Ok((0, "a\\nb\\n", ""))
     """
+    return _decoded(program, (yield from run_bytes(me, program, arguments, text)))
+
+
+def run_bytes_now(program: str, arguments: List, data: bytes | str) -> Variant:
+    """Run `Command.run_bytes` in a program without processes."""
+    import subprocess
+
     try:
-        done = yield from me.trio(_run, _words(program, arguments), _data(text))
+        done = subprocess.run(
+            _words(program, arguments), input=_data(data), capture_output=True, check=False
+        )
     except (OSError, ValueError) as error:
         return Err(system_text(error))
     return Ok(_outcome(done))
 
 
-async def _run(words: list[bytes], data: bytes) -> CompletedProcess[bytes]:
+@mesh(
+    "Command.run_bytes",
+    "(String, List<String>, Bytes) -> Result<(Int, Bytes, Bytes), String>",
+    suspends=True,
+    alone=run_bytes_now,
+)
+def run_bytes(
+    me: Any, program: str, arguments: List, data: bytes | str
+) -> Generator[Any, Any, Variant]:
+    """Like `Command.run`, for a program whose input or output is binary.
+
+    Example: Command.run_bytes("cat", [], Bytes.from_list([255]))
+        == Ok((0, Bytes.from_list([255]), Bytes.from_list([])))
+    """
+    try:
+        done = yield from me.trio(_run, _words(program, arguments), _data(data))
+    except (OSError, ValueError) as error:
+        return Err(system_text(error))
+    return Ok(_outcome(done))
+
+
+async def _run(words: list[str], data: bytes) -> CompletedProcess[bytes]:
     from trio import run_process
 
     return await run_process(
@@ -96,14 +121,27 @@ async def _end(process: Process) -> None:
     process.kill()
 
 
-def _words(program: str, arguments: List) -> list[bytes]:
-    return [_data(word) for word in (program, *arguments)]
+def _words(program: str, arguments: List) -> list[str]:
+    return [to_os(word) for word in (program, *arguments)]
 
 
-def _data(text: str) -> bytes:
-    return text.encode("utf-8", "replace")
+def _data(data: bytes | str) -> bytes:
+    return data.encode() if isinstance(data, str) else data
 
 
-def _outcome(done: CompletedProcess[bytes]) -> tuple[int, str, str]:
+def _outcome(done: CompletedProcess[bytes]) -> tuple[int, bytes, bytes]:
     status = done.returncode if done.returncode >= 0 else 128 - done.returncode
-    return status, done.stdout.decode("utf-8", "replace"), done.stderr.decode("utf-8", "replace")
+    return status, done.stdout, done.stderr
+
+
+def _decoded(program: str, result: Variant) -> Variant:
+    if result.__class__ is not Ok:
+        return result
+    status, output, errors = result._0
+    try:
+        return Ok((status, output.decode(), errors.decode()))
+    except UnicodeDecodeError:
+        return Err(
+            f"`{program}` exited with status {status}, but its output is not valid UTF-8. "
+            "Use Command.run_bytes."
+        )

@@ -1,6 +1,7 @@
 """`Env`: the environment and the arguments of the program.
 
-The arguments are `sys.argv` without its first element: whoever runs a program sets that.
+The arguments are `sys.argv` without its first element: the code that starts a program sets
+that. Bytes that are not valid UTF-8 are preserved in the same way as in the names of `File`.
 """
 
 from __future__ import annotations
@@ -9,6 +10,7 @@ import os
 import sys
 
 from meshrt.library import mesh
+from meshrt.system.os_strings import from_os, to_os
 from meshrt.values import NONE, Err, List, Ok, Some, Variant
 from meshrt.values.number import parse_int
 
@@ -17,8 +19,8 @@ __mesh_preemptible__ = True
 
 @mesh("Env.get", "(String, String) -> String")
 def get(name: str, default: str) -> str:
-    """The value of an environment variable, or the default where it is not set or not
-    valid Unicode. One that is set but empty gives the empty text.
+    """Returns the value of an environment variable, which may be empty, or the default if the
+    variable is not set.
 
     Example: Env.get("MESH_NO_SUCH_VARIABLE", "none") == "none"
     """
@@ -45,7 +47,7 @@ def get_int(name: str, default: int) -> int:
 
 @mesh("Env.find", "(String) -> Option<String>")
 def find(name: str) -> Variant:
-    """The value of an environment variable; `None` where it is not set or not valid Unicode.
+    """Returns the value of an environment variable, or `None` if it is not set.
 
     Example: Env.find("MESH_NO_SUCH_VARIABLE") == None
     """
@@ -59,7 +61,7 @@ def args() -> List:
 
     Example: List.length(Env.args()) >= 0
     """
-    return List.adopt([_readable(argument) for argument in sys.argv[1:]])
+    return List.adopt([from_os(argument) for argument in sys.argv[1:]])
 
 
 @mesh(
@@ -122,21 +124,14 @@ def folder() -> str:
     Example: File.exists(Env.folder())
     """
     path = os.path.abspath(sys.argv[0])
-    return _readable(path if os.path.isdir(path) else os.path.dirname(path))
+    return from_os(path if os.path.isdir(path) else os.path.dirname(path))
 
 
 def _value(name: str) -> str | None:
     if not name or "=" in name or "\0" in name:
         return None
     try:
-        value = os.environ.get(name)
-        if value is not None:
-            # Python keeps bytes that are not UTF-8 as lone surrogates.
-            value.encode()
-        return value
-    except UnicodeEncodeError:
+        value = os.environ.get(to_os(name))
+    except ValueError:
         return None
-
-
-def _readable(argument: str) -> str:
-    return argument.encode("utf-8", "surrogateescape").decode("utf-8", "replace")
+    return None if value is None else from_os(value)

@@ -1,16 +1,20 @@
-"""`File`: files, as texts in UTF-8 or as bytes, and the directories they are in. Failures are `Err`
-with the words of the system."""
+"""`File`: files and directories. A failure is an `Err` with the operating system's message.
+
+A byte of a name that is not valid UTF-8 appears as a character from U+10FE80 to U+10FEFF. Every
+function converts it back, so any name from `File.list` or `File.glob` can be opened."""
 
 from __future__ import annotations
 
 import codecs
 import os
 from errno import EXDEV
+from stat import S_ISDIR
 
 from meshrt.library import mesh
 from meshrt.std.blocking_calls import attempt
 from meshrt.system.offload import OFFLOAD
-from meshrt.values import Err, List, Variant
+from meshrt.system.os_strings import from_os, to_os
+from meshrt.values import Err, List, Ok, Variant
 from meshrt.values.collections.iter import Iter
 
 __mesh_preemptible__ = True
@@ -61,7 +65,7 @@ def _read_utf8(path: str) -> str:
     """The bytes of a large file are never all there beside its text, which CPython extends in
     place. Where it does not, as under a debugger, the text is copied for each part, and so there
     are not many."""
-    with open(path, "rb") as file:
+    with open(to_os(path), "rb") as file:
         size = os.fstat(file.fileno()).st_size
         if size <= _LARGE:
             return file.read().decode()
@@ -75,8 +79,8 @@ def _read_utf8(path: str) -> str:
 
 @mesh("File.lines", "(String) -> Result<Iter<String>, String>", parks=True)
 def lines(path: str) -> Variant:
-    """The lines of a file, without their ends, `\\n` or `\\r\\n`. The file is read bit by bit, so
-    it may be larger than memory; what is not UTF-8 becomes U+FFFD.
+    """Returns the lines of a file, without `\\n` or `\\r\\n`. It reads lazily, so the file may be
+    larger than memory. The iterator panics at a line that is not UTF-8.
 
     Example: File.lines("/dev/null")?.count() == 0
     """
@@ -86,7 +90,7 @@ def lines(path: str) -> Variant:
 def _open(path: str) -> Iter:
     from meshrt.line_reader import LineReader, texts_of
 
-    file = open(path, "rb", buffering=0)  # noqa: SIM115 - the reader closes it
+    file = open(to_os(path), "rb", buffering=0)  # noqa: SIM115 - the reader closes it
     return Iter(texts_of(LineReader(file.read, file.close), "File.lines"))
 
 
@@ -96,7 +100,7 @@ def write(path: str, text: str) -> Variant:
 
     Example: File.write("/nonexistent/a", "") == Err("No such file or directory (os error 2)")
     """
-    return attempt(_put, path, text.encode("utf-8", "replace"), "wb")
+    return attempt(_put, path, text, "wb")
 
 
 @mesh("File.append", "(String, String) -> Result<(), String>", parks=True)
@@ -105,11 +109,13 @@ def append(path: str, text: str) -> Variant:
 
     Example: File.append("/", "") == Err("Is a directory (os error 21)")
     """
-    return attempt(_put, path, text.encode("utf-8", "replace"), "ab")
+    return attempt(_put, path, text, "ab")
 
 
-def _put(path: str, data: bytes, mode: str) -> None:
-    with open(path, mode) as file:
+def _put(path: str, content: str | bytes, mode: str) -> None:
+    # A string from Python may hold surrogates. That must fail before the file is truncated.
+    data = content.encode() if isinstance(content, str) else content
+    with open(to_os(path), mode) as file:
         file.write(data)
 
 
@@ -123,7 +129,7 @@ def read_bytes(path: str) -> Variant:
 
 
 def _read_bytes(path: str) -> bytes:
-    with open(path, "rb") as file:
+    with open(to_os(path), "rb") as file:
         return file.read()
 
 
@@ -145,7 +151,7 @@ def exists(path: str) -> bool:
 
     Example: File.exists("/nonexistent") == false
     """
-    return OFFLOAD.wait(os.path.exists, path)  # type: ignore[no-any-return]
+    return attempt(_stat, path).__class__ is Ok
 
 
 @mesh("File.is_dir", "(String) -> Bool", parks=True, reads=True)
@@ -154,7 +160,12 @@ def is_directory(path: str) -> bool:
 
     Example: File.is_dir("/") and not File.is_dir("/dev/null")
     """
-    return OFFLOAD.wait(os.path.isdir, path)  # type: ignore[no-any-return]
+    found = attempt(_stat, path)
+    return found.__class__ is Ok and S_ISDIR(found._0.st_mode)
+
+
+def _stat(path: str) -> os.stat_result:
+    return os.stat(to_os(path))
 
 
 @mesh("File.size", "(String) -> Result<Int, String>", parks=True, reads=True)
@@ -163,7 +174,7 @@ def size(path: str) -> Variant:
 
     Example: File.size("/nonexistent") == Err("No such file or directory (os error 2)")
     """
-    return attempt(os.path.getsize, path)
+    return attempt(lambda: _stat(path).st_size)
 
 
 @mesh("File.modified", "(String) -> Result<DateTime, String>", parks=True, reads=True)
@@ -176,7 +187,7 @@ def modified(path: str) -> Variant:
 
 
 def _modified(path: str) -> int:
-    return os.stat(path).st_mtime_ns // 1_000_000
+    return _stat(path).st_mtime_ns // 1_000_000
 
 
 @mesh("File.list", "(String) -> Result<List<String>, String>", parks=True, reads=True)
@@ -189,7 +200,7 @@ def list_names(path: str) -> Variant:
 
 
 def _names(path: str) -> List:
-    return List.adopt(sorted([_readable(name) for name in os.listdir(path)]))
+    return List.adopt(sorted(map(from_os, os.listdir(to_os(path)))))
 
 
 @mesh("File.glob", "(String) -> List<String>", parks=True, reads=True)
@@ -207,15 +218,10 @@ def _matching(pattern: str) -> List:
     from glob import iglob
 
     try:
-        return List.adopt(sorted({_readable(path) for path in iglob(pattern, recursive=True)}))
+        return List.adopt(sorted({*map(from_os, iglob(to_os(pattern), recursive=True))}))
     except ValueError:
         # A NUL in it: no name has one.
         return List.of()
-
-
-def _readable(path: str) -> str:
-    """Python keeps bytes that are not UTF-8 as lone surrogates."""
-    return path.encode("utf-8", "surrogateescape").decode("utf-8", "replace")
 
 
 # ---------------------------------------------------------------- changes
@@ -227,7 +233,7 @@ def delete(path: str) -> Variant:
 
     Example: File.delete("/nonexistent") == Err("No such file or directory (os error 2)")
     """
-    return attempt(os.unlink, path)
+    return attempt(lambda: os.unlink(to_os(path)))
 
 
 @mesh("File.delete_all", "(String) -> Result<(), String>", parks=True)
@@ -242,6 +248,7 @@ def delete_all(path: str) -> Variant:
 def _delete_all(path: str) -> None:
     from shutil import rmtree
 
+    path = to_os(path)
     try:
         if os.path.isdir(path) and not os.path.islink(path):
             rmtree(path)
@@ -261,6 +268,7 @@ def rename(path: str, target: str) -> Variant:
 
 
 def _rename(path: str, target: str) -> None:
+    path, target = to_os(path), to_os(target)
     try:
         os.rename(path, target)
     except OSError as error:
@@ -284,6 +292,7 @@ def copy(path: str, target: str) -> Variant:
 def _copy(path: str, target: str) -> None:
     from shutil import copyfile, copymode
 
+    path, target = to_os(path), to_os(target)
     copyfile(path, target)
     copymode(path, target)
 
@@ -298,7 +307,7 @@ def make_directory(path: str) -> Variant:
 
 
 def _make_directory(path: str) -> None:
-    os.makedirs(path, exist_ok=True)
+    os.makedirs(to_os(path), exist_ok=True)
 
 
 @mesh("File.temp_dir", "() -> Result<String, String>", parks=True)
@@ -314,4 +323,4 @@ def temporary_directory() -> Variant:
 def _temporary_directory() -> str:
     from tempfile import mkdtemp
 
-    return mkdtemp(prefix="mesh-")
+    return from_os(mkdtemp(prefix="mesh-"))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from meshrt.crash_report import system_text
 from meshrt.library import mesh
-from meshrt.line_reader import NOT_UTF8, STANDARD_INPUT, readable, texts_of
+from meshrt.line_reader import NOT_UTF8, STANDARD_INPUT, text_of, texts_of
 from meshrt.std.blocking_calls import attempt
 from meshrt.system.stdio import write_error, write_out
 from meshrt.system.terminal import escape_controls
@@ -35,22 +35,22 @@ def read_line() -> Variant:
 
 @mesh("IO.next_line", "() -> Option<String>", parks=True)
 def next_line() -> Variant:
-    """The next line of standard input without its end; `None` at the end of input. What is not
-    UTF-8 becomes U+FFFD.
+    """Returns the next line of standard input without its line ending, or `None` at the end of
+    input. Panics if the line is not UTF-8, for which `IO.read_line` returns an `Err`.
 
     Example: IO.next_line() == None
     """
     try:
         line = STANDARD_INPUT.next()
-    except OSError as error:
+        return NONE if line is None else Some(text_of(line))
+    except (OSError, ValueError) as error:
         raise Panic(f"IO.next_line: {system_text(error)}") from None
-    return NONE if line is None else Some(readable(line))
 
 
 @mesh("IO.lines", "() -> Iter<String>")
 def lines() -> Iter:
-    """The lines of standard input that are left, without their ends, as they come. What is not
-    UTF-8 becomes U+FFFD.
+    """Returns the remaining lines of standard input as they arrive, without line endings. The
+    iterator panics at a line that is not UTF-8.
 
     Example: IO.lines().count() == 0
     """
@@ -64,6 +64,15 @@ def read_all() -> Variant:
     Example: IO.read_all() == Ok("")
     """
     return attempt(STANDARD_INPUT.rest)
+
+
+@mesh("IO.read_bytes", "() -> Result<Bytes, String>", parks=True)
+def read_bytes() -> Variant:
+    """Returns the rest of standard input, which need not be text.
+
+    Example: IO.read_bytes() == Ok(Bytes.from_list([]))
+    """
+    return attempt(STANDARD_INPUT.rest_as_bytes)
 
 
 @mesh("IO.inspect", "(T) -> T where T: Debug", parks=True)

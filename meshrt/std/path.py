@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from os import getcwdb
+from os import getcwd
 from os.path import normpath, splitext
 
 from meshrt.crash_report import system_text
 from meshrt.library import mesh
+from meshrt.system.os_strings import from_os
 from meshrt.values import Panic
 
 __mesh_preemptible__ = True
@@ -55,13 +56,14 @@ def extension(path: str) -> str:
 
 @mesh("Path.absolute", "(String) -> String")
 def absolute(path: str) -> str:
-    """The path from `/` on, without `.` and `..`, of one that begins where the program was started.
+    """Returns the absolute path without `.` and `..`. A relative path starts in the working
+    directory.
 
     Example: Path.absolute("/a/./b/../c") == "/a/c"
     """
     if not path.startswith("/"):
         try:
-            path = join(getcwdb().decode("utf-8", "replace"), path)
+            path = join(from_os(getcwd()), path)
         except OSError as error:
             raise Panic(f"Path.absolute: {system_text(error)}") from None
     return "/" + normpath(path).lstrip("/")

@@ -5,6 +5,7 @@ terminal         escapes untrusted text for terminals and logs; ANSI styles
 redaction        hides the credentials in URLs
 offload          the hook that runs blocking calls in a thread
 ownership        file ownership checks
+os_strings       file names, arguments and environment variables that are not UTF-8
 gc_tuning        garbage collector thresholds
 recursion_limit  the stack size and the recursion limit
 """

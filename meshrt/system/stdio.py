@@ -92,7 +92,7 @@ def write_now(stream: Any, text: str, _report: bool = False) -> None:
         stream.write(text)
         stream.flush()
     else:
-        _write_bytes(binary, text.encode("utf-8", "replace"))
+        _write_bytes(binary, text.encode("utf-8", "backslashreplace"))
 
 
 def _write_bytes(binary: Any, data: bytes) -> None:

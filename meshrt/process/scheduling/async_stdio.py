@@ -181,7 +181,7 @@ class AsyncStream:
         if queue is None:
             write_now(stream, text)
             return
-        data = text.encode("utf-8", "replace")
+        data = text.encode("utf-8", "backslashreplace")
         sent = 0 if queue.texts else queue.sink.send(data)
         if sent < len(data):
             queue.join(data, sent, report)

@@ -44,7 +44,8 @@ def test_calls(processes: str, tmp_path: Path) -> None:
         "))",
         "Ok((137, , ))",
         "Ok((0, zwölf",
-        ", )) Ok((0, \ufffd, ))",
+        ", )) Err(`printf` exited with status 0, but its output is not valid UTF-8. "
+        "Use Command.run_bytes.)",
         "Err(No such file or directory (os error 2)) Err(Permission denied (os error 13))",
         "true Ok((0, , ))",
         *(["true"] if processes else []),

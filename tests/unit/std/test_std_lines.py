@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import sys
 import threading
+from itertools import islice, takewhile
 from pathlib import Path
 
 import pytest
@@ -12,7 +13,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from meshrt.line_reader import NOT_UTF8, LineReader, readable, texts_of
-from meshrt.std import file
+from meshrt.std import file, io
 from meshrt.values import Err, Panic
 from tests.support import forking
 
@@ -35,7 +36,14 @@ def lines_of(data: bytes) -> list[str]:
 @given(st.lists(PIECES.map(b"".join)))
 def test_lines_do_not_depend_on_how_they_come(chunks: list[bytes]) -> None:
     data = b"".join(chunks)
-    assert list(texts_of(reader_of(chunks), "f")) == lines_of(data)
+    valid = list(takewhile(lambda line: "\ufffd" not in line, lines_of(data)))
+    texts = texts_of(reader_of(chunks), "f")
+    assert list(islice(texts, len(valid))) == valid
+    if valid == lines_of(data):
+        assert list(texts) == []
+    else:
+        with pytest.raises(Panic, match=f"f: {NOT_UTF8}"):
+            next(texts)
     reader = reader_of(chunks)
     one_by_one = []
     while (line := reader.next()) is not None:
@@ -102,13 +110,20 @@ def test_several_threads_get_each_line_once() -> None:
 
 def test_a_file_is_closed_at_its_end(tmp_path: Path) -> None:
     path = tmp_path / "log"
-    path.write_bytes(b"one\r\n\xfftwo\n" + b"x" * 1_000_000)
+    path.write_bytes(b"one\r\ntwo\n" + b"x" * 1_000_000)
     with open(path, "rb", buffering=0) as opened:
         reader = LineReader(opened.read, opened.close)
-        assert list(texts_of(reader, "f")) == ["one", "\ufffdtwo", "x" * 1_000_000]
+        assert list(texts_of(reader, "f")) == ["one", "two", "x" * 1_000_000]
         assert opened.closed
-    assert list(file.lines(str(path))._0) == ["one", "\ufffdtwo", "x" * 1_000_000]
+    assert list(file.lines(str(path))._0) == ["one", "two", "x" * 1_000_000]
     assert file.lines(str(tmp_path)) == Err("Is a directory (os error 21)")
+
+
+def test_invalid_utf8_on_standard_input_is_not_replaced(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(io, "STANDARD_INPUT", reader_of([b"a\xff\nb\xff\r\n"]))
+    with pytest.raises(Panic, match=f"IO.next_line: {NOT_UTF8}"):
+        io.next_line()
+    assert io.read_bytes()._0 == b"b\xff\r\n"
 
 
 def test_a_failure_later_on_is_a_panic() -> None:
@@ -137,14 +152,14 @@ def test_one_after_the_other(processes: str, tmp_path: Path) -> None:
     done = forking.run(
         [sys.executable, "-m", "meshc", "run", "--no-color", str(path)],
         env={**os.environ, "XDG_CACHE_HOME": str(tmp_path / "cache")},
-        input=b"a\xff\nb\xff\n\r\nc\r\n\nd\r\ne",
+        input=b"a\nb\xff\n\r\nc\r\n\nd\r\ne",
         capture_output=True,
         timeout=60,
         check=False,
     )
     assert done.stderr == b""
     assert done.stdout.decode().splitlines(keepends=True)[:3] == [
-        "Some(a\ufffd) Err(stream did not contain valid UTF-8) Ok()\n",
+        "Some(a) Err(stream did not contain valid UTF-8) Ok()\n",
         "<c>\n",
         "Some() Ok(d\r\n",
     ]

@@ -99,7 +99,7 @@ def test_arguments_and_variables_that_are_not_utf8(tmp_path: Path) -> None:
         check=False,
     )
     assert done.stderr == b""
-    assert done.stdout.decode() == "[a\ufffd, é] default 7\n"
+    assert done.stdout.decode() == "[a\U0010feff, é] 1\U0010feff 7\n"
 
 
 def test_white_space_is_one_thing() -> None:
