@@ -15,6 +15,7 @@ from typing import Any, Final
 
 from meshrt.sql.sqlite.numbers import InexactNumber, exact_numbers
 from meshrt.sql.sqlite.statement_scanner import Statement, statement
+from meshrt.system.os_strings import to_os
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.sql_strings import NULL, Blob
 
@@ -64,6 +65,7 @@ class Database:
         """Raises `sqlite3.Error`."""
         self.closed = False
         self.strict: Final = strict
+        path = to_os(path)
         self._connection = sqlite3.connect(
             path, timeout=_PATIENCE / 1000, isolation_level=None, check_same_thread=False
         )

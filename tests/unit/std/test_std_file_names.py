@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from meshrt.std import command, file, path
+from meshrt.std import command, file, path, sqlite
 from meshrt.system.os_strings import from_os, to_os
 from meshrt.values import Err, List, Ok
 
@@ -45,6 +45,8 @@ def test_every_function_accepts_a_listed_name(
     assert file.delete(name) == file.make_directory(f"{name}4") == Ok(None)
     assert sorted(os.listdir(b"caf\xe9")) == [b"caf\xe93", b"caf\xe94"]
     os.chdir(b"caf\xe9")
+    sqlite.open_now(folder)._0.close()
+    assert os.path.exists(b"caf\xe9")
     assert path.basename(path.absolute(".")) == folder
     os.chdir(tmp_path)
     assert file.delete_all(folder) == Ok(None)
