@@ -223,7 +223,7 @@ def _on_tick(_number: int, frame: FrameType | None) -> None:
         _state.looks += 1
         if _state.looks * LOOK < TICK and not sockets.pending():
             return
-    leaves = is_safepoint(frame) and may_switch()
+    leaves = can_preempt(frame)
     if FOREIGN and note_python_code(None if leaves else frame, _state.armed_at):
         return
     if not leaves:
@@ -239,8 +239,11 @@ def _on_tick(_number: int, frame: FrameType | None) -> None:
     preempt(process)
 
 
-def can_preempt(frame: FrameType) -> bool:
-    """Return whether a process is running and may be preempted at `frame`."""
+def can_preempt(frame: FrameType | None) -> bool:
+    """Return whether a process is running and may be preempted at `frame`.
+
+    This needs as much stack as `preempt`. If one function calls both, a stack overflow therefore
+    happens here, before any state has changed."""
     return _is_computing(scheduler.running) and is_safepoint(frame) and may_switch()
 
 

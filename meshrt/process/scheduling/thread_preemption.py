@@ -32,6 +32,12 @@ _IDLE_TICK: Final = 0.05
 _FRAMES: Final = 8
 
 
+def _preempt_at(frame: FrameType) -> None:
+    # The second check makes sure that `preempt` has enough stack.
+    if can_preempt(frame):
+        preempt(scheduler.running)
+
+
 class _Hook:
     """A hook in the thread that creates this object. Another thread calls `arm`."""
 
@@ -56,7 +62,7 @@ class _Hook:
         if can_preempt(frame):
             self.disarm()
             # Other processes run during this call, and a hook normally suppresses further hooks.
-            sys.call_tracing(preempt, (scheduler.running,))
+            sys.call_tracing(_preempt_at, (frame,))
         elif self.tries <= 0:
             self.disarm()
 
