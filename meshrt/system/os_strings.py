@@ -30,9 +30,9 @@ def from_os(name: str) -> str:
 
 
 def to_os(text: str) -> str:
-    """Return the name for Python's `os` module that the String `text` stands for.
+    """Return the name for Python's `os` module that the String `text` represents.
 
-    Raises ValueError if Python code has put a surrogate into `text` that stands for no byte."""
+    Raises ValueError if Python code has put a surrogate into `text` that represents no byte."""
     if text.isascii():
         return text
     return fsdecode(text.translate(_UNESCAPED).encode("utf-8", "surrogateescape"))

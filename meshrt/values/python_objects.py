@@ -11,7 +11,7 @@ if TYPE_CHECKING:
     from types import FrameType
     from typing import Any
 
-# The library modules that use values as keys of Python's dicts and sets.
+# The library modules that use values as keys of Python dicts and sets.
 _HASHING = ("meshrt.values.", *(f"meshrt.std.{name}" for name in ("iter", "list", "map", "set")))
 
 # The number of values that `_holds_object` examines.

@@ -21,7 +21,7 @@ def alias_of(slot: str) -> str:
 
 
 def add_aliases(cls: type) -> None:
-    """Give each slot of `cls` its alias, and make the class's `__init__` assign to the aliases."""
+    """Add an alias for each slot of `cls`, and make its `__init__` assign to the aliases."""
     members = cls.__dict__
     aliases = {slot: alias_of(slot) for slot in members["__slots__"]}
     for slot, alias in aliases.items():

@@ -98,7 +98,7 @@ def test_arguments_and_variables_that_are_not_utf8(tmp_path: Path) -> None:
         timeout=60,
         check=False,
     )
-    assert done.stderr == b""
+    assert done.stderr.endswith(b"; using 7\n")
     assert done.stdout.decode() == "[a\U0010feff, é] 1\U0010feff 7\n"
 
 
