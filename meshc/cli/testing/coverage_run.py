@@ -26,12 +26,13 @@ from meshrt.system.terminal import escape_controls
 
 
 @contextmanager
-def measured(directory: str, project: Inputs) -> Iterator[None]:
-    """Note in `directory` which lines of the project's modules run meanwhile, in this process."""
+def measured(directory: str) -> Iterator[None]:
+    """Record in `directory` which lines of Mesh modules this process runs inside the block."""
     noting = Coverage(
         data_file=os.path.join(directory, str(os.getpid())),
         config_file=False,
-        include=[os.path.abspath(file.shown) for file in project.files],
+        # These are patterns, so a path that contains `[` could not be listed.
+        include=["*.mpl"],
         # Processes that wait inside of a plain function do it in greenlets.
         concurrency=["thread", "greenlet"],
     )
@@ -56,9 +57,12 @@ def covered_files(
     shared: ModuleCache,
     disabled: frozenset[str],
 ) -> dict[str, CoveredFile]:
-    """The modules of a project by their absolute paths, with what the notes in `directory` say.
-    There are none if no file of `tests` can be compiled. `disabled` must name the optimizer passes
-    that the tests ran without, so that the line tables match."""
+    """Return the coverage that `directory` records for each module of a project.
+
+    The keys are paths without symbolic links, as in coverage.py. The result is empty if no file of
+    `tests` can be compiled. `disabled` must name the optimizer passes that the tests ran without,
+    so that the line tables match.
+    """
     hits: defaultdict[str, set[int]] = defaultdict(set)
     for name in os.listdir(directory):
         data = CoverageData(os.path.join(directory, name))
@@ -73,7 +77,7 @@ def covered_files(
             continue
         found = {}
         for module in analysis.modules[:-1]:
-            path = os.path.abspath(module.source.path)
+            path = os.path.realpath(module.source.path)
             code = codes[python_name(module.name)]
             found[path] = covered_file(module.source, module.tree, code, hits[path])
         return found

@@ -241,7 +241,7 @@ class Runner:
             return nullcontext()
         from meshc.cli.testing.coverage_run import measured
 
-        return measured(self.notes, self.project)
+        return measured(self.notes)
 
     def styled(self, style: str, text: str) -> str:
         """Return `text` with its control characters escaped, in `style` if colours are on."""

@@ -92,6 +92,15 @@ def test_the_reports(shop: Path) -> None:
     assert "BRDA:24,0,go on at line 25,1\nBRDA:24,0,go on at line 26,0\n" in lcov
 
 
+def test_path_with_a_link_and_a_bracket(shop: Path) -> None:
+    (shop / "a[b").mkdir()
+    for file in list(shop.glob("*.mpl")):
+        file.rename(shop / "a[b" / file.name)
+    (shop / "link").symlink_to("a[b")
+    result = meshc_test(shop, "--coverage", "link")
+    assert re.search(r"a\[b/shop\.mpl +14 +4 ", result.stdout), result
+
+
 def test_functions_of_one_line(shop: Path) -> None:
     (shop / "shop.mpl").write_text("pub fn used(n) = n + 1\npub fn unused(n) = n + 1\n")
     (shop / "sizes.test.mpl").write_text(
