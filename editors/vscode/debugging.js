@@ -11,6 +11,8 @@ function resolveDebugConfiguration(folder, configuration) {
     type: "mesh",
     request: "launch",
     name: configuration.name ?? "Mesh",
+    // Without -P, a `meshc.py` or `random.py` in the project would be imported first.
+    pythonArgs: ["-P", ...(others.pythonArgs ?? [])],
     module: "meshc",
     args: ["run", program, "--", ...args],
     // Steps stay in the program: they go past the runtime, wherever it is installed.

@@ -96,10 +96,12 @@ def test_breakpoints_in_functions_and_actors(tmp_path: Path) -> None:
         pytest.skip("there is no Node.js")
     main = tmp_path / "main.mpl"
     main.write_text(PROGRAM)
+    (tmp_path / "meshc.py").write_text("raise SystemExit('imported from the project')")
     adapter = Adapter()
     try:
         adapter.ask("initialize", adapterID="mesh", pathFormat="path")
-        adapter.send("launch", **configuration(tmp_path, console="internalConsole"))
+        launch = configuration(tmp_path, console="internalConsole", cwd=str(tmp_path))
+        adapter.send("launch", **launch)
         adapter.event("initialized")
         adapter.ask("setBreakpoints", source={"path": str(main)}, breakpoints=[{"line": 3}])
         adapter.send("configurationDone")
