@@ -31,8 +31,14 @@ class Requirement(NamedTuple):
 
         Raises ProjectError if it is missing, or outside the fetched package that names it.
         """
-        path = os.path.normpath(os.path.join(self.directory, self.dependency.source))
-        if self.fetched is not None:
+        written = os.path.join(self.directory, self.dependency.source)
+        path = os.path.normpath(written)
+        if self.fetched is None:
+            # After a link to the project, `..` is the parent of the link's target.
+            real = os.path.realpath(written)
+            if real != os.path.realpath(path):
+                path = real
+        else:
             package, root = self.fetched
             try:
                 readable(root, os.path.relpath(path, root))
