@@ -174,7 +174,7 @@ def _remove(directory: str) -> None:
 
 
 def _install_python(requires: list[str], reporter: Reporter) -> int:
-    if not install_requirements(requires):
+    if not install_requirements(requires, reporter.status):
         return reporter.failure("the Python packages could not be installed")
     reporter.status(f"Installed {len(requires)} dependencies")
     return 0

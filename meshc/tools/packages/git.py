@@ -33,6 +33,8 @@ MAX_BYTES = 250_000_000
 """The limit on the total size of the files of a commit."""
 
 _MAX_LISTING_BYTES = MAX_ENTRIES * 1000
+_MAX_ERROR_BYTES = 4000
+_MAX_ERROR_LINES = 20
 # `ext::` and other remote helpers run commands.
 _PROTOCOLS = "file:git:http:https:ssh"
 _SETTINGS = "-c", f"core.hooksPath={os.devnull}", "-c", "clone.defaultRemoteName=origin"
@@ -44,7 +46,7 @@ _REPOSITORY_VARIABLES = {
 
 
 class GitError(Exception):
-    """A failed git command. The text is the first line of its error output."""
+    """A failed git command. The arguments are the first lines of its error output."""
 
 
 def fetch_commit(wish: Requirement, root: str, directory: str, locked: str | None) -> str:
@@ -77,9 +79,11 @@ def fetch_commit(wish: Requirement, root: str, directory: str, locked: str | Non
             repository.run("config", "--remove-section", "remote.origin")
             repository.run("update-ref", "--no-deref", "HEAD", commit)
         except GitError as error:
+            first, *others = error.args
             raise wish.refusal(
                 f"the package `{dependency.name}` cannot be fetched",
-                str(error),
+                first,
+                *(f"git says: {line}" for line in others),
                 f"the repository is {dependency.source}",
             ) from None
         install(files, directory, scratch, git=repository.path)
@@ -210,8 +214,10 @@ class _Repository(NamedTuple):
                     raise InvalidPackage("it has too many files")
             if process.returncode:
                 errors.seek(0)
-                first = errors.readline(2000).decode(errors="replace").strip()
-                raise GitError(first or "git failed")
+                # The last line may be cut inside a password, which could then not be recognized.
+                lines = errors.read(_MAX_ERROR_BYTES).decode(errors="replace").split("\n")[:-1]
+                said = [line.strip() for line in lines if line.strip()]
+                raise GitError(*said[:_MAX_ERROR_LINES] or ["git failed"])
         return output
 
     def _environment(self) -> dict[str, str]:

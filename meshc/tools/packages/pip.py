@@ -6,8 +6,9 @@ import os
 import shutil
 import subprocess
 import sys
-from collections.abc import Sequence
+from collections.abc import Callable, Iterator, Sequence
 from importlib.util import find_spec
+from typing import IO
 
 from packaging.requirements import InvalidRequirement, Requirement
 
@@ -43,8 +44,12 @@ def requirements_of(manifest: Manifest, *, is_dependency: bool) -> tuple[str, ..
     return manifest.requires
 
 
-def install_requirements(requirements: Sequence[str]) -> bool:
-    """Install validated requirements with pip, or with uv if pip is missing. Return success."""
+def install_requirements(requirements: Sequence[str], show: Callable[[str], None]) -> bool:
+    """Install validated requirements with pip, or with uv if pip is missing. Return success.
+
+    `show` receives each line of the installer's output, and must escape and redact it. pip prints
+    the decoded path of a URL, so a requirement can make it print any control character.
+    """
     path = search_path()
     uv = shutil.which("uv", path=path)
     if find_spec("pip") is None and uv is not None:
@@ -53,7 +58,29 @@ def install_requirements(requirements: Sequence[str]) -> bool:
         command = [sys.executable, "-P", "-m", "pip", "install", "--disable-pip-version-check"]
     # In the project's directory, uv would read `uv.toml`, and pip would take the valid package name
     # `x.zip` for a file.
-    done = subprocess.run(
-        [*command, "--", *requirements], cwd=os.sep, env=os.environ | {"PATH": path}, check=False
-    )
-    return done.returncode == 0
+    with subprocess.Popen(
+        [*command, "--", *requirements],
+        bufsize=0,
+        cwd=os.sep,
+        env=os.environ | {"PATH": path},
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+    ) as process:
+        assert process.stdout is not None
+        for line in _lines(process.stdout):
+            show(os.fsdecode(line).rstrip())
+    return process.returncode == 0
+
+
+def _lines(output: IO[bytes]) -> Iterator[bytes]:
+    """Yield the lines of an unbuffered pipe as they arrive."""
+    rest = b""
+    while chunk := output.read(65536):
+        *lines, rest = (rest + chunk).split(b"\n")
+        yield from lines
+        # pip waits after a prompt such as "User for example.org: ", which has no newline.
+        if rest.endswith(b": "):
+            yield rest
+            rest = b""
+    if rest:
+        yield rest

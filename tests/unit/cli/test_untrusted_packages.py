@@ -6,14 +6,12 @@ import hashlib
 import io
 import os
 import shutil
-import subprocess
 import tarfile
 import threading
 from collections.abc import Callable, Iterator
 from functools import partial
 from http.server import HTTPServer, SimpleHTTPRequestHandler
 from pathlib import Path
-from typing import Any
 
 import pytest
 
@@ -24,6 +22,7 @@ from meshc.manifest.installed import package_roots
 from meshc.tools.packages import archive, contents, registry
 from meshc.tools.packages import git as git_source
 from meshc.tools.packages.contents import InvalidPackage
+from meshc.tools.packages.pip import _lines
 from tests.support.project_files import write_files
 from tests.unit.cli.test_deps_command import AREA, commit, git, locked, package, project
 
@@ -270,19 +269,48 @@ def test_a_dependency_cannot_control_pip(
     assert message in run("deps", status=1)
 
 
-def test_pip_does_not_start_in_the_project(
-    app: Path, run: Run, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    calls = []
-
-    def record(command: list[str], **options: Any) -> subprocess.CompletedProcess[str]:
-        calls.append((command[-2:], options["cwd"]))
-        return subprocess.CompletedProcess(command, 0)
-
-    monkeypatch.setattr(subprocess, "run", record)
+def run_with_fake_pip(app: Path, run: Run, script: str) -> str:
+    """Return the output of `meshc deps` with a shell script in place of pip."""
+    write_files(app, {"python": f"#!/bin/sh\n{script}\n"})
+    (app / "python").chmod(0o755)
     project(app, '[python]\nrequires = ["own @ https://example.com/own.zip"]')
-    run("deps")
-    assert calls == [(["--", "own @ https://example.com/own.zip"], "/")]
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("sys.executable", str(app / "python"))
+        patch.setattr("shutil.which", lambda *_, **__: None)
+        return run("deps")
+
+
+def test_pip_does_not_start_in_the_project(app: Path, run: Run) -> None:
+    output = run_with_fake_pip(app, run, 'echo "$* in $(pwd)"')
+    assert " -- own @ https://example.com/own.zip in /\n" in output
+
+
+def test_output_of_pip_is_escaped_and_redacted(app: Path, run: Run) -> None:
+    script = r"printf 'Processing /\033[2J\n'; printf 'https://a/b?token=secret' >&2"
+    output = run_with_fake_pip(app, run, script)
+    assert output.startswith("Processing /\\u001b[2J\nhttps://a/b?token=***\n")
+
+
+def test_prompt_of_pip_is_shown_before_its_line_ends() -> None:
+    reader, writer = os.pipe()
+    with open(reader, "rb", buffering=0) as output, open(writer, "wb", buffering=0) as pip:
+        pip.write(b"User for example.org: ")
+        assert next(_lines(output)) == b"User for example.org: "
+
+
+def test_every_line_of_a_git_error_is_shown(app: Path, run: Run) -> None:
+    (app.parent / "shapes").mkdir()
+    project(app, f'shapes = {{ git = "file://{app.parent}/shapes" }}')
+    assert "git says: fatal: Could not read from remote repository" in run("deps", status=1)
+
+
+def test_path_dependency_is_found_through_a_link_to_the_project(app: Path, run: Run) -> None:
+    package(app.parent / "shapes", "shapes")
+    project(app, 'shapes = { path = "../shapes" }')
+    link = app.parent / "elsewhere" / "link"
+    link.parent.mkdir()
+    link.symlink_to(app)
+    run("check", str(link))
 
 
 @pytest.fixture
