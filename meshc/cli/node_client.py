@@ -14,7 +14,7 @@ from collections.abc import Callable, Sequence
 from meshrt.node.admin_client import AdminRequestError
 from meshrt.node.wire.cookies import COOKIE, COOKIE_FILE, NoCookie, cookie_from, read_cookie
 from meshrt.node.wire.peer_log import printable
-from meshrt.system.terminal import CLEAR_SCREEN, escape_controls
+from meshrt.system.terminal import CLEAR_SCREEN, escape_controls, hide_passwords
 
 
 def cookie_of(options: argparse.Namespace) -> str:
@@ -54,13 +54,27 @@ def show_answers(
                 return _failure(command, str(error))
             text = f"error: {printable(str(error))}\n"
             if options.json:
-                text = json.dumps({"error": str(error), "target": options.target}) + "\n"
+                text = json_text({"error": str(error), "target": options.target})
         if every is not None and not options.json and sys.stdout.isatty():
             text = CLEAR_SCREEN + text
         if not _written(text) or every is None:
             return 0
         first = False
         time.sleep(every)
+
+
+def json_text(answer: object, *, indent: int | None = None, sort_keys: bool = False) -> str:
+    """Return a node's answer as JSON and a newline, with the passwords in URLs hidden."""
+    return json.dumps(_redacted(answer), indent=indent, sort_keys=sort_keys) + "\n"
+
+
+def _redacted(value: object) -> object:
+    # Redaction of the encoded text could remove a quote or a backslash.
+    if isinstance(value, dict):
+        return {key: _redacted(each) for key, each in value.items()}
+    if isinstance(value, list | tuple):
+        return [_redacted(each) for each in value]
+    return hide_passwords(value) if isinstance(value, str) else value
 
 
 def _failure(command: str, text: str) -> int:

@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import argparse
-import json
 from functools import partial
 from typing import Any
 
 from meshc.cli.commands import cluster_continuity
-from meshc.cli.node_client import show_answers, table
+from meshc.cli.node_client import json_text, show_answers, table
 from meshrt.node.admin_client import ask_status
 from meshrt.node.wire.peer_log import printable
 
@@ -32,7 +31,7 @@ def _answer(options: argparse.Namespace, cookie: str, timeout: float) -> str:
 
 def _json(found: dict[str, Any], options: argparse.Namespace) -> str:
     indent = 2 if options.watch is None else None
-    return json.dumps(found, indent=indent, sort_keys=True) + "\n"
+    return json_text(found, indent=indent, sort_keys=True)
 
 
 def as_json(target: str, status: dict[str, Any]) -> dict[str, Any]:

@@ -4,14 +4,13 @@ process."""
 from __future__ import annotations
 
 import argparse
-import json
 import shutil
 import sys
 import time
 from collections.abc import Iterator
 from typing import Any
 
-from meshc.cli.node_client import show_answers, table
+from meshc.cli.node_client import json_text, show_answers, table
 from meshrt.node.admin_client import ask_about
 from meshrt.node.wire.peer_log import printable
 
@@ -29,7 +28,7 @@ def observe(options: argparse.Namespace) -> int:
     def ask(cookie: str, timeout: float) -> str:
         found = _asked(options, cookie, timeout, patient=not lasting)
         if options.json:
-            return json.dumps({"target": options.target, **found}, indent=2) + "\n"
+            return json_text({"target": options.target, **found}, indent=2)
         lines = process_lines(found) if options.process else overview_lines(found, options.target)
         # Messages and names are untrusted. Escapes make a line wider, so they come first.
         lines = [printable(line) for line in lines]

@@ -16,6 +16,7 @@ from typing import Any, Final
 from meshrt.sql.sqlite.numbers import InexactNumber, exact_numbers
 from meshrt.sql.sqlite.statement_scanner import Statement, statement
 from meshrt.system.os_strings import to_os
+from meshrt.system.terminal import hide_passwords
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.sql_strings import NULL, Blob
 
@@ -42,14 +43,14 @@ Table = tuple[list[str], list[tuple[Any, ...]]]
 
 
 def open_database(path: str, strict: bool = False) -> Variant:
-    """`Ok` of the `Database` in a file, which is made if there is none, or `Err`. `strict` is as
-    for `Database`."""
+    """Open or create the file `path`. Return `Ok` of a `Database` with that `strict`, or `Err`."""
     if "\0" in path:
         return Err("path contains null byte")
     try:
         return Ok(Database(path, strict))
     except sqlite3.Error as error:
-        return Err(f"{error}: {path}")
+        # The caller may have passed the URL of a PostgreSQL database by mistake.
+        return Err(f"{error}: {hide_passwords(path)}")
 
 
 class Database:

@@ -13,11 +13,14 @@ import pytest
 from meshc.build.pipeline import analyse_program
 from meshc.cli import main
 from meshc.cli.github_annotations import annotation_of
+from meshc.cli.node_client import json_text
 from meshc.diagnostics import Diagnostic, render, render_json
 from meshc.discovery import discover
 from meshc.source import Source, Span
 from meshc.tools.docsite import generate
 from meshc.tools.lsp.markup import code_block, safe_markdown
+from meshrt.sql.sqlite.database import open_database
+from meshrt.values import Err
 from tests.support import forking
 from tests.support.hostile_text import ESCAPED, HOSTILE, assert_harmless
 
@@ -54,6 +57,18 @@ def test_error_message_escapes_and_redacts_an_argument(
     output = capsys.readouterr().err
     assert_harmless(output)
     assert "secret" not in output
+
+
+def test_json_answer_of_a_node_is_redacted() -> None:
+    answer = {"records": ({"error": f'{URL}?token=a" {HOSTILE}', "attempt": 1},)}
+    text = json_text(answer)
+    assert_harmless(text)
+    error = f'https://***@host/a.git?token=***" {HOSTILE}'
+    assert json.loads(text) == {"records": [{"error": error, "attempt": 1}]}
+
+
+def test_sqlite_error_hides_the_password_of_a_url() -> None:
+    assert open_database(URL) == Err("unable to open database file: https://***@host/a.git")
 
 
 def test_fmt_escapes_file_names(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
