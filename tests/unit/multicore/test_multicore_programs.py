@@ -223,7 +223,7 @@ end
 def test_jobs_end_with_their_owner(start: Start) -> None:
     source = """
 actor owner(boss) do
-  Job.map((0..10).to_list(), forever)
+  let _ = Job.map((0..10).to_list(), forever)
   send(boss, :never)
 end
 fn main() do

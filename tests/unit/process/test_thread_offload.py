@@ -13,25 +13,46 @@ from meshrt.system.offload import OFFLOAD, make
 
 Program = Callable[..., Any]
 
-# Enough to be compiled aside.
-LARGE = r"\w{20}"
+# The product of the pattern size and the text length makes this search run in a thread.
+SEARCH = """
+from meshrt.regex.pattern import Regex
 
-# The compilation of a large pattern does not end before another process has done some rounds.
-ROUNDS = """
-from meshrt.std.regex import compile_regex
+def long_search():
+    return Regex("(a|b)*a(a|b){300}c").is_match("ab" * 2000)
+"""
 
+
+@pytest.fixture
+def blocked(monkeypatch: pytest.MonkeyPatch) -> tuple[threading.Event, threading.Event]:
+    """Make searches block. Return the events that report the start and that release the search."""
+    begun, released = threading.Event(), threading.Event()
+    search = pattern.search
+
+    def search_slowly(*arguments: Any) -> Any:
+        begun.set()
+        assert released.wait(30)
+        return search(*arguments)
+
+    monkeypatch.setattr(pattern, "search", search_slowly)
+    return begun, released
+
+
+def test_other_processes_run_during_a_long_search(
+    program: Program, blocked: tuple[threading.Event, threading.Event]
+) -> None:
+    source = """
 def other(me, boss):
     for _ in range(3):
         message = yield from receive(me)
         boss.send(message)
     released.set()
 
-def compiles(me, boss):
+def searches(me, boss):
     boss.send("begun")
-    boss.send(compile_regex(pattern))
+    boss.send(long_search())
 
 def main(me):
-    child = spawn(compiles, me)
+    child = spawn(searches, me)
     log.append((yield from receive(me)))
     peer = spawn(other, me)
     for n in range(3):
@@ -39,47 +60,23 @@ def main(me):
     for _ in range(4):
         log.append((yield from receive(me)))
 """
-
-
-@pytest.fixture
-def held_up(monkeypatch: pytest.MonkeyPatch) -> tuple[threading.Event, threading.Event]:
-    """Compiling waits: the events that say that it has begun, and that let it go on."""
-    begun, released = threading.Event(), threading.Event()
-    compile_pattern = pattern.compile_pattern
-
-    def compile_slowly(text: str) -> Any:
-        begun.set()
-        assert released.wait(30)
-        return compile_pattern(text)
-
-    monkeypatch.setattr(pattern, "compile_pattern", compile_slowly)
-    return begun, released
-
-
-def test_others_go_on_while_a_large_pattern_is_compiled(
-    program: Program, held_up: tuple[threading.Event, threading.Event]
-) -> None:
-    _, released = held_up
-    ran = program(ROUNDS, released=released, pattern=LARGE)
-    assert ran.log == ["begun", 0, 1, 2, ran.log[4]]
-    assert str(ran.log[4]) == f"Ok(~r/{LARGE}/)"
+    ran = program(SEARCH + source, released=blocked[1])
+    assert ran.log == ["begun", 0, 1, 2, False]
     assert ran.error == ""
     assert OFFLOAD.call is make
 
 
-def test_who_waits_can_be_killed(
-    program: Program, held_up: tuple[threading.Event, threading.Event]
+def test_process_can_be_killed_during_a_long_search(
+    program: Program, blocked: tuple[threading.Event, threading.Event]
 ) -> None:
-    begun, released = held_up
+    begun, released = blocked
     source = """
-from meshrt.std.regex import compile_regex
-
-def compiles(me):
-    compile_regex(pattern)
-    log.append("compiled")
+def searches(me):
+    long_search()
+    log.append("finished")
 
 def main(me):
-    child = spawn(compiles)
+    child = spawn(searches)
     me.watch(child)
     while not begun.is_set():
         yield me.yield_turn()
@@ -87,20 +84,9 @@ def main(me):
     log.append((yield from receive(me))[3])
     released.set()
 """
-    ran = program(source, begun=begun, released=released, pattern=LARGE)
+    ran = program(SEARCH + source, begun=begun, released=released)
     assert ran.log == ["killed"]
     assert ran.status == 0
-
-
-def test_what_is_wrong_with_a_large_pattern_is_told(program: Program) -> None:
-    source = """
-from meshrt.std.regex import compile_regex
-
-def main(me):
-    log.append(compile_regex(pattern)._0)
-"""
-    ran = program(source, pattern=r"\w{900}")
-    assert ran.log[0].endswith("error: the compiled pattern exceeds 10 MB")
 
 
 def test_a_long_search_is_made_aside(program: Program, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -128,25 +114,15 @@ def main(me):
     assert [thread is threading.main_thread() for thread in threads] == [True] * 3 + [False] * 3
 
 
-def test_where_a_process_cannot_be_parked_it_makes_the_call(
+def test_search_runs_in_place_where_a_process_cannot_be_parked(
     program: Program, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """As in a hash function of the program's, which the library calls."""
+    """An example is a program's hash function, which the standard library calls."""
     threads = []
-    compile_pattern = pattern.compile_pattern
-
-    def compile_and_tell(text: str) -> Any:
-        threads.append(threading.current_thread())
-        return compile_pattern(text)
-
-    monkeypatch.setattr(pattern, "compile_pattern", compile_and_tell)
+    monkeypatch.setattr(pattern, "search", lambda *_: threads.append(threading.current_thread()))
     source = """
-from meshrt.regex.pattern import Regex
-
 def main(me):
-    names = {"regex": Regex(pattern), "log": log}
-    exec("log.append(str(regex.check()))", names)
+    exec("log.append(long_search())", {"long_search": long_search, "log": log})
 """
-    ran = program(source, pattern=LARGE)
-    assert ran.log == [f"~r/{LARGE}/"]
-    assert threads == [threading.main_thread()] * 2
+    assert program(SEARCH + source).log == [False]
+    assert threads == [threading.main_thread()]
