@@ -1,7 +1,7 @@
 """The files for editors are made from the lexer's tables, and colour programs as the lexer reads
 them.
 
-After a change of the grammars: MESH_UPDATE_REPORTS=1 pytest tests/editors/test_grammars.py
+After a change of the grammars: MESH_UPDATE=1 pytest tests/editors/test_grammars.py
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ TREE = ROOT / "editors" / "tree-sitter"
     ids=["textmate", "vim", "treesitter-words", "treesitter-colours"],
 )
 def test_files_are_made_from_the_tables(path: Path, text: str) -> None:
-    if os.environ.get("MESH_UPDATE_REPORTS"):
+    if os.environ.get("MESH_UPDATE"):
         path.write_text(text)
     assert path.read_text() == text
 

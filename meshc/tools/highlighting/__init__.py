@@ -7,5 +7,5 @@ treesitter       Tree-sitter support, for Helix and others
 pygments_lexer   the Pygments lexer
 
 To regenerate the files in `editors`, run
-`MESH_UPDATE_REPORTS=1 ./scripts/test tests/editors/test_grammars.py`.
+`MESH_UPDATE=1 ./scripts/test tests/editors/test_grammars.py`.
 """

@@ -1,6 +1,6 @@
 """The pages of the catalogue: every code has one, and its examples are what they say.
 
-After a change of a page: MESH_UPDATE_REPORTS=1 pytest tests/unit/diagnostics
+After a change of a page: MESH_UPDATE=1 pytest tests/unit/diagnostics
 """
 
 from __future__ import annotations
@@ -80,7 +80,7 @@ def test_pages_fit_a_terminal(code: str) -> None:
 
 def test_the_document_is_made_of_the_pages() -> None:
     text = catalogue.document()
-    if os.environ.get("MESH_UPDATE_REPORTS"):
+    if os.environ.get("MESH_UPDATE"):
         DOCUMENT.write_text(text, encoding="utf-8")
     assert DOCUMENT.read_text(encoding="utf-8") == text
 

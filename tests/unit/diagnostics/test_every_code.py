@@ -4,7 +4,7 @@
 text and as JSON. After a change of messages, read what has changed, as somebody would who
 has made the mistake:
 
-    MESH_UPDATE_REPORTS=1 pytest tests/unit/diagnostics
+    MESH_UPDATE=1 pytest tests/unit/diagnostics
     git diff tests/unit/diagnostics/reports
 """
 
@@ -38,7 +38,7 @@ def snapshot(code: str) -> str:
 def test_report(code: str) -> None:
     path = REPORTS / f"{code}.md"
     found = snapshot(code)
-    if os.environ.get("MESH_UPDATE_REPORTS"):
+    if os.environ.get("MESH_UPDATE"):
         path.write_text(found, encoding="utf-8")
     assert found == path.read_text(encoding="utf-8")
 

@@ -3,7 +3,7 @@
 `errors/NAME.mpl` is the program, `errors/NAME.txt` what is printed. After a change of
 messages, read what has changed, as somebody would who has made the mistake:
 
-    MESH_UPDATE_REPORTS=1 pytest tests/unit/syntax/test_error_reports.py
+    MESH_UPDATE=1 pytest tests/unit/syntax/test_error_reports.py
     git diff tests/unit/syntax/errors
 
 One mistake gives one report: programs with several mistakes have them in different
@@ -34,7 +34,7 @@ def reports(path: Path) -> str:
 def test_reports(path: Path) -> None:
     expected = path.with_suffix(".txt")
     found = reports(path)
-    if os.environ.get("MESH_UPDATE_REPORTS"):
+    if os.environ.get("MESH_UPDATE"):
         expected.write_text(found, encoding="utf-8")
     assert found == expected.read_text(encoding="utf-8")
 
