@@ -6,7 +6,6 @@ import re
 from collections.abc import Generator
 from io import BytesIO
 from typing import TYPE_CHECKING, Any, Final
-from urllib.parse import unquote_to_bytes
 
 from multipart import (  # type: ignore[import-untyped]
     MultipartError,
@@ -17,7 +16,7 @@ from multipart import (  # type: ignore[import-untyped]
 )
 from trio import to_thread
 
-from meshrt.values import NONE, Map, Panic, Some
+from meshrt.values import NONE, Map, Panic, Some, Variant
 from meshrt.values.structs.form_part import FormPart
 from meshrt.web.http.request_parser import BODY, HEAD, BadRequest, Request, valid_text
 
@@ -36,6 +35,9 @@ _READ: Final = 1 << 20
 _URL_ENCODED: Final = "application/x-www-form-urlencoded"
 _TEXT: Final = "text/plain"
 
+_EXTENDED_FILENAME: Final = re.compile(r"; *filename\*=([\w-]+)'[\w-]*'([^;\"]*)(?:;|$)", re.I)
+_ESCAPE: Final = re.compile(rb"%(?=[0-9A-Fa-f]{2})")
+
 
 def parts(me: Process, request: Request) -> Generator[Any, Any, list[FormPart]]:
     """Return the fields and files of the form in the body of `request`, in order.
@@ -44,6 +46,8 @@ def parts(me: Process, request: Request) -> Generator[Any, Any, list[FormPart]]:
     if the body is not a form.
     """
     kind, options = parse_options_header(request.header("Content-Type") or _URL_ENCODED)
+    if (request.header("Content-Encoding") or "identity").lower() != "identity":
+        raise BadRequest("a form must not have a Content-Encoding", 415)
     parser: _UrlEncoded | _Multipart
     try:
         if kind == _URL_ENCODED:
@@ -103,17 +107,34 @@ class _Multipart:
             if isinstance(event, MultipartSegment):
                 if not event.name:
                     raise MultipartError("A part has no name")
+                # RFC 7578, section 4.7. The program would take the encoded body for the content.
+                coding = event.header("Content-Transfer-Encoding", "binary").lower()
+                if coding not in ("binary", "8bit", "7bit"):
+                    raise MultipartError("A part has a Content-Transfer-Encoding")
                 self._segment, self._body = event, BytesIO()
             elif event is not None:
                 self._body.write(event)
             else:
                 segment = self._segment
-                filename = NONE if segment.filename is None else Some(segment.filename)
+                filename = _filename(segment)
                 kind = segment.header("Content-Type", _TEXT)
                 self.parts.append(FormPart(segment.name, filename, kind, self._body.getvalue()))
 
     def close(self) -> None:
         self._parser.close()
+
+
+def _filename(segment: Any) -> Variant:
+    """Return the filename of a part as an Option. Raises `MultipartError` and `BadRequest`."""
+    if segment.filename is not None:
+        return Some(segment.filename)
+    # RFC 7578 forbids this parameter (RFC 8187), but some libraries send it for non-ASCII names.
+    found = _EXTENDED_FILENAME.search(segment.header("Content-Disposition"))
+    if found is None:
+        return NONE
+    if found[1].lower() != "utf-8":
+        raise MultipartError("A filename is not in UTF-8")
+    return Some(valid_text(_unquoted(found[2].replace("+", "%2B").encode()), "a filename"))
 
 
 class _UrlEncoded:
@@ -162,4 +183,7 @@ class _UrlEncoded:
 
 
 def _unquoted(text: bytes) -> bytes:
-    return unquote_to_bytes(text.replace(b"+", b" "))
+    """Decode `+` and percent-escapes. A `%` that starts no escape stays as it is."""
+    # `urllib` runs Python code for each `%`, which takes up to 1 s for each MiB. This runs in C.
+    escaped = _ESCAPE.sub(rb"\\x", text.replace(b"+", b" ").replace(b"\\", b"\\\\"))
+    return escaped.decode("unicode_escape").encode("latin-1")

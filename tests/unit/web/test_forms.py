@@ -10,6 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from meshrt.values import Some
 from meshrt.web.http import forms
 from meshrt.web.http.request_parser import BadRequest, Head, Request
 
@@ -19,8 +20,8 @@ PART = b'--x\r\nContent-Disposition: form-data; name="a"\r\n\r\n1\r\n'
 END = b"--x--\r\n"
 
 
-def parse(content_type: str, body: bytes) -> tuple[list[tuple[str, bytes]], int]:
-    """Return the names and bodies of the parts, and how often other processes got a turn."""
+def parse(content_type: str, body: bytes, field: str = "body") -> tuple[list[tuple[str, Any]], int]:
+    """Return the name and `field` of each part, and how often other processes got a turn."""
     lines = f"\r\nContent-Type: {content_type}\r\n\r\n".encode()
     request = Request(Head("POST", "/", "", lines), None)
     request.body = body
@@ -31,10 +32,10 @@ def parse(content_type: str, body: bytes) -> tuple[list[tuple[str, bytes]], int]
             next(steps)
             turns += 1
     except StopIteration as end:
-        return [(part.name, part.body) for part in end.value], turns
+        return [(part.name, getattr(part, field)) for part in end.value], turns
 
 
-@given(st.text("a1=&%+26", max_size=30), st.integers(1, 5))
+@given(st.text("a1=&%+26\\x\n", max_size=30), st.integers(1, 5))
 def test_url_encoded_form_matches_urllib_wherever_it_is_cut(text: str, window: int) -> None:
     pairs = parse_qsl(text, keep_blank_values=True, encoding="latin-1")
     with pytest.MonkeyPatch.context() as patch:
@@ -60,7 +61,18 @@ def test_other_processes_run_while_a_form_is_parsed(content_type: str, body: byt
     assert parse(content_type, body)[1] >= len(body) // 5000
 
 
+def test_part_with_an_extended_filename_is_a_file() -> None:
+    part = PART.replace(b'"a"', b"a; filename*=UTF-8''%C3%A9+.txt")
+    assert parse(MULTIPART, part + END, "filename")[0] == [("a", Some("é+.txt"))]
+
+
 REJECTED = {
+    "compressed": (415, f"{URL_ENCODED}\r\nContent-Encoding: gzip", b"a=1"),
+    "base64": (
+        400,
+        MULTIPART,
+        PART.replace(b'"a"', b"a\r\nContent-Transfer-Encoding: base64") + END,
+    ),
     "not a form": (415, "application/json", b"{}"),
     "too many fields": (413, URL_ENCODED, b"a&" * forms.PARTS + b"a"),
     "long field name": (413, URL_ENCODED, b"a" * 9000),
