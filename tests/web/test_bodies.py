@@ -93,6 +93,7 @@ def test_invalid_utf8_that_the_handler_does_not_read_is_harmless(port: int) -> N
         ("/nowhere", "", 404),
         ("/text", "", 405),
         ("/missing", "", 404),
+        ("/panic", "", 500),
         ("/files/form.html", "", 200),
         ("/files/form.html", "If-None-Match: *\r\n", 304),
         ("/files/form.html", "Range: bytes=0-1\r\n", 206),

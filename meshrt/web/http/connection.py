@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING, Any, Final
 
 import trio
 
-from meshrt.crash_report import report
 from meshrt.process.core.process import Process
 from meshrt.process.core.reason import SHUTDOWN
 from meshrt.process.core.scheduler import scheduler
@@ -24,9 +23,9 @@ from meshrt.sockets.reactor import NEVER, READ
 from meshrt.system.stdio import write_error
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.body_parser import Body, Chunked, FixedLengthBody
-from meshrt.web.http.request_parser import BODY, CHUNKED, BadRequest, HttpError, Request
+from meshrt.web.http.request_parser import BODY, CHUNKED, HttpError, Request
 from meshrt.web.http.response import Deferred, Response, WrongResponse
-from meshrt.web.http.response_writer import plain, protocol_error_response, rejection, render
+from meshrt.web.http.response_writer import failure_response, plain, protocol_error_response, render
 
 if TYPE_CHECKING:
     from meshrt.sockets.reactor import Reactor
@@ -338,11 +337,8 @@ def answer(me: Process, connection: HttpConnection, request: Request) -> Generat
                 request.answered(refusal.status)
                 connection.refuse(refusal.status)
                 return
-            except BadRequest as error:
-                response = rejection(error)
             except Exception as failure:
-                report(failure, title=f"[mesh-rt] HTTP handler panicked ({request.named})")
-                response = plain(500)
+                response = failure_response(failure, request)
             if server.ended is not None or connection.body_left:
                 request.closing = True
             if response.__class__ is Response:

@@ -9,6 +9,7 @@ from time import time
 from typing import Final
 from wsgiref.handlers import format_date_time
 
+from meshrt.crash_report import report
 from meshrt.web.http.request_parser import TOKEN, BadRequest, Head, Request
 from meshrt.web.http.response import BODILESS, Fields, Response, WrongResponse, encoded, typed
 
@@ -36,6 +37,14 @@ def rejection(error: BadRequest) -> Response:
     """Return the response to a request that its handler could not read."""
     text = f"{REASONS[error.status]}: {error.message}"
     return Response(error.status, text, (("Content-Type", "text/plain; charset=utf-8"),))
+
+
+def failure_response(failure: Exception, request: Request) -> Response:
+    """Return the response to a request whose handler raised `failure`, and report a panic."""
+    if isinstance(failure, BadRequest):
+        return rejection(failure)
+    report(failure, title=f"[mesh-rt] HTTP handler panicked ({request.named})")
+    return plain(500)
 
 
 def render(response: Response, request: Request) -> bytes:

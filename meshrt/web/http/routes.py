@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.process.core.suspending import Suspending, call
 from meshrt.values.preemption_marks import preemptible_in_callback
-from meshrt.web.http.request_parser import BadRequest, Target
-from meshrt.web.http.response_writer import plain, rejection
+from meshrt.web.http.request_parser import HttpError, Target
+from meshrt.web.http.response_writer import failure_response, plain
 
 if TYPE_CHECKING:
     from meshrt.process.core.process import Process
@@ -71,9 +71,13 @@ class Router:
 
 
 class Routes:
-    """The routes of a router, to be looked up by `find`."""
+    """The routing table of a router.
 
-    def __init__(self, router: Router) -> None:
+    Middleware receives a response in place of an exception of the class `caught`.
+    """
+
+    def __init__(self, router: Router, caught: type[Exception] = Exception) -> None:
+        self._caught = caught
         self._middleware = router.middleware
         self._exact: dict[str, list[tuple[str | None, Target]]] = {}
         self._parameters: list[tuple[str | None, list[str], Target]] = []
@@ -118,7 +122,7 @@ class Routes:
 
     def _wrap(self, handler: Handler) -> Handler:
         for middleware in reversed(self._middleware):
-            handler = _around(middleware, _as_next(handler))
+            handler = _around(middleware, _as_next(handler, self._caught))
         return handler
 
 
@@ -159,21 +163,25 @@ def _around(middleware: Handler, following: Handler) -> Handler:
     return run
 
 
-def _as_next(handler: Handler) -> Handler:
+def _as_next(handler: Handler, caught: type[Exception]) -> Handler:
     """Wrap a handler so that middleware sees the response that the client would receive."""
 
     @preemptible_in_callback
     def wait(me: Process, request: Request) -> Generator[Any, Any, Any]:
         try:
             return (yield from call(me, handler, request)).for_request(request)
-        except BadRequest as error:
-            return rejection(error)
+        except HttpError:
+            raise
+        except caught as failure:
+            return failure_response(failure, request)
 
     @preemptible_in_callback
     def run(request: Request) -> Any:
         try:
             return handler(request).for_request(request)
-        except BadRequest as error:
-            return rejection(error)
+        except HttpError:
+            raise
+        except caught as failure:
+            return failure_response(failure, request)
 
     return Suspending(wait) if handler.__class__ is Suspending else run

@@ -73,7 +73,9 @@ def dispatch_bytes(
     lines = "".join(f"{name}: {value}\r\n" for name, value in fields.items())
     head = f"{method} {target} HTTP/1.1\r\n{lines}\r\n"
     try:
-        read = RequestParser(Routes(router).find).read(head.encode("utf-8", "surrogatepass"))
+        read = RequestParser(Routes(router, BadRequest).find).read(
+            head.encode("utf-8", "surrogatepass")
+        )
     except HttpError:
         read = None
     if read is None:
