@@ -9,19 +9,17 @@ from meshrt.web.http.response import Deferred, Response, encoded
 _NOT_IN_MEMORY = "the body is a file or a stream"
 
 
-@mesh("Response.status", "(Response) -> Int", process=True, parks=True, reads=True)
+@mesh("Response.status", "(Response) -> Int", process=True, reads=True)
 def status(response: Response) -> int:
-    """Returns the status code. For a file that `next` returned to middleware, the status reflects
-    the file and the request: 200, 206, 304, 404 or 416.
+    """Returns the status code, which is also the field `response.status`. For a file that `next`
+    returned to middleware, the status reflects the file and the request: 200, 206, 304, 404 or 416.
 
     Example: Response.status(HTTP.response(201, "")) == 201
     """
-    return response.preview().status
+    return response.status
 
 
-@mesh(
-    "Response.headers", "(Response) -> List<(String, String)>", process=True, parks=True, reads=True
-)
+@mesh("Response.headers", "(Response) -> List<(String, String)>", process=True, reads=True)
 def headers(response: Response) -> List:
     """Returns the headers in order, with names in lower case. The server adds `Date` and the
     headers that describe the length and the connection later.
@@ -31,9 +29,7 @@ def headers(response: Response) -> List:
     return List.adopt([(name.lower(), value) for name, value in response.preview().all_fields])
 
 
-@mesh(
-    "Response.header", "(Response, String) -> Option<String>", process=True, parks=True, reads=True
-)
+@mesh("Response.header", "(Response, String) -> Option<String>", process=True, reads=True)
 def header(response: Response, name: str) -> Variant:
     """Returns the header with that name, ignoring case. Repeated headers are joined with commas, so
     read `Set-Cookie` with `Response.headers`.

@@ -106,6 +106,7 @@ def test_middleware_sees_what_the_client_receives(
     with Client(port) as client:
         answer = client.ask(target, fields=fields)
     assert answer.status == int(answer.fields["x-status"]) == status
+    assert answer.fields["x-field"] == str(status)
     content_type = answer.fields.get("content-type")
     assert answer.fields["x-type"] == (f"Some({content_type})" if content_type else "None")
 

@@ -15,6 +15,7 @@ from meshc.types.terms.print import show
 from meshc.types.terms.term import (
     ANYTHING,
     ERROR,
+    INT,
     TCon,
     TTuple,
     TVar,
@@ -50,7 +51,7 @@ class FieldBound(Obligation):
 
     def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
         at = self.span or span or Span(0, 0)
-        declared = field_type(cx, type_, self.name)
+        declared = readable_field_type(cx, type_, self.name)
         if declared is None:
             report_no_field(cx, type_, self.name, at, self.labels())
             cx.unify(self.type, ERROR, at)
@@ -99,6 +100,16 @@ def field_type(cx: Context, type_: Type, name: str) -> Type | None:
     if not info.variables:
         return declared
     return substitute(declared, dict(zip(info.variables, arguments(cx, type_, info), strict=True)))
+
+
+def readable_field_type(cx: Context, type_: Type, name: str) -> Type | None:
+    """Return the type of `value.name`, or None if there is no such field.
+
+    The server's `Response` is not a struct, but has `status` like the client's `HttpResponse`.
+    """
+    if name == "status" and prune(type_) == TCon("Response"):
+        return INT
+    return field_type(cx, type_, name)
 
 
 def arguments(cx: Context, con: TCon, info: StructInfo) -> tuple[Type, ...]:

@@ -5,7 +5,12 @@ from __future__ import annotations
 from meshc.diagnostics.diagnostic import Label
 from meshc.diagnostics.suggest import suggest, suggestion_for
 from meshc.syntax import tree
-from meshc.types.constraints.fields import FieldBound, field_type, report_no_field
+from meshc.types.constraints.fields import (
+    FieldBound,
+    field_type,
+    readable_field_type,
+    report_no_field,
+)
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.annotations import declared_struct
@@ -137,13 +142,13 @@ def _struct_update(cx: Context, env: Env, node: tree.StructUpdate, hint: Type | 
 
 
 def access_field(cx: Context, node: tree.Field, object_type: Type) -> Type:
-    """The type of a plain field access."""
+    """Return the type of a field access that is not a call."""
     known = prune(object_type)
     if isinstance(known, TVar):
         result = cx.fresh()
         cx.bound(known, FieldBound(node.name, result, node.name_span), node.name_span)
         return result
-    type_ = field_type(cx, known, node.name)
+    type_ = readable_field_type(cx, known, node.name)
     if type_ is None:
         report_no_field(cx, known, node.name, node.name_span, helps=_method_advice(cx, known, node))
         return ERROR

@@ -44,7 +44,7 @@ def typed(status: int, fields: Fields, binary: bool) -> Fields:
 
 
 class Response:
-    """A response. `fields` are the headers that the program has set."""
+    """A response. `fields` are the headers that the program has set. Mesh code reads `status`."""
 
     __slots__ = ("body", "fields", "status")
 
@@ -59,11 +59,11 @@ class Response:
         return typed(self.status, self.fields, isinstance(self.body, bytes))
 
     def for_request(self, request: Request) -> Response:
-        """Return this response with the knowledge about `request` that `preview` needs."""
+        """Return this response with its `status` and `preview` adjusted to `request`. May park."""
         return self
 
     def preview(self) -> Response:
-        """Return a response with the status and fields that would be sent now. May park."""
+        """Return a response with the status and fields that would be sent."""
         return self
 
     def with_field(self, name: str, value: str) -> Response:

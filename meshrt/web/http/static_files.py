@@ -17,6 +17,7 @@ from urllib.parse import quote, unquote_to_bytes
 
 from trio import to_thread
 
+from meshrt.library import parks
 from meshrt.system.offload import OFFLOAD
 from meshrt.web.http.response import Deferred, Response
 from meshrt.web.http.response_writer import PACKED, plain, start_of
@@ -74,15 +75,19 @@ class FileResponse(Deferred):
     """A response whose body is the file at `path`.
 
     If `root` is given, `path` is a resolved path inside that directory, and no symbolic link
-    below `root` is followed when the file is opened.
+    below `root` is followed when the file is opened. `version` is the result of `_version_of`, if
+    the caller already has it.
     """
 
-    __slots__ = ("_packed", "_path", "_request", "_root")
+    __slots__ = ("_packed", "_path", "_request", "_root", "_version")
 
-    def __init__(self, path: str, root: str | None = None) -> None:
+    def __init__(
+        self, path: str, root: str | None = None, version: tuple[int, int] | None = None
+    ) -> None:
         super().__init__(200, "", ())
         self._path = path
         self._root = root
+        self._version = version
         self._packed = False
         self._request: Request | None = None
 
@@ -98,20 +103,21 @@ class FileResponse(Deferred):
         of_file = ("content-type", "content-disposition", "content-encoding")
         return tuple(field for field in self.fields if field[0].lower() not in of_file)
 
+    @parks
     def for_request(self, request: Request) -> Response:
         made = copy(self)
+        if made._request is None and made._version is None:
+            made._version = OFFLOAD.wait(_version_of, self._path, self._root)
         made._request = request
+        made.status = made.preview().status
         return made
 
     def preview(self) -> Response:
         if self._request is None:
             return self
-        try:
-            file, size, changed = OFFLOAD.wait(_open, self._path, self._root)
-        except (OSError, ValueError):
+        if self._version is None:
             return plain(404, self._added)
-        file.close()
-        return self._select(self._request, size, changed)[0]
+        return self._select(self._request, *self._version)[0]
 
     def follow(
         self, me: Process, connection: HttpConnection, request: Request
@@ -195,6 +201,16 @@ def _open(path: str, root: str | None) -> tuple[BinaryIO, int, int]:
         os.close(descriptor)
         raise ValueError("not a regular file")
     return os.fdopen(descriptor, "rb", buffering=0), status.st_size, status.st_mtime_ns
+
+
+def _version_of(path: str, root: str | None) -> tuple[int, int] | None:
+    """Return the size and modification time that `_open` finds, or None if it fails."""
+    try:
+        file, size, changed = _open(path, root)
+    except (OSError, ValueError):
+        return None
+    file.close()
+    return size, changed
 
 
 def _open_below(root: str, path: str) -> int:
@@ -281,7 +297,8 @@ class Folder:
         found = yield from me.trio(to_thread.run_sync, self._find, parts)
         if found is None:
             return plain(404)
-        path, is_index = found
+        response: Response = found[0]
+        is_index = found[1]
         # The route knows its prefix in one spelling only.
         own = self._prefix + _one_spelling(below)
         if is_index and not own.endswith("/"):
@@ -292,10 +309,10 @@ class Folder:
             # client.
             target = f"{own}?{request.head.query}" if request.head.query else own
             return Response(301, "", (("Location", quote(target, safe=f"{_PLAIN}?%")),))
-        return FileResponse(path, self._root)
+        return response
 
-    def _find(self, parts: list[str]) -> tuple[str, bool] | None:
-        """Return the resolved path of the requested file, and whether it is a directory's index.
+    def _find(self, parts: list[str]) -> tuple[Response, bool] | None:
+        """Return the response for the requested file, and whether it is a directory's index.
 
         Return None if there is no such file, or if a symbolic link leads out of the root.
         """
@@ -307,4 +324,4 @@ class Folder:
         # `realpath` drops a trailing slash, so `isfile` checks the path as it was requested.
         if os.path.commonpath((path, self._root)) != self._root or not os.path.isfile(requested):
             return None
-        return path, is_index
+        return FileResponse(path, self._root, _version_of(path, self._root)), is_index

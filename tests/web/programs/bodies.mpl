@@ -21,6 +21,7 @@ fn observe(request, next) do
   end
   response
     |> HTTP.with_header("X-Status", "${Response.status(response)}")
+    |> HTTP.with_header("X-Field", "${response.status}")
     |> HTTP.with_header("X-Type", "${Response.header(response, "content-TYPE")}")
     |> HTTP.with_header("X-Length", length)
 end
