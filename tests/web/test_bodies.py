@@ -12,6 +12,7 @@ import pytest
 from tests.cluster.mesh_programs import Program, killing_programs
 from tests.web.browser import running_browser
 from tests.web.http_client import Client, port_of, request
+from tests.web.websocket_client import handshake
 
 PROGRAM = Path(__file__).parent / "programs" / "bodies.mpl"
 
@@ -109,6 +110,13 @@ def test_middleware_sees_what_the_client_receives(
     assert answer.fields["x-field"] == str(status)
     content_type = answer.fields.get("content-type")
     assert answer.fields["x-type"] == (f"Some({content_type})" if content_type else "None")
+
+
+def test_headers_from_middleware_reach_a_websocket_client(port: int) -> None:
+    with Client(port) as client:
+        client.send(handshake("/live"))
+        status, fields = client.head()
+    assert (status, fields["x-status"]) == (101, "101")
 
 
 def test_middleware_reads_the_body_unless_it_is_a_file(port: int) -> None:

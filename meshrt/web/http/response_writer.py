@@ -92,7 +92,13 @@ def _start(
         lines.append(date_field(second))
     if closing:
         lines.append("Connection: close")
-    for name, value in typed(status, fields, binary):
+    return encoded("\r\n".join([*lines, ""])) + field_lines(typed(status, fields, binary), secure)
+
+
+def field_lines(fields: Fields, secure: bool) -> bytes:
+    """Serialize the program's fields. `secure` marks cookies `Secure`. Raises `WrongResponse`."""
+    lines = []
+    for name, value in fields:
         if TOKEN.fullmatch(name) is None:
             raise WrongResponse(f"{name!r} is no name of a header")
         if _WRONG_VALUE.search(value):
@@ -101,8 +107,8 @@ def _start(
         if secure and lower == "set-cookie" and not _SECURE.search(value):
             value += "; Secure"
         if lower not in _OWN:
-            lines.append(f"{name}: {value}")
-    return encoded("\r\n".join([*lines, ""]))
+            lines.append(f"{name}: {value}\r\n")
+    return encoded("".join(lines))
 
 
 def protocol_error_response(status: int) -> bytes:

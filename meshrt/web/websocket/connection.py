@@ -236,10 +236,10 @@ class WebSocketConnection(Connection):
         self.begin(head)
         self.process = spawn(run_connection, self, head)
 
-    def begin(self, head: Head) -> None:
-        """Accept the handshake `head`. Frames follow."""
+    def begin(self, head: Head, lines: bytes = b"") -> None:
+        """Accept the handshake `head`, and add the header `lines` to the response."""
         self.protocol = handshake.select_protocol(head, self.server.callbacks.options)
-        self.send(handshake.accept_response(head, self.protocol))
+        self.send(handshake.accept_response(head, self.protocol, lines))
         self.due = monotonic() + QUIET
         self.number = enter(self)
 

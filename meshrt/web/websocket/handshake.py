@@ -87,11 +87,11 @@ def select_protocol(head: Head, options: Options) -> str | None:
     return next((name for name in options.protocols if name in offered), None)
 
 
-def accept_response(head: Head, protocol: str | None) -> bytes:
-    """Return the response that accepts a handshake with the subprotocol `protocol`."""
+def accept_response(head: Head, protocol: str | None, lines: bytes) -> bytes:
+    """Return the response that accepts a handshake, with a subprotocol and more header lines."""
     key = head.fields["sec-websocket-key"].encode()
     selected = f"Sec-WebSocket-Protocol: {protocol}\r\n" if protocol else ""
     return (
         b"HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
-        b"Sec-WebSocket-Accept: %b\r\n%b%b\r\n\r\n"
-    ) % (b64encode(sha1(key + _GUID).digest()), selected.encode(), date_field().encode())
+        b"Sec-WebSocket-Accept: %b\r\n%b%b\r\n%b\r\n"
+    ) % (b64encode(sha1(key + _GUID).digest()), selected.encode(), date_field().encode(), lines)

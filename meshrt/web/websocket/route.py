@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Generator
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Final
 
 from meshrt.sockets.reactor import current_reactor
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.http.response import Deferred, Response
+from meshrt.web.http.response_writer import field_lines
 from meshrt.web.websocket import handshake
 from meshrt.web.websocket.connection import (
     Callbacks,
@@ -22,6 +23,17 @@ if TYPE_CHECKING:
     from meshrt.process.core.process import Process
     from meshrt.web.http.connection import HttpConnection
     from meshrt.web.http.request_parser import Request
+
+# The handshake determines these fields, whatever middleware sets.
+_HANDSHAKE_FIELDS: Final = frozenset(
+    {
+        "date",
+        "upgrade",
+        "sec-websocket-accept",
+        "sec-websocket-extensions",
+        "sec-websocket-protocol",
+    }
+)
 
 
 class Upgrade(Deferred):
@@ -37,12 +49,14 @@ class Upgrade(Deferred):
     def follow(
         self, me: Process, connection: HttpConnection, request: Request
     ) -> Generator[Any, Any, object]:
-        """The process of the connection runs the callbacks from now on."""
+        """Accept the handshake, and run the callbacks in the process of the connection."""
+        added = tuple(field for field in self.fields if field[0].lower() not in _HANDSHAKE_FIELDS)
+        lines = field_lines(added, request.secure)
         server = Server(current_reactor(), self._callbacks)
         buffer = connection.buffer
         upgraded = WebSocketConnection(server, connection.detach())
         upgraded.process = me
-        upgraded.begin(request.head)
+        upgraded.begin(request.head, lines)
         if buffer:
             upgraded.buffer = buffer
             upgraded.received()

@@ -41,6 +41,7 @@ fn main() do
     |> HTTP.on_upload("/upload", 30000000, parts)
     |> HTTP.on_get("/missing", fn _ -> HTTP.file("${folder}/missing") end)
     |> HTTP.on_get("/panic", fn _ -> panic("no tea") end)
+    |> HTTP.ws_route("/live", fn _ -> 1 end, fn _, _ -> 1 end, fn _ -> 1 end)
     |> HTTP.static("/files", folder)
     |> HTTP.serve(0)
 end
