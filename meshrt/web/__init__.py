@@ -3,4 +3,5 @@
 http       the HTTP/1.1 server
 websocket  the WebSocket server and client
 client     the HTTP client
+headers    the header map of a response
 """

@@ -12,7 +12,6 @@ import httpx2
 import trio
 
 from meshrt.values import Err, Ok, Variant
-from meshrt.values.collections.map import Map
 from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
 from meshrt.web.client import errors
 from meshrt.web.client.body import BodyReader
@@ -20,6 +19,7 @@ from meshrt.web.client.charsets import TextDecoder
 from meshrt.web.client.errors import RequestError
 from meshrt.web.client.pool import Pool
 from meshrt.web.client.requests import Request
+from meshrt.web.headers import combine
 
 MOST_BODY: Final = 64 << 20
 """Bytes of a body that is read as a whole, once it has been decompressed."""
@@ -95,16 +95,18 @@ async def _receive(pool: Pool, request: Request) -> HttpBytesResponse:
             if body.tell() + len(piece) > MOST_BODY:
                 raise RequestError(f"the body is larger than {MOST_BODY >> 20} MiB")
             body.write(piece)
-    return HttpBytesResponse(response.status_code, body.getvalue(), _combine(response.headers))
+    headers = combine((_text(name), _text(value)) for name, value in response.headers.raw)
+    return HttpBytesResponse(response.status_code, body.getvalue(), headers)
 
 
-def _combine(headers: httpx2.Headers) -> Map:
-    """Join the values of repeated headers (RFC 9110, section 5.3)."""
-    combined = dict(headers.items())
-    if "set-cookie" in combined:
-        # A cookie may contain commas.
-        combined["set-cookie"] = "\n".join(headers.get_list("set-cookie"))
-    return Map.from_pairs(combined.items())
+def _text(value: bytes) -> str:
+    """Decode a header as UTF-8, or else as ISO-8859-1 (RFC 9110, section 5.5).
+
+    `httpx2` picks one charset for all headers, so that one invalid byte garbles the others."""
+    try:
+        return value.decode()
+    except UnicodeDecodeError:
+        return value.decode("latin-1")
 
 
 async def _decode(response: HttpBytesResponse) -> str:

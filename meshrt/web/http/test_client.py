@@ -9,6 +9,7 @@ from meshrt.process.core.suspending import call
 from meshrt.values import Map, Panic
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.values.structs.http_response import HttpBytesResponse, HttpResponse
+from meshrt.web.headers import combine
 from meshrt.web.http.request_parser import BadRequest, HttpError, Request, RequestParser
 from meshrt.web.http.response import Deferred, Response, WrongResponse
 from meshrt.web.http.response_writer import SWITCHING, rejection, render
@@ -105,5 +106,5 @@ def dispatch_bytes(
     if not any(name.lower() == "date" for name, _ in response.fields):
         rows = [row for row in rows if not row.startswith("Date: ")]
     pairs = [row.split(": ", 1) for row in rows if row != "Connection: close"]
-    found = Map.from_pairs((name.lower(), value) for name, value in pairs)
+    found = combine((name, value) for name, value in pairs)
     return HttpBytesResponse(int(status.split(" ")[1]), rest, found)

@@ -331,3 +331,23 @@ def test_an_interrupt_ends_a_program_that_waits(tmp_path: Path) -> None:
         program.send_signal(signal.SIGINT)
         output, _ = program.communicate(timeout=60)
     assert (program.returncode, output) == (130, b"")
+
+
+def test_client_and_dispatch_keep_every_header(run: Run) -> None:
+    program = """
+fn cookies(_) do
+  HTTP.response(204, "")
+    |> HTTP.with_header("Set-Cookie", "a=é")
+    |> HTTP.with_header("Set-Cookie", "b=é")
+end
+
+fn main() do
+  println(Map.get(Http.send(Http.build(:get, "URL"))?.headers, "set-cookie"))
+  let site = HTTP.router() |> HTTP.on_get("/", cookies)
+  println(Map.get(HTTP.dispatch(site, "GET", "/", "").headers, "set-cookie"))
+  Ok(())
+end
+"""
+    head = b"HTTP/1.1 204 OK\r\nSet-Cookie: a=\xc3\xa9\r\nSet-Cookie: b=\xe9\r\n\r\n"
+    with Server(lambda _request: head) as server:
+        assert run(program, server) == "a=é\nb=é\n" * 2
