@@ -19,8 +19,8 @@ if TYPE_CHECKING:
 
 @mesh("Http.build", "(Atom, String) -> Int")
 def build(method: Atom, url: str) -> int:
-    """A new request, as a handle for the other functions. The method is `:get`, `:post`, `:put`,
-    `:patch`, `:delete`, `:head` or `:options`.
+    """Creates a request, and returns its handle for the other functions. The method, such as
+    `:get`, `:post` or `:propfind`, is sent in upper case. Sending `:connect` returns `Err`.
 
     Example: Http.build(:get, "http://localhost") != Http.build(:get, "http://localhost")
     """

@@ -141,6 +141,9 @@ def _parse_url(text: str) -> httpx2.URL:
 
 def _message(client: httpx2.AsyncClient, request: Request) -> httpx2.Request:
     url = _parse_url(request.url)
+    # CONNECT opens a tunnel, which the program could not use.
+    if _NAME.fullmatch(request.method) is None or request.method == "CONNECT":
+        raise RequestError(f"unsupported method: {_on_one_line(request.method)}")
     for name, value in request.headers:
         if _NAME.fullmatch(name) is None:
             raise RequestError(f'"{_on_one_line(name)}" is no name of a header')

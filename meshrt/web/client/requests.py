@@ -15,8 +15,6 @@ from meshrt.web.client.errors import MAX_URL
 DEFAULT_TIMEOUT: Final = 30_000
 """Milliseconds."""
 
-METHODS: Final = frozenset({"GET", "POST", "PUT", "PATCH", "DELETE", "HEAD", "OPTIONS"})
-
 # An Int that means something else in a program is no handle by accident.
 NUMBERS: Final = count(1 << 32)
 
@@ -33,7 +31,7 @@ class Request:
     __slots__ = ("body", "follows_redirects", "headers", "method", "timeout", "url")
 
     def __init__(self, method: str, url: str) -> None:
-        self.method = method if method in METHODS else "GET"
+        self.method = method
         self.url = url
         self.headers: list[tuple[str, str]] = []
         self.body: str | bytes = ""

@@ -570,3 +570,10 @@ def test_a_connection_with_unasked_bytes_is_not_kept(first: bytes, connections: 
     assert isinstance(outcome, Ok), outcome
     assert outcome._0.body == "b"
     assert [request.connection for request in server.requests] == connections
+
+
+def test_method_is_never_replaced() -> None:
+    with Server(lambda request: answer(200, request.method)) as server:
+        assert response(Request("PROPFIND", server.url)).body == "PROPFIND"
+        for method in ("CONNECT", "É"):
+            assert failure(Request(method, server.url)) == f"unsupported method: {method}"

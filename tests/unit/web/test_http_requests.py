@@ -37,7 +37,7 @@ def test_where_a_query_goes() -> None:
 
 
 def test_methods() -> None:
-    assert [Request(name, "").method for name in ("PUT", "BREW")] == ["PUT", "GET"]
+    assert [Request(name, "").method for name in ("PUT", "BREW")] == ["PUT", "BREW"]
 
 
 def test_a_second_json_body_replaces_the_first() -> None:
