@@ -224,46 +224,68 @@ def stream(me: Process, request: int, function: Callable[..., Any]) -> Generator
     """Sends a request, and passes the body to the function in pieces of at most 8192 bytes until
     the function returns "stop". The function runs in a new process, which keeps the program alive.
     Returns a handle for `Http.cancel`, or 0 if no response arrived. If the body is truncated or
-    invalid in its charset, the stream stops and reports the error on standard error.
+    invalid in its charset, the stream stops and reports the error on standard error. To handle the
+    error in the program, pass a third argument.
 
     Example: Http.stream(7, fn _ -> "ok" end) == 0
     """
-    return (yield from _stream(me, request, function, is_binary=False))
+    return (yield from _stream(me, request, function, None, is_binary=False))
 
 
-@mesh("Http.stream_binary", "(Int, (Bytes) -> String) -> Int", suspends=True)
-def stream_binary(
-    me: Process, request: int, function: Callable[..., Any]
+@mesh(
+    "Http.stream/3", "(Int, (String) -> String, (Result<Int, String>) -> A) -> Int", suspends=True
+)
+def stream_then(
+    me: Process, request: int, function: Callable[..., Any], on_done: Callable[..., Any]
 ) -> Generator[Any, Any, int]:
-    """Streams a body like `Http.stream`, but passes the pieces as `Bytes`.
+    """Streams a body like `Http.stream`, and then calls the last function once. It receives
+    `Ok(status)` if the whole body arrived, whatever the status, and otherwise `Err(reason)`. The
+    reason is "cancelled" after "stop" or `Http.cancel`.
 
-    Example: Http.stream_binary(7, fn _ -> "ok" end) == 0
+    Example: Http.stream(7, fn _ -> "ok" end, fn _ -> () end) == 0
     """
-    return (yield from _stream(me, request, function, is_binary=True))
+    return (yield from _stream(me, request, function, on_done, is_binary=False))
 
 
-def _stream(
-    me: Process, request: int, function: Callable[..., Any], *, is_binary: bool
-) -> Generator[Any, Any, int]:
-    from meshrt.web.client.requests import REQUESTS
-
-    known = REQUESTS.take(request)
-    if known is None:
-        return 0
-    from meshrt.web.client.streams import start
-
-    return (yield from start(me, known, function, is_binary))
-
-
-@mesh("Http.stream_bytes", "(Int, (String) -> String) -> Int", suspends=True)
+@mesh("Http.stream_bytes", "(Int, (Bytes) -> String) -> Int", suspends=True)
 def stream_bytes(
     me: Process, request: int, function: Callable[..., Any]
 ) -> Generator[Any, Any, int]:
-    """Streams a body as text, exactly like `Http.stream`. For `Bytes`, use `Http.stream_binary`.
+    """Streams a body like `Http.stream`, but passes the pieces as `Bytes`. For compatibility, a
+    function that uses its argument as a string receives text, as from `Http.stream`.
 
     Example: Http.stream_bytes(7, fn _ -> "ok" end) == 0
     """
-    return (yield from stream(me, request, function))
+    return (yield from _stream(me, request, function, None, is_binary=True))
+
+
+@mesh(
+    "Http.stream_bytes/3",
+    "(Int, (Bytes) -> String, (Result<Int, String>) -> A) -> Int",
+    suspends=True,
+)
+def stream_bytes_then(
+    me: Process, request: int, function: Callable[..., Any], on_done: Callable[..., Any]
+) -> Generator[Any, Any, int]:
+    """Streams a body as `Bytes`, and then calls the last function as `Http.stream` does.
+
+    Example: Http.stream_bytes(7, fn _ -> "ok" end, fn _ -> () end) == 0
+    """
+    return (yield from _stream(me, request, function, on_done, is_binary=True))
+
+
+def _stream(
+    me: Process,
+    request: int,
+    function: Callable[..., Any],
+    on_done: Callable[..., Any] | None,
+    *,
+    is_binary: bool,
+) -> Generator[Any, Any, int]:
+    from meshrt.web.client.requests import REQUESTS
+    from meshrt.web.client.streams import start
+
+    return (yield from start(me, REQUESTS.take(request), function, on_done, is_binary))
 
 
 @mesh("Http.cancel", "(Int) -> ()", process=True)

@@ -9,6 +9,7 @@ trait_methods                 what both ask: which impls have the method
 operators                     `a + b` on types of the program
 conversions, default_calls    `into()` and `?`; `default()`: the type that is expected decides
 derived_functions             `Type.from_json(text)`
+stream_bytes                  `Http.stream_bytes` with a callback that takes text
 arguments                     arguments against parameters
 duplicate_keys                warnings about duplicate keys in literals and keyword arguments
 sendable                      what may go to other processes and nodes

@@ -52,6 +52,7 @@ from meshc.types.resolution.derived_functions import (
     use_static,
 )
 from meshc.types.resolution.methods_by_name import free_method, method_of_parameter, static_method
+from meshc.types.resolution.stream_bytes import stream_bytes
 from meshc.types.resolution.unknown_names import (
     report_no_member,
     report_undefined,
@@ -263,6 +264,9 @@ def member(
         method = conversion_function(cx, node, qualifier, value)
         if method is not None:
             return method
+    elif isinstance(value, LibraryInfo) and value.function.name == "Http.stream_bytes":
+        if (arity or _expected_arity(hint)) in (None, 2):
+            return stream_bytes(cx, node)
     elif isinstance(value, LibraryInfo) and value.function.name in _OPERATIONS:
         # An impl decides on the result of `Mul.mul(a, b)`, as it does on that of `a * b`.
         value = None

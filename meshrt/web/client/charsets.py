@@ -63,7 +63,7 @@ class TextDecoder:
         except (UnicodeError, RuntimeError):
             raise RequestError(
                 f"the body is not valid {self._charset}; "
-                "use Http.send_bytes or Http.stream_binary for binary data"
+                "use Http.send_bytes or Http.stream_bytes for binary data"
             ) from None
 
 

@@ -14,15 +14,16 @@ from typing import Any, Final
 import httpx2
 import trio
 
-from meshrt.process import Process, Suspending, scheduler, spawn
+from meshrt.process import Process, scheduler, spawn
 from meshrt.process.core.reason import KILLED
 from meshrt.process.core.run_state import per_run
+from meshrt.process.core.suspending import call
 from meshrt.system.stdio import write_error
 from meshrt.values import Err, Ok, Variant
 from meshrt.values.preemption_marks import preemptible_in_callback
 from meshrt.web.client.body import BodyReader
 from meshrt.web.client.charsets import TextDecoder
-from meshrt.web.client.errors import RequestError, text_of
+from meshrt.web.client.errors import INVALID_HANDLE, RequestError, text_of
 from meshrt.web.client.exchange import attempt, one_shot
 from meshrt.web.client.requests import NUMBERS, Request
 
@@ -45,9 +46,13 @@ async def _open(request: Request) -> Variant:
 class Stream:
     """A body that is passed to a function, as Bytes if `is_binary` and otherwise as Strings.
 
-    `starter` is the process that waits until the body begins."""
+    `starter` is the process that waits until the body begins. `outcome` is `Ok(status)` once the
+    whole body has arrived, and otherwise `Err(reason)`. `failure` is the reason if reading the
+    body failed."""
 
     def __init__(self, starter: Process, is_binary: bool) -> None:
+        self.outcome: Variant = Err("cancelled")
+        self.failure = ""
         self.handle = next(NUMBERS)
         self._starter = starter
         self._is_binary = is_binary
@@ -57,10 +62,11 @@ class Stream:
         self._waiting: trio.CancelScope | None = None
         self._is_cancelled = False
 
-    async def open(self, request: Request) -> bool:
-        """Send the request, and return whether a response arrived."""
-        outcome = await _open(request)
+    async def open(self, request: Request | None) -> bool:
+        """Send the request, which is None for an invalid handle. Return whether it was answered."""
+        outcome = Err(INVALID_HANDLE) if request is None else await _open(request)
         if not isinstance(outcome, Ok):
+            self.outcome = outcome
             return False
         self._response = response = outcome._0
         self._reader = BodyReader(response)
@@ -73,6 +79,10 @@ class Stream:
         _STREAMS[self.handle] = self
         self._starter.answer(self, self.handle)
 
+    def abandon(self) -> None:
+        """Resume the starter with 0, unless it already has the handle."""
+        self._starter.answer(self, 0)
+
     async def read(self) -> str | bytes:
         """Return the next piece. It is empty at the end, after a failure and after `cancel`."""
         piece: str | bytes = ""
@@ -81,16 +91,17 @@ class Stream:
                 try:
                     piece = await self._read_piece()
                 except (httpx2.HTTPError, httpx2.StreamError, RequestError) as failure:
-                    # The function has no parameter for an error.
-                    message = f"[mesh-rt] Http.stream broke off: {text_of(failure)}\n"
-                    write_error(message, report=True)
+                    self.failure = text_of(failure)
+                    self.outcome = Err(self.failure)
         return "" if self._is_cancelled else piece
 
     async def _read_piece(self) -> str | bytes:
-        assert self._reader is not None
+        assert self._response is not None and self._reader is not None
         while True:
             data = await self._reader.read(_PIECE)
             piece = data if self._decoder is None else self._decoder.decode(data, not data)
+            if not (piece or data or self._is_cancelled):
+                self.outcome = Ok(self._response.status_code)
             if piece or not data:
                 return piece
 
@@ -103,7 +114,7 @@ class Stream:
     def ended(self, _process: Process) -> None:
         """Release the stream after its process has exited."""
         _STREAMS.pop(self.handle, None)
-        self._starter.answer(self, 0)
+        self.abandon()
         if self._response is not None and not self._response.is_closed:
             scheduler.nursery.start_soon(self._close)
 
@@ -114,13 +125,18 @@ class Stream:
 
 
 def start(
-    me: Process, request: Request, function: Callable[..., Any], is_binary: bool
+    me: Process,
+    request: Request | None,
+    function: Callable[..., Any],
+    on_done: Callable[..., Any] | None,
+    is_binary: bool,
 ) -> Generator[Any, Any, int]:
     """Send a request, and start a process that passes the pieces of the body to `function`.
 
+    That process finally calls `on_done` with the `outcome` of the stream.
     Returns a handle for `cancel` when the response begins, or 0 if none arrives."""
     stream = Stream(me, is_binary)
-    process = spawn(_run, stream, request, function)
+    process = spawn(_run, stream, request, function, on_done)
     process.at_exit(stream.ended)
     me.awaiting = stream
     try:
@@ -133,18 +149,28 @@ def start(
 
 @preemptible_in_callback
 def _run(
-    me: Process, stream: Stream, request: Request, function: Callable[..., Any]
+    me: Process,
+    stream: Stream,
+    request: Request | None,
+    function: Callable[..., Any],
+    on_done: Callable[..., Any] | None,
 ) -> Generator[Any, Any, None]:
-    if not (yield from me.trio(stream.open, request)):
-        return
-    stream.begin()
-    while piece := (yield from me.trio(stream.read)):
-        if function.__class__ is Suspending:
-            result = yield from function.generator(me, piece)
-        else:
-            result = function(piece)
-        if result == "stop":
-            return
+    try:
+        if (yield from me.trio(stream.open, request)):
+            stream.begin()
+            while piece := (yield from me.trio(stream.read)):
+                if (yield from call(me, function, piece)) == "stop":
+                    break
+    except Exception:
+        if on_done is not None:
+            yield from call(me, on_done, Err("the callback panicked"))
+        raise
+    # `on_done` may wait for the starter.
+    stream.abandon()
+    if on_done is not None:
+        yield from call(me, on_done, stream.outcome)
+    elif stream.failure:
+        write_error(f"[mesh-rt] Http.stream broke off: {stream.failure}\n", report=True)
 
 
 def cancel(handle: int) -> None:

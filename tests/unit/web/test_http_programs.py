@@ -266,7 +266,7 @@ fn main() do
   let moved = Http.build(:get, "URL/moved") |> Http.follow_redirects(false) |> Http.send()
   println(Map.get(moved?.headers, "location"))
   Http.stream(request, fn _ -> panic("not text") end)
-  Http.stream_binary(request, fn piece ->
+  Http.stream_bytes(request, fn piece ->
     println(Hex.encode(piece))
     "ok"
   end)
@@ -279,6 +279,50 @@ end
     *lines, streamed = output.split("\n", 4)
     assert lines == [*["200 89504eff"] * 2, "true Err(http status: 404)", "/new"]
     assert streamed.replace("\n", "") == "89504eff"
+
+
+def test_stream_tells_the_program_how_it_ended(run: Run) -> None:
+    program = """
+fn show(result :: Result<Int, String>) = println("${result}")
+
+fn main() do
+  Http.stream_bytes(Http.build(:get, "URL/whole"), fn _ -> "ok" end, show)
+  Http.stream_bytes(Http.build(:get, "URL/whole"), fn _ -> "stop" end, show)
+  Http.stream_bytes(Http.build(:get, "URL/whole"), fn _ -> panic("no") end, show)
+  Http.stream_bytes(7, fn _ -> "ok" end, show)
+  Http.stream(Http.build(:get, "URL/cut"), fn _ -> "ok" end, show)
+end
+"""
+    whole = answer(404, "tea")
+
+    def respond(request: Received) -> bytes | Callable[[Connection], None]:
+        return whole if request.target == "/whole" else lambda peer: peer.wfile.write(whole[:-1])
+
+    with Server(respond) as server:
+        lines = run(program, server, errors=": no\n").splitlines()
+    (cut,) = (line for line in lines if "(received 2 bytes, expected 3)" in line)
+    errors = ["cancelled", "the callback panicked", "invalid request handle"]
+    assert sorted(lines) == sorted([cut, "Ok(404)", *(f"Err({error})" for error in errors)])
+
+
+def test_stream_bytes_passes_text_to_a_callback_that_expects_it(run: Run) -> None:
+    program = """
+fn show(text) do
+  println(text)
+  "ok"
+end
+
+fn main() do
+  let request = Http.build(:get, "URL")
+  Http.stream_bytes(request, show)
+  Http.stream_bytes(request, fn piece -> show(piece.to_upper()) end)
+  Http.stream_bytes(request, fn piece -> show(Hex.encode(piece)) end)
+  request |> Http.stream_bytes(fn piece -> show("<${piece}>") end)
+  Http.stream_bytes(request, fn piece -> show("${Bytes.length(piece)}") end)
+end
+"""
+    with Server(lambda _request: answer(200, "é")) as server:
+        assert set(run(program, server).split()) == {"é", "É", "c3a9", "<é>", "2"}
 
 
 def test_downloads(run: Run, tmp_path: Path) -> None:
