@@ -155,6 +155,7 @@ def change(api: Api) -> None:
     assert api.delete("/todos/1") == (404, {"error": "no todo 1"})
     assert api.get("/todos/1") == (404, {"error": "no todo 1"})
     assert api.get("/nothing") == (404, {"error": "no route for GET /nothing"})
+    assert api.get("/todos/2/toggle") == (405, {"error": "no route for GET /todos/2/toggle"})
 
 
 def refuse(api: Api) -> None:

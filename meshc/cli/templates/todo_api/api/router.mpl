@@ -1,17 +1,22 @@
 import Api.Todos
 from Api.Health import handle_health
 
-fn not_here(request :: Request) -> Response do
-  HTTP.response(
-    404,
-    json { error: "no route for ${Request.method(request)} ${Request.path(request)}" }
-  )
+# Turns the router's own errors into JSON. A catch-all route would hide the 405.
+fn json_errors(request :: Request, next) -> Response do
+  let response = next(request)
+  let error = json { error: "no route for ${Request.method(request)} ${Request.path(request)}" }
+  case (response.status, Response.header(response, "Allow"), Response.body(response)) do
+    (405, Some(methods), _) -> HTTP.response(405, error)
+      |> HTTP.with_header("Allow", methods)
+    (404, _, Ok("Not Found")) -> HTTP.response(404, error)
+    _ -> response
+  end
 end
 
 pub fn build_router() do
   HTTP.router()
     |> HTTP.use(Todos.limit_writes)
-    |> HTTP.route("/*", not_here)
+    |> HTTP.use(json_errors)
     |> HTTP.on_get("/health", handle_health)
     |> HTTP.on_get("/todos", Todos.handle_list)
     |> HTTP.on_post("/todos", Todos.handle_create)
