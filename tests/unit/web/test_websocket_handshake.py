@@ -15,7 +15,8 @@ def head(**fields: str) -> Head:
     """Return a valid handshake with these additional headers."""
     parsed = RequestParser(lambda _method, _path: NOWHERE).read(handshake_bytes())
     assert parsed is not None
-    parsed[0].fields = {**parsed[0].fields, **{k.replace("_", "-"): v for k, v in fields.items()}}
+    assert isinstance(parsed[0].fields, dict)
+    parsed[0].fields.update((name.replace("_", "-"), value) for name, value in fields.items())
     return parsed[0]
 
 
