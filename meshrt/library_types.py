@@ -202,7 +202,12 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
             fixed=_ORDERED,
             is_scalar=True,
         ),
-        LibraryType("DateTime", ("builtins.int",), traits=_ORDERED | _JSON, is_scalar=True),
+        LibraryType(
+            "DateTime",
+            ("builtins.int", "meshrt.calendar.precise_instant.PreciseInstant"),
+            traits=_ORDERED | _JSON,
+            is_scalar=True,
+        ),
         LibraryType("Pid", ("meshrt.process.Pid",), ("M",), is_scalar=True, has_subclasses=True),
         LibraryType("Request", ("meshrt.web.http.request_parser.Request",), unsendable="a request"),
         LibraryType(

@@ -749,7 +749,7 @@ def _may_hold_ints(type_: Type) -> bool:
             return True
         known = LIBRARY_TYPES[type_.name]
         if known.is_scalar:
-            return known.classes == LIBRARY_TYPES["Int"].classes
+            return "builtins.int" in known.classes
         return not type_.args or any(_may_hold_ints(arg) for arg in type_.args)
     if isinstance(type_, TTuple):
         return any(_may_hold_ints(item) for item in type_.items)

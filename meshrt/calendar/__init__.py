@@ -8,5 +8,7 @@ depends on the locale.
     format_codes   the directives of patterns such as `%Y-%m-%d`
     format, parse  formatting and parsing with such patterns
     iso8601        timestamps such as `2024-03-10T06:00:00Z`
+    precise_instant
+                   instants between two whole milliseconds
     zones          time zones
 """

@@ -3,6 +3,12 @@ March (H. Hinnant, "chrono-Compatible Low-Level Date Algorithms", 2013)."""
 
 from __future__ import annotations
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from meshrt.calendar.precise_instant import PreciseInstant
+
+    Instant = int | PreciseInstant
+
 __mesh_preemptible__ = True
 
 DAY = 86_400_000
@@ -15,6 +21,26 @@ LAST = 8210266876799999
 """The last millisecond of the year 262142."""
 
 _MONTHS = (31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31)
+
+
+def from_microseconds(count: int) -> Instant:
+    """Return the DateTime for microseconds since 1970: an `int` if it is a whole millisecond."""
+    if count % 1000 == 0:
+        return count // 1000
+    # Importing `fractions` takes several milliseconds.
+    from meshrt.calendar.precise_instant import PreciseInstant
+
+    return PreciseInstant(count, 1000)
+
+
+def to_microseconds(instant: Instant) -> int:
+    """Return the microseconds since 1970."""
+    return instant.numerator * 1000 // instant.denominator
+
+
+def in_range(instant: Instant) -> bool:
+    """Return whether an instant lies in the years -262143 to 262142."""
+    return FIRST <= instant < LAST + 1
 
 
 def days_from_civil(year: int, month: int, day: int) -> int:

@@ -10,6 +10,7 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+    from meshrt.calendar.civil import Instant
     from meshrt.calendar.zones import Zone
 
 __mesh_preemptible__ = True
@@ -20,8 +21,8 @@ _VALUES: dict[str, Callable[[Moment], int]] = {
     "H": lambda moment: moment.hour,
     "M": lambda moment: moment.minute,
     "S": lambda moment: moment.second,
-    "L": lambda moment: moment.millisecond,
-    "f": lambda moment: moment.millisecond * 1000,
+    "L": lambda moment: moment.microsecond // 1000,
+    "f": lambda moment: moment.microsecond,
     "y": lambda moment: moment.year % 100,
     "j": lambda moment: moment.day_of_year,
     "I": lambda moment: (moment.hour + 11) % 12 + 1,
@@ -37,7 +38,7 @@ _TEXTS: dict[str, Callable[[Moment], str]] = {
 }
 
 
-def write(instant: int, pattern: str, zone: Zone | None = None) -> str:
+def write(instant: Instant, pattern: str, zone: Zone | None = None) -> str:
     """The text of an instant by the clocks of `zone`, or UTC. Raises UnknownCode."""
     moment = Moment(instant) if zone is None else zone.moment(instant)
     text = []

@@ -4,13 +4,18 @@ from __future__ import annotations
 
 from meshrt.calendar.civil import (
     DAY,
-    FIRST,
-    LAST,
     civil_from_days,
     days_from_civil,
+    from_microseconds,
+    in_range,
     is_date,
+    to_microseconds,
     year_text,
 )
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from meshrt.calendar.civil import Instant
 
 __mesh_preemptible__ = True
 
@@ -18,22 +23,24 @@ __mesh_preemptible__ = True
 _MAX_LENGTH = 1000
 
 
-def format_instant(instant: int) -> str:
-    """Format milliseconds since 1970 in UTC: `2024-03-10T06:00:00.999Z`."""
-    days, rest = divmod(instant, DAY)
+def format_instant(instant: Instant) -> str:
+    """Format an instant in UTC: `2024-03-10T06:00:00.999Z`, or `.999001Z` with microseconds."""
+    whole, microseconds = divmod(to_microseconds(instant), 1000)
+    days, rest = divmod(whole, DAY)
     year, month, day = civil_from_days(days)
     seconds, milliseconds = divmod(rest, 1000)
     minutes, second = divmod(seconds, 60)
     hour, minute = divmod(minutes, 60)
     date = f"{year_text(year)}-{month:02}-{day:02}"
-    return f"{date}T{hour:02}:{minute:02}:{second:02}.{milliseconds:03}Z"
+    fraction = f"{milliseconds:03}{microseconds:03}".removesuffix("000")
+    return f"{date}T{hour:02}:{minute:02}:{second:02}.{fraction}Z"
 
 
-def parse_instant(text: str) -> int | None:
-    """Return the milliseconds since 1970 of a timestamp, or None if it is invalid.
+def parse_instant(text: str) -> Instant | None:
+    """Return the instant of a timestamp, or None if it is invalid.
 
     The format is `YYYY-MM-DD`, `T`, `HH:MM:SS`, an optional fraction, and an offset. A year
-    outside 0 to 9999 has a sign and four to six digits.
+    outside 0 to 9999 has a sign and four to six digits. Digits after the microseconds are dropped.
     """
     if not 20 <= len(text) <= _MAX_LENGTH or not text.isascii():
         return None
@@ -51,13 +58,13 @@ def parse_instant(text: str) -> int | None:
     rest = text[19:]
     if date is None or time is None:
         return None
-    milliseconds = 0
+    microseconds = 0
     if rest[0] == ".":
         offset_text = rest[1:].lstrip("0123456789")
         fraction = rest[1 : len(rest) - len(offset_text)]
         if not fraction:
             return None
-        milliseconds = int(fraction[:3].ljust(3, "0"))
+        microseconds = int(fraction[:6].ljust(6, "0"))
         rest = offset_text
     offset = _offset(rest)
     year, month, day = (sign or 1) * date[0], date[1], date[2]
@@ -70,10 +77,10 @@ def parse_instant(text: str) -> int | None:
         return None
     minutes = hour * 60 + minute
     if second == 60:
-        minutes, second, milliseconds = minutes + 1, 0, 0
+        minutes, second, microseconds = minutes + 1, 0, 0
     seconds = days_from_civil(year, month, day) * 86400 + minutes * 60 + second - offset
-    instant = seconds * 1000 + milliseconds
-    return instant if FIRST <= instant <= LAST else None
+    instant = from_microseconds(seconds * 1_000_000 + microseconds)
+    return instant if in_range(instant) else None
 
 
 def _offset(text: str) -> int | None:

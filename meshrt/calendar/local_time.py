@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
-from meshrt.calendar.civil import DAY, civil_from_days, days_from_civil
+from meshrt.calendar.civil import DAY, civil_from_days, days_from_civil, to_microseconds
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from meshrt.calendar.civil import Instant
 
 __mesh_preemptible__ = True
 
@@ -12,16 +16,16 @@ class Moment:
     their time."""
 
     __slots__ = (
-        *("day", "days", "hour", "millisecond", "minute", "month", "offset", "second", "year"),
+        *("day", "days", "hour", "microsecond", "minute", "month", "offset", "second", "year"),
         "zone",
     )
 
-    def __init__(self, instant: int, offset: int = 0, zone: str = "UTC") -> None:
+    def __init__(self, instant: Instant, offset: int = 0, zone: str = "UTC") -> None:
         self.offset = offset
         self.zone = zone
-        self.days, rest = divmod(instant + offset * 1000, DAY)
+        self.days, rest = divmod(to_microseconds(instant) + offset * 1_000_000, DAY * 1000)
         self.year, self.month, self.day = civil_from_days(self.days)
-        seconds, self.millisecond = divmod(rest, 1000)
+        seconds, self.microsecond = divmod(rest, 1_000_000)
         minutes, self.second = divmod(seconds, 60)
         self.hour, self.minute = divmod(minutes, 60)
 

@@ -6,13 +6,14 @@ that of 1970-01-01T00:00:00.
 
 from __future__ import annotations
 
-from meshrt.calendar.civil import DAY, FIRST, LAST, days_from_civil, is_date
+from meshrt.calendar.civil import DAY, days_from_civil, from_microseconds, in_range, is_date
 from meshrt.calendar.format_codes import MONTHS, NUMBERS, WEEKDAYS, pieces
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
 
+    from meshrt.calendar.civil import Instant
     from meshrt.calendar.zones import Zone
 
 __mesh_preemptible__ = True
@@ -32,9 +33,11 @@ class ParseError(ValueError):
     """The text does not have the form of the pattern, or says what does not exist."""
 
 
-def read(text: str, pattern: str, zone: Zone | None = None) -> int:
-    """The instant that a text tells, by clocks of `zone`, or UTC, unless it gives an offset itself.
-    Raises Unreadable, UnknownCode."""
+def read(text: str, pattern: str, zone: Zone | None = None) -> Instant:
+    """Parse an instant. A text without an offset is in `zone`, or in UTC.
+
+    Raises `ParseError` or `UnknownCode`.
+    """
     found: dict[str, Any] = {}
     at = 0
     for piece in pieces(pattern):
@@ -48,9 +51,10 @@ def read(text: str, pattern: str, zone: Zone | None = None) -> int:
             break
     if at != len(text):
         raise ParseError(f'"{text}" is not of the form "{pattern}"')
-    local = _date(found) * DAY + _time(found)
-    instant = _instant(local, found, zone)
-    if not FIRST <= instant <= LAST:
+    days = _date(found)
+    milliseconds, rest = divmod(_time(found), 1000)
+    instant = from_microseconds(_instant(days * DAY + milliseconds, found, zone) * 1000 + rest)
+    if not in_range(instant):
         raise ParseError("no such date")
     return instant
 
@@ -80,9 +84,9 @@ def _read_number(text: str, at: int, code: str, short: bool, found: dict[str, An
         return -1
     if code in "Lf" and not short:
         # They stand behind a point: `.5` is half a second.
-        found["L"] = int(digits.ljust(3, "0")[:3])
-    elif code == "f":
-        found["L"] = int(digits) // 1000
+        found["f"] = int(digits.ljust(6, "0"))
+    elif code == "L":
+        found["f"] = int(digits) * 1000
     else:
         found[code] = int(sign + digits)
     return at + len(digits)
@@ -153,20 +157,20 @@ def _date(found: dict[str, Any]) -> int:
 
 
 def _time(found: dict[str, Any]) -> int:
-    """The milliseconds since midnight."""
+    """Return the microseconds since midnight."""
     hour = found.get("H")
     if hour is None:
         hour = found.get("I", 12)
         if not 1 <= hour <= 12:
             raise ParseError("no such time")
         hour = hour % 12 + 12 * found.get("p", 0)
-    minute, second, millisecond = found.get("M", 0), found.get("S", 0), found.get("L", 0)
+    minute, second, microsecond = found.get("M", 0), found.get("S", 0), found.get("f", 0)
     if hour > 23 or minute > 59 or second > 60:
         raise ParseError("no such time")
     if second == 60:
         # A leap second is taken for the begin of the next minute.
-        millisecond = 0
-    return int(((hour * 60 + minute) * 60 + second) * 1000 + millisecond)
+        microsecond = 0
+    return int(((hour * 60 + minute) * 60 + second) * 1_000_000 + microsecond)
 
 
 def _instant(local: int, found: dict[str, Any], zone: Zone | None) -> int:

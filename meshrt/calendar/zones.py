@@ -8,6 +8,10 @@ from zoneinfo import ZoneInfo, available_timezones
 from meshrt.calendar.civil import DAY, days_from_civil
 from meshrt.calendar.local_time import Moment
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from meshrt.calendar.civil import Instant
+
 __mesh_preemptible__ = True
 
 # Python's `datetime` knows the years 1 to 9999. Beyond, the years 400 earlier or later are asked,
@@ -34,9 +38,9 @@ class Zone:
         except (KeyError, ValueError, OSError):
             raise LookupError(name) from None
 
-    def moment(self, instant: int) -> Moment:
+    def moment(self, instant: Instant) -> Moment:
         """What calendars and clocks show there at an instant."""
-        there = _python(instant).astimezone(self._info)
+        there = _python(instant // 1).astimezone(self._info)
         return Moment(instant, _seconds(there), there.tzname() or "")
 
     def instant(self, local: int, time: str | None = None) -> int | None:

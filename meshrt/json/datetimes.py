@@ -9,15 +9,17 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
 
+    from meshrt.calendar.civil import Instant
+
 __mesh_preemptible__ = True
 
 
-def json_datetime(instant: int) -> str:
-    """Encode an instant in UTC, with milliseconds."""
+def json_datetime(instant: Instant) -> str:
+    """Encode an instant as `DateTime.to_iso8601` does."""
     return f'"{format_instant(instant)}"'
 
 
-def json_to_datetime(tree: Any) -> int:
+def json_to_datetime(tree: Any) -> Instant:
     """Decode a string as `DateTime.from_iso8601` does. Raises JsonMismatch."""
     instant = parse_instant(tree) if tree.__class__ is str else None
     if instant is None:

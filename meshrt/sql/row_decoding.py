@@ -18,6 +18,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from typing import Any
 
+    from meshrt.calendar.civil import Instant
+
     Parse = Callable[[str], Any]
 
 __mesh_preemptible__ = True
@@ -100,7 +102,7 @@ def row_bytes(text: str) -> bytes:
     raise _unparsed(text, "Bytes")
 
 
-def row_datetime(text: str) -> int:
+def row_datetime(text: str) -> Instant:
     from meshrt.sql.timestamps import parse_timestamp
 
     instant = parse_timestamp(text)

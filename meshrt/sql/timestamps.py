@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import re
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 from meshrt.calendar.civil import year_text
 from meshrt.calendar.iso8601 import format_instant, parse_instant
+
+if TYPE_CHECKING:
+    from meshrt.calendar.civil import Instant
 
 _TIMESTAMP: Final = re.compile(
     r"""(?P<year>[+-]?\d{4,6}) (?P<date>-\d\d-\d\d)
@@ -16,10 +19,10 @@ _TIMESTAMP: Final = re.compile(
 )
 
 
-def parse_timestamp(text: str) -> int | None:
-    """Return the milliseconds since 1970, or None if `text` is no date or timestamp.
+def parse_timestamp(text: str) -> Instant | None:
+    """Return the instant, or None if `text` is no date or timestamp.
 
-    A text without an offset is in UTC, and a date is its midnight. Digits after the milliseconds
+    A text without an offset is in UTC, and a date is its midnight. Digits after the microseconds
     are dropped, as in `DateTime.from_iso8601`.
     """
     found = _TIMESTAMP.fullmatch(text.strip())
@@ -31,8 +34,8 @@ def parse_timestamp(text: str) -> int | None:
     return parse_instant(f"{year_text(year)}{found['date']}T{time}")
 
 
-def timestamp_text(instant: int) -> str:
-    """Format milliseconds since 1970 in UTC. PostgreSQL accepts no sign before the year."""
+def timestamp_text(instant: Instant) -> str:
+    """Format an instant in UTC. PostgreSQL accepts no sign before the year."""
     text = format_instant(instant)
     end = text.index("-", 1)
     year = int(text[:end])

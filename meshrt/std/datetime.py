@@ -1,5 +1,5 @@
 """`DateTime`: an instant, in milliseconds since 1970-01-01T00:00:00Z, without leap seconds. That
-number is its representation, so order and equality are those of Ints.
+number is its representation: an `int`, or a `PreciseInstant` if the instant has microseconds.
 
 It has no zone: where texts are made or read, a zone can be named. What calendars are and how
 patterns are written and read is in `meshrt.calendar`.
@@ -14,7 +14,10 @@ from meshrt.calendar.civil import (
     civil_from_days,
     days_from_civil,
     days_in_month,
+    from_microseconds,
+    in_range,
     is_date,
+    to_microseconds,
 )
 from meshrt.calendar.iso8601 import format_instant, parse_instant
 from meshrt.library import mesh
@@ -24,6 +27,7 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
+    from meshrt.calendar.civil import Instant
     from meshrt.calendar.zones import Zone
 
 __mesh_preemptible__ = True
@@ -45,7 +49,7 @@ _OUT_OF_RANGE = "unix timestamp out of range"
 
 @mesh("DateTime.utc_now", "() -> DateTime")
 def utc_now() -> int:
-    """The present instant.
+    """Return the current time, in whole milliseconds.
 
     Example: DateTime.is_after(DateTime.utc_now(), DateTime.add(DateTime.utc_now(), -1, :day))
     """
@@ -57,7 +61,7 @@ def utc_now() -> int:
 @mesh("DateTime.from_iso8601", "(String) -> Result<DateTime, String>")
 def from_iso8601(text: str) -> Variant:
     """Parse an RFC 3339 timestamp, which must have an offset. A year outside 0 to 9999 has a sign.
-    A DateTime has millisecond resolution, so further digits are dropped.
+    A DateTime has microsecond resolution, so further digits are dropped.
 
     Example: DateTime.from_iso8601("2024-03-10") == Err("invalid ISO 8601 datetime")
     """
@@ -66,8 +70,9 @@ def from_iso8601(text: str) -> Variant:
 
 
 @mesh("DateTime.to_iso8601", "(DateTime) -> String")
-def to_iso8601(instant: int) -> str:
-    """Format an instant in UTC, with milliseconds: `2024-03-10T06:00:00.999Z`.
+def to_iso8601(instant: Instant) -> str:
+    """Format an instant in UTC, with milliseconds: `2024-03-10T06:00:00.999Z`. An instant between
+    two milliseconds has six digits after the point.
 
     Example: DateTime.to_iso8601(DateTime.from_unix_ms(0)?) == "1970-01-01T00:00:00.000Z"
     """
@@ -93,16 +98,16 @@ def from_unix_secs(seconds: int) -> Variant:
 
 
 @mesh("DateTime.to_unix_ms", "(DateTime) -> Int")
-def to_unix_ms(instant: int) -> int:
-    """The milliseconds since 1970 began.
+def to_unix_ms(instant: Instant) -> int:
+    """Return the milliseconds since 1970, rounded down.
 
     Example: DateTime.to_unix_ms(DateTime.from_unix_ms(5)?) == 5
     """
-    return instant
+    return instant // 1
 
 
 @mesh("DateTime.to_unix_secs", "(DateTime) -> Int")
-def to_unix_secs(instant: int) -> int:
+def to_unix_secs(instant: Instant) -> int:
     """The seconds since 1970 began, cut towards zero.
 
     Example: DateTime.to_unix_secs(DateTime.from_unix_ms(-1)?) == 0
@@ -111,17 +116,17 @@ def to_unix_secs(instant: int) -> int:
 
 
 @mesh("DateTime.add", "(DateTime, Int, Atom) -> DateTime", choices=tuple(UNITS))
-def add(instant: int, count: int, unit: Atom) -> int:
+def add(instant: Instant, count: int, unit: Atom) -> Instant:
     """The instant so many units later, or earlier if negative. Units are `:ms`, `:second`,
     `:minute`, `:hour`, `:day` and `:week`; panics at others and beyond the years.
 
     Example: DateTime.add(DateTime.from_unix_ms(0)?, 2, :minute).to_unix_ms() == 120000
     """
-    return _checked(instant + count * _unit(unit, "add"), "add")
+    return _checked(to_microseconds(instant) + count * _unit(unit, "add") * 1000, "add")
 
 
 @mesh("DateTime.diff", "(DateTime, DateTime, Atom) -> Float", choices=tuple(UNITS))
-def diff(a: int, b: int, unit: Atom) -> float:
+def diff(a: Instant, b: Instant, unit: Atom) -> float:
     """How much later `a` is than `b`, in a unit of `DateTime.add`.
 
     Example: DateTime.diff(DateTime.from_unix_ms(90000)?, DateTime.from_unix_ms(0)?, :minute) == 1.5
@@ -130,7 +135,7 @@ def diff(a: int, b: int, unit: Atom) -> float:
 
 
 @mesh("DateTime.is_before", "(DateTime, DateTime) -> Bool")
-def is_before(a: int, b: int) -> bool:
+def is_before(a: Instant, b: Instant) -> bool:
     """Whether `a` is earlier than `b`.
 
     Example: DateTime.is_before(DateTime.from_unix_ms(1)?, DateTime.from_unix_ms(2)?) == true
@@ -139,7 +144,7 @@ def is_before(a: int, b: int) -> bool:
 
 
 @mesh("DateTime.is_after", "(DateTime, DateTime) -> Bool")
-def is_after(a: int, b: int) -> bool:
+def is_after(a: Instant, b: Instant) -> bool:
     """Whether `a` is later than `b`.
 
     Example: DateTime.is_after(DateTime.from_unix_ms(1)?, DateTime.from_unix_ms(2)?) == false
@@ -160,22 +165,22 @@ def new(year: int, month: int, day: int) -> Variant:
 
 
 @mesh("DateTime.add_months", "(DateTime, Int) -> DateTime")
-def add_months(instant: int, count: int) -> int:
+def add_months(instant: Instant, count: int) -> Instant:
     """The same day and time so many months later, or earlier if negative: the last day of the month
     where that has no such day. Panics beyond the years.
 
     Example: DateTime.new(2024, 1, 31)?.add_months(1) == DateTime.new(2024, 2, 29)?
     """
-    days, rest = divmod(instant, DAY)
+    days, rest = divmod(to_microseconds(instant), DAY * 1000)
     year, month, day = civil_from_days(days)
     years, month = divmod(month - 1 + count, 12)
     year, month = year + years, month + 1
-    result = days_from_civil(year, month, min(day, days_in_month(year, month))) * DAY + rest
-    return _checked(result, "add_months")
+    days = days_from_civil(year, month, min(day, days_in_month(year, month)))
+    return _checked(days * DAY * 1000 + rest, "add_months")
 
 
 @mesh("DateTime.truncate", "(DateTime, Atom) -> DateTime", choices=tuple(UNITS))
-def truncate(instant: int, unit: Atom) -> int:
+def truncate(instant: Instant, unit: Atom) -> Instant:
     """The begin of the second, minute, hour, day or week that the instant lies in, in UTC; weeks
     begin on Mondays. Units are those of `DateTime.add`.
 
@@ -184,17 +189,19 @@ def truncate(instant: int, unit: Atom) -> int:
     size = _unit(unit, "truncate")
     # 1970 began on a Thursday.
     since = 3 * DAY if unit.name == "week" else 0
-    return _checked(instant - (instant + since) % size, "truncate")
+    whole = instant // 1
+    return _checked((whole - (whole + since) % size) * 1000, "truncate")
 
 
-def _checked(instant: int, function: str) -> int:
-    if FIRST <= instant <= LAST:
+def _checked(microseconds: int, function: str) -> Instant:
+    instant = from_microseconds(microseconds)
+    if in_range(instant):
         return instant
     raise Panic(f"DateTime.{function}: result out of range")
 
 
 @mesh("DateTime.year", "(DateTime) -> Int")
-def year(instant: int) -> int:
+def year(instant: Instant) -> int:
     """The year in UTC.
 
     Example: DateTime.new(2024, 3, 10)?.year() == 2024
@@ -203,7 +210,7 @@ def year(instant: int) -> int:
 
 
 @mesh("DateTime.month", "(DateTime) -> Int")
-def month(instant: int) -> int:
+def month(instant: Instant) -> int:
     """The month in UTC, from 1 to 12.
 
     Example: DateTime.new(2024, 3, 10)?.month() == 3
@@ -212,7 +219,7 @@ def month(instant: int) -> int:
 
 
 @mesh("DateTime.day", "(DateTime) -> Int")
-def day(instant: int) -> int:
+def day(instant: Instant) -> int:
     """The day of the month in UTC.
 
     Example: DateTime.new(2024, 3, 10)?.day() == 10
@@ -221,7 +228,7 @@ def day(instant: int) -> int:
 
 
 @mesh("DateTime.hour", "(DateTime) -> Int")
-def hour(instant: int) -> int:
+def hour(instant: Instant) -> int:
     """The hour in UTC, from 0 to 23.
 
     Example: DateTime.new(2024, 3, 10)?.hour() == 0
@@ -230,7 +237,7 @@ def hour(instant: int) -> int:
 
 
 @mesh("DateTime.minute", "(DateTime) -> Int")
-def minute(instant: int) -> int:
+def minute(instant: Instant) -> int:
     """The minute of the hour.
 
     Example: DateTime.from_unix_secs(61)?.minute() == 1
@@ -239,7 +246,7 @@ def minute(instant: int) -> int:
 
 
 @mesh("DateTime.second", "(DateTime) -> Int")
-def second(instant: int) -> int:
+def second(instant: Instant) -> int:
     """The second of the minute.
 
     Example: DateTime.from_unix_secs(61)?.second() == 1
@@ -248,7 +255,7 @@ def second(instant: int) -> int:
 
 
 @mesh("DateTime.weekday", "(DateTime) -> Int")
-def weekday(instant: int) -> int:
+def weekday(instant: Instant) -> int:
     """The day of the week in UTC: Monday is 1, Sunday 7.
 
     Example: DateTime.new(2024, 3, 10)?.weekday() == 7
@@ -279,7 +286,7 @@ def zone_mistake(name: str) -> tuple[str, Sequence[str]] | None:
 
 
 @mesh("DateTime.format", "(DateTime, String) -> String", literals=(pattern_mistake,))
-def format_utc(instant: int, pattern: str) -> str:
+def format_utc(instant: Instant, pattern: str) -> str:
     """The text of a pattern, in UTC and English: `%Y %m %d %H %M %S`, `%L` milliseconds, `%f`
     microseconds, `%y` the year in two digits, `%j` the day of the year, `%I %p` the 12-hour clock,
     `%a %A` the weekday, `%b %B` the month, `%z %Z` the zone, `%%`. `%-d` leaves the leading zeros
@@ -295,7 +302,7 @@ def format_utc(instant: int, pattern: str) -> str:
     "(DateTime, String, String) -> String",
     literals=(pattern_mistake, zone_mistake),
 )
-def format_there(instant: int, pattern: str, zone: str) -> str:
+def format_there(instant: Instant, pattern: str, zone: str) -> str:
     """The text of a pattern, by the clocks of a time zone. Panics if there is no such zone.
 
     Example: DateTime.new(2024, 7, 1)?.format("%H:%M %z", "Europe/Berlin") == "02:00 +0200"
@@ -303,7 +310,7 @@ def format_there(instant: int, pattern: str, zone: str) -> str:
     return _write(instant, pattern, _zone(zone, "format"))
 
 
-def _write(instant: int, pattern: str, zone: Zone | None) -> str:
+def _write(instant: Instant, pattern: str, zone: Zone | None) -> str:
     from meshrt.calendar.format import write
 
     try:
@@ -348,7 +355,7 @@ def _read(text: str, pattern: str, zone: Zone | None) -> Variant:
 
 
 @mesh("DateTime.offset", "(DateTime, String) -> Option<Int>")
-def offset(instant: int, zone: str) -> Variant:
+def offset(instant: Instant, zone: str) -> Variant:
     """The minutes by which the clocks of a time zone are ahead of UTC at an instant; None if there
     is no such zone.
 

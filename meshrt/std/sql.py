@@ -11,6 +11,10 @@ from meshrt.sql.row_decoding import decode_row, row_bytes, row_datetime
 from meshrt.values import NONE, Some, Variant
 from meshrt.values.sql_strings import NULL, Blob
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from meshrt.calendar.civil import Instant
+
 
 @mesh("Sql.null", "() -> String")
 def null() -> str:
@@ -58,7 +62,7 @@ def to_bytes(column: str) -> Variant:
 
 
 @mesh("Sql.from_datetime", "(DateTime) -> String")
-def from_datetime(instant: int) -> str:
+def from_datetime(instant: Instant) -> str:
     """Returns the parameter for a timestamp, in UTC. Unlike `DateTime.to_iso8601`, it writes the
     years before 1 and after 9999 in the form that PostgreSQL accepts.
 
@@ -71,8 +75,8 @@ def from_datetime(instant: int) -> str:
 
 @mesh("Sql.to_datetime", "(String) -> Result<DateTime, String>")
 def to_datetime(column: str) -> Variant:
-    """Returns the instant in a timestamp or date column, without its microseconds. A value without
-    an offset is in UTC. NULL, `infinity` and other values are an `Err`.
+    """Returns the instant in a timestamp or date column. A value without an offset is in UTC.
+    NULL, `infinity` and other values are an `Err`.
 
     Example: Sql.to_datetime("1970-01-01 01:00:00+01") == DateTime.from_unix_ms(0)
     """

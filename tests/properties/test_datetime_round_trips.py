@@ -7,6 +7,8 @@ from datetime import UTC, datetime, timedelta, timezone
 from hypothesis import given
 from hypothesis import strategies as st
 
+from meshrt.calendar.civil import from_microseconds
+from meshrt.python.convert import from_datetime, to_datetime
 from meshrt.std import datetime as dates
 from meshrt.values import Atom, Err, Ok
 
@@ -40,20 +42,18 @@ def test_offsets_and_fractions(moment: datetime, offset: int, separator: str, di
     fraction = f"{moment.microsecond:06}000"[:digits]
     if fraction:
         text = f"{text[:19]}.{fraction}{text[19:]}"
-    cut = int(f"{fraction:0<3}"[:3])
-    expected = milliseconds(zoned.replace(microsecond=cut * 1000))
+    cut = zoned.replace(microsecond=int(f"{fraction:0<6}"[:6]))
+    expected = from_microseconds((cut - EPOCH) // timedelta(microseconds=1))
     assert dates.from_iso8601(text) == Ok(expected)
+    assert (to_datetime(cut), from_datetime(expected)) == (expected, cut)
 
 
 @given(INSTANTS)
 def test_every_instant_has_a_text_of_its_own(instant: int) -> None:
     text = dates.to_iso8601(instant)
     year = text[: -len("-01-01T00:00:00.000Z")]
-    if len(year) == 4:
-        assert dates.from_iso8601(text) == Ok(instant)
-    else:
-        assert year[0] in "+-" and len(year) >= 5
-        assert dates.from_iso8601(text) == Err("invalid ISO 8601 datetime")
+    assert len(year) == 4 or year[0] in "+-"
+    assert dates.from_iso8601(text) == Ok(instant)
     after = instant + 86_400_000 * 146_097  # four centuries
     if after <= dates.LAST:
         later = dates.to_iso8601(after)

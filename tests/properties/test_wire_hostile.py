@@ -111,8 +111,8 @@ json_like = st.recursive(
               st.text(max_size=5), st.binary(max_size=5)),
     lambda inner: st.one_of(
         st.lists(inner, max_size=4),
-        st.dictionaries(st.one_of(st.integers(-11, 3), st.text(max_size=3)), inner, max_size=4),
-        st.tuples(st.integers(-11, -1), inner).map(lambda pair: {pair[0]: pair[1]}),
+        st.dictionaries(st.one_of(st.integers(-12, 3), st.text(max_size=3)), inner, max_size=4),
+        st.tuples(st.integers(-12, -1), inner).map(lambda pair: {pair[0]: pair[1]}),
         st.tuples(st.sampled_from(["Option", "Result", "Ordering"]), inner, inner).map(
             lambda parts: {-2: parts[0], 0: parts[1], 1: parts[2]}
         ),

@@ -83,13 +83,13 @@ def _tables(f: Lowerer) -> Statements:
             entries[trait, method] = []
     for impl in module.typed.impls:
         # Where two types of one class have impls, the table holds that of the class's own type.
-        if _has_impl(f, impl.trait, SHARED_CLASSES.get(impl.target.name, "")):
-            continue
+        # The shared class is the first of a type's classes.
+        skipped = int(_has_impl(f, impl.trait, SHARED_CLASSES.get(impl.target.name, "")))
         for method, ref in impl.methods.items():
             if (impl.trait, method) in effects.dispatched:
                 function = target(f, PartialRef(ref, impl.passed.get(method, [])))
                 rows = entries.setdefault((impl.trait, method), [])
-                rows += [(cls, function) for cls in classes(f, impl)]
+                rows += [(cls, function) for cls in classes(f, impl)[skipped:]]
     out: Statements = []
     for (trait, method), rows in entries.items():
         name = table(f, TraitRef(trait, method, 0))

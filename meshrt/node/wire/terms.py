@@ -16,6 +16,7 @@ ATOM      ``{-8: "ok"}``
 PID       ``{-9: ["app@host:4000", creation, number]}``
 DECIMAL   ``{-10: "1.50"}``
 SQL       ``{-11: nil}``, ``{-11: ""}``, ``{-11: [data, text]}``: see `sql_strings`
+INSTANT   ``{-12: microseconds}``: a DateTime that is no whole millisecond
 ========  ===========================================================================
 
 What a program's own struct or variant is called ends with a digest of the types of its parts: two
@@ -46,6 +47,8 @@ from typing import Any, Final
 
 import msgpack
 
+from meshrt.calendar.civil import from_microseconds, in_range, to_microseconds
+from meshrt.calendar.precise_instant import PreciseInstant
 from meshrt.node.wire.messages import PidTriple, ProtocolError
 from meshrt.values import TYPES, Atom, Struct, Variant
 from meshrt.values.adt import wire_name
@@ -57,7 +60,7 @@ from meshrt.values.collections.set import Set
 from meshrt.values.decimal import Decimal, decimal_of, is_decimal
 from meshrt.values.sql_strings import EMPTY, NULL, Blob, SqlString
 
-STRUCT, VARIANT, LIST, MAP, SET, QUEUE, RANGE, ATOM, PID, DECIMAL, SQL = range(-1, -12, -1)
+STRUCT, VARIANT, LIST, MAP, SET, QUEUE, RANGE, ATOM, PID, DECIMAL, SQL, INSTANT = range(-1, -13, -1)
 
 MAX_ARRAY: Final = 2048
 """Items in one msgpack array or map."""
@@ -124,6 +127,7 @@ class TermCodec:
             Range: lambda value: {RANGE: (value.start, value.stop)},
             Atom: _encode_atom,
             Decimal: lambda value: {DECIMAL: value.text()},
+            PreciseInstant: lambda value: {INSTANT: to_microseconds(value)},
         }
         self._decoders: dict[Any, Callable[[list[tuple[Any, Any]]], Any]] = {
             STRUCT: self._struct,
@@ -137,6 +141,7 @@ class TermCodec:
             PID: self._pid,
             DECIMAL: _decimal,
             SQL: _sql_string,
+            INSTANT: _instant,
         }
         self.pack_raw: Callable[[Any], bytes] = msgpack.Packer(default=self._encode_other).pack
         """As `pack`, without its checks: it raises anything, and does not look at the length of
@@ -465,6 +470,13 @@ def _decimal(pairs: list[tuple[Any, Any]]) -> Decimal:
     if digits.__class__ is not str or not is_decimal(digits):
         raise ProtocolError("malformed decimal")
     return decimal_of(digits)
+
+
+def _instant(pairs: list[tuple[Any, Any]]) -> object:
+    count = pairs[0][1]
+    if count.__class__ is not int or not in_range(instant := from_microseconds(count)):
+        raise ProtocolError("malformed instant")
+    return instant
 
 
 def _checked_items(items: tuple[Any, ...]) -> tuple[Any, ...]:

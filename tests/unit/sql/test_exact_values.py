@@ -126,12 +126,20 @@ def test_null_and_blobs_survive_the_way_to_another_node_or_os_process() -> None:
     ("text", "expected"),
     [
         ("2024-03-10 06:00:00+00", "2024-03-10T06:00:00.000Z"),
-        ("2024-03-10 06:00:00.123456-03:30", "2024-03-10T09:30:00.123Z"),
+        ("2024-03-10 06:00:00.123456-03:30", "2024-03-10T09:30:00.123456Z"),
         ("1890-01-01 00:53:28+00:53:28", "1890-01-01T00:00:00.000Z"),
     ],
 )
 def test_a_timestamptz_of_postgresql_is_read(text: str, expected: str) -> None:
     assert dates.from_iso8601(text) == dates.from_iso8601(expected) == Ok(parse_timestamp(text))
+
+
+def test_microseconds_survive_the_way_to_another_node_or_os_process() -> None:
+    codec = TermCodec(lambda _: None, lambda _: None)
+    for text in ("1969-12-31T23:59:59.999999Z", "+262142-12-31T23:59:59.999999Z"):
+        instant = parse_timestamp(text)
+        for copy in codec.decode(codec.pack(instant)), pickle.loads(serialization.encode(instant)):
+            assert (type(copy), dates.to_iso8601(copy)) == (type(instant), text)
 
 
 def test_timestamps() -> None:
