@@ -67,8 +67,8 @@ def _shown(shape: tuple[str, ...]) -> str:
 
 
 def row_column(row: Map, name: str, parse: Parse) -> Any:
-    """The value of a column that has to be there."""
-    text = row.get(name, None)
+    """Parse a required column. Raises `RowMismatch` if it is missing, ambiguous or invalid."""
+    text = _column(row, name, None)
     if text is None:
         raise RowMismatch(f"missing column: {name}")
     return parse(text)
@@ -79,10 +79,24 @@ def row_optional(row: Map, name: str, parse: Parse) -> Variant:
 
     An empty BLOB is a value, and so is a database's empty text in a `String?` field.
     """
-    text = row.get(name, NULL)
+    text = _column(row, name, NULL)
     if text or isinstance(text, Blob) or (text is EMPTY and parse is row_string):
         return Some(parse(text))
     return NONE
+
+
+def _column(row: Map, name: str, default: str | None) -> Any:
+    """Return a column's value. Raises `RowMismatch` if another column of that name differs."""
+    text = row.get(name, default)
+    number = 1
+    while (other := row.get(f"{name}:{number}", None)) is not None:
+        if other != text or (other is NULL) != (text is NULL):
+            raise RowMismatch(
+                f"ambiguous column: {name} occurs several times with different values; "
+                "select one of them, or rename the others with AS"
+            )
+        number += 1
+    return text
 
 
 def row_string(text: str) -> str:

@@ -19,21 +19,35 @@ __mesh_preemptible__ = True
 
 
 class Columns:
-    """The columns of a result, from which rows are made. Of columns with equal names the last
-    counts, in the place of the first."""
+    """The columns of a result, from which rows are made.
 
-    __slots__ = ("_differ", "_names")
+    Of columns with equal names, the last keeps the name. The others become `name:1`, `name:2` and
+    so on.
+    """
+
+    __slots__ = ("_names",)
 
     def __init__(self, names: Sequence[str]) -> None:
-        self._names = names
-        self._differ = len(set(names)) == len(names)
+        self._names = names if len(set(names)) == len(names) else _numbered(names)
 
     def table(self, rows: Sequence[Sequence[str | None]]) -> List:
         """Return a `List` of rows. None becomes `NULL`, and an empty text `EMPTY`."""
         texts = [row if all(row) else [*map(_marked, row)] for row in rows]
-        if self._differ:
-            return List.adopt(Map.alike(self._names, texts))
-        return List.adopt([Map.from_pairs(zip(self._names, row, strict=True)) for row in texts])
+        return List.adopt(Map.alike(self._names, texts))
+
+
+def _numbered(names: Sequence[str]) -> list[str]:
+    """Return distinct names for the columns."""
+    last = {name: at for at, name in enumerate(names)}
+    numbers = dict.fromkeys(names, 0)
+    distinct = []
+    for at, name in enumerate(names):
+        new = name
+        while new in last and last[new] != at:
+            numbers[name] += 1
+            new = f"{name}:{numbers[name]}"
+        distinct.append(new)
+    return distinct
 
 
 def _marked(value: str | None) -> str:

@@ -13,7 +13,7 @@ import pytest
 from meshrt.calendar.civil import FIRST, LAST
 from meshrt.multicore import serialization
 from meshrt.node.wire.terms import TermCodec
-from meshrt.sql.row_decoding import decode_row, row_float
+from meshrt.sql.row_decoding import RowMismatch, decode_row, row_column, row_float, row_optional
 from meshrt.sql.sqlite.database import Database
 from meshrt.sql.timestamps import parse_timestamp, timestamp_text
 from meshrt.std import datetime as dates
@@ -104,6 +104,15 @@ def test_a_commit_that_fails_after_returning_is_an_error() -> None:
 def test_a_second_statement_is_not_dropped() -> None:
     result = Database(":memory:").execute("CREATE TABLE a (x); CREATE TABLE b (x)", [])
     assert result == Err("cannot run several statements at once")
+
+
+def test_a_struct_does_not_get_the_id_of_the_wrong_table() -> None:
+    sql = "SELECT * FROM (SELECT 1 id, 7 key, NULL n) a, (SELECT 2 id, 7 key, '' n) b"
+    (joined,) = finished(SqlitePool().query(None, sql, []))._0
+    assert row_column(joined, "key", int) == 7
+    for read, name in ((row_column, "id"), (row_optional, "n")):
+        with pytest.raises(RowMismatch, match=f"ambiguous column: {name} "):
+            read(joined, name, str)
 
 
 def test_a_number_beyond_the_floats_is_not_read_as_infinity() -> None:

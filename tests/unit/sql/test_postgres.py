@@ -69,7 +69,7 @@ def answers(in_process: InProcess, postgres: str) -> Callable[..., list[str]]:
 def test_values_are_the_texts_of_the_server(answers: Any) -> None:
     sql = "SELECT true AS a, 2 AS b, 1.50 AS c, NULL AS d, '{1,2}'::int[] AS e, 'é' AS f, 3 AS a"
     assert answers(sql, ("SELECT $1 || $1 AS a, $2::int + 1 AS b", "x", "4"), "") == [
-        "Ok([%{a => 3, b => 2, c => 1.50, d => , e => {1,2}, f => é}])",
+        "Ok([%{a:1 => t, b => 2, c => 1.50, d => , e => {1,2}, f => é, a => 3}])",
         "Ok([%{a => xx, b => 5}])",
         "Ok([])",
     ]

@@ -60,8 +60,10 @@ def test_reals_are_written_as_sqlite_writes_them_if_that_is_exact(digits: int, p
     assert sqlite_text(value) == text or float(text) != value
 
 
-def test_columns_keep_their_order_and_the_last_of_equal_names_counts(database: Database) -> None:
-    assert shown(database, "SELECT 1 AS b, 2 AS a, 3 AS b") == "[%{b => 3, a => 2}]"
+def test_columns_keep_their_order_and_equal_names_are_numbered(database: Database) -> None:
+    assert shown(database, "SELECT 1 AS b, 2 AS a, 3 AS b") == "[%{b:1 => 1, a => 2, b => 3}]"
+    found = shown(database, 'SELECT 1 AS a, 2 AS "a:1", 3 AS a, 4 AS a')
+    assert found == "[%{a:2 => 1, a:1 => 2, a:3 => 3, a => 4}]"
 
 
 def test_parameters_are_texts_and_missing_ones_are_null(database: Database) -> None:
