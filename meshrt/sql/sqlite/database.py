@@ -33,9 +33,6 @@ _INSTRUCTIONS: Final = 1_000
 _REST: Final = 20
 _MOST_LENGTHY: Final = 1_000
 
-# The most parameters that SQLite takes.
-_MOST_PARAMETERS: Final = 32_766
-
 _NOT_IN_PLACE: Final = (sqlite3.SQLITE_INTERRUPT, sqlite3.SQLITE_BUSY, sqlite3.SQLITE_LOCKED)
 
 Table = tuple[list[str], list[tuple[Any, ...]]]
@@ -56,11 +53,10 @@ def open_database(path: str, strict: bool = False) -> Variant:
 class Database:
     """An open database. Only one thread at a time may use it, but for `interrupt`.
 
-    A `strict` one refuses what PostgreSQL refuses, too: missing parameters,
-    names in double quotes that are unknown, which SQLite
-    takes for texts, and rows that refer to none (`REFERENCES`). And where a failure has made SQLite
-    roll a transaction back, it refuses all but `ROLLBACK`: what follows would be kept, each
-    statement by itself."""
+    A `strict` one refuses what PostgreSQL refuses, too: names in double quotes that are unknown,
+    which SQLite takes for texts, and violations of `REFERENCES`. After a failure has made SQLite
+    roll a transaction back, it refuses all but `ROLLBACK`, because each later statement would be
+    committed on its own."""
 
     def __init__(self, path: str, strict: bool = False) -> None:
         """Raises `sqlite3.Error`."""
@@ -205,7 +201,9 @@ class Database:
         found = statement(sql, self.strict)
         if not found.alone:
             raise _Refused("cannot run several statements at once")
-        if self.strict and len(parameters) != found.parameters:
+        if len(parameters) > found.parameters and not self.strict:
+            raise _Refused("column index out of range")
+        if len(parameters) != found.parameters:
             raise _Refused(
                 f"the statement has {found.parameters} parameter(s), {len(parameters)} given"
             )
@@ -215,7 +213,7 @@ class Database:
         connection = self._connection
         was_open = connection.in_transaction
         try:
-            values = _bound(found, parameters)
+            values = _bound(parameters)
             exact_numbers(connection, found.text, values)
             return connection.execute(found.text, values)
         except InexactNumber as error:
@@ -261,13 +259,9 @@ def _decoded(text: bytes) -> str:
         ) from None
 
 
-def _bound(found: Statement, parameters: Sequence[str]) -> list[Any]:
-    """Return the values to bind. Missing parameters are NULL."""
-    missing = found.parameters - len(parameters)
-    if missing < 0:
-        raise _Refused("column index out of range")
-    values = [
+def _bound(parameters: Sequence[str]) -> list[Any]:
+    """Return the values to bind."""
+    return [
         None if text is NULL else text.data if isinstance(text, Blob) else text
         for text in parameters
     ]
-    return values + [None] * missing if found.parameters <= _MOST_PARAMETERS else values

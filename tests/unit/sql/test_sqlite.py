@@ -66,9 +66,10 @@ def test_columns_keep_their_order_and_equal_names_are_numbered(database: Databas
     assert found == "[%{a:2 => 1, a:1 => 2, a:3 => 3, a => 4}]"
 
 
-def test_parameters_are_texts_and_missing_ones_are_null(database: Database) -> None:
-    found = shown(database, "SELECT typeof(?) AS a, typeof(?) AS b, ? = 1 AS c", "1")
-    assert found == "[%{a => text, b => null, c => }]"
+def test_parameters_are_texts_and_missing_ones_are_an_error(database: Database) -> None:
+    sql = "SELECT typeof(?) AS a, ? = 1 AS b"
+    assert shown(database, sql, "1", "1") == "[%{a => text, b => 0}]"
+    assert shown(database, sql, "1") == "Err(the statement has 2 parameter(s), 1 given)"
     assert shown(database, "SELECT ?2 AS a, :x AS b", "1", "2", "3") == "[%{a => 2, b => 3}]"
 
 
