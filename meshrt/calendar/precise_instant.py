@@ -20,7 +20,8 @@ class PreciseInstant(Fraction):
         return f"{'-' if self < 0 else ''}{whole}.{fraction:03}"
 
     # Where its type is unknown, any other DateTime is encoded as a number too.
-    __str__ = mesh_to_json = mesh_display
+    mesh_to_json = mesh_display
+    __str__ = __repr__ = mesh_display
 
     def __reduce__(self) -> tuple[type[PreciseInstant], tuple[int, int]]:
         return PreciseInstant, (self.numerator, self.denominator)

@@ -21,7 +21,7 @@ fn fields(sample :: Sample) -> Map<String, String> do
   }
 end
 
-fn full(id :: Int, real :: Float, amount :: String, note :: String, data, ms) -> Sample ! String do
+fn full(id :: Int, real :: Float, amount :: String, note :: String, data, at) -> Sample ! String do
   Ok(Sample {
     id: id,
     real: Some(real),
@@ -29,7 +29,7 @@ fn full(id :: Int, real :: Float, amount :: String, note :: String, data, ms) ->
     flag: Some(id > 0),
     note: Some(note),
     data: Some(Bytes.from_list(data)),
-    at: Some(DateTime.from_unix_ms(ms)?)
+    at: Some(DateTime.from_iso8601(at)?)
   })
 end
 
@@ -44,18 +44,32 @@ fn samples() -> List<Sample> ! String do
       data: None,
       at: None
     },
-    full(1, 0.1 + 0.2, "0.00001", "", [], 1710050400123)?,
-    full(9223372036854775807, 0.390514, "-12.5", "NULL", [0, 255, 92], -62167219200001)?,
+    full(1, 0.1 + 0.2, "0.00001", "", [], "2024-03-10T06:00:00.123456Z")?,
+    full(
+      9223372036854775807,
+      0.390514,
+      "-12.5",
+      "NULL",
+      [0, 255, 92],
+      "-0001-12-31T23:59:59.999999Z"
+    )?,
     full(
       -9223372036854775807 - 1,
       1.0 / 0.0,
       "100000000000000000000",
       "é",
       [92, 120, 48, 48],
-      -3000000000000
+      "1874-12-07T18:40:00Z"
     )?,
-    full(2, -1.7969193126493866e-305, "67.023339", "\\x00", [97, 0, 98], 300000000000000)?,
-    full(3, 5.0e-324, "0", " ", [32], 0)?
+    full(
+      2,
+      -1.7969193126493866e-305,
+      "67.023339",
+      "\\x00",
+      [97, 0, 98],
+      "+11476-08-15T05:20:00.000001Z"
+    )?,
+    full(3, 5.0e-324, "0", " ", [32], "1970-01-01T00:00:00.123Z")?
   ])
 end
 
