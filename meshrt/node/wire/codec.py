@@ -204,8 +204,9 @@ def _field_checks(cls: type) -> list[Check]:
     return [_check_for(hints[name]) for name in _field_names(cls)]
 
 
-def _fields_getter(cls: type) -> Callable[[Any], tuple[Any, ...]]:
-    return attrgetter(*_field_names(cls))
+def _fields_getter(cls: type) -> Callable[[Any], list[Any]]:
+    fields = attrgetter(*_field_names(cls))
+    return lambda record: [*fields(record)]
 
 
 _GETTERS: dict[type, Callable[[Any], tuple[Any, ...]]] = {

@@ -25,8 +25,8 @@ builds that differ in them do not take each other's values, which their code cou
 Maps are used because msgpack builds them in one pass: the packer asks a hook only about objects
 it does not know and goes on with what the hook answers, the unpacker calls a hook for maps only.
 Extension types would need a nested buffer and a nested decoder at every level, which costs a
-microsecond a value and time quadratic in the depth. So a tuple of plain values runs in C alone:
-`(7, 12345, "order:42")` encodes in 0.20 µs and decodes in 0.25 µs (0.12 µs in a full frame) on
+microsecond a value and time quadratic in the depth. A tuple of plain values costs one call of
+the hook to encode, and decodes in C alone: `(7, 12345, "order:42")` takes about 0.3 µs each way on
 CPython 3.11; each value that is a map adds about 1 µs for both ways.
 
 Hostile input. msgpack executes nothing, but it allocates an array as long as its header says. The
@@ -73,7 +73,14 @@ MAX_ATOMS: Final = 65_536
 INT_MAX: Final = 2**63 - 1
 
 _unpack: Callable[..., Any] = msgpack.unpackb
-_SQL_STRINGS: Final = frozenset(SqlString.__subclasses__())
+# Converters for instances of subclasses, such as enums, which msgpack leaves to the hook.
+_EXACT: Final[dict[type, Callable[[Any], Any]]] = {
+    int: int,
+    float: float,
+    str: str.__str__,
+    bytes: bytes,
+    tuple: list,
+}
 _LONG_ARRAY = re.compile(rb"\xdc(?!\x08\x00)[\x08-\xff]|\xdd")
 _LARGE_INT = re.compile(rb"\xcf[\x80-\xff]")
 
@@ -120,11 +127,12 @@ class TermCodec:
         # Those of them that peers have brought in.
         self._new_atoms = 0
         self._encoders: dict[type, Callable[[Any], Any]] = {
-            List: lambda value: _encode_list(value.to_python()),
+            tuple: list,
+            List: lambda value: _pieces(LIST, value.to_python()),
             Map: _encode_map,
             Set: lambda value: _pieces(SET, value.to_python()),
             Queue: lambda value: _pieces(QUEUE, value.items.to_python()),
-            Range: lambda value: {RANGE: (value.start, value.stop)},
+            Range: lambda value: {RANGE: [value.start, value.stop]},
             Atom: _encode_atom,
             Decimal: lambda value: {DECIMAL: value.text()},
             PreciseInstant: lambda value: {INSTANT: to_microseconds(value)},
@@ -143,14 +151,16 @@ class TermCodec:
             SQL: _sql_string,
             INSTANT: _instant,
         }
-        self.pack_raw: Callable[[Any], bytes] = msgpack.Packer(default=self._encode_other).pack
+        # Without `strict_types`, msgpack would write a database's NULL as an empty string.
+        packer = msgpack.Packer(default=self._encode_other, strict_types=True)
+        self.pack_raw: Callable[[Any], bytes] = packer.pack
         """As `pack`, without its checks: it raises anything, and does not look at the length of
         tuples, which matters beyond 2048 bytes."""
 
     # ------------------------------------------------------------------- encoding
 
     def know(self, cls: type, encoder: Callable[[Any], Any]) -> None:
-        """Encode instances of `cls` as whatever `encoder` makes of them."""
+        """Encode instances of `cls` as the list or dict that `encoder` returns."""
         self._encoders[cls] = encoder
 
     def pack(self, value: object) -> bytes:
@@ -164,9 +174,9 @@ class TermCodec:
         return data
 
     def _encode_other(self, value: Any) -> Any:
-        encoder = self._encoders.get(value.__class__)
+        encoder = self._encoders.get(type(value))
         if encoder is None:
-            encoder = self._encoders[value.__class__] = self._find_encoder(value)
+            encoder = self._encoders[type(value)] = self._find_encoder(value)
         return encoder(value)
 
     def _find_encoder(self, value: Any) -> Callable[[Any], Any]:
@@ -174,6 +184,11 @@ class TermCodec:
             return _struct_encoder(value.__class__)
         if isinstance(value, Variant):
             return _variant_encoder(value.__class__)
+        if isinstance(value, SqlString):
+            return _encode_sql_string
+        for base, exact in _EXACT.items():
+            if isinstance(value, base) and type(value) is not base:
+                return exact
         if self._to_triple(value) is None:
             raise Unsendable(kind_of(value))
         return self._encode_pid
@@ -182,7 +197,7 @@ class TermCodec:
         triple = self._to_triple(value)
         if triple is None:
             raise Unsendable(kind_of(value))
-        return {PID: (triple.node, triple.creation, triple.number)}
+        return {PID: [triple.node, triple.creation, triple.number]}
 
     # ------------------------------------------------------------------- decoding
 
@@ -399,26 +414,14 @@ def _variant_encoder(cls: type[Variant]) -> Callable[[Any], dict[Any, Any]]:
     return lambda value: dict(zip(keys, (*head, *parts_of(value))))  # noqa: B905 - as in `_struct`
 
 
-def _encode_list(items: list[Any]) -> dict[int, Any]:
-    return _pieces(LIST, _with_sql_strings(items) if items and isinstance(items[0], str) else items)
-
-
 def _encode_map(value: Map) -> dict[int, Any]:
-    parts = [part for pair in value.pairs() for part in pair]
-    return _pieces(MAP, _with_sql_strings(parts) if parts and isinstance(parts[1], str) else parts)
+    return _pieces(MAP, [part for pair in value.pairs() for part in pair])
 
 
-def _with_sql_strings(items: list[Any]) -> list[Any]:
-    """Encode NULL and blobs in a row or in parameters. msgpack would keep only their text."""
-    if _SQL_STRINGS.isdisjoint(map(type, items)):
-        return items
-    return [{SQL: _sql_term(item)} if isinstance(item, SqlString) else item for item in items]
-
-
-def _sql_term(text: SqlString) -> object:
+def _encode_sql_string(text: SqlString) -> dict[int, Any]:
     if isinstance(text, Blob):
-        return text.data, str(text)
-    return None if text is NULL else ""
+        return {SQL: [text.data, str(text)]}
+    return {SQL: None if text is NULL else ""}
 
 
 def _sql_string(pairs: list[tuple[Any, Any]]) -> str:

@@ -102,7 +102,7 @@ def test_terms() -> None:
     keys = [int(row[0][2:].partition(":")[0]) for row in rows("Terms are msgpack")]
     assert keys == [
         *(terms.STRUCT, terms.VARIANT, terms.LIST, terms.MAP, terms.SET, terms.QUEUE),
-        *(terms.RANGE, terms.ATOM, terms.PID, terms.DECIMAL),
+        *(terms.RANGE, terms.ATOM, terms.PID, terms.DECIMAL, terms.SQL, terms.INSTANT),
     ]
     assert f"more than {terms.MAX_ARRAY} items" in TEXT
     assert f"at most {terms.MAX_ITEMS:,}" in TEXT
