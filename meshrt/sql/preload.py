@@ -12,7 +12,9 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from meshrt.sql import execute
 from meshrt.sql.fragment import identifier, join, parameter, qualified
+from meshrt.sql.row_decoding import RowMismatch, unambiguous
 from meshrt.values import Err, List, Map, Ok
+from meshrt.values.sql_strings import EMPTY, NULL
 
 if TYPE_CHECKING:
     from meshrt.process import Process
@@ -102,10 +104,18 @@ def _rows_at(rows: List, path: Sequence[str]) -> Iterator[Map]:
 
 
 def _load(me: Process, pool: Pool, association: Association, rows: Iterator[Map]) -> Running:
-    """A function that gives a row its relatives, or `Err`."""
-    keys = dict.fromkeys(row.get(association.key, "") for row in rows)
-    keys.pop("", None)
-    relatives: dict[str, list[Map]] = {}
+    """Return a function that adds its relatives to a row, or `Err`."""
+
+    def key_of(row: Map) -> str | None:
+        # A database's empty text is a key. NULL, which equals it as a String, is not.
+        key: str = unambiguous(row, association.key, NULL)
+        return key if key or key is EMPTY else None
+
+    try:
+        keys = [key for key in dict.fromkeys(map(key_of, rows)) if key is not None]
+    except RowMismatch as mismatch:
+        return Err(f"Repo.preload: {mismatch}")
+    relatives: dict[str | None, list[Map]] = {}
     left = iter(keys)
     while some := [*islice(left, _MOST_KEYS)]:
         listing = join(", ", map(parameter, some))
@@ -118,7 +128,7 @@ def _load(me: Process, pool: Pool, association: Association, rows: Iterator[Map]
             relatives.setdefault(relative.get(association.other_key, ""), []).append(relative)
 
     def with_relatives(row: Map) -> Map:
-        found = relatives.get(row.get(association.key, ""), [])
+        found = relatives.get(key_of(row), [])
         if association.kind == "has_many":
             return row.put(association.name, List.adopt([*found]))
         return row.put(association.name, found[0] if found else Map())

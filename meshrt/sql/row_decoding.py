@@ -68,7 +68,7 @@ def _shown(shape: tuple[str, ...]) -> str:
 
 def row_column(row: Map, name: str, parse: Parse) -> Any:
     """Parse a required column. Raises `RowMismatch` if it is missing, ambiguous or invalid."""
-    text = _column(row, name, None)
+    text = unambiguous(row, name, None)
     if text is None:
         raise RowMismatch(f"missing column: {name}")
     return parse(text)
@@ -79,13 +79,13 @@ def row_optional(row: Map, name: str, parse: Parse) -> Variant:
 
     An empty BLOB is a value, and so is a database's empty text in a `String?` field.
     """
-    text = _column(row, name, NULL)
+    text = unambiguous(row, name, NULL)
     if text or isinstance(text, Blob) or (text is EMPTY and parse is row_string):
         return Some(parse(text))
     return NONE
 
 
-def _column(row: Map, name: str, default: str | None) -> Any:
+def unambiguous(row: Map, name: str, default: str | None) -> Any:
     """Return a column's value. Raises `RowMismatch` if another column of that name differs."""
     text = row.get(name, default)
     number = 1

@@ -17,6 +17,7 @@ from meshrt.sql.row_decoding import RowMismatch, decode_row, row_column, row_flo
 from meshrt.sql.sqlite.database import Database
 from meshrt.sql.timestamps import parse_timestamp, timestamp_text
 from meshrt.std import datetime as dates
+from meshrt.std import repo
 from meshrt.values import Err, List, Ok, float_text
 from meshrt.values.sql_strings import EMPTY, NULL, Blob
 from tests.unit.sql.pools import SqlitePool, finished, row
@@ -115,6 +116,19 @@ def test_a_struct_does_not_get_the_id_of_the_wrong_table() -> None:
             read(joined, name, str)
 
 
+def test_preload_tells_an_empty_key_from_null_and_rejects_an_ambiguous_one() -> None:
+    pool = SqlitePool("CREATE TABLE beds (id TEXT)", "INSERT INTO beds VALUES ('')")
+
+    def preloaded(sql: str) -> Any:
+        rows = finished(pool.query(None, sql, []))._0
+        metadata = List.of("belongs_to:bed:Bed:bed_id:beds")
+        return finished(repo.preload(None, pool, rows, List.of("bed"), metadata))
+
+    rows = preloaded("SELECT NULL AS bed_id UNION ALL SELECT ''")._0
+    assert [len(each["bed"]) for each in rows] == [0, 1]
+    assert "ambiguous column: bed_id" in preloaded("SELECT 1 AS bed_id, 2 AS bed_id")._0
+
+
 def test_a_number_beyond_the_floats_is_not_read_as_infinity() -> None:
     assert isinstance(decode_row("1" + "0" * 400, row_float), Err)
 
@@ -125,6 +139,8 @@ def test_null_and_blobs_survive_the_way_to_another_node_or_os_process() -> None:
     for copy in (
         codec.decode(codec.pack(List.of(row(**values))))[0].values(),
         codec.decode(codec.pack(List.of(*values.values()))),
+        codec.decode(codec.pack(tuple(values.values()))),
+        [codec.decode(codec.pack(Ok(value)))._0 for value in values.values()],
         pickle.loads(serialization.encode([*values.values()])),
     ):
         empty, null, blob = copy
