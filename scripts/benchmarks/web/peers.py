@@ -9,8 +9,6 @@ import select
 import socket
 import sys
 
-from scripts.benchmarks.web.load import REQUESTS
-
 
 def uvicorn(port: int) -> None:
     import uvicorn
@@ -114,7 +112,7 @@ def bare(port: int) -> None:
                 elif b"Upgrade: websocket" in data:
                     stream.send(b"HTTP/1.1 101 Switching Protocols\r\n\r\n")
                 else:
-                    stream.send(answer * data.count(REQUESTS["hello"][:4]))
+                    stream.send(answer * data.count(b"GET "))
             else:
                 poll.unregister(stream)
                 streams.pop(number).close()
