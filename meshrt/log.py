@@ -12,6 +12,9 @@ from meshrt.json.encode import json_string
 from meshrt.json.parse import parse
 from meshrt.system.stdio import queue_error_line
 from meshrt.system.terminal import escape_controls
+from meshrt.values.collections.chunked import converted
+
+__mesh_preemptible__ = True
 
 _LEVELS: Final = ("debug", "info", "warning", "error", "none")
 _OWN_KEYS: Final = ("time", "level", "message")
@@ -45,7 +48,7 @@ def write(level: str, text: str, fields: str = "{}") -> None:
     else:
         line = f"{_now()} [{level}] {text}{_members(fields)}"
     # The escapes are valid in JSON strings, so they do not change any value.
-    queue_error_line(escape_controls(line))
+    queue_error_line(converted(escape_controls, line))
 
 
 def _now() -> str:

@@ -15,18 +15,20 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
+# This exceeds the depth of any document, so the unsplit rest of a longer path is never used.
+_MAX_STEPS = 1000
+
 # The document that was looked into last, and what it is made of: mostly the next look is into the
 # same.
 _last: tuple[str, Any] = ("null", None)
 
 
 def find_part(document: str, path: str, decode: Decoder) -> Variant:
-    """`Some` of what `decode` makes of the part that `path` leads to; `None` if there is none, or
-    it is null, or not what is wanted."""
+    """Decode the value at `path`. Return `None` if it is missing, null or of another type."""
     if path and not path.startswith("/"):
         raise Panic(f"Json.find: a path begins with `/`, unlike {path}")
     tree = _tree_of(document)
-    for step in path.split("/")[1:]:
+    for step in path.split("/", _MAX_STEPS)[1:]:
         if tree.__class__ is dict:
             tree = tree.get(step.replace("~1", "/").replace("~0", "~"))
         elif tree.__class__ is list and _is_index(step) and int(step) < len(tree):

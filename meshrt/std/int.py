@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from meshrt.library import mesh
 from meshrt.values import INT_MAX, INT_MIN, NONE, Panic, Some, Variant, wrap
+from meshrt.values.collections.chunked import stripped, stripped_start
 from meshrt.values.to_string import WHITE_SPACE
 
 __mesh_preemptible__ = True
@@ -103,17 +104,19 @@ def from_base(text: str, base: int) -> Variant:
 
 
 def parsed_in_base(text: str, base: int) -> int | None:
-    """`Int.from_base`, without an Option."""
+    """Parse an Int as `Int.from_base` does. Return None if `text` is invalid."""
     if 0 < len(text) < 16 and base in _FORMATS and not text.strip(_DIGITS_OF[base]):
         return int(text, base)
     _check_base(base, "from_base")
-    text = text.strip(WHITE_SPACE)
+    text = stripped(text, WHITE_SPACE)
     digits = text[1:] if text[:1] in ("+", "-") else text
-    if not (digits.isascii() and digits.isalnum()):
+    if len(digits) > 64:
+        digits = stripped_start(digits, "0") or "0"
+    if len(digits) > 64 or not (digits.isascii() and digits.isalnum()):
         return None
     try:
         # With two zeros before it, `int` takes nothing for a prefix such as `0x`.
-        number = int("00" + digits.lstrip("0"), base)
+        number = int("00" + digits, base)
     except ValueError:
         return None
     if text[0] == "-":

@@ -8,6 +8,8 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from meshrt.values import Atom
 
+__mesh_preemptible__ = True
+
 
 @mesh("Log.debug", "(String) -> ()")
 def debug(text: str) -> None:

@@ -3,55 +3,58 @@
 from __future__ import annotations
 
 from os import getcwd
-from os.path import normpath, splitext
+from os.path import normpath
 
 from meshrt.crash_report import system_text
 from meshrt.library import mesh
 from meshrt.system.os_strings import from_os
 from meshrt.values import Panic
+from meshrt.values.collections.chunked import stripped_end, stripped_start
 
 __mesh_preemptible__ = True
 
 
 @mesh("Path.join", "(String, String) -> String")
 def join(path: str, name: str) -> str:
-    """One path behind another, with one `/` between them.
+    """Join two paths with exactly one `/`.
 
     Example: Path.join("data/", "/a.csv") == "data/a.csv"
     """
     if not path or not name:
         return path or name
-    return f"{path.rstrip('/')}/{name.lstrip('/')}"
+    return f"{stripped_end(path, '/')}/{stripped_start(name, '/')}"
 
 
 @mesh("Path.basename", "(String) -> String")
 def basename(path: str) -> str:
-    """The last name in a path; a `/` at its end does not count.
+    """Return the last component of a path, ignoring a trailing `/`.
 
     Example: Path.basename("a/b.gz") == "b.gz"
     """
-    return path.rstrip("/").rpartition("/")[2]
+    return stripped_end(path, "/").rpartition("/")[2]
 
 
 @mesh("Path.dirname", "(String) -> String")
 def dirname(path: str) -> str:
-    """What stands before the last name: `.` if there is nothing, `/` in front of a name that begins
-    with it.
+    """Return a path without its last component. If none remains, return `/` for an absolute path
+    and `.` for a relative one.
 
     Example: Path.dirname("a/b.gz") == "a" and Path.dirname("a.csv") == "."
     """
-    before, slash, _ = path.rstrip("/").rpartition("/")
-    return before.rstrip("/") or ("/" if slash or path.startswith("/") else ".")
+    before, slash, _ = stripped_end(path, "/").rpartition("/")
+    return stripped_end(before, "/") or ("/" if slash or path.startswith("/") else ".")
 
 
 @mesh("Path.extension", "(String) -> String")
 def extension(path: str) -> str:
-    """The end of the last name from its last dot on. A dot at its beginning makes it a hidden one,
-    and no extension.
+    """Return the extension of the last component, including its dot. Leading dots, as in
+    `.profile`, do not start an extension.
 
     Example: Path.extension("x/a.tar.gz") == ".gz" and Path.extension(".bashrc") == ""
     """
-    return splitext(basename(path))[1]
+    # `os.path.splitext` skips leading dots in a loop that cannot be preempted.
+    _, dot, suffix = stripped_start(basename(path), ".").rpartition(".")
+    return dot + suffix if dot else ""
 
 
 @mesh("Path.absolute", "(String) -> String")

@@ -15,7 +15,15 @@ from meshrt.std.string_lazy_split import (
     split_at_lines,
 )
 from meshrt.values import NONE, List, Panic, Some, Variant, display
-from meshrt.values.collections.chunked import PIECE, converted, joined, listed
+from meshrt.values.collections.chunked import (
+    PIECE,
+    converted,
+    joined,
+    listed,
+    stripped,
+    stripped_end,
+    stripped_start,
+)
 from meshrt.values.collections.chunked import join as join_in_pieces
 from meshrt.values.collections.iter import cursor_of
 from meshrt.values.number import parsed_float, parsed_int
@@ -85,29 +93,29 @@ def ends_with(text: str, suffix: str) -> bool:
 
 @mesh("String.trim", "(String) -> String")
 def trim(text: str) -> str:
-    """Without the white space at both ends.
+    """Remove the whitespace at both ends.
 
     Example: String.trim("  a b\\n") == "a b"
     """
-    return text.strip(WHITE_SPACE)
+    return text.strip(WHITE_SPACE) if len(text) <= LONG else stripped(text, WHITE_SPACE)
 
 
 @mesh("String.trim_start", "(String) -> String")
 def trim_start(text: str) -> str:
-    """Without the white space at the start.
+    """Remove the whitespace at the start.
 
     Example: String.trim_start("  a ") == "a "
     """
-    return text.lstrip(WHITE_SPACE)
+    return text.lstrip(WHITE_SPACE) if len(text) <= LONG else stripped_start(text, WHITE_SPACE)
 
 
 @mesh("String.trim_end", "(String) -> String")
 def trim_end(text: str) -> str:
-    """Without the white space at the end.
+    """Remove the whitespace at the end.
 
     Example: String.trim_end(" a  ") == " a"
     """
-    return text.rstrip(WHITE_SPACE)
+    return text.rstrip(WHITE_SPACE) if len(text) <= LONG else stripped_end(text, WHITE_SPACE)
 
 
 @mesh("String.to_upper", "(String) -> String")
@@ -439,8 +447,8 @@ def is_alpha(text: str) -> bool:
 
 @mesh("String.is_space", "(String) -> Bool")
 def is_space(text: str) -> bool:
-    """Whether there is nothing but white space, and at least some.
+    """Return whether the string is not empty and contains only whitespace.
 
     Example: String.is_space(" \\t") == true
     """
-    return bool(text) and not text.strip(WHITE_SPACE)
+    return bool(text) and not trim_start(text)

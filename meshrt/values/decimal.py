@@ -7,6 +7,7 @@ hence a class with operators of its own. It takes 10 ms to import: the first num
 
 from __future__ import annotations
 
+from meshrt.values.collections.chunked import stripped
 from meshrt.values.slots import add_aliases
 from meshrt.values.to_string import WHITE_SPACE
 
@@ -58,7 +59,7 @@ def decimal_of(digits: str | int) -> Decimal:
 
 def parsed_decimal(text: str) -> Decimal | None:
     """Parse a Decimal, ignoring surrounding whitespace. Return None if invalid or too long."""
-    trimmed = text.strip(WHITE_SPACE)
+    trimmed = stripped(text, WHITE_SPACE)
     return (
         decimal_of(trimmed) if len(trimmed) <= MAX_PARSED_LENGTH and is_decimal(trimmed) else None
     )

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import math
 
+from meshrt.values.collections.chunked import stripped, stripped_start
 from meshrt.values.panic import Panic
 from meshrt.values.to_string import WHITE_SPACE
 
@@ -102,7 +103,7 @@ def parsed_int(text: str) -> int | None:
     elif len(text) < 19 and text.isascii() and text.isdigit():
         return int(text)
     # Most texts that are no numbers begin with a letter.
-    return None if ":" <= text < "\x85" else parse_int(text.strip(WHITE_SPACE))
+    return None if ":" <= text < "\x85" else parse_int(stripped(text, WHITE_SPACE))
 
 
 def parse_int(text: str) -> int | None:
@@ -112,7 +113,7 @@ def parse_int(text: str) -> int | None:
     unsigned = text[1:] if text[:1] in ("+", "-") else text
     if not (unsigned.isascii() and unsigned.isdigit()):
         return None
-    digits = text.lstrip("+-0")
+    digits = text.lstrip("+-0") if len(text) < 100 else stripped_start(unsigned, "0")
     if len(digits) > _INT_DIGITS:
         return None
     number = int(digits or "0")
@@ -125,7 +126,7 @@ def parsed_float(text: str) -> float | None:
     """Parse a Float, ignoring surrounding whitespace. Return None if invalid or too large."""
     # `float` takes more than Mesh: foreign digits, underscores, and control characters as blanks.
     if not (text.isascii() and text.isprintable()):
-        text = text.strip(WHITE_SPACE)
+        text = stripped(text, WHITE_SPACE)
         if not (text.isascii() and text.isprintable()):
             return None
     try:

@@ -87,6 +87,34 @@ def translated(text: str, table: dict[int, str]) -> str:
     return converted(lambda piece: piece.translate(table), text)
 
 
+def stripped_start(text: str, characters: str) -> str:
+    """Return `text.lstrip(characters)`."""
+    if len(text) <= PIECE:
+        return text.lstrip(characters)
+    for at in range(0, len(text), PIECE):
+        piece = text[at : at + PIECE]
+        if rest := piece.lstrip(characters):
+            return text[at + len(piece) - len(rest) :]
+    return ""
+
+
+def stripped_end(text: str, characters: str) -> str:
+    """Return `text.rstrip(characters)`."""
+    if len(text) <= PIECE:
+        return text.rstrip(characters)
+    for at in reversed(range(0, len(text), PIECE)):
+        if rest := text[at : at + PIECE].rstrip(characters):
+            return text[: at + len(rest)]
+    return ""
+
+
+def stripped(text: str, characters: str) -> str:
+    """Return `text.strip(characters)`."""
+    if len(text) <= PIECE:
+        return text.strip(characters)
+    return stripped_end(stripped_start(text, characters), characters)
+
+
 def sorted_in_pieces(values: Sequence[Any], key: Callable[[Any], Any] | None = None) -> list[Any]:
     """`sorted(values, key=key)`, for keys that C code compares.
 

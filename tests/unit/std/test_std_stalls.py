@@ -19,8 +19,10 @@ import pytest
 
 from meshrt.process.scheduling import preemption
 from meshrt.std import bytes as std_bytes
-from meshrt.std import csv, datetime, html, json, regex, string, url
-from meshrt.values import NONE, Err, List, Ok
+from meshrt.std import csv, datetime, html, json, path, regex, string, url
+from meshrt.std import int as std_int
+from meshrt.values import NONE, Err, List, Ok, Some
+from meshrt.values.collections.chunked import PIECE
 from tests.support.cpu_time import scaled
 
 MILLION = 1_000_000
@@ -68,6 +70,11 @@ CALLS: dict[str, Callable[[], tuple[Any, ...]]] = {
     "replace": lambda: (string.replace, "a" * 4 * MILLION, "a", "bc"),
     "upper": lambda: (string.to_upper, "ΐ" * 3 * MILLION),
     "lower": lambda: (string.to_lower, "Σİ" * MILLION),
+    "trim": lambda: (string.trim, " " * 2 * MILLION),
+    "trim end": lambda: (string.trim_end, " " * 2 * MILLION),
+    "to int": lambda: (string.to_int, " " * 2 * MILLION),
+    "from base": lambda: (std_int.from_base, "0" * 4 * MILLION, 36),
+    "extension": lambda: (path.extension, "." * 4 * MILLION),
     "regex escape": lambda: (regex.escape, "." * 2 * MILLION),
     "csv row": lambda: (csv.parse, "ab," * MILLION),
     "csv encode": lambda: (csv.encode, List.adopt([List.of("a", "b,")] * 100_000)),
@@ -110,3 +117,19 @@ def test_many_gzip_members_take_linear_time() -> None:
 
 def test_a_zone_name_with_many_components_is_unknown() -> None:
     assert datetime.offset(0, "a/" * 2000 + "a") is NONE
+
+
+@pytest.mark.parametrize("count", [0, 1, PIECE - 1, PIECE, PIECE + 1, string.LONG])
+def test_long_padding_is_removed_exactly(count: int) -> None:
+    blanks, zeros = " " * count, "0" * count
+    text = f"{blanks}a b{blanks}"
+    assert string.trim(text) == "a b"
+    assert string.trim_start(text) == f"a b{blanks}"
+    assert string.trim_end(text) == f"{blanks}a b"
+    assert string.trim(blanks + " ") == string.trim_end(blanks + " ") == ""
+    assert string.to_int(f"{blanks}-{zeros}10{blanks}") == Some(-10)
+    assert std_int.from_base(f"{blanks}-{zeros}10{blanks}", 2) == Some(-2)
+    assert std_int.from_base(f"0{zeros}", 3) == Some(0)
+    assert std_int.from_base(f"{zeros}0x1", 16) is NONE
+    assert path.extension("." * count + "a.b.c") == ".c"
+    assert path.extension("." * count + "a") == ""
