@@ -9,12 +9,15 @@ know its type (E0030).
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.impl_lookup import impl_with, trait_name
 from meshc.types.constraints.solver import Context
 from meshc.types.dictionaries.built_in_defaults import built_in_default
-from meshc.types.dictionaries.passing import served
+from meshc.types.dictionaries.passing import served, told_when_serving
+from meshc.types.dictionaries.type_evidence import evidence_parameters
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import (
     Dictionary,
@@ -23,9 +26,10 @@ from meshc.types.environment.refs import (
     PartialRef,
     Passed,
     TraitRef,
+    TypeEvidence,
 )
 from meshc.types.environment.traits import ImplInfo
-from meshc.types.terms.term import TVar, Type, prune
+from meshc.types.terms.term import TCon, TVar, Type, children, prune
 
 
 def passed_by_class(cx: Context, impl: ImplInfo) -> dict[str, list[Passed | None]]:
@@ -67,8 +71,10 @@ def _function(cx: Context, wanted: Dictionary, type_: Type) -> Passed | None:
 
 
 def settle_tables(cx: Context) -> None:
-    """Note which methods of the module are looked up by class, and report those that cannot
-    be. All functions have been inferred."""
+    """Record the methods that the module dispatches by class, and report those that need more.
+
+    All functions must have been inferred.
+    """
     own = cx.world.own
     for impl in own.impls:
         for name in impl.names():
@@ -100,6 +106,47 @@ def settle_tables(cx: Context) -> None:
             overload = impl.method(name)
             if (impl.trait.key, name) in earlier and overload is not None:
                 _report(cx, impl, name, overload, _place(impl, name, overload))
+    for key, name in sorted({*uses, *earlier, ("Display", "to_string"), ("Debug", "inspect")}):
+        for impl in cx.world.traits.impls_of(key):
+            overload = impl.method(name)
+            if overload is not None and evidence_parameters(overload.type):
+                _check_encoded_instants(cx, impl, name, overload)
+
+
+def _check_encoded_instants(cx: Context, impl: ImplInfo, name: str, overload: Overload) -> None:
+    """Report the first value for which a method would encode a DateTime as an Int.
+
+    A method that is dispatched by class gets no encoder, and the two types share a class.
+    """
+    for node, type_ in cx.types.items():
+        for part in _named_parts(type_):
+            if impl_with(cx, impl.trait.key, part, ()) is impl and any(
+                (inner.module, inner.name) == (None, "DateTime")
+                for told in told_when_serving(overload, part)
+                if isinstance(told, TypeEvidence) and told.trait == "ToJson"
+                for inner in _named_parts(told.type)
+            ):
+                cx.error(
+                    "E0030",
+                    f"method `{name}` of {impl.target_name} cannot encode a DateTime as JSON",
+                    node.span,
+                    label=f"`{name}` can be called without knowing the type of this value",
+                    helps=[
+                        "wrap the DateTime in a struct that derives Json, or encode it in a "
+                        "function instead of a method"
+                    ],
+                )
+                return
+
+
+def _named_parts(type_: Type) -> Iterator[TCon]:
+    """Yield the named types in `type_`, including itself."""
+    stack = [type_]
+    while stack:
+        part = prune(stack.pop())
+        if isinstance(part, TCon):
+            yield part
+        stack.extend(children(part))
 
 
 def _place(impl: ImplInfo, name: str, overload: Overload) -> Span:
