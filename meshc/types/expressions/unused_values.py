@@ -116,7 +116,9 @@ def _changing_function(cx: Context, node: tree.Node, type_name: str) -> str | No
 
 def check_effect(cx: Context, node: tree.Node) -> None:
     """Report W0005 for an unused statement that has no effect."""
-    if _is_idle(node) and not isinstance(cx.refs.get(node), VariantRef):
+    # `check_discarded` reports variants and Results.
+    is_reported = isinstance(cx.refs.get(node), VariantRef) or _is_result(cx.types.get(node, UNIT))
+    if _is_idle(node) and not is_reported:
         advice = "`return` ends the function with it; what a block gives is its last line"
         _warn(cx, node, "value", advice)
 

@@ -43,6 +43,10 @@ def test_dropped_result_or_variant_gets_a_warning(place: str, value: str) -> Non
     assert marked(PROGRAM.replace("@", place.replace("@", value))) == [("W0005", value)]
 
 
+def test_dropped_result_in_a_variable_gets_one_warning() -> None:
+    assert marked(PROGRAM.replace("@", "let saved = save(n)\n  saved")) == [("W0005", "saved")]
+
+
 def test_dropped_list_of_results_gets_a_warning() -> None:
     assert marked(PROGRAM.replace("@", "List.map([n], save)")) == [("W0005", "List.map([n], save)")]
 
