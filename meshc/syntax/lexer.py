@@ -326,14 +326,23 @@ class _Scanner:
     def unclosed_string(self, string_index: int) -> int:
         """Report a string without a closing quote, and return the offset at which to continue.
 
-        A plain string is taken to end in its first line. After a heredoc, nothing more is read.
+        A plain string is taken to end in its first line. If that line opens a heredoc, nothing more
+        is read.
         """
         text = self.text
+        inner = self.starts[string_index]
         if self.modes:
             string_index = self.modes[0].string_index
         start = self.starts[string_index]
         end = self.line_end(start)
         self.problems.discard_from(start)
+        if inner < end and text.startswith('"""', inner):
+            # A heredoc in an interpolation has swallowed the end of the string around it.
+            start = inner
+        has_heredoc = any(
+            at < end and text.startswith('"""', at) and not text.count('"""', at + 3, end)
+            for at in self.starts[string_index:]
+        )
         quote = '"""' if text.startswith('"""', start) else '"'
         hole = _OPEN_HOLE.search(text, start, end)
         if hole is not None and len(quote) == 1:
@@ -353,7 +362,7 @@ class _Scanner:
         self.depth = 0
         self.add(_STR, start, end)
         self.unclosed += 1
-        if self.unclosed < _UNCLOSED_LIMIT and len(quote) == 1:
+        if self.unclosed < _UNCLOSED_LIMIT and len(quote) == 1 and not has_heredoc:
             return end
         self.problems.unread_from = end
         return len(text)

@@ -101,6 +101,8 @@ class _Names:
         if kind in _UNUSED or self.is_defined(i):
             return True
         if kind in _CONSTANTS:
+            if (before, after) == ("for", "in"):
+                return True
             if before == "NL" and after == "::" and self.in_struct(i):
                 return True
             return word == "self" and self.binds_self(i)

@@ -19,6 +19,7 @@ from meshc.types.environment.refs import MethodRef
 from meshc.types.environment.scopes import Env, ExitPoint, Frame
 from meshc.types.expressions.duplicate_bindings import check_bound_once
 from meshc.types.expressions.patterns import pattern_bindings
+from meshc.types.expressions.reserved_names import binds_constant
 from meshc.types.expressions.unused_shadowing import check_read
 from meshc.types.expressions.unused_values import (
     UNUSED,
@@ -28,7 +29,7 @@ from meshc.types.expressions.unused_values import (
     ends_in_loops,
 )
 from meshc.types.resolution.conversions import gives_body
-from meshc.types.terms.term import NEVER, UNIT, Scheme, TCon, TFun, Type, prune
+from meshc.types.terms.term import ERROR, NEVER, UNIT, Scheme, TCon, TFun, Type, prune
 from meshc.types.typed import GenericLet
 
 SUCCESS: dict[str, Literal["Some", "Ok"]] = {"Option": "Some", "Result": "Ok"}
@@ -125,7 +126,8 @@ def infer_let(cx: Context, env: Env, node: tree.Let) -> Type:
     else:
         origin = Origin(node.value.span, "this has type {}", value)
         check_bound_once(cx, [pattern])
-        bindings = pattern_bindings(cx, pattern, value, origin)
+        matched = ERROR if binds_constant(cx, env, pattern, value) else value
+        bindings = pattern_bindings(cx, pattern, matched, origin)
     if function is not None:
         function.type = prune(value)
     if isinstance(node.value, tree.Closure) or isinstance(prune(value), TFun):

@@ -23,10 +23,11 @@ from meshc.types.expressions.blocks import expect_result, infer_block, tail_span
 from meshc.types.expressions.duplicate_bindings import check_bound_once
 from meshc.types.expressions.operators import expect_bool
 from meshc.types.expressions.patterns import check_pattern
+from meshc.types.expressions.reserved_names import binds_constant
 from meshc.types.expressions.try_operator import settle_ends
 from meshc.types.expressions.unused_values import LEAVING, UNUSED
 from meshc.types.matching.exhaustiveness import check_clauses
-from meshc.types.terms.term import TCon, TFun, TVar, Type, pid_of, prune
+from meshc.types.terms.term import ERROR, TCon, TFun, TVar, Type, pid_of, prune
 
 
 def parameter_types(
@@ -72,7 +73,8 @@ def infer_clause(
     check_bound_once(cx, [param.pattern for param in clause.params])
     for at, (param, type_) in enumerate(zip(clause.params, types, strict=True)):
         origin = _first_parameter(first, clause, at, type_)
-        check_pattern(cx, inner, param.pattern, type_, origin)
+        is_misused = param.annotation and binds_constant(cx, inner, param.pattern, type_)
+        check_pattern(cx, inner, param.pattern, ERROR if is_misused else type_, origin)
     if clause.guard is not None:
         expect_bool(cx, clause.guard, infer(cx, inner, clause.guard), "guard")
     if env.frame.declared is None and (hint is None or isinstance(prune(hint), TVar)):

@@ -9,6 +9,7 @@ from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.traits import ZERO, require
 from meshc.types.environment.scopes import Env
+from meshc.types.expressions.reserved_names import is_bound_constant
 from meshc.types.resolution.duplicate_keys import check_keys
 from meshc.types.resolution.names import value_of_name
 from meshc.types.terms.print import show
@@ -48,12 +49,12 @@ def _string(cx: Context, env: Env, node: tree.String, hint: Type | None) -> Type
 
 @rule(tree.Bool)
 def _bool(cx: Context, env: Env, node: tree.Bool, hint: Type | None) -> Type:
-    return BOOL
+    return ERROR if is_bound_constant(cx, env, node) else BOOL
 
 
 @rule(tree.Unit)
 def _unit(cx: Context, env: Env, node: tree.Unit, hint: Type | None) -> Type:
-    return UNIT
+    return ERROR if is_bound_constant(cx, env, node) else UNIT
 
 
 @rule(tree.Atom)

@@ -9,6 +9,7 @@ from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import ARITHMETIC, require
 from meshc.types.environment.scopes import Env
+from meshc.types.expressions.reserved_names import calls_not
 from meshc.types.resolution.conversions import gives_body
 from meshc.types.resolution.operators import note_operator, outcome
 from meshc.types.terms.term import (
@@ -181,7 +182,9 @@ def _unary(cx: Context, env: Env, node: tree.Unary, hint: Type | None) -> Type:
         operand = operand.operand
     type_ = infer(cx, env, operand)
     for unary in reversed(chain):
-        if unary.op == "not":
+        if unary.op == "not" and calls_not(cx, env, unary, type_):
+            type_ = ERROR
+        elif unary.op == "not":
             expect_bool(cx, unary.operand, type_, "operand of `not`")
             type_ = BOOL
         else:

@@ -81,6 +81,36 @@ def test_reserved_word_as_a_name_is_one_error(word: str) -> None:
     assert wrong == {}
 
 
+@pytest.mark.parametrize(
+    ("word", "position"),
+    [
+        ("true", "let"),
+        ("nil", "let"),
+        ("nil", "parameter"),
+        ("true", "loop"),
+    ],
+)
+def test_constant_as_a_name_is_one_error(word: str, position: str) -> None:
+    (found,) = errors(POSITIONS[position].replace("@", word))
+    assert f"`{word}` is a reserved word" in found
+
+
+def test_constant_as_a_name_in_a_tuple_is_one_error() -> None:
+    (found,) = errors("pub fn f(n) do\n  let (a, false) = (n, 2)\n  false - a\nend")
+    assert "`false` is a reserved word" in found
+
+
+def test_calls_of_a_function_named_not_are_one_error() -> None:
+    (found,) = errors(
+        "fn not(n :: Int) = n + 1\n\npub fn f(n :: Int) = Math.max(not(n), not(not(2)))"
+    )
+    assert "`not` is a reserved word" in found
+
+
+def test_constant_that_can_match_is_a_pattern() -> None:
+    assert errors("pub fn f(n) do\n  let (true, nil) = (n > 0, ())\n  n\nend") == []
+
+
 AROUND = """\
 pub fn f(n :: Int) -> Int do
   let text = "two
@@ -111,6 +141,7 @@ fn g(n :: Int) = String.length(String.join(["${n}", "x"], ", "))"""
         'let s = [\n    "a,\n    "b"\n  ]',
         'let s = """\n    hello',
         'println("""\n    hello ${n}\n  )',
+        'println("a ${"""\n    hello\n  }")',
     ],
 )
 def test_unterminated_string_is_one_error_in_its_line(line: str) -> None:
