@@ -30,7 +30,7 @@ frame, so the code that it calls must be marked with `parks` too. `total` has no
 function that does not park.
 
 Parameters with a default are behind those that programs write. The compiler passes what bounds of
-the types ask for: `encode` for `T: ToJson`, `decode` for `T: FromJson` (docs/architecture.md,
+the types ask for: `encode` for `T: ToJson`, `decode` for `T: FromJson` (docs/internals/overview.md,
 "JSON").
 
 `choices` are the names that the last Atom argument may have: the compiler knows them too.

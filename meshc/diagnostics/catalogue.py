@@ -19,7 +19,7 @@ Each code has a page, `pages/CODE.md`, and nothing else lists the codes. A page 
     ```
 
 Further files of an example are named behind `mesh`. A code that the compiler does not give
-says so instead of showing examples. `meshc explain` prints pages, `docs/errors.md` is all of
+says so instead of showing examples. `meshc explain` prints pages, `docs/reference/errors.md` is all of
 them, and the tests compile the examples.
 """
 

@@ -1,6 +1,6 @@
 """Clustered work: `@cluster` functions, clustered routes and the `Continuity` module.
 
-docs/cluster.md describes the guarantees.
+docs/how-to/cluster.md describes the guarantees.
 
     record         the replicated record of one unit of work
     placement      the mapping from keys to nodes

@@ -1,6 +1,6 @@
 """Processes on Trio: actors with their messages, links, monitors, names and timers.
 
-The contract is in docs/architecture.md, "Emitted code" and "The process core". Importing this
+The contract is in docs/internals/overview.md, "Emitted code" and "The process core". Importing this
 package does not import Trio; running a program does.
 
     core               processes, mailboxes, links, monitors and the scheduler's state

@@ -1,4 +1,4 @@
-"""The values of a running Mesh program; docs/architecture.md, "Values", is the contract."""
+"""The values of a running Mesh program; docs/internals/overview.md, "Values", is the contract."""
 
 from meshrt.values.adt import TYPES, Struct, Variant, implement, update
 from meshrt.values.atom import Atom

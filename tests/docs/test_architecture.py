@@ -1,4 +1,4 @@
-"""What docs/architecture.md names is there: folders, files, and what is in them."""
+"""What docs/internals/overview.md names is there: folders, files, and what is in them."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).parents[2]
-TEXT = (ROOT / "docs" / "architecture.md").read_text(encoding="utf-8")
+TEXT = (ROOT / "docs/internals/overview.md").read_text(encoding="utf-8")
 DOTTED = sorted(set(re.findall(r"`(mesh(?:c|rt)(?:\.\w+)+)[`(]", TEXT)))
 PATHS = sorted(set(re.findall(r"`((?:tests|docs|scripts|meshc|meshrt|samples)/[\w./]+)`", TEXT)))
 

@@ -1,4 +1,4 @@
-"""The grammar for readers, `docs/guide/grammar.md`, is that of the parser.
+"""The grammar for readers, `docs/reference/grammar.md`, is that of the parser.
 
 Its rules are run over the tokens of valid programs: it takes all of them, and needs all of its
 rules for that. What newlines mean, and which `fn` and `do` is which, is told by the layout pass.
@@ -25,7 +25,7 @@ from meshc.syntax.soft_keywords import mark_test_words
 from meshc.syntax.token_kinds import CODE, OPERATOR_LEVELS
 
 ROOT = Path(__file__).parents[2]
-PAGE = (ROOT / "docs" / "guide" / "grammar.md").read_text()
+PAGE = (ROOT / "docs/reference/grammar.md").read_text()
 PROGRAMS = [
     path
     for folder in ("samples", "tests/programs")

@@ -36,7 +36,7 @@ from tests.support.free_ports import free_ports
 
 ROOT = Path(__file__).parents[2]
 # The programs of errors.md are wrong on purpose; tests/unit/diagnostics compiles them.
-ERRORS = ROOT / "docs" / "errors.md"
+ERRORS = ROOT / "docs/reference/errors.md"
 DOCUMENTS = [ROOT / "README.md", *sorted({*(ROOT / "docs").rglob("*.md")} - {ERRORS})]
 TIMEOUT = 60
 
@@ -160,7 +160,7 @@ def curl(words: list[str]) -> str:
 
 PAIRS = {
     "README.md": ["worker.mpl", "client.mpl"],
-    "docs/cluster.md": ["stock.mpl", "shop.mpl"],
+    "docs/how-to/cluster.md": ["stock.mpl", "shop.mpl"],
 }
 ERRORS = {
     "stock.mpl": "Mesh panic at .*stock.mpl:[0-9]+: so many are not sold\n",
@@ -256,24 +256,24 @@ def test_links_lead_somewhere() -> None:
 
 
 EXECUTED = {
-    "sh": {"README.md", "docs/cluster.md", "docs/guide/14-deploying.md"},
+    "sh": {"README.md", "docs/how-to/cluster.md", "docs/guide/14-deploying.md"},
     "python": {
-        *("docs/architecture.md", "docs/guide/from-python.md"),
-        *("docs/python.md", "docs/mesh-in-python.md"),
+        *("docs/internals/overview.md", "docs/guide/from-python.md"),
+        *("docs/how-to/python.md", "docs/how-to/mesh-in-python.md"),
     },
     "elixir": {"docs/guide/from-elixir.md"},
     "go": {"docs/guide/from-go.md"},
     "gleam": {"docs/guide/from-gleam.md"},
-    "yaml": {"docs/cluster.md"},
+    "yaml": {"docs/how-to/cluster.md"},
     "ini": {"docs/guide/14-deploying.md"},
     "dockerfile": {"docs/guide/14-deploying.md"},
     "toml": {
-        *("docs/command-line.md", "docs/editors.md"),
-        *("docs/guide/13-projects-and-tools.md", "docs/python.md"),
+        *("docs/reference/command-line.md", "docs/how-to/editors.md"),
+        *("docs/guide/13-projects-and-tools.md", "docs/how-to/python.md"),
     },
-    "lua": {"docs/editors.md"},
+    "lua": {"docs/how-to/editors.md"},
     "json": {"docs/guide/13-projects-and-tools.md"},
-    "peg": {"docs/guide/grammar.md"},
+    "peg": {"docs/reference/grammar.md"},
 }
 """Where blocks of a kind have a test, besides programs, what they print, and sessions. Python in
 architecture.md is what the compiler emits, in excerpts that nothing runs."""

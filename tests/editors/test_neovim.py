@@ -39,7 +39,9 @@ def test_the_server_starts_in_the_nearest_project(tmp_path: Path) -> None:
             "script.lua": SCRIPT,
         },
     )
-    recipe = (ROOT / "docs" / "editors.md").read_text().partition("```lua\n")[2].partition("```")[0]
+    recipe = (
+        (ROOT / "docs/how-to/editors.md").read_text().partition("```lua\n")[2].partition("```")[0]
+    )
     (tmp_path / "init.lua").write_text(recipe.replace("/path/to/mesh", str(ROOT)))
     bin_ = Path(sys.executable).parent
     done = subprocess.run(

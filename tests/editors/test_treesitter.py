@@ -105,7 +105,7 @@ def test_colours(parser: Parser) -> None:
 
 def test_settings_of_helix() -> None:
     """They are TOML, and name a command that there is, and the grammar's folder."""
-    recipe = (ROOT / "docs" / "editors.md").read_text().partition("```toml\n")[2]
+    recipe = (ROOT / "docs/how-to/editors.md").read_text().partition("```toml\n")[2]
     settings = tomllib.loads(recipe.partition("```")[0])
     [language], [grammar] = settings["language"], settings["grammar"]
     server = settings["language-server"][language["language-servers"][0]]

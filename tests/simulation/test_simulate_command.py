@@ -102,4 +102,4 @@ def test_the_document_says_what_it_costs() -> None:
     begin = documented.index("| nodes | join")
     table = documented[begin : documented.index("\n\n", begin)]
     assert "\n| 100 |" in table
-    assert table in (ROOT / "docs" / "cluster.md").read_text()
+    assert table in (ROOT / "docs/how-to/cluster.md").read_text()

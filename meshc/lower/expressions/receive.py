@@ -1,4 +1,4 @@
-"""`receive`: the mailbox operations inline, as docs/architecture.md shows them."""
+"""`receive`: the mailbox operations inline, as docs/internals/overview.md shows them."""
 
 from __future__ import annotations
 

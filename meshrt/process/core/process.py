@@ -1,6 +1,6 @@
 """Local processes: messages, waiting, exit signals, links and monitors.
 
-The compiler emits `receive` inline (see docs/architecture.md). A message for a process that waits
+The compiler emits `receive` inline (see docs/internals/overview.md). A message for a process that waits
 in `receive` becomes the value of its `yield` and never enters the mailbox.
 
 A process is always in one of these states, and an exit signal finds it in any of them:

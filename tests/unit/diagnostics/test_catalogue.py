@@ -19,7 +19,7 @@ from tests.support import forking
 from tests.unit.diagnostics.examples import GIVEN, reported
 
 COMPILER = Path(meshc.__file__).parent
-DOCUMENT = Path(__file__).parents[3] / "docs" / "errors.md"
+DOCUMENT = Path(__file__).parents[3] / "docs/reference/errors.md"
 
 NOT_GIVEN = (
     "The compiler never gives this code",

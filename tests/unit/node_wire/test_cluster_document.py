@@ -1,4 +1,4 @@
-"""docs/cluster.md names what there is, and all of it: messages, limits, variables."""
+"""docs/how-to/cluster.md names what there is, and all of it: messages, limits, variables."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from meshrt.node.wire import (
 from tests.docs.test_readme import ERRORS
 
 ROOT = Path(__file__).parents[3]
-TEXT = (ROOT / "docs" / "cluster.md").read_text()
+TEXT = (ROOT / "docs/how-to/cluster.md").read_text()
 
 
 def rows(after: str) -> list[list[str]]:
