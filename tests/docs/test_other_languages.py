@@ -2,7 +2,7 @@
 
 * ```` ```python ````, ```` ```elixir ````, ```` ```go ```` and ```` ```gleam ````, before a program
   in Mesh, print the same as that.
-* In a table whose columns are another language, Mesh and `gives`, both expressions give that.
+* In a table whose columns are another language, Mesh and `Result`, both expressions have that value.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ PHRASE_BOOKS = [
     (document, language)
     for document in GUIDE
     for language in LANGUAGES
-    if f"| {language.title()} | Mesh | gives |\n" in document.read_text()
+    if f"| {language.title()} | Mesh | Result |\n" in document.read_text()
 ]
 PRINTING = {
     "mesh": 'println("${%s}")',
@@ -60,7 +60,7 @@ def test_programs_print_what_is_shown(language: str, tmp_path: Path) -> None:
     ("document", "language"), PHRASE_BOOKS, ids=lambda each: getattr(each, "name", each)
 )
 def test_phrase_book(document: Path, language: str, tmp_path: Path) -> None:
-    _, _, rest = document.read_text().partition(f"| {language.title()} | Mesh | gives |\n")
+    _, _, rest = document.read_text().partition(f"| {language.title()} | Mesh | Result |\n")
     table = rest.partition("\n\n")[0]
     rows = re.findall(r"^\| `(.*)` \| `(.*)` \| `(.*)` \|$", table, re.MULTILINE)
     assert len(rows) == table.count("\n")

@@ -228,9 +228,9 @@ def test_two_nodes(document: str, tmp_path: Path) -> None:
 
 def test_the_commands_are_those_of_the_checkout() -> None:
     commands = [line for b in README if b.language == "sh" for line in b.text.splitlines()]
-    # The second command runs this very suite, so it cannot be run here.
-    assert commands == ["./scripts/meshc run samples/hello.mpl", "./scripts/test"]
-    for line in commands:
+    # `./scripts/test` runs this suite, so it cannot run here. test_deploying.py installs with pip.
+    assert commands == ["./scripts/meshc run samples/hello.mpl", "./scripts/test", "pip install ."]
+    for line in commands[:2]:
         program = ROOT / line.split()[0]
         assert program.stat().st_mode & 0o111
         assert subprocess.run(["sh", "-n", str(program)], check=False).returncode == 0
