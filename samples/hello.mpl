@@ -1,15 +1,15 @@
-# The first program.
+# Greet the names on the command line.
 #
 # Run it:
 #
 #   ./scripts/meshc run samples/hello.mpl
 #   ./scripts/meshc run samples/hello.mpl -- Ada Grace
 #
-# The first of these prints
+# The first command prints:
 #
 #   Hello, world!
 #
-# and the second
+# The second command prints:
 #
 #   Hello, Ada!
 #   Hello, Grace!

@@ -1,10 +1,10 @@
-# Two actors hit a ball to each other; main waits for the end of the rally.
+# Two actors exchange messages while `main` waits for the rally to finish.
 #
 # Run it:
 #
 #   ./scripts/meshc run samples/ping_pong.mpl
 #
-# It prints
+# Output:
 #
 #   ping 1
 #   pong 2
@@ -13,8 +13,8 @@
 #   ping 5
 #   The rally was 5 strokes long.
 
-# Each player is a process of its own, with its own mailbox. The recursive call at the end
-# is how an actor goes on: it takes the next message.
+# Each player is a separate process with its own mailbox. The tail call makes the actor loop and
+# receive the next message.
 actor player(word :: String, umpire :: Pid) do
   receive do
     (opponent, stroke, last) -> strike(self(), word, umpire, opponent, stroke, last)
@@ -38,5 +38,5 @@ fn main() do
   receive do
     strokes -> println("The rally was ${strokes} strokes long.")
   end
-  # The players still wait for a ball. That does not keep the program alive.
+  # The players are still blocked in `receive`, but idle actors do not keep a program running.
 end

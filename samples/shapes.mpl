@@ -1,8 +1,8 @@
-# Interfaces: plane figures that know their area, can be added up, sorted and printed.
+# Interfaces: geometric figures that can be measured, converted, sorted and printed.
 #
 #   ./scripts/meshc run samples/shapes.mpl
 #
-# prints
+# Output:
 #
 #   [square of 2, square of 3]
 #   5x1 and square of 3 cover 14
@@ -12,7 +12,7 @@ interface Figure do
   fn area(self) -> Float
   fn outline(self) -> Float
 
-  # A circle has 1, everything else less.
+  # Roundness is 1 for a circle and less for every other figure.
   fn roundness(self) -> Float do
     4.0 * Math.pi * self.area() / (self.outline() * self.outline())
   end
@@ -57,7 +57,7 @@ impl From<Square> for Shape do
   fn from(square) = Rect(square.side, square.side)
 end
 
-# The text of a figure, `circle 2` or `square 3`, becomes one.
+# Parse a figure from a string such as `circle 2` or `square 3`.
 impl TryFrom<String> for Shape do
   fn try_from(text :: String) -> Shape ! String do
     case String.split(text, " ") do

@@ -1,11 +1,11 @@
-# The hall knows who is in which room, and keeps what is said there.
+# The hall service tracks the guests in each room and stores the message history.
 
 pub struct Guest do
   room :: String
   name :: String
 end
 
-struct Book do
+struct State do
   history :: SqliteConn
   guests :: Map<Pid, Guest>
 end
@@ -13,55 +13,57 @@ end
 service Hall do
   fn init(file :: String) do
     Process.trap_exit(true)
-    Book {
+    State {
       history: open(file),
       guests: %{}
     }
   end
 
-  # A guest is the process of a connection. The link tells the hall when it ends. When the hall ends, so do
-  # they: then the browsers connect anew, and find another hall.
+  # Each guest is the process of one WebSocket connection. The link notifies the hall when that
+  # process exits. If the hall exits, the link closes every connection, and the browsers reconnect
+  # to a new hall.
   call Enter(pid :: Pid, guest :: Guest) :: List<Map<String, String>> do |old|
     Process.link(pid)
-    let book = %{old | guests: Map.put(old.guests, pid, guest)}
-    tell_people(book, guest.room)
-    (book, latest(book, guest.room))
+    let state = %{old | guests: Map.put(old.guests, pid, guest)}
+    broadcast_people(state, guest.room)
+    (state, latest(state, guest.room))
   end
 
-  cast Say(pid :: Pid, text :: String) do |book|
-    case Map.find(book.guests, pid) do
-      Some(guest) -> tell_line(book, guest, text)
+  cast Say(pid :: Pid, text :: String) do |state|
+    case Map.find(state.guests, pid) do
+      Some(guest) -> broadcast_line(state, guest, text)
       None -> ()
     end
-    book
+    state
   end
 
   receive do |old|
     (:exit, pid, _) -> do
-      let book = %{old | guests: Map.delete(old.guests, pid)}
+      let state = %{old | guests: Map.delete(old.guests, pid)}
       case Map.find(old.guests, pid) do
-        Some(guest) -> tell_people(book, guest.room)
+        Some(guest) -> broadcast_people(state, guest.room)
         None -> ()
       end
-      book
+      state
     end
-    # Two nodes that did not know each other had a hall each. This one has to go.
+    # Two nodes each started a hall before they were connected. This hall lost the global name, so
+    # it exits.
     (:global_conflict, _) -> do
       Process.trap_exit(false)
-      Process.exit(Process.self(), "there is another hall")
+      Process.exit(Process.self(), "another hall is already running")
       old
     end
   end
 end
 
-# All nodes share one hall. Who finds none opens it.
+# Return the hall that all nodes share, and start it if it is not running.
 pub fn hall() -> Pid do
   let found = Global.whereis("hall")
   if Process.alive(found) do
     found
   else
     let opened = Hall.start("chat.db")
-    # Another node may have been faster.
+    # Another node may have registered its hall first.
     if Global.register("hall", opened) != 0 do
       Process.exit(opened, "kill")
     end
@@ -69,24 +71,24 @@ pub fn hall() -> Pid do
   end
 end
 
-fn tell_people(book :: Book, room :: String) do
-  let names = for guest in Map.values(book.guests) when guest.room == room do
+fn broadcast_people(state :: State, room :: String) do
+  let names = for guest in Map.values(state.guests) when guest.room == room do
     guest.name
   end
   Ws.broadcast(room, json { people: names })
 end
 
-fn tell_line(book :: Book, guest :: Guest, text :: String) do
+fn broadcast_line(state :: State, guest :: Guest, text :: String) do
   let line = rows(
-    book.history,
+    state.history,
     "INSERT INTO lines (room, name, text) VALUES (?, ?, ?) RETURNING *",
     [guest.room, guest.name, text]
   )
   Ws.broadcast(guest.room, json { lines: line })
 end
 
-fn latest(book :: Book, room :: String) do
-  rows(book.history, "SELECT * FROM lines WHERE room = ? ORDER BY id DESC LIMIT 100", [room])
+fn latest(state :: State, room :: String) do
+  rows(state.history, "SELECT * FROM lines WHERE room = ? ORDER BY id DESC LIMIT 100", [room])
 end
 
 fn open(file :: String) -> SqliteConn do
@@ -108,7 +110,7 @@ fn rows(history :: SqliteConn, sql :: String, values :: List<String>) -> List<Ma
   case Sqlite.query(history, sql, values) do
     Ok(found) -> found
     Err(reason) -> do
-      Log.error("the history fails: ${reason}")
+      Log.error("history query failed: ${reason}")
       []
     end
   end

@@ -1,23 +1,24 @@
-# A chat in the browser: rooms, their history, and who is here.
+# A browser chat with rooms, message history and presence.
 #
 #   ./scripts/meshc run samples/chat
 #
-# Then open http://localhost:8080. In a second terminal,
+# Then open http://localhost:8080. To start a second node that joins the first, run this in another
+# terminal:
 #
 #   ./scripts/meshc run samples/chat -- 8081
 #
-# starts another node, which joins the first: people at http://localhost:8081 are in the same rooms. When
-# one node ends, the other goes on. What was said is in `chat.db`, where the program was started.
+# Users at http://localhost:8081 share the same rooms. If one node stops, the other keeps running.
+# Messages are stored in `chat.db` in the working directory.
 
 from Hall import Guest, Hall, hall
 
-# What a browser says, as JSON: {"tag": "Say", "fields": ["Hello!"]}
+# A request from the browser, encoded as JSON: {"tag": "Say", "fields": ["Hello!"]}
 type Request do
   Enter(String, String)
   Say(String)
 end deriving(Json)
 
-fn heard(conn :: Int, message :: String) do
+fn on_message(conn :: Int, message :: String) do
   case Request.from_json(message) do
     Ok(Enter(room, name)) when fits(room, 40) && fits(name, 40) -> enter(conn, room, name)
     Ok(Say(text)) when fits(text, 2000) -> Hall.say(hall(), Process.self(), text)
@@ -26,7 +27,7 @@ fn heard(conn :: Int, message :: String) do
   ()
 end
 
-fn fits(text :: String, most :: Int) = String.trim(text) != "" && String.length(text) <= most
+fn fits(text :: String, limit :: Int) = String.trim(text) != "" && String.length(text) <= limit
 
 fn enter(conn :: Int, room :: String, name :: String) do
   Ws.join(conn, room)
@@ -41,7 +42,7 @@ fn serve(node :: String, port :: Int) do
   Node.start(node, "a long and random secret")
   Node.connect("chat@localhost:4100")
   HTTP.router()
-    |> HTTP.ws_route("/live", fn _ -> () end, heard, fn _ -> () end)
+    |> HTTP.ws_route("/live", fn _ -> () end, on_message, fn _ -> () end)
     |> HTTP.static("/", "${Env.folder()}/public")
     |> HTTP.serve(port)
 end

@@ -1,22 +1,22 @@
-# A node that spawns actors on another one, links to them, watches them and names them.
+# A client node that demonstrates remote spawning, links, monitors and global names.
 #
-# Start worker.mpl in one terminal, then this in another:
+# Start worker.mpl in one terminal, then this program in another:
 #
 #   ./scripts/meshc run samples/cluster/worker.mpl
 #   ./scripts/meshc run samples/cluster/client.mpl
 #
-# The client is on port 4102 and looks for the worker on port 4101; `-- 5101 5102` after the
-# command makes that 5101 and 5102. It prints
+# The client listens on port 4102 and connects to the worker on port 4101. Append `-- 5101 5102` to
+# use port 5101 for the worker and 5102 for the client. Output:
 #
 #   connected: [worker@localhost:4101]
 #   7 squared is 49
-#   12 squared is 144, says the actor named squares
-#   the apprentice ended: division by zero
-#   worker@localhost:4101 is gone
-#   squares has no owner any more
+#   12 squared is 144, computed by the actor named squares
+#   the apprentice exited: division by zero
+#   worker@localhost:4101 disconnected
+#   squares is no longer registered
 
-# What the worker runs; see worker.mpl. The code of this program would run if the worker
-# spawned one of them here.
+# These declarations identify the actors to spawn remotely. The worker runs its own definitions from
+# worker.mpl. The bodies below run only if the actors are spawned on this node.
 actor squarer() do
   receive do
     (customer, n) -> send(customer, n * n)
@@ -34,12 +34,12 @@ actor closer() do
   Node.stop()
 end
 
-# A local actor, linked to one on the worker: when that one crashes, so does this one.
+# A local actor that is linked to a remote one, and exits when the remote actor crashes.
 actor apprentice(worker :: String) do
   let pid = Node.spawn_link(worker, divider, 1)
   send(pid, 0)
   receive do
-    _ -> println("not reached: nobody sends the apprentice a message")
+    _ -> println("not reached: the apprentice receives no messages")
   end
 end
 
@@ -58,35 +58,35 @@ fn main() do
     println("connected: ${Node.list()}")
     Node.monitor(worker)
 
-    # Messages go to a process of another node as to one of this.
+    # Sending to a remote process works the same way as sending to a local one.
     let squares = Node.spawn(worker, squarer)
     send(squares, (self(), 7))
     receive do
       n -> println("7 squared is ${n}")
     end
 
-    # Under a global name, every node of the cluster can find the process.
+    # Every node of the cluster can look up a global name.
     Global.register("squares", squares)
     send(Global.whereis("squares"), (self(), 12))
     receive do
-      n -> println("12 squared is ${n}, says the actor named squares")
+      n -> println("12 squared is ${n}, computed by the actor named squares")
     end
 
-    # The link carries the crash from the worker's actor to the apprentice; the monitor
-    # tells us of it without taking us down.
+    # The link propagates the remote crash to the apprentice. The monitor reports the exit to `main`
+    # without terminating it.
     Process.monitor(spawn(apprentice, worker))
     receive do
-      (:down, _, _, reason) -> println("the apprentice ended: ${reason}")
+      (:down, _, _, reason) -> println("the apprentice exited: ${reason}")
     end
 
     Node.spawn(worker, closer)
     receive do
-      (:nodedown, name) -> println("${name} is gone")
+      (:nodedown, name) -> println("${name} disconnected")
     end
     send(Global.whereis("squares"), (self(), 1))
     receive do
       n -> println("squares still works: ${n}")
-      after 100 -> println("squares has no owner any more")
+      after 100 -> println("squares is no longer registered")
     end
   else
     println("cannot connect to ${worker}: is worker.mpl running?")

@@ -1,12 +1,12 @@
-# A node that does the work other nodes bring it.
+# A worker node that runs actors on behalf of other nodes.
 #
 # Run it in one terminal, and client.mpl in another:
 #
 #   ./scripts/meshc run samples/cluster/worker.mpl
 #   ./scripts/meshc run samples/cluster/client.mpl
 #
-# The worker listens on port 4101; `-- 5101` after the command makes it port 5101. With the
-# client it prints
+# The worker listens on port 4101. Append `-- 5101` to use port 5101 instead. When the client runs,
+# the worker prints:
 #
 #   worker@localhost:4101 is ready
 #   squaring 7
@@ -14,13 +14,13 @@
 #   dividing 1 by 0
 #   closing
 #
-# and the report of the division on standard error, and ends when the client tells it to.
+# It also reports the division by zero on standard error, and stops at the client's request.
 
-# Another node spawns an actor by its name and parameter types, so both programs have these
-# three. It is this program's code that runs here.
+# A remote spawn identifies an actor by its name and parameter types, so both programs declare these
+# three actors. The worker runs the definitions in this file.
 actor squarer() do
   receive do
-    (customer, n) -> answer(customer, n)
+    (customer, n) -> reply(customer, n)
   end
   squarer()
 end
@@ -36,14 +36,14 @@ actor closer() do
   Node.stop()
 end
 
-fn answer(customer :: Pid, n :: Int) do
+fn reply(customer :: Pid, n :: Int) do
   println("squaring ${n}")
   send(customer, n * n)
 end
 
 fn divide(a :: Int, b :: Int) do
   println("dividing ${a} by ${b}")
-  println("which is ${a / b}")
+  println("the quotient is ${a / b}")
 end
 
 fn port(args :: List<String>) -> String do
@@ -60,5 +60,5 @@ fn main() do
   else
     println("cannot start ${name}")
   end
-  # A program that has started a node stays up to serve the others.
+  # The node keeps running after `main` returns, so that it can serve other nodes.
 end

@@ -1,9 +1,9 @@
-# A crawler: `requests` fetches pages, three workers at a time. One that fails on a page ends, its supervisor
-# starts another, and the frontier, which watches the workers, notes the page.
+# A web crawler with three workers that fetch pages with `requests`. If a page crashes a worker, the
+# supervisor restarts the worker. The frontier service monitors the workers and records the failure.
 #
 #   ./scripts/meshc run samples/python/crawler.mpl -- http://localhost:8000/
 #
-# It prints every page that it has reached from there on the same site, and what was wrong with others.
+# It prints every page of the site that is reachable from that URL, with its link count or error.
 @python("requests.Response") type Response
 @python("requests.get(url, timeout=10)") fn get(url :: String) -> Response
 @python("response.raise_for_status()", :here) fn check(response :: Response)
@@ -13,7 +13,7 @@ fn joined(base :: String, path :: String) -> String
 
 struct Crawl do
   site :: String
-  boss :: Pid<String>
+  output :: Pid<String>
   waiting :: List<String>
   seen :: Set<String>
   busy :: Map<Pid, String>
@@ -29,19 +29,19 @@ fn reported(crawl :: Crawl, worker :: Pid, outcome :: String, links :: List<Stri
     seen: fresh.reduce(crawl.seen, Set.add),
     busy: crawl.busy.delete(worker)
   }
-  send(crawl.boss, "${url} ${outcome}")
+  send(crawl.output, "${url} ${outcome}")
   if next.waiting == [] and next.busy.size() == 0 do
-    send(crawl.boss, "")
+    send(crawl.output, "")
   end
   next
 end
 
 service Frontier do
-  fn init(site :: String, boss :: Pid<String>) -> Crawl do
+  fn init(site :: String, output :: Pid<String>) -> Crawl do
     Process.register("frontier", self())
     Crawl {
       site: site,
-      boss: boss,
+      output: output,
       waiting: [site],
       seen: Set.from_list([site]),
       busy: %{}

@@ -1,14 +1,15 @@
-# Share prices go through a pipeline of actors, and numpy does the arithmetic:
+# A pipeline of actors that smooths simulated share prices with NumPy.
 #
 #   ./scripts/meshc run samples/python/walks.mpl
 #
-# It prints
+# Output:
 #
 #   sencha: 250 days, 96.2 to 120.6, smoothed 97.0 to 119.8
 #   assam: 250 days, 93.8 to 124.8, smoothed 94.6 to 123.7
 #   genmaicha: 250 days, 85.1 to 103.4, smoothed 86.7 to 102.7
 
-# An array stays whole, and goes from actor to actor without a copy: nobody changes it.
+# The array is opaque to Mesh. `:shared` passes it between actors without copying, which is safe
+# because no code modifies it.
 @python("numpy.ndarray", :shared) type Prices
 @python("100 + numpy.cumsum(numpy.random.RandomState(seed).normal(size=days))")
 fn walk(seed :: Int, days :: Int) -> Prices

@@ -1,4 +1,4 @@
-// What others have written is put into the page as text, never as HTML.
+// User input is inserted into the page as text, never as HTML, to prevent cross-site scripting.
 
 const [people, lines, state, say, welcome] =
   ["people", "lines", "state", "say", "welcome"].map(id => document.getElementById(id))
@@ -9,13 +9,13 @@ function connect() {
   socket = new WebSocket(`${location.origin.replace("http", "ws")}/live`)
   socket.onopen = () => {
     lines.replaceChildren()
-    tell("Enter", room, localStorage.name)
+    send("Enter", room, localStorage.name)
     state.textContent = location.host
   }
   socket.onmessage = ({ data }) => {
-    const news = JSON.parse(data)
-    if (news.people) people.replaceChildren(...[...new Set(news.people)].sort().map(person))
-    news.lines?.forEach(show)
+    const update = JSON.parse(data)
+    if (update.people) people.replaceChildren(...[...new Set(update.people)].sort().map(person))
+    update.lines?.forEach(show)
   }
   socket.onclose = () => {
     state.textContent = "connecting …"
@@ -23,7 +23,7 @@ function connect() {
   }
 }
 
-function tell(tag, ...fields) {
+function send(tag, ...fields) {
   socket.send(JSON.stringify({ tag, fields }))
 }
 
@@ -37,12 +37,12 @@ function person(name) {
   return item
 }
 
-// Every name has its colour.
+// Derive a stable colour from a name.
 function hue(name) {
   return [...name].reduce((sum, letter) => (sum * 31 + letter.codePointAt()) % 360, 7)
 }
 
-// Lines may come twice, and in any order: the latest of the room, and what is said meanwhile.
+// The history and live messages can overlap, so lines may arrive twice or out of order.
 function show({ id, name, text, at }) {
   if (document.getElementById(`line-${id}`)) return
   const item = element("li", "", { id: `line-${id}`, value: id })
@@ -56,7 +56,7 @@ function show({ id, name, text, at }) {
 say.onsubmit = event => {
   event.preventDefault()
   if (socket.readyState !== WebSocket.OPEN || !say.text.value.trim()) return
-  tell("Say", say.text.value)
+  send("Say", say.text.value)
   say.reset()
 }
 

@@ -1,33 +1,34 @@
-# Handwritten digits are read by a model of scikit-learn, on several nodes at once. Two of them serve:
+# Classify handwritten digits with a scikit-learn model on several nodes. Start two workers:
 #
 #   ./scripts/meshc run samples/python/digits -- 4301
 #   ./scripts/meshc run samples/python/digits -- 4302
 #
-# and the third, which gets their ports too, shares out 597 digits among them:
+# Then start a coordinator with its own port and the workers' ports. It splits 597 digits between
+# the workers:
 #
 #   ./scripts/meshc run samples/python/digits -- 4300 4301 4302
 #
-# It prints
+# Output:
 #
-#   reader@localhost:4301 has read 299 digits, 296 of them correctly
-#   reader@localhost:4302 has read 298 digits, 279 of them correctly
+#   reader@localhost:4301 classified 299 digits, 296 of them correctly
+#   reader@localhost:4302 classified 298 digits, 279 of them correctly
 type Digit = List<Float>
 
 @python("model.read") fn read(digits :: List<Digit>) -> List<Int>
 @python("model.unknown") fn unknown() -> List<(Digit, Int)>
 
-# Runs on the nodes that serve. Each has a model of its own.
+# Count the correctly classified digits. This runs on the workers, each with its own model.
 pub fn correct(digits :: List<(Digit, Int)>) -> Int do
-  let found = read(digits.map(fn ((points, _)) -> points end))
-  found.zip(digits).filter(fn ((read, (_, meant))) -> read == meant end).length()
+  let found = read(digits.map(fn ((pixels, _)) -> pixels end))
+  found.zip(digits).filter(fn ((read, (_, label))) -> read == label end).length()
 end
 
-fn ask(node :: String, digits :: List<(Digit, Int)>) -> String do
+fn evaluate(node :: String, digits :: List<(Digit, Int)>) -> String do
   while not Node.ping(node) do
     Timer.sleep(100)
   end
   let right = digits.chunk(50).map(fn some -> Node.call(node, correct, some).unwrap() end).sum()
-  "${node} has read ${digits.length()} digits, ${right} of them correctly"
+  "${node} classified ${digits.length()} digits, ${right} of them correctly"
 end
 
 fn main() do
@@ -37,7 +38,7 @@ fn main() do
     let digits = unknown()
     let parts = digits.chunk((digits.length() + 1) / ports.length())
     let jobs = for (port, part) in ports.zip(parts) do
-      Job.async(fn -> ask("reader@localhost:${port}", part) end)
+      Job.async(fn -> evaluate("reader@localhost:${port}", part) end)
     end
     for job in jobs do
       println(Job.await(job).unwrap())

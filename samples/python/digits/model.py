@@ -1,4 +1,4 @@
-"""What scikit-learn does for main.mpl: it reads handwritten digits of 8 x 8 points."""
+"""A scikit-learn classifier for 8 x 8 pixel images of handwritten digits, used by main.mpl."""
 
 from functools import cache
 
@@ -6,21 +6,21 @@ from sklearn.datasets import load_digits
 from sklearn.svm import SVC
 
 _DIGITS = load_digits()
-_LEARNED = 1200
+_TRAINING_SIZE = 1200
 
 
 @cache
 def _model() -> SVC:
-    """It learns from the first digits of the set, once on each node."""
-    return SVC(gamma=0.001).fit(_DIGITS.data[:_LEARNED], _DIGITS.target[:_LEARNED])
+    """Train the classifier on the first images of the data set, once per node."""
+    return SVC(gamma=0.001).fit(_DIGITS.data[:_TRAINING_SIZE], _DIGITS.target[:_TRAINING_SIZE])
 
 
 def read(digits: list[list[float]]) -> list[int]:
-    """What digits are, given by their points."""
+    """Return the predicted digit for each image, given as a list of 64 pixel values."""
     return _model().predict(digits).tolist()
 
 
 def unknown() -> list[tuple[list[float], int]]:
-    """The points of the other digits, and what they are."""
-    points, meanings = _DIGITS.data[_LEARNED:], _DIGITS.target[_LEARNED:]
-    return list(zip(points.tolist(), meanings.tolist(), strict=True))
+    """Return the pixels and the label of each image that was not used for training."""
+    pixels, labels = _DIGITS.data[_TRAINING_SIZE:], _DIGITS.target[_TRAINING_SIZE:]
+    return list(zip(pixels.tolist(), labels.tolist(), strict=True))

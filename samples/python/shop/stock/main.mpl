@@ -1,4 +1,4 @@
-# The warehouse: a node with the service that knows what is in stock. `shop.py` imports this project too.
+# The warehouse node, which runs the inventory service. `shop.py` also imports this project.
 pub struct Order do
   item :: String
   count :: Int
@@ -19,7 +19,8 @@ service Stock do
   end
 end
 
-# What the shop calls: it connects once, then orders. The answer to an order is how many are left.
+# The API for `shop.py`: call `enter` once to connect, then `take` for each order. `take` returns
+# the remaining stock.
 pub fn enter(own_port :: Int, port :: Int) -> Bool do
   Node.start("shop@localhost:${own_port}", cookie()) == 0
     and Node.connect("warehouse@localhost:${port}") == 0
