@@ -2,7 +2,7 @@
 
 * ```` ```python ````, ```` ```elixir ````, ```` ```go ```` and ```` ```gleam ````, before a program
   in Mesh, print the same as that.
-* In a table whose columns are another language, Mesh and `Result`, both expressions have that value.
+* In a table whose columns are another language, Mesh and `Result`, both expressions produce that.
 """
 
 from __future__ import annotations
