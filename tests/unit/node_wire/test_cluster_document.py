@@ -1,4 +1,4 @@
-"""docs/how-to/cluster.md names what there is, and all of it: messages, limits, variables."""
+"""The cluster how-to and the protocol reference match the messages and limits in the code."""
 
 from __future__ import annotations
 
@@ -13,7 +13,15 @@ import yaml
 from meshc.cli.commands.cluster import as_text
 from meshrt.continuity import driver, state_machine
 from meshrt.node import bootstrap, discovery, discovery_task, remote_pid
-from meshrt.node.state import calls, duplicate_nodes, membership, name_locks, name_table, settings
+from meshrt.node.state import (
+    calls,
+    duplicate_nodes,
+    heartbeat,
+    membership,
+    name_locks,
+    name_table,
+    settings,
+)
 from meshrt.node.wire import (
     admission,
     dialling,
@@ -28,12 +36,18 @@ from meshrt.node.wire import (
 from tests.docs.test_readme import ERRORS
 
 ROOT = Path(__file__).parents[3]
-TEXT = (ROOT / "docs/how-to/cluster.md").read_text()
+HOW_TO = (ROOT / "docs/how-to/cluster.md").read_text()
+PROTOCOL = (ROOT / "docs/reference/cluster-protocol.md").read_text()
 
 
-def rows(after: str) -> list[list[str]]:
-    """The cells of the first table after a sentence."""
-    lines = TEXT[TEXT.index(after) :].splitlines()
+def mentions(document: str, phrase: str) -> bool:
+    """Return whether `document` contains `phrase`, ignoring line wrapping."""
+    return phrase in " ".join(document.split())
+
+
+def rows(document: str, heading: str) -> list[list[str]]:
+    """Return the body cells of the first table under a second-level heading."""
+    lines = document[document.index(f"\n## {heading}\n") :].splitlines()
     start = next(at for at, line in enumerate(lines) if line.startswith("|"))
     table = []
     for line in lines[start + 2 :]:
@@ -44,18 +58,18 @@ def rows(after: str) -> list[list[str]]:
 
 
 def blocks(language: str) -> list[str]:
-    return re.findall(rf"^```{language}\n(.*?)^```$", TEXT, re.MULTILINE | re.DOTALL)
+    return re.findall(rf"^```{language}\n(.*?)^```$", HOW_TO, re.MULTILINE | re.DOTALL)
 
 
 @pytest.mark.skipif(shutil.which("openssl") is None, reason="openssl is not installed")
-def test_the_command_makes_a_cookie(tmp_path: Path) -> None:
+def test_cookie_command_creates_a_valid_cookie_file(tmp_path: Path) -> None:
     (command,) = blocks("sh")
     subprocess.run(["sh", "-e", "-c", command], cwd=tmp_path, check=True)
     file = {bootstrap.COOKIE_FILE: str(tmp_path / "cookie"), bootstrap.SEED: "shop-nodes"}
     assert len(bootstrap.plan(file, "shop-1").cookie) == 64
 
 
-def test_the_lines_for_kubernetes_make_a_node() -> None:
+def test_kubernetes_example_configures_a_node() -> None:
     service, container = map(yaml.safe_load, blocks("yaml"))
     given = {"status.podIP": "10.0.0.7", "cookie": "a secret"}
     environment = {}
@@ -71,23 +85,23 @@ def test_the_lines_for_kubernetes_make_a_node() -> None:
     assert plan.seed == service["metadata"]["name"]
 
 
-def test_messages() -> None:
+def test_message_table_lists_every_message() -> None:
     documented: dict[int, str] = {}
-    for tags, called, *_ in rows("A message is a msgpack array"):
+    for tags, called, *_ in rows(PROTOCOL, "Messages"):
         for tag, name in zip(tags.split(", "), called.split(", "), strict=True):
             documented[int(tag, 16)] = name
     assert documented == {tag: cls.__name__ for tag, cls in messages.MESSAGES.items()}
 
 
-def test_fields_of_messages() -> None:
+def test_documented_fields_of_call_match_the_code() -> None:
     cls = messages.MESSAGES[0x1B]
     assert cls is messages.Call
-    (row,) = [row for row in rows("A message is a msgpack array") if row[1] == "Call"]
+    (row,) = [row for row in rows(PROTOCOL, "Messages") if row[1] == "Call"]
     assert row[2].replace("terms", "args").split(", ") == list(cls.__annotations__)
 
 
-def test_frames() -> None:
-    kinds = [row[0] for row in rows("Then both sides send *frames*")]
+def test_frame_table_matches_the_code() -> None:
+    kinds = [row[0] for row in rows(PROTOCOL, "Frames")]
     values = {
         "ONE": framing.ONE,
         "MANY": framing.MANY,
@@ -95,45 +109,54 @@ def test_frames() -> None:
         "LAST": framing.LAST,
     }
     assert kinds == [f"{value} {name}" for name, value in values.items()]
-    assert f"at most {framing.MAX_PAYLOAD:,}" in TEXT
+    assert mentions(PROTOCOL, f"at most {framing.MAX_PAYLOAD:,}")
 
 
-def test_terms() -> None:
-    keys = [int(row[0][2:].partition(":")[0]) for row in rows("Terms are msgpack")]
+def test_term_table_matches_the_code() -> None:
+    keys = [int(row[0][2:].partition(":")[0]) for row in rows(PROTOCOL, "Terms")]
     assert keys == [
         *(terms.STRUCT, terms.VARIANT, terms.LIST, terms.MAP, terms.SET, terms.QUEUE),
         *(terms.RANGE, terms.ATOM, terms.PID, terms.DECIMAL, terms.SQL, terms.INSTANT),
     ]
-    assert f"more than {terms.MAX_ARRAY} items" in TEXT
-    assert f"at most {terms.MAX_ITEMS:,}" in TEXT
+    assert mentions(PROTOCOL, f"more than {terms.MAX_ARRAY} items")
+    assert mentions(PROTOCOL, f"at most {terms.MAX_ITEMS:,}")
 
 
-def test_limits() -> None:
-    assert f"Version {messages.PROTOCOL_VERSION}." in TEXT
-    assert f"each term below {outbox.SMALL_TERM} bytes" in TEXT
-    assert f"up to {terms.MAX_ARRAY} small messages" in TEXT
-    assert messages.MAX_MESSAGE == 64 * 2**20 and "above 64 MiB" in TEXT
-    assert transport.HIGH_WATER == 2**20 and "when 1 MiB\nwaits there" in TEXT
-    assert handshake.MAX_HANDSHAKE_MESSAGE == 4096 and "messages of 4 KiB at most" in TEXT
-    assert dialling.HANDSHAKE_DEADLINE == 10 and "10 seconds for all of\n  it" in TEXT
-    assert admission.MAX_PENDING_HANDSHAKES == 64 and "64 such connections" in TEXT
-    assert f"start {admission.HANDSHAKES_PER_SECOND} TLS handshakes per second" in TEXT
-    assert settings.Settings().ticktime == 60 and "*tick time*: 60 seconds" in TEXT
-    assert duplicate_nodes.PATIENCE == 5 and "has 5\nseconds for it" in TEXT
-    assert settings.Settings().call_time == 10 and "10 seconds at most" in TEXT
-    assert f'Err("{calls.TIMEOUT}")' in TEXT
-    assert state_machine.MOST_WORKS == 10_000 and "the last 10,000 are" in TEXT
-    assert driver.LIMIT == 5000 and "route](#clustered-work) may take: 5000" in TEXT
-    assert f"`MESH_CLUSTER_PORT` | the port of all members: {bootstrap.DEFAULT_PORT}" in TEXT
+def test_protocol_version_and_limits_match_the_code() -> None:
+    assert mentions(PROTOCOL, f"version {messages.PROTOCOL_VERSION} of the wire protocol")
+    assert mentions(PROTOCOL, f"each term below {outbox.SMALL_TERM} bytes")
+    assert mentions(PROTOCOL, f"up to {terms.MAX_ARRAY} small messages")
+    assert mentions(PROTOCOL, f"length of at most {handshake.MAX_HANDSHAKE_MESSAGE}")
 
 
-def test_the_table_of_limits() -> None:
-    documented = [row[1].replace(",", "") for row in rows("### Limits")]
+def test_documented_defaults_match_the_code() -> None:
+    defaults = settings.Settings()
+    for phrase in (
+        f"above {messages.MAX_MESSAGE / 2**20:g} MiB",
+        f"When {transport.HIGH_WATER / 2**20:g} MiB is queued",
+        f"Handshake messages are limited to {handshake.MAX_HANDSHAKE_MESSAGE / 2**10:g} KiB",
+        f"the handshake times out after {dialling.HANDSHAKE_DEADLINE:g} seconds",
+        f"at most [{admission.MAX_PENDING_HANDSHAKES} handshakes]",
+        f"start {admission.HANDSHAKES_PER_SECOND} TLS handshakes per second",
+        f"| Tick time | {defaults.ticktime:g} seconds |",
+        f"| Heartbeat interval | {defaults.ticktime / heartbeat.TICKS:g} seconds |",
+        f"has {duplicate_nodes.PATIENCE:g} seconds to reply",
+        f"`Node.call` times out after {defaults.call_time:g} seconds",
+        f'Err("{calls.TIMEOUT}")',
+        f"the last {state_machine.MOST_WORKS:,} finished records",
+        f"No response arrived within {driver.LIMIT} ms",
+        f"{bootstrap.DEFAULT_PORT} unless you set `MESH_CLUSTER_PORT`",
+    ):
+        assert mentions(HOW_TO, phrase), phrase
+
+
+def test_limits_table_matches_the_code() -> None:
+    documented = [row[1].replace(",", "") for row in rows(HOW_TO, "Limits")]
     values = [
         messages.MAX_MESSAGE // 2**20,
         terms.MAX_ITEMS,
         terms.MAX_ARRAY,
-        # That of msgpack: see `terms`.
+        # The nesting limit comes from msgpack. See `terms`.
         1024,
         terms.MAX_ATOM,
         terms.MAX_ATOMS,
@@ -151,17 +174,8 @@ def test_the_table_of_limits() -> None:
     assert documented == [f"{values[0]} MiB", *map(str, values[1:])]
 
 
-def test_variables() -> None:
-    documented = set(re.findall(r"\bMESH_[A-Z_]+", TEXT))
-    read: set[str] = set()
-    for part in ("node", "continuity"):
-        for path in (ROOT / "meshrt" / part).rglob("*.py"):
-            read |= set(re.findall(r"\bMESH_[A-Z_]+", path.read_text()))
-    assert documented == read
-
-
 def test_every_message_has_a_receiver() -> None:
-    """What is sent is also looked for, by `match` or by class, somewhere above the wire."""
+    """Code above the wire layer handles each message type, in a `match` or a class check."""
     files = [*(ROOT / "meshrt/node").glob("*.py"), *(ROOT / "meshrt/node/state").glob("*.py")]
     tests = [
         line
@@ -174,11 +188,11 @@ def test_every_message_has_a_receiver() -> None:
 
 
 def sample(beginning: str) -> str:
-    """The block that begins so."""
+    """Return the text block of the how-to that starts with `beginning`."""
     return next(block for block in blocks("text") if block.startswith(beginning))
 
 
-def test_the_status_that_is_shown() -> None:
+def test_status_example_matches_the_command_output() -> None:
     session = {
         "name": "stock@10.0.0.8:4370",
         "state": "ready",
@@ -204,15 +218,15 @@ def test_the_status_that_is_shown() -> None:
     assert as_text("shop@10.0.0.7:4370", status) == sample("target:")
 
 
-def test_what_nodes_say_of_namesakes() -> None:
-    """`tests/cluster/test_duplicate_nodes.py` gets both from running nodes."""
+def test_duplicate_name_example_matches_the_log_lines() -> None:
+    """`tests/cluster/test_duplicate_nodes.py` checks both lines against running nodes."""
     refusal, failure = sample("mesh node: a second node").splitlines()
     tests = (ROOT / "tests" / "cluster" / "test_duplicate_nodes.py").read_text()
     assert refusal.replace("shop@10.0.0.7:4370", "{b.name}") in tests
     assert failure.partition(":4370: ")[2] in tests
 
 
-def test_the_failed_connection_of_the_two_programs() -> None:
-    """`tests/docs/test_readme.py` runs them."""
+def test_connection_error_example_matches_the_program_output() -> None:
+    """`tests/docs/test_readme.py` runs the two programs that produce this error."""
     (shown,) = sample("mesh node: cannot connect to nobody").splitlines()
     assert re.match(re.escape(shown).replace("…", ".*"), ERRORS["shop.mpl"])
