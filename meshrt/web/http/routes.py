@@ -1,14 +1,14 @@
-"""Which handler a path is for, and what middleware makes of it.
+"""HTTP routing and middleware composition.
 
-Exact patterns come before those with parameters, and these before those that end with `/*`, in
-whatever order they were registered. Paths are compared as they come: nothing is decoded.
+Exact patterns take precedence over patterns with parameters, and those over patterns that end with
+`/*`, regardless of the order of registration. Paths are matched without percent-decoding.
 """
 
 from __future__ import annotations
 
 import re
 from collections.abc import Callable, Generator, Mapping
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from meshrt.process.core.suspending import Suspending, call
 from meshrt.values.preemption_marks import preemptible_in_callback
@@ -27,7 +27,7 @@ _NO_PARAMETERS: Final[Mapping[str, str]] = {}
 
 
 class Router:
-    """Routes and middleware, in order of registration. Never changed: adding makes a new one."""
+    """An immutable list of routes and middleware, in order of registration."""
 
     __slots__ = ("middleware", "routes")
 
@@ -40,15 +40,15 @@ class Router:
     def with_route(
         self, method: str | None, pattern: str, handler: Handler, upload: int = 0
     ) -> Router:
-        """With one more. `method`: None for any. `upload`: see `Target`."""
+        """Return a copy with a new route. A `method` of None matches any. See `Target.upload`."""
         return Router((*self.routes, (method, pattern, handler, upload)), self.middleware)
 
     def with_middleware(self, middleware: Handler) -> Router:
-        """With one more, inside of those that it has."""
+        """Return a copy with `middleware` as the innermost layer."""
         return Router(self.routes, (*self.middleware, middleware))
 
     def idle(self) -> list[str]:
-        """The routes that never match, and why."""
+        """Return a warning for each route that can never match."""
         found = []
         seen: set[tuple[str | None, object]] = set()
         for method, pattern, _, _ in self.routes:
@@ -66,8 +66,18 @@ class Router:
         return found
 
     def mesh_display(self) -> str:
-        """Its text form."""
+        """Return the display form."""
         return f"#Router<{len(self.routes)} routes>"
+
+
+class _PatternRoute(NamedTuple):
+    """A route with parameters or a wildcard. `depth` counts the segments before any wildcard."""
+
+    method: str | None
+    regex: re.Pattern[str]
+    names: list[str]
+    depth: int
+    target: Target
 
 
 class Routes:
@@ -80,38 +90,35 @@ class Routes:
         self._caught = caught
         self._middleware = router.middleware
         self._exact: dict[str, list[tuple[str | None, Target]]] = {}
-        self._parameters: list[tuple[str | None, list[str], Target]] = []
-        self._wildcards: list[tuple[str | None, list[str], Target]] = []
+        parameterized: list[_PatternRoute] = []
+        wildcards: list[_PatternRoute] = []
         for method, pattern, handler, upload in router.routes:
             wrapped = Target(self._wrap(handler), _NO_PARAMETERS, upload)
             segments = _segments(pattern)
             if pattern.endswith("/*"):
-                self._wildcards.append((method, segments[:-1], wrapped))
+                wildcards.append(_compile(method, segments[:-1], r"(?![^/]).*", wrapped))
             elif any(segment.startswith(":") for segment in segments):
-                self._parameters.append((method, segments, wrapped))
+                parameterized.append(_compile(method, segments, "/*", wrapped))
             else:
                 self._exact.setdefault(pattern, []).append((method, wrapped))
+        self._patterns = parameterized + wildcards
         self._methods = sorted({method for method, *_ in router.routes if method} | {"HEAD"})
         self._missing = Target(self._wrap(self._unmatched), _NO_PARAMETERS)
 
     def find(self, method: str, path: str) -> Target:
-        """The handler, inside of its middleware, and the parameters that the path has for it."""
+        """Return the handler for a request, wrapped in its middleware, and the path parameters."""
         if method == "HEAD":
             method = "GET"
         for wanted, target in self._exact.get(path, ()):
             if wanted is None or wanted == method:
                 return target
-        segments = _segments(path)
-        for wanted, pattern, target in self._parameters:
-            if (wanted is None or wanted == method) and len(pattern) == len(segments):
-                found = _match(pattern, segments)
-                if found is not None:
-                    return Target(target.handler, found, target.upload, _as_matched(path, pattern))
-        for wanted, pattern, target in self._wildcards:
-            if (wanted is None or wanted == method) and len(pattern) <= len(segments):
-                found = _match(pattern, segments)
-                if found is not None:
-                    return Target(target.handler, found, target.upload, _as_matched(path, pattern))
+        for wanted, regex, names, depth, target in self._patterns:
+            if (wanted is None or wanted == method) and (found := regex.fullmatch(path)):
+                parameters = dict(zip(names, found.groups()))  # noqa: B905
+                if depth and "//" in path:
+                    # Middleware that guards `/admin/` must see `//admin/7` as the route does.
+                    path = re.sub("/+", "/", path, count=depth)
+                return Target(target.handler, parameters, target.upload, path)
         return self._missing
 
     def _unmatched(self, request: Request) -> Response:
@@ -130,24 +137,19 @@ def _segments(path: str) -> list[str]:
     return [segment for segment in path.split("/") if segment]
 
 
-def _as_matched(path: str, pattern: list[str]) -> str:
-    """A path without the slashes that a pattern has passed over: middleware that guards `/admin/`
-    has to know `//admin/7` for what it is taken for."""
-    return re.sub("/+", "/", path, count=len(pattern)) if pattern and "//" in path else path
+def _compile(method: str | None, segments: list[str], rest: str, target: Target) -> _PatternRoute:
+    """Return a route that matches `segments`, followed by the regular expression `rest`.
 
-
-def _match(pattern: list[str], segments: list[str]) -> dict[str, str] | None:
-    found = {}
-    for part, segment in zip(pattern, segments, strict=False):
-        if part.startswith(":"):
-            found[part[1:]] = segment
-        elif part != segment:
-            return None
-    return found
+    Repeated slashes count as one. The quantifiers are possessive, so matching takes linear time.
+    """
+    parts = ["([^/]++)" if part.startswith(":") else re.escape(part) for part in segments]
+    regex = f"/*+{'/++'.join(parts)}{rest}" if parts else ".*"
+    names = [part[1:] for part in segments if part.startswith(":")]
+    return _PatternRoute(method, re.compile(regex, re.DOTALL), names, len(segments), target)
 
 
 def _around(middleware: Handler, following: Handler) -> Handler:
-    """`middleware(request, following)` as a handler, which may wait if that may."""
+    """Return a handler that calls `middleware(request, following)`, and may suspend if it does."""
     if middleware.__class__ is Suspending:
         steps = middleware.generator
 
