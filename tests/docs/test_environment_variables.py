@@ -1,0 +1,111 @@
+"""Tests that `docs/reference/environment-variables.md` lists the variables that the code reads."""
+
+from __future__ import annotations
+
+import ast
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+ROOT = Path(__file__).parents[2]
+PAGE = ROOT / "docs/reference/environment-variables.md"
+
+NAME = re.compile(r"[A-Z][A-Z0-9_]+")
+MESH_NAME = re.compile(r"MESH_[A-Z_]*[A-Z]")
+ENVIRONMENT = re.compile(r"(os\.)?environ|environment")
+"""The expressions that denote the environment. Pure functions take it as `environment`."""
+
+INDIRECT = {
+    # A loop reads these to build the node's name.
+    *("FLY_APP_NAME", "FLY_REGION", "FLY_MACHINE_ID", "FLY_PRIVATE_IP"),
+    # Mesh sets a default for git, which the inherited environment overrides.
+    "GIT_ALLOW_PROTOCOL",
+}
+"""Variables whose reads `keys_read` cannot find. Any string literal with the name counts."""
+
+
+def keys_read(node: ast.AST) -> Iterator[ast.expr]:
+    """Yield the key expression if `node` looks up an environment variable."""
+    match node:
+        case ast.Call(ast.Attribute(ast.Name("os"), "getenv") | ast.Name("getenv"), [key, *_]):
+            yield key
+        case (
+            ast.Call(ast.Attribute(mapping, "get" | "setdefault" | "pop"), [key, *_])
+            | ast.Subscript(mapping, key, ast.Load())
+            | ast.Compare(key, [ast.In() | ast.NotIn()], [mapping])
+        ) if ENVIRONMENT.fullmatch(ast.unparse(mapping)):
+            yield key
+
+
+def read_by_python(source: str) -> set[str]:
+    """Return the variables that a Python module reads.
+
+    Every string literal that is a `MESH_*` name counts too, because a module may define a name
+    that another module looks up.
+    """
+    if not re.search(r"environ|getenv|MESH_", source):
+        return set()
+    nodes = list(ast.walk(ast.parse(source)))
+    constants: dict[str, str] = {}
+    found = set()
+    for node in nodes:
+        match node:
+            case ast.Assign([ast.Name(name)], ast.Constant(str(value))) | ast.AnnAssign(
+                ast.Name(name), _, ast.Constant(str(value))
+            ):
+                constants[name] = value
+            case ast.Constant(str(value)) if value in INDIRECT or MESH_NAME.fullmatch(value):
+                found.add(value)
+    for node in nodes:
+        for key in keys_read(node):
+            match key:
+                case ast.Constant(str(value)):
+                    found.add(value)
+                case ast.Name(name) if name in constants:
+                    found.add(constants[name])
+    return found
+
+
+def read_by_shell(source: str) -> set[str]:
+    """Return the uppercase variables that a shell script expands but does not assign."""
+    expanded = re.findall(rf"\$\{{?({NAME.pattern})", source)
+    assigned = re.findall(rf"\b({NAME.pattern})=", source)
+    # The shell sets PWD itself.
+    return set(expanded) - {*assigned, "PWD"}
+
+
+def read_by_project() -> set[str]:
+    found = set()
+    for folder in ("meshc", "meshrt", "scripts"):
+        for path in (ROOT / folder).rglob("*.py"):
+            found |= read_by_python(path.read_text())
+    for path in (ROOT / "scripts").iterdir():
+        if path.is_file() and path.suffix in ("", ".sh"):
+            source = path.read_text()
+            is_python = "python" in source.partition("\n")[0]
+            found |= read_by_python(source) if is_python else read_by_shell(source)
+    # Tests set many variables for the code under test. Only the suite's own settings count.
+    lookup = re.compile(r'environ(?:\.get\(|\[)"(MESH_\w+)"(?!\] =)|"(MESH_\w+)" (?:not )?in os\.')
+    for path in (ROOT / "tests").rglob("*.py"):
+        if path != Path(__file__):
+            found |= {match[1] or match[2] for match in lookup.finditer(path.read_text())}
+    return found
+
+
+def documented() -> list[str]:
+    cells = re.findall(r"^\| (`.*?) \|", PAGE.read_text(), re.MULTILINE)
+    return [name for cell in cells for name in NAME.findall(cell)]
+
+
+def test_table_lists_exactly_the_variables_that_the_code_reads() -> None:
+    assert sorted(documented()) == sorted(read_by_project())
+
+
+def test_scanner_finds_each_form_of_lookup() -> None:
+    source = """
+KEY = "BY_CONSTANT"
+os.environ.get(KEY), os.getenv("GETENV"), environment["INDEX"], "MEMBER" in os.environ
+os.environ["WRITTEN"] = headers.get("UNRELATED")
+"""
+    assert read_by_python(source) == {"BY_CONSTANT", "GETENV", "INDEX", "MEMBER"}
+    assert read_by_shell('OWN=1; echo "$OWN $PLAIN ${BRACED:-} $lower"') == {"PLAIN", "BRACED"}
