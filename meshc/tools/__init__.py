@@ -5,6 +5,7 @@ lsp                 the language server
 formatter           the source formatter
 highlighting        syntax highlighting for editors and websites
 repl                the REPL
+library_index       the public modules and functions of the standard library
 docsite             the HTML documentation generator
 python_signatures   checks and generates `@python` declarations
 packages            git dependencies and the package registry

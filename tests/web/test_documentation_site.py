@@ -37,6 +37,13 @@ fn main() do println("${total([1])} ${hidden()}") end
 """
 
 
+TOPICS = (
+    *("call timeout", "heartbeat interval", "split brain", "backpressure", "graceful shutdown"),
+    *("rolling upgrade", "mutual TLS", "idempotent retr", "deadlock", "stack trace"),
+    *("HTTP client", "CPU usage"),
+)
+
+
 def write(directory: Path, *arguments: str) -> subprocess.CompletedProcess[str]:
     return forking.run(
         [sys.executable, "-m", "meshc", "doc", "--html", "site", *arguments],
@@ -54,7 +61,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Path:
     (directory / "main.mpl").write_text(PROGRAM)
     done = write(directory)
     assert (done.returncode, done.stdout) == (0, ""), done.stderr
-    assert done.stderr.endswith("the first is site/index.html\n")
+    assert done.stderr.endswith("open site/index.html\n")
     return directory / "site"
 
 
@@ -73,9 +80,23 @@ def test_every_link_leads_somewhere(site: Path) -> None:
             found += 1
     assert found > 1000
     index = (site / "index.js").read_text(encoding="utf-8")
-    for title, _, address in json.loads(index.removeprefix("const INDEX = ").rstrip(";\n")):
+    for title, _, address, _ in json.loads(index.removeprefix("const INDEX = ").rstrip(";\n")):
         target, _, anchor = address.partition("#")
         assert not anchor or anchor in places[site / target], title
+
+
+def test_common_topics_have_a_heading(site: Path) -> None:
+    headings = [
+        heading.lower()
+        for path in site.glob("how-to/*.html")
+        for heading in re.findall(r"<h[1-3] id=[^>]*>(.*?)</h", path.read_text(encoding="utf-8"))
+    ]
+    assert [topic for topic in TOPICS if not any(topic.lower() in h for h in headings)] == []
+
+
+def test_file_names_differ_in_more_than_case(site: Path) -> None:
+    paths = [str(path).lower() for path in site.rglob("*")]
+    assert len(set(paths)) == len(paths)
 
 
 def test_the_page_of_a_module(site: Path) -> None:
@@ -91,15 +112,18 @@ def test_the_page_of_a_module(site: Path) -> None:
 @pytest.mark.external
 def test_the_search(site: Path) -> None:
     with running_browser() as browser:
-        page = browser.open((site / "documents" / "web.html").as_uri())
+        page = browser.open((site / "how-to" / "web.html").as_uri())
         page.value("document.querySelector('header input').focus()")
         page.ask("Input.insertText", text="xyzzy")
-        page.wait("found.textContent.startsWith('Nothing')")
+        page.wait("found.textContent.startsWith('No results')")
         page.value("field.value = ''")
         page.type("header input", "frequencies")
         page.loaded()
         expected = f"{(site / 'library' / 'List.html').as_uri()}#List.frequencies"
         assert page.value("location.href") == expected
+        for topic in TOPICS:
+            page.value(f"field.value = {topic!r}; show()")
+            assert topic.lower() in page.value("found.querySelector('a').textContent").lower()
 
 
 def test_mistakes(tmp_path: Path) -> None:

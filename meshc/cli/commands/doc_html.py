@@ -1,4 +1,4 @@
-"""`meshc doc --html`: guide, library and a project as a website."""
+"""`meshc doc --html`: generate a website from the documents, the library and a project."""
 
 from __future__ import annotations
 
@@ -6,15 +6,16 @@ import os
 from pathlib import Path
 
 from meshc.build.pipeline import Analysis, CompilationFailed, analyse_program
-from meshc.cli.commands.doc import modules_of_library
 from meshc.cli.report import Reporter
 from meshc.discovery import MAIN, MANIFEST, ProjectError, discover
 from meshc.tools.docsite.generate import write_site
 
 
 def site(directory: str, project: str | None, *, no_color: bool = False) -> int:
-    """Write the site into `directory`: the exit status. `project` is a directory or a file; if it
-    is None the current directory counts where it has a program."""
+    """Write the site to `directory`, and return the exit status.
+
+    `project` is a directory or a file. It defaults to the current directory, if that is a project.
+    """
     reporter = Reporter(no_color=no_color)
     if project is None and any(os.path.isfile(name) for name in (*MAIN, MANIFEST)):
         project = "."
@@ -30,10 +31,10 @@ def site(directory: str, project: str | None, *, no_color: bool = False) -> int:
         title = Path(project).resolve().stem
     modules = [] if analysis is None else analysis.modules
     try:
-        count = write_site(Path(directory), modules_of_library(), title, modules)
+        count = write_site(Path(directory), title, modules)
     except ProjectError as error:
         return reporter.refusal(error)
     except OSError as error:
         return reporter.failure(f"cannot write the site: {error.strerror}: '{error.filename}'")
-    reporter.status(f"{count} pages; the first is {os.path.join(directory, 'index.html')}")
+    reporter.status(f"wrote {count} pages; open {os.path.join(directory, 'index.html')}")
     return 0

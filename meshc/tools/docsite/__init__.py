@@ -1,6 +1,6 @@
 """The HTML documentation generator behind `meshc doc --html`.
 
-guide_sources   finds the installed Markdown files of the guide
+guide_sources   finds the installed Markdown documents
 library         pages for the standard library's modules
 project         pages for a project's modules, from their `##` comments
 highlight       syntax highlighting of Mesh code

@@ -1,10 +1,9 @@
-"""The whole site, written into a directory."""
+"""Site generation: collects the pages and writes them to a directory."""
 
 from __future__ import annotations
 
 import re
 import shutil
-from collections.abc import Sequence
 from html import escape
 from importlib.resources import files
 from pathlib import Path
@@ -12,48 +11,39 @@ from typing import Final
 
 from meshc.confinement import writable
 from meshc.tools.docsite.guide_sources import documents
-from meshc.tools.docsite.library import Module, library_section
-from meshc.tools.docsite.markdown import Text, rendered
+from meshc.tools.docsite.library import library_section
+from meshc.tools.docsite.markdown import rendered
 from meshc.tools.docsite.page import Entry, Page, Section, search_index, written_page
 from meshc.tools.docsite.project import project_section
 from meshc.types.typed import TypedModule
 
 NAME: Final = "Mesh"
 
-# Documents that are for those who use the language, beside the guide.
-_MORE: Final = (
-    "processes",
-    "cluster",
-    "web",
-    "databases",
-    "python",
-    "mesh-in-python",
-    "command-line",
-    "errors",
-    "performance",
-    "SECURITY",
-    "CHANGELOG",
-)
+# The title of the section for each directory of documents.
+_SECTIONS: Final = {
+    "guide": "Guide",
+    "how-to": "How-to guides",
+    "reference": "Reference",
+    "internals": "Internals",
+    ".": "About the project",
+}
 
 _LEAD: Final = (
-    "A small, statically typed language with actors, on Python. Types are inferred; processes "
-    "cost two kilobytes, and talk to one another on one machine or many."
+    "A small, statically typed actor language that runs on Python. The same spawn, send and "
+    "receive work on one machine and across a TLS cluster."
 )
 
-GUIDE: Final = "Guide"
 
-# With what it prints.
+# Matches a program and its output.
 _FIRST_PROGRAM: Final = re.compile(
     r'<figure class="mesh">.*?</figure>\s*<figure.*?</figure>', re.DOTALL
 )
 
-_NUMBER: Final = re.compile(r"^\d+-")
+_NUMBER: Final = re.compile(r"(?<=/)\d+-")
 
 
-def write_site(
-    directory: Path, library: Sequence[Module], title: str, modules: list[TypedModule]
-) -> int:
-    """Write the guide, the library and a program's `modules`, and return the number of pages.
+def write_site(directory: Path, title: str, modules: list[TypedModule]) -> int:
+    """Write the documents, the library and a program's `modules`, and return the number of pages.
 
     Raises OSError, or ProjectError if a link inside `directory` is in the way.
     """
@@ -61,7 +51,9 @@ def write_site(
     def output(name: str) -> Path:
         return Path(writable(str(directory), name))
 
-    sections = [*_document_sections(), library_section(library)]
+    sections = _document_sections()
+    # The library follows the sections for users, and precedes those for contributors.
+    sections.insert(3, library_section())
     if modules:
         project = project_section(title, modules)
         if project.pages:
@@ -79,15 +71,16 @@ def write_site(
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(written_page(page, sections, NAME), encoding="utf-8")
     source = documents()
-    for picture in source.glob("*.png") if source is not None else ():
-        shutil.copyfile(picture, output(f"documents/{picture.name}"))
+    for image in source.glob("images/*") if source is not None else ():
+        output("images").mkdir(exist_ok=True)
+        shutil.copyfile(image, output(f"images/{image.name}"))
     return len(pages)
 
 
 def _home(home: Page, sections: list[Section]) -> str:
     """Return the content of the home page, which links to every other page."""
     parts = [f'<h1>{NAME}</h1>\n<p class="lead">{_LEAD}</p>\n']
-    guide = next((section.pages for section in sections if section.title == GUIDE), [])
+    guide = next((section.pages for section in sections if section.title == _SECTIONS["guide"]), [])
     program = _FIRST_PROGRAM.search(guide[0].content) if guide else None
     if program is not None:
         parts.append(program[0])
@@ -102,36 +95,49 @@ def _home(home: Page, sections: list[Section]) -> str:
 
 
 def _document_sections() -> list[Section]:
-    """The guide, and the documents that go deeper."""
+    """Return a section for each directory of documents, ordered as in the directory's index."""
     source = documents()
     if source is None:
         return []
-    guide = [path for path in sorted((source / "guide").glob("*.md")) if path.name != "README.md"]
-    more = [path for name in _MORE if (path := source / f"{name}.md").is_file()]
-    places = {path: f"guide/{_NUMBER.sub('', path.stem)}.html" for path in guide}
-    places |= {path: f"documents/{path.stem}.html" for path in more}
-    places[source / "guide" / "README.md"] = "index.html"
-    return [
-        Section(GUIDE, [_document(path, places) for path in guide]),
-        Section("In depth", [_document(path, places) for path in more]),
-    ]
+    urls = {
+        path: _NUMBER.sub("", path.relative_to(source).with_suffix(".html").as_posix())
+        for path in source.rglob("*.md")
+    }
+    # The home page replaces the indexes.
+    urls |= {path: "index.html" for path in urls if path.name == "README.md"}
+    urls |= {path: f"images/{path.name}" for path in source.glob("images/*")}
+    sections = []
+    for directory, title in _SECTIONS.items():
+        index = source / directory / "README.md"
+        if not index.exists():
+            index = source / "README.md"
+        # The last link counts, because an index may start with shortcuts.
+        links = re.findall(r"\]\(([^)#]+)\)", index.read_text(encoding="utf-8"))
+        order = {(index.parent / link).resolve(): rank for rank, link in enumerate(links)}
+        paths = sorted({*(source / directory).glob("*.md")} - {index})
+        paths.sort(key=lambda path: order.get(path, len(links)))
+        sections.append(Section(title, [_document(path, urls) for path in paths]))
+    return sections
 
 
-def _document(path: Path, places: dict[Path, str]) -> Page:
-    page = Page(places[path], "", "")
+def _document(path: Path, urls: dict[Path, str]) -> Page:
+    """Render a Markdown file. `urls` maps each source file to its path in the site."""
+    page = Page(urls[path], "", "")
 
     def link(target: str) -> str:
         file, mark, anchor = target.partition("#")
-        if not file or "://" in target or file.endswith(".png"):
+        if not file or "://" in target:
             return target
-        place = places.get((path.parent / file).resolve())
-        return "" if place is None else page.link(place) + mark + anchor
+        url = urls.get((path.parent / file).resolve())
+        return "" if url is None else page.link(url) + mark + anchor
 
-    text: Text = rendered(path.read_text(encoding="utf-8"), link, html=True)
+    text = rendered(path.read_text(encoding="utf-8"), link, html=True)
     page.content = text.html
     page.title = text.headings[0].text if text.headings else path.stem
     page.entries = [
-        Entry(heading.text, "" if heading.level == 1 else page.title, heading.anchor)
+        Entry(
+            heading.text, page.title * (heading.level > 1), heading.anchor, " ".join(heading.body)
+        )
         for heading in text.headings
     ]
     return page

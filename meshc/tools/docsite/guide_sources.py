@@ -1,4 +1,4 @@
-"""The documents that come with the compiler."""
+"""Location of the Markdown documents that ship with the compiler."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ _INSTALLED = Path("share", "doc", "mesh-lang-py")
 
 
 def documents() -> Path | None:
-    """The directory with the documents: of a checkout, or as a package has brought it."""
+    """Return the `docs` directory of the checkout or of the installed package, if there is one."""
     for directory in (Path(meshc.__file__).parents[1] / "docs", Path(sys.prefix) / _INSTALLED):
         if (directory / "guide" / "README.md").is_file():
-            return directory
+            return directory.resolve()
     return None

@@ -1,4 +1,4 @@
-"""Mesh code in colours, by the compiler's own lexer."""
+"""Syntax highlighting of Mesh code as HTML, based on the compiler's lexer."""
 
 from __future__ import annotations
 
@@ -22,44 +22,41 @@ _COMMENT: Final = re.compile(r"#=.*?=#|#[^\n]*", re.DOTALL)
 
 
 def framed(code: str, *, kind: str = "mesh", title: str = "") -> str:
-    """A frame with a piece of Mesh in colours. `kind` are the classes of the frame, `title` is
-    HTML."""
+    """Return a figure with highlighted code. `kind` is its CSS class, and `title` is HTML."""
     return f'<figure class="{kind}">{title}<pre><code>{highlighted(code)}</code></pre></figure>\n'
 
 
 def highlighted(code: str) -> str:
-    """HTML of a piece of Mesh, also of one that is not complete."""
+    """Return the HTML for Mesh code, which may be incomplete."""
     tokens = scan(code, SyntaxErrors(Source("", code)))
-    pieces: list[str] = []
+    parts: list[str] = []
     at = 0
     for kind, start, end in zip(*tokens, strict=True):
         if start < at:
             continue
-        pieces.append(_between(code[at:start]))
+        parts.append(_between(code[at:start]))
         text = code[start:end]
         if NAME[kind] == "NL":
-            # With the comment before it.
-            pieces.append(_between(text))
+            # A newline token includes the comment that precedes it.
+            parts.append(_between(text))
             at = end
             continue
         cls = _CLASSES.get(NAME[kind], "")
         if NAME[kind] == "ID" and text[:1].isupper():
             cls = "t"
-        pieces.append(
-            f'<span class="{cls}">{escape(text)}</span>' if cls and text else escape(text)
-        )
+        parts.append(f'<span class="{cls}">{escape(text)}</span>' if cls and text else escape(text))
         at = end
-    return "".join(pieces) + _between(code[at:])
+    return "".join(parts) + _between(code[at:])
 
 
 def _between(text: str) -> str:
-    """Blanks and comments."""
+    """Return the HTML for the whitespace and comments between two tokens."""
     if "#" not in text:
         return escape(text)
-    pieces = []
+    parts = []
     at = 0
     for comment in _COMMENT.finditer(text):
-        pieces.append(escape(text[at : comment.start()]))
-        pieces.append(f'<span class="c">{escape(comment.group())}</span>')
+        parts.append(escape(text[at : comment.start()]))
+        parts.append(f'<span class="c">{escape(comment.group())}</span>')
         at = comment.end()
-    return "".join(pieces) + escape(text[at:])
+    return "".join(parts) + escape(text[at:])

@@ -1,59 +1,64 @@
-"""Pages of the library: one for each module, made of what `meshc doc` shows."""
+"""Standard library pages: one for each module, with the content that `meshc doc` prints."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from html import escape
+from typing import Final
 
 from meshc.tools.docsite.highlight import framed, highlighted
 from meshc.tools.docsite.page import Entry, Page, Section
+from meshc.tools.library_index import SUMMARIES, documented_modules
 from meshrt.library import LibraryFunction
 from meshrt.library_types import traits_of
 
-Module = tuple[str, str, list[LibraryFunction]]
-"""Name, purpose and functions."""
+# These names differ from others only in case. Their pages need distinct titles, and distinct file
+# names on a case-insensitive file system.
+_QUALIFIERS: Final = {"HTTP": "server", "Http": "client", "JSON": "alias"}
+
+_BLOCKS: Final = (
+    '<p class="note">May block the calling process. Other processes continue to run.</p>\n'
+)
 
 
-def library_section(modules: Sequence[Module]) -> Section:
-    """A page for each module."""
-    return Section(
-        "Library",
-        [_page(name, about, functions) for name, about, functions in modules],
-    )
+def library_section() -> Section:
+    """Return the section with a page for each module."""
+    return Section("Standard library", [_page(*item) for item in documented_modules().items()])
 
 
-def _page(name: str, about: str, functions: list[LibraryFunction]) -> Page:
+def _page(name: str, functions: list[LibraryFunction]) -> Page:
     page = Page(f"library/{name}.html", name, "")
-    parts = [f"<h1>{escape(name)}</h1>\n<p>{_text(about[:1].upper() + about[1:])}.</p>\n"]
+    if qualifier := _QUALIFIERS.get(name):
+        page = Page(f"library/{name}-{qualifier}.html", f"{name} ({qualifier})", "")
+    about = SUMMARIES[name]
+    parts = [f"<h1>{escape(page.title)}</h1>\n<p>{_html(about[:1].upper() + about[1:])}.</p>\n"]
     page.entries.append(Entry(name, about))
-    names = {function.name.replace("/", "-"): function.name for function in functions}
     links = (
-        f'<a href="#{escape(anchor)}">{escape(full.partition("/")[0].rpartition(".")[2])}</a>'
-        for anchor, full in names.items()
-        if "/" not in full
+        f'<a href="#{escape(function.name)}">{escape(function.name.rpartition(".")[2])}</a>'
+        for function in functions
+        if "/" not in function.name
     )
     parts.append(f'<p class="members">{" ".join(links)}</p>\n')
     if traits := traits_of(name):
-        parts.append(f'<p class="note">Its values have {", ".join(traits)}.</p>\n')
+        parts.append(f'<p class="note">This type implements {", ".join(traits)}.</p>\n')
     for function in functions:
         anchor = function.name.replace("/", "-")
-        page.entries.append(Entry(function.name.partition("/")[0], function.summary, anchor))
+        title = function.name.partition("/")[0]
+        page.entries.append(Entry(title, function.summary, anchor, function.doc))
         example = framed(function.example) if function.example else ""
-        waits = function.suspends or function.parks
         parts.append(
             f'<section id="{escape(anchor)}">\n<h2><a href="#{escape(anchor)}"><code>'
-            f"{highlighted(function.heading)}</code></a></h2>\n<p>{_text(function.doc)}</p>\n{example}"
-            + '<p class="note">The calling process waits; others go on.</p>\n' * waits
-            + "</section>\n"
+            f"{highlighted(function.heading)}</code></a></h2>\n"
+            f"<p>{_html(function.doc)}</p>\n{example}"
+            f"{_BLOCKS if function.suspends or function.parks else ''}</section>\n"
         )
     page.content = "".join(parts)
     return page
 
 
-def _text(text: str) -> str:
-    """A text with code in backquotes."""
-    pieces = escape(text).split("`")
+def _html(text: str) -> str:
+    """Escape `text`, and turn spans in backquotes into `<code>` elements."""
+    parts = escape(text).split("`")
     return "".join(
-        f"<code>{piece}</code>" if at % 2 and at < len(pieces) - 1 else piece
-        for at, piece in enumerate(pieces)
+        f"<code>{part}</code>" if index % 2 and index < len(parts) - 1 else part
+        for index, part in enumerate(parts)
     )

@@ -1,8 +1,9 @@
-"""Texts in Markdown to HTML."""
+"""Conversion of Markdown to HTML."""
 
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Callable
 from html import escape
 from typing import Any, NamedTuple
@@ -16,48 +17,56 @@ _COMPARED = {"elixir": "Elixir", "gleam": "Gleam", "go": "Go", "python": "Python
 
 
 class Heading(NamedTuple):
-    """A heading, and the name of its place in the page."""
+    """A heading, its anchor, and the paragraphs and table cells up to the next heading."""
 
     level: int
     text: str
     anchor: str
+    body: list[str]
 
 
 class Text(NamedTuple):
-    """A text as HTML, with its headings, the first of which is its title. `words` is what it
-    says."""
+    """A rendered document. Its first heading is its title."""
 
     html: str
     headings: list[Heading]
-    words: str
 
 
 def rendered(text: str, link: Callable[[str], str], *, html: bool = False) -> Text:
-    """`link` gives the address of what a link in the text leads to, empty if that is not there.
-    `html`: whether HTML in it counts."""
+    """Render Markdown.
+
+    Args:
+        text: The Markdown source.
+        link: Maps the target of a link or image to its URL, or to "" if the site lacks the target.
+        html: Whether to pass HTML through. By default it is escaped.
+    """
     markdown = MarkdownIt("commonmark", {"html": html}).enable("table")
     tokens = markdown.parse(text)
     headings: list[Heading] = []
-    words: list[str] = []
+    seen: Counter[str] = Counter()
     for at, token in enumerate(tokens):
         if token.type == "heading_open":
             title = _plain(tokens[at + 1])
-            anchor = re.sub(r"[^\w]+", "-", title.lower()).strip("-")
+            # This is GitHub's rule, so that the same links work there.
+            slug = re.sub(r"[^\w\- ]", "", title.lower()).replace(" ", "-")
+            anchor = f"{slug}-{seen[slug]}" if seen[slug] else slug
+            seen[slug] += 1
             token.attrSet("id", anchor)
-            headings.append(Heading(int(token.tag[1:]), title, anchor))
+            headings.append(Heading(int(token.tag[1:]), title, anchor, []))
         elif token.type == "inline":
-            words.append(_plain(token))
+            if headings:
+                headings[-1].body.append(_plain(token))
             for child in token.children or ():
                 for name in ("href", "src"):
                     target = child.attrGet(name)
-                    if isinstance(target, str) and not (place := link(target)):
+                    if isinstance(target, str) and not (url := link(target)):
                         del child.attrs[name]
                     elif isinstance(target, str):
-                        child.attrSet(name, place)
+                        child.attrSet(name, url)
     markdown.add_render_rule("fence", _fence)
     markdown.add_render_rule("table_open", lambda *_: '<div class="wide"><table>\n')
     markdown.add_render_rule("table_close", lambda *_: "</table></div>\n")
-    return Text(markdown.renderer.render(tokens, markdown.options, {}), headings, " ".join(words))
+    return Text(markdown.renderer.render(tokens, markdown.options, {}), headings)
 
 
 def _plain(token: Any) -> str:
@@ -68,10 +77,10 @@ def _plain(token: Any) -> str:
 
 
 def _fence(_renderer: Any, tokens: Any, at: int, _options: Any, _env: Any) -> str:
-    """A block of code; what a program prints belongs to it."""
+    """Render a fenced code block as a figure."""
     token = tokens[at]
     language, _, name = token.info.partition(" ")
-    # A program with a mistake, on purpose.
+    # `wrong` marks an example that contains a deliberate error.
     wrong = name == "wrong"
     caption = "" if wrong else name or _COMPARED.get(language, "")
     title = f"<figcaption>{escape(caption)}</figcaption>" if caption else ""

@@ -1,9 +1,10 @@
-"""What stands around the content of each page, and the index of the search."""
+"""The page template and the search index."""
 
 from __future__ import annotations
 
 import json
 import posixpath
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from html import escape
@@ -14,11 +15,12 @@ from meshrt.system.terminal import escape_lines
 
 @dataclass
 class Entry:
-    """What the search finds: a title, what it is of, and a place in a page."""
+    """A search result: its title, a short description, its anchor and its searchable body."""
 
     title: str
     about: str
     anchor: str = ""
+    body: str = ""
 
 
 @dataclass
@@ -42,7 +44,7 @@ def _url(path: str) -> str:
 
 @dataclass
 class Section:
-    """Pages that belong together."""
+    """A group of pages in the navigation."""
 
     title: str
     pages: list[Page]
@@ -76,7 +78,7 @@ _PAGE = """<!doctype html>
 
 
 def written_page(page: Page, sections: Sequence[Section], site: str) -> str:
-    """The whole text of a page of the site with that name."""
+    """Return the complete HTML of `page`. `site` is the name of the site."""
     navigation = []
     for section in sections:
         here = any(other is page for other in section.pages)
@@ -105,7 +107,7 @@ def written_page(page: Page, sections: Sequence[Section], site: str) -> str:
 
 
 def _neighbours(page: Page, sections: Sequence[Section]) -> str:
-    """Links to the page before and the one behind, in the same section."""
+    """Return links to the previous and the next page of the same section."""
     for section in sections:
         for at, other in enumerate(section.pages):
             if other is page:
@@ -121,9 +123,14 @@ def _neighbours(page: Page, sections: Sequence[Section]) -> str:
 
 
 def search_index(sections: Sequence[Section]) -> str:
-    """The script with all that can be found: title, what it is of, address."""
+    """Return a script that defines `INDEX`, with rows of title, description, URL and body words."""
     rows = [
-        [entry.title, entry.about, _url(page.path) + (f"#{entry.anchor}" if entry.anchor else "")]
+        [
+            entry.title,
+            entry.about,
+            _url(page.path) + (f"#{entry.anchor}" if entry.anchor else ""),
+            " ".join(dict.fromkeys(re.findall(r"\w+", entry.body.lower()))),
+        ]
         for section in sections
         for page in section.pages
         for entry in page.entries

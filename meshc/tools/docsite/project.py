@@ -1,4 +1,4 @@
-"""Pages of a program's modules: what is public, or has a `##` comment."""
+"""Project pages: the items of each module that are public or have a `##` doc comment."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from meshc.types.typed import TypedModule
 
 
 def project_section(title: str, modules: list[TypedModule]) -> Section:
-    """The modules that have something to show, in alphabetical order, the entry first."""
+    """Return a page for each module with documented items: `Main` first, then alphabetically."""
     pages = [page for module in modules if (page := _page(module)) is not None]
     return Section(title, sorted(pages, key=lambda page: (page.title != "Main", page.title)))
 
@@ -23,7 +23,7 @@ def _page(module: TypedModule) -> Page | None:
     parts = [_rendered(about)] if about else []
     page.entries.append(Entry(module.name, about.partition("\n")[0] or "module"))
     for name, header, doc in documented(module):
-        page.entries.append(Entry(f"{module.name}.{name}", doc.partition("\n")[0], name))
+        page.entries.append(Entry(f"{module.name}.{name}", doc.partition("\n")[0], name, doc))
         parts.append(
             f'<section id="{escape(name)}">\n'
             f'<h2><a href="#{escape(name)}">{escape(name)}</a></h2>\n'

@@ -10,6 +10,7 @@ from meshc.modules.exports import library_modules
 from meshc.tools.ide.symbol_info import header_of, library_signature, signatures
 from meshc.tools.ide.symbols import Symbol
 from meshc.tools.ide.workspace import Analysis
+from meshc.tools.library_index import INTERNAL
 from meshc.types.declarations.declarations import public_functions
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.environment.traits import head_of
@@ -67,7 +68,7 @@ def library_members(module: str) -> list[Member]:
     found = []
     for name, function in LIBRARY.items():
         owner, _, short = name.rpartition(".")
-        if owner == module and "/" not in short:
+        if owner == module and "/" not in short and name not in INTERNAL:
             doc = library_signature(function).doc
             found.append(Member(short, "function", function.heading, doc))
     return found

@@ -6,6 +6,7 @@ import pytest
 
 import meshrt.std
 from meshc.cli import main
+from meshc.tools.library_index import INTERNAL
 from meshrt.library import LIBRARY
 
 meshrt.std.load()
@@ -36,7 +37,7 @@ def test_a_function_of_two_arities_a_value_and_one_that_waits(
     assert "List.sort(items :: List<T>, comparison :: (T, T) -> C) -> List<T>" in text
     assert "List.sort(items :: List<T>) -> List<T> where T: Ord" in text
     assert page(capsys, "Math.pi").startswith("Math.pi :: Float\n")
-    assert "The calling process waits" in page(capsys, "File.read")
+    assert "May block the calling process" in page(capsys, "File.read")
     assert page(capsys, "Node.spawn").startswith("Node.spawn :: (String, F) -> Pid\n")
 
 
@@ -49,22 +50,27 @@ def test_modules(capsys: pytest.CaptureFixture[str]) -> None:
         if not function.python_module.endswith("traits")
     }
     shown = [line.split()[0] for line in listing.splitlines()[2:] if line[2:3].strip()]
-    assert set(shown) == (owners - {""}) | {"prelude", "traits"}
-    assert "  String      text, measured in Unicode scalar values\n" in listing
+    assert set(shown) == (owners - {"", "Iterable", "Iterator"}) | {"prelude", "traits"}
+    assert "  String      Unicode strings\n" in listing
 
 
 def test_a_type_has_traits(capsys: pytest.CaptureFixture[str]) -> None:
-    assert "Its values have Debug, Display, Eq, Hash, Ord.\n" in page(capsys, "Bytes")
-    assert "Its values have" not in page(capsys, "Math")
+    assert "This type implements Debug, Display, Eq, Hash, Ord.\n" in page(capsys, "Bytes")
+    assert "This type implements" not in page(capsys, "Math")
 
 
-def test_a_module_of_several_files_is_described_by_all(capsys: pytest.CaptureFixture[str]) -> None:
-    first, _, functions = page(capsys, "HTTP").partition("\n")
-    assert first == (
-        "HTTP: servers, their routes and responses; two calls that fetch a text outright"
-    )
-    assert functions.index("HTTP.router") < functions.index("HTTP.get(")
-    assert page(capsys, "Pg").startswith("Pg: connections to PostgreSQL servers; ")
+def test_modules_that_differ_in_case_are_distinguished(capsys: pytest.CaptureFixture[str]) -> None:
+    assert page(capsys, "HTTP").startswith("HTTP: the HTTP server")
+    assert page(capsys, "Http").startswith("Http: the HTTP client")
+    assert page(capsys, "JSON").startswith("JSON: an alias of `Json`")
+
+
+def test_internal_functions_are_hidden(capsys: pytest.CaptureFixture[str]) -> None:
+    text = page(capsys, "Test")
+    assert "Test.assert_eq(" in text
+    for name in INTERNAL:
+        assert LIBRARY[name].heading not in text
+        assert main(["doc", name]) == 1
 
 
 @pytest.mark.parametrize("module", ["String", "List", "prelude", "traits", "Iter"])
@@ -94,6 +100,8 @@ def test_a_part_of_a_name(capsys: pytest.CaptureFixture[str]) -> None:
         ("Lst.map", "did you mean `List.map`?"),
         ("printn", "did you mean `println`?"),
         ("String.zzzzz", "did you mean `String`?"),
+        ("http", "did you mean `HTTP` or `Http`?"),
+        ("HTTP.send", "did you mean `Http.send`?"),
         ("Nothing.at_all", "`meshc doc` lists the modules"),
     ],
 )
@@ -101,7 +109,7 @@ def test_what_does_not_exist(wrong: str, near: str, capsys: pytest.CaptureFixtur
     assert main(["doc", wrong]) == 1
     printed = capsys.readouterr()
     assert printed.out == ""
-    assert printed.err == f"error: the library has no `{wrong}`; {near}\n"
+    assert printed.err == f"error: the standard library has no `{wrong}`; {near}\n"
 
 
 def test_every_function_has_a_heading() -> None:

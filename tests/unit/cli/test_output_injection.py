@@ -104,6 +104,7 @@ def test_documentation_site_escapes_names_and_comments(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(generate, "documents", lambda: None)
+    monkeypatch.setattr(generate, "library_section", lambda: generate.Section("Library", []))
     project, site = tmp_path / "app", tmp_path / "site"
     project.mkdir()
     (project / "main.mpl").write_text("fn main() = 1\n")
@@ -113,14 +114,14 @@ def test_documentation_site_escapes_names_and_comments(
             "## <img src=x> [a](javascript:alert(1)) \u202e\npub fn one() = 1\n"
         )
     modules = analyse_program(discover(str(project))).modules
-    assert generate.write_site(site, [], "<img src=x>", modules) == len(names) + 1
+    assert generate.write_site(site, "<img src=x>", modules) == len(names) + 1
     for page in site.rglob("*.html"):
         text = page.read_text()
         assert "<img" not in text and "\u202e" not in text
         for link in map(unescape, re.findall(r'href="([^"#][^"]*)"', text)):
             assert not re.search("[:#?]", link) and (page.parent / unquote(link)).is_file()
     index = (site / "index.js").read_text().removeprefix("const INDEX = ").removesuffix(";\n")
-    for _, _, link in json.loads(index):
+    for _, _, link, _ in json.loads(index):
         assert (site / unquote(link.partition("#")[0])).is_file()
 
 

@@ -1,24 +1,26 @@
-// The search of the site: INDEX has title, subject and address of everything that can be found.
+// Site search. Each row of INDEX holds a title, a description, a URL and the words of the body.
 const field = document.querySelector("input[type=search]");
 const found = document.getElementById("found");
 const root = document.body.dataset.root;
 
-function rank([title, about], words) {
+function rank([title, about, , body], words) {
   const name = title.toLowerCase();
   const last = name.split(".").pop();
   let points = 0;
   for (const word of words) {
     if (last === word || name === word) points += 8;
     else if (last.startsWith(word)) points += 5;
-    else if (name.includes(word)) points += 3;
-    else if (about.toLowerCase().includes(word)) points += 1;
+    else if (name.includes(word)) points += 4;
+    else if (about.toLowerCase().includes(word)) points += 2;
+    else if (body.includes(word)) points += 1;
     else return 0;
   }
+  if (words.length > 1 && name.includes(words.join(" "))) points += 16;
   return points - name.length / 1000;
 }
 
 function show() {
-  const words = field.value.toLowerCase().split(/\s+/).filter(Boolean);
+  const words = field.value.toLowerCase().split(/[\s-]+/).filter(Boolean);
   const rows = words.length
     ? INDEX.map((row) => [rank(row, words), row]).filter(([points]) => points > 0)
         .sort(([a], [b]) => b - a).slice(0, 12)
@@ -33,7 +35,7 @@ function show() {
     item.append(link);
     return item;
   }));
-  if (words.length && !rows.length) found.textContent = "Nothing has all of these words.";
+  if (words.length && !rows.length) found.textContent = "No results.";
   found.hidden = !words.length;
 }
 

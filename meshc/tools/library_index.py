@@ -1,0 +1,93 @@
+"""The index of the standard library that `meshc doc`, the site and completion show to users."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from meshrt.library import LIBRARY, LibraryFunction
+from meshrt.std import load
+
+PRELUDE: Final = "prelude"
+TRAITS: Final = "traits"
+
+INTERNAL: Final = frozenset(
+    f"Test.{name}" for name in ("assert_shown", "attempt", "finish", "missed", "run", "tearing")
+)
+"""The functions that only generated code calls."""
+
+SUMMARIES: Final = {
+    "Base64": "Base64 encoding, with the standard and the URL-safe alphabet (RFC 4648)",
+    "Bytes": "binary data and gzip compression",
+    "Changeset": "validation of input before it is written to a database",
+    "Command": "running external programs",
+    "Continuity": "cluster jobs that fail over to another node",
+    "Crypto": "hashes, HMAC, password hashing and random identifiers",
+    "Csv": "CSV parsing and encoding (RFC 4180)",
+    "DateTime": "timestamps, time zones, parsing and formatting",
+    "Debug": "breakpoints",
+    "Decimal": "exact decimal numbers of any size, for money",
+    "Env": "environment variables and command-line arguments",
+    "Expr": "SQL expressions",
+    "File": "files and directories",
+    "Float": "64-bit floating-point numbers (IEEE 754)",
+    "Global": "cluster-wide process names",
+    "Hex": "hexadecimal encoding",
+    "Html": "HTML escaping",
+    "HTTP": "the HTTP server: routes, responses and middleware. The client is `Http`",
+    "Http": "the HTTP client. The server is `HTTP`",
+    "Int": "signed 64-bit integers",
+    "IO": "standard input, output and error",
+    "Iter": "lazy iterators",
+    "Job": "concurrent and parallel function calls",
+    "JSON": "an alias of `Json`, except that `JSON.encode` accepts only a `Json` value",
+    "Json": "JSON parsing and encoding",
+    "List": "immutable lists",
+    "Log": "logging to standard error",
+    "Map": "immutable maps, in insertion order",
+    "Math": "mathematical functions and constants",
+    "Migration": "database schema changes",
+    "Node": "cluster membership, remote spawns and remote calls",
+    "Option": "optional values",
+    "Orm": "builders for simple SQL statements",
+    "Path": "file path manipulation",
+    "Pg": "PostgreSQL connections, notifications, expressions and schema helpers",
+    "Pool": "database connection pools",
+    "Process": "process names, links, monitors and exit signals",
+    "Query": "a builder for SELECT statements",
+    "Queue": "immutable first-in, first-out queues",
+    "Random": "pseudorandom numbers, not for cryptography",
+    "Range": "half-open integer ranges",
+    "Regex": "regular expressions that match in linear time",
+    "Repo": "reading and writing database rows",
+    "Request": "the request that an HTTP handler receives",
+    "Response": "the response that HTTP middleware receives",
+    "Result": "values or errors",
+    "Set": "immutable sets, in insertion order",
+    "Sql": "NULL, binary data and timestamps in SQL parameters and rows",
+    "Sqlite": "SQLite connections",
+    "String": "Unicode strings",
+    "Supervisor": "inspecting a supervisor, and starting and stopping its children",
+    "Test": "assertions, mocks, property tests and snapshots",
+    "Timer": "sleeping, delayed messages and the monotonic clock",
+    "Tuple": "tuple elements",
+    "Url": "URL parsing and percent-encoding (RFC 3986)",
+    "Ws": "the WebSocket server and client, and rooms",
+    PRELUDE: "functions that need no module name",
+    TRAITS: "built-in methods, such as `n.to_string()` and `a.compare(b)`",
+}
+"""A one-line description of each module, in the order in which the modules are listed."""
+
+_ITERATION_TRAITS: Final = ("Iterable", "Iterator")
+
+
+def documented_modules() -> dict[str, list[LibraryFunction]]:
+    """Return the public functions of each module, in the order of `SUMMARIES`."""
+    load()
+    modules: dict[str, list[LibraryFunction]] = {name: [] for name in SUMMARIES}
+    for function in sorted(LIBRARY.values(), key=lambda function: function.python_module):
+        owner = function.name.rpartition(".")[0] or PRELUDE
+        if function.python_module == "meshrt.std.traits" or owner in _ITERATION_TRAITS:
+            owner = TRAITS
+        if function.name not in INTERNAL:
+            modules[owner].append(function)
+    return modules
