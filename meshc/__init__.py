@@ -1,9 +1,11 @@
-"""The compiler of Mesh, and its tools."""
+"""The Mesh compiler and its tools."""
 
 MANIFEST = "mesh.toml"
 PACKAGES = ".mesh", "packages"
-"""Where published packages are installed in a project."""
+"""The path components of the directory in a project that holds installed published packages."""
 
 
 class ProjectError(Exception):
-    """A project that cannot be compiled at all; the message is one line for the user."""
+    """An error that prevents compilation of a whole project. The message is one line for the
+    user.
+    """

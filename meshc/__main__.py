@@ -1,11 +1,11 @@
-"""`python -m meshc`."""
+"""The entry point of `python -m meshc`."""
 
 import os
 import sys
 
 if __name__ == "__main__":
-    # Python puts the current directory first on the module path. Even in last place, a file there
-    # would run in place of an optional import, such as `msvcrt` in `subprocess`.
+    # Python puts the current directory first on `sys.path`. Moving it to the end is not enough: a
+    # file there would still satisfy an optional import, such as `msvcrt` in `subprocess`.
     if not sys.flags.safe_path:
         first = sys.path.pop(0)
         if __file__ == os.path.join(first, "meshc", "__main__.py"):
@@ -16,6 +16,6 @@ if __name__ == "__main__":
 
         status = main()
     except KeyboardInterrupt:
-        # While the command line itself was still being loaded.
+        # The user pressed Ctrl-C while the CLI was still being imported.
         status = 130
     sys.exit(status)

@@ -110,7 +110,7 @@ def find_files(
 
 
 def _links(root: str, parts: tuple[str, ...]) -> list[str]:
-    """Return the links on the way from `root` to `root/parts`, and reject unsafe components."""
+    """Return the links in the path from `root` to `root/parts`, and reject unsafe components."""
     relative = os.path.join(*parts)
     names = relative.split("/")
     if relative.startswith("/") or os.pardir in names:

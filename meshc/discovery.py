@@ -1,14 +1,14 @@
-"""Which files make up a program, and their bytes.
+"""Source file discovery: finds and reads the files of a program.
 
-A project is a directory: every `*.mpl` file below it, in the order of the parts of their
-paths, except hidden names, `*.test.mpl` files, `target` directories and nested
-projects (directories with a `mesh.toml` of their own); then those of the packages that the
-manifest names or that are installed below `.mesh/packages`. A single `.mpl` file is a program of
-its own, with the modules that it imports from the project around it.
+A project is a directory, and consists of all `*.mpl` files below it, sorted by path components.
+Hidden names, `*.test.mpl` files, `target` directories and nested projects (directories with their
+own `mesh.toml`) are excluded. The project's files are followed by those of the packages that the
+manifest lists or that are installed in `.mesh/packages`. A single `.mpl` file is also a program,
+together with the modules that it imports from the enclosing project.
 
-Everything a compilation depends on is read here, once, so that the code cache can decide
-from the bytes alone. A warm start runs this module, which therefore imports nothing that
-an interpreter has not loaded anyway.
+All inputs of a compilation are read here, once, so that the cache key can be computed from their
+bytes. A warm start runs this module, so it imports only modules that the interpreter has already
+loaded.
 """
 
 from __future__ import annotations
@@ -26,8 +26,13 @@ TEST_SUFFIX = ".test.mpl"
 
 
 class InputFile:
-    """One source file: `relative` is its path inside the project or package with `/` between
-    the components, `shown` the path for messages, `data` its bytes."""
+    """One source file.
+
+    Attributes:
+        relative: The path within its project or package, with `/` as the separator.
+        shown: The path to display in messages.
+        data: The file's contents.
+    """
 
     __slots__ = ("data", "relative", "shown")
 
@@ -38,9 +43,15 @@ class InputFile:
 
 
 class Inputs:
-    """All files of one program: `root` is the path as the user gave it, `single` whether it
-    names a file, `manifest` the bytes of `mesh.toml` if there is one. `entry` is the path in the
-    project of the entry file, where it is not the one that the manifest names."""
+    """All files of one program.
+
+    Attributes:
+        root: The path that the user specified.
+        single: Whether the program consists of a single file.
+        manifest: The contents of `mesh.toml`, or None.
+        files: The source files.
+        entry: The relative path of the entry file, if it overrides the manifest.
+    """
 
     __slots__ = ("entry", "files", "manifest", "root", "single")
 
@@ -60,17 +71,17 @@ class Inputs:
 
 
 def discover(path: str, *, packages: bool = True) -> Inputs:
-    """Find and read the files of the program at `path`, a directory or one `.mpl` file, and of the
-    `packages` that a directory depends on.
+    """Find and read the files of the program at `path`, a directory or a `.mpl` file.
 
-    Raises ProjectError when there is nothing there or a file cannot be read.
+    If `packages` is true, a directory's dependencies are included. Raises ProjectError if `path` is
+    not a program or a file cannot be read.
     """
     if os.path.isdir(path):
         names = _modules(path)
         files = [_read_input(path, name) for name in names]
         manifest = _manifest(path)
         for package in _package_roots(path, manifest) if packages else ():
-            # What the project has itself comes before what a package brings.
+            # The project's own modules shadow those of a package.
             own = {MAIN, *names}
             files += [_read_input(package, n) for n in _modules(package) if n not in own]
         return Inputs(path, False, manifest, files)
@@ -99,7 +110,7 @@ def project_root(directory: str) -> str | None:
 
 
 def is_module(path: str) -> bool:
-    """Whether the path is that of a file in a project, and not of its `main.mpl`."""
+    """Return whether `path` is a file in a project, other than its `main.mpl`."""
     directory, name = os.path.split(os.path.abspath(path))
     return os.path.isfile(path) and name != MAIN[0] and project_root(directory) is not None
 
@@ -126,7 +137,7 @@ def _marks_project(path: str, start: str) -> bool:
 
 
 def _with_imports(root: str, file: InputFile) -> list[InputFile]:
-    """A file and what it imports from the project at `root`, directly or not."""
+    """Return `file` and its transitive imports from the project at `root`."""
     places = [root, *_package_roots(root, _manifest(root))]
     found = {file.relative: file}
     pending = [file]
@@ -148,8 +159,11 @@ def _with_imports(root: str, file: InputFile) -> list[InputFile]:
 
 
 def imported_by(data: bytes) -> list[list[str]]:
-    """The parts of the names of the modules that a file imports. It may name more than that: the
-    text is not parsed, for the code cache has to know the files before."""
+    """Return the names of the modules that a file imports, each split at its dots.
+
+    The result may have false positives. The source is not parsed, because the files must be known
+    before the cache lookup.
+    """
     lines = (line.split(None, 2) for line in data.split(b"\n") if b"import" in line)
     return [
         line[1].decode("utf-8", "replace").removesuffix(".*").split(".")
@@ -159,8 +173,10 @@ def imported_by(data: bytes) -> list[list[str]]:
 
 
 def _path_of(root: str, module: list[str]) -> tuple[str, ...] | None:
-    """The path below `root` of the file that is the module, if there is one: `Types.UserId` is
-    `types/user_id.mpl`."""
+    """Return the path components of a module's file below `root`, or None if it is missing.
+
+    For example, `Types.UserId` is in `types/user_id.mpl`.
+    """
     parts: tuple[str, ...] = ()
     for at, part in enumerate(module):
         suffix = ".mpl" if at == len(module) - 1 else ""
@@ -182,7 +198,7 @@ def _manifest(root: str) -> bytes | None:
 
 
 def _package_roots(root: str, manifest: bytes | None) -> list[str]:
-    """The directories of the packages that a project can import from."""
+    """Return the directories of the packages that a project can import from."""
     installed = _packages(root, *PACKAGES)
     if not may_depend(manifest):
         return installed
@@ -193,7 +209,7 @@ def _package_roots(root: str, manifest: bytes | None) -> list[str]:
 
 
 def may_depend(manifest: bytes | None) -> bool:
-    """Whether a manifest may name dependencies. One that does not need not be parsed for them."""
+    """Return whether a manifest may list dependencies. This cheap test avoids parsing it."""
     return manifest is not None and b"=" in manifest.partition(b"dependencies")[2]
 
 

@@ -1,4 +1,4 @@
-"""Source files: text, places in it, and the way from these to lines and columns."""
+"""Source files, spans, and the conversion of offsets to lines and columns."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ class SourceError(Exception):
 class Source:
     """One Mesh source file.
 
-    `path` is the path as shown to the user (the directory given on the command line joined
-    with the path inside the project); `text` the decoded text without a byte-order mark.
+    `path` is the path for display: the directory from the command line, joined with the path within
+    the project. `text` is the decoded source, without a byte-order mark.
     """
 
     __slots__ = ("_starts", "path", "text")
@@ -32,7 +32,7 @@ class Source:
         self._starts: list[int] | None = None
 
     def line_starts(self) -> list[int]:
-        """The offset of the first character of each line."""
+        """Return the offset of the first character of each line."""
         starts = self._starts
         if starts is None:
             # LF, CR LF and a lone CR each end a line.
@@ -48,20 +48,20 @@ class Source:
         return starts
 
     def position(self, offset: int) -> tuple[int, int]:
-        """The 1-based line and column of a character offset."""
+        """Return the 1-based line and column of a character offset."""
         starts = self.line_starts()
         line = bisect_right(starts, offset)
         return line, offset - starts[line - 1] + 1
 
     def line_text(self, line: int) -> str:
-        """The text of a 1-based line, without its line end."""
+        """Return the text of a 1-based line, without its newline."""
         starts = self.line_starts()
         end = starts[line] if line < len(starts) else len(self.text)
         return self.text[starts[line - 1] : end].rstrip("\r\n")
 
 
 def decode_source(data: bytes, shown: str) -> Source:
-    """The source file with these bytes. Raises SourceError when they are not UTF-8."""
+    """Decode a source file whose display path is `shown`. Raises SourceError for invalid UTF-8."""
     try:
         text = data.decode("utf-8")
     except UnicodeDecodeError as e:

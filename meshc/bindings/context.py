@@ -1,4 +1,4 @@
-"""A Python module while it is made, which stands for a Mesh module."""
+"""The lowering context of a Python module that wraps a Mesh module."""
 
 from __future__ import annotations
 
@@ -12,23 +12,26 @@ from meshc.modules.naming import python_name
 
 @dataclass
 class BindingContext(ModuleContext):
-    """All definitions are in other modules: those of the program, which take what they are given,
-    and those that stand for them. `paths` are the latter, by the names of the Mesh modules."""
+    """The state of a wrapper module under construction.
+
+    A wrapper imports definitions from the compiled modules, which do not validate arguments, and
+    from other wrappers. `paths` maps each Mesh module name to the name of its wrapper module.
+    """
 
     paths: dict[str, str] = field(default_factory=dict)
     known: dict[str, dict[Key, str]] = field(default_factory=dict)
 
     def definition(self, module: str, key: OwnKey) -> str:
-        """The name of a definition of the program."""
+        """Import a definition from a compiled module, and return its local name."""
         name = self.exports(module).names[key]
         return self.names.import_name(python_name(module), name, f"mesh_{name}")
 
     def runtime(self, module: str, name: str) -> str:
-        """The name of something in the runtime."""
+        """Import a name from the runtime, and return its local name."""
         return self.names.import_name(module, name)
 
     def public(self, module: str, key: Key) -> str:
-        """What Python code calls a definition, for type hints."""
+        """Return the name of a definition's wrapper, and import it if it is in another module."""
         if module not in self.known:
             self.known[module] = public_names(self.effects.modules[module])
         name = self.known[module][key]

@@ -1,5 +1,8 @@
-"""Values that cross between Python code and the functions of a program that it calls: the
-conversions for declarations, the other way round."""
+"""Argument and result conversions for calls from Python into Mesh.
+
+These are the conversions of `@python` declarations, applied in the opposite direction. Methods take
+and return Python expressions as source strings.
+"""
 
 from __future__ import annotations
 
@@ -11,24 +14,27 @@ from meshc.types.terms.term import TCon, TFun, TVar, Type, children, free_variab
 
 
 def refusal(type_: Type, *, to_python: bool) -> Unmarshallable | None:
-    """What of a type has no value on the other side; None if all has one."""
+    """Return the part of a type that cannot be converted, or None if all of it can."""
     variables = set(free_variables([type_]))
     crossing = Marshalling(variables, is_async=False, given=variables, takes_functions=True)
     return crossing.refusal(type_, to_python=to_python)
 
 
 class InboundConversions(Conversions):
-    """Conversions for a function of the program that Python code calls. `is_apart`: it runs in a
-    process, and so in another thread than that code."""
+    """The conversions for a Mesh function that Python code calls.
+
+    If `is_apart` is true, the function runs in a Mesh process, and thus on a different thread from
+    its caller.
+    """
 
     def to_python(self, type_: Type, value: str) -> str:
-        """The Python value for a Mesh value, given as a text without effects."""
+        """Return code that converts `value`, a side-effect-free expression, to a Python value."""
         if isinstance(prune(type_), TVar):
             return f"{self.runtime('plain', 'meshrt.python.dynamic_convert')}({value})"
         return super().to_python(type_, value)
 
     def from_python(self, type_: Type, value: str) -> str:
-        """The Mesh value for the Python value of a variable, checked."""
+        """Return code that validates the variable `value` and converts it to a Mesh value."""
         type_ = prune(type_)
         if isinstance(type_, TVar):
             return f"{self.runtime('owned', 'meshrt.python.dynamic_convert')}({value})"
@@ -55,7 +61,7 @@ class InboundConversions(Conversions):
         return self.annotated(wrapper, names, [*hints, hint(self.f.module, type_.result, "got")])
 
     def _called(self, type_: TFun, value: str) -> str:
-        """A function of Python's for the program."""
+        """Return code that wraps a Python callable so that Mesh code can call it."""
         names = [self.f.names.claim(f"arg{at + 1}") for at in range(len(type_.params))]
         given = [self.to_python(t, name) for t, name in zip(type_.params, names, strict=True)]
         result, function = self.f.names.claim("result"), self.f.names.claim("function")
@@ -70,12 +76,14 @@ class InboundConversions(Conversions):
         return bound(function, checked, f"lambda {', '.join(names)}: {made}")
 
     def argument(self, type_: Type, value: str) -> str:
-        """What the program gets for an argument."""
+        """Return code that converts a Python argument for the Mesh function."""
         return self._apart(type_, self.from_python(type_, value))
 
     def result(self, type_: Type, value: str) -> str:
-        """What Python code gets for the result, which is the value of a variable. Raises
-        `MeshError` for an `Err`."""
+        """Return code that converts the result in the variable `value` to a Python value.
+
+        The generated code raises `MeshError` for an `Err`.
+        """
         type_ = prune(type_)
         if not (isinstance(type_, TCon) and type_.module is None and type_.name == "Result"):
             return self._apart(type_, self.to_python(type_, value))
@@ -85,7 +93,10 @@ class InboundConversions(Conversions):
         return f"({ok} if {is_ok} else {rejected}({error}))"
 
     def _apart(self, type_: Type, value: str) -> str:
-        """Threads share no collections, which have parts that change: structs may hold some."""
+        """Copy a value that crosses threads if it may contain a struct or variant.
+
+        Their fields may hold collections, whose mutable internals must not be shared by threads.
+        """
         if not (self.is_apart and _holds_own(type_)):
             return value
         return f"{self.runtime('copy_for_thread', 'meshrt.python.thread_copy')}({value})"

@@ -1,4 +1,4 @@
-"""Functions, structs, variants, services and actors as Python source.
+"""Generation of Python wrappers for functions, structs, variants, services and actors.
 
     def total(order: Order) -> int:
         try:
@@ -6,13 +6,13 @@
         except Exception as failure:
             raise raised(failure)
 
-What can run in a process only gets one for each call, while the calling thread waits:
+A function that needs a Mesh process runs in a new one for each call, and the calling thread blocks:
 
     def hire(boss: PidHandle) -> PidHandle:
         return in_process(lambda value: PidHandle(value), mesh_hire, to_pid(boss))
 
-Source is put together as text, in which parameters have names that mean nothing else; when it has
-been parsed they get those of the program.
+Wrappers are built as source strings, with unique placeholder names for the parameters. The real
+parameter names are substituted after parsing.
 """
 
 from __future__ import annotations
@@ -37,9 +37,15 @@ from meshc.types.typed import Actor, Function, Service, Struct, Sum
 
 @dataclass
 class Definitions:
-    """Makes those of one module. `bound` are the units that can run in a process only; `awaits`:
-    calls of them are awaited. `hidden` are other names for the built-in ones that the module has
-    taken. `left_out` says what of the module Python code cannot call, and why."""
+    """The generator of the wrappers in one module.
+
+    Attributes:
+        module: The context of the wrapper module.
+        bound: The units that can run only in a process.
+        awaits: Whether the wrappers of those units are async.
+        hidden: Aliases for the built-in names that the module shadows.
+        left_out: The definitions that Python cannot call, each with the reason.
+    """
 
     module: BindingContext
     bound: set[Unit]
@@ -50,12 +56,12 @@ class Definitions:
     # ------------------------------------------------------------------ functions
 
     def function(self, function: Function) -> ast.stmt | None:
-        """A function for one of the program; None if some of its types have no values in Python."""
+        """Return the wrapper of a function, or None if Python cannot call it."""
         type_ = function.scheme.type
         assert isinstance(type_, TFun)
         name = function.name
         if any(each.method for each in function.dictionaries):
-            self.left_out[name] = "what it does depends on types that only Mesh code has"
+            self.left_out[name] = "it dispatches on a type parameter that Python cannot supply"
             return None
         if not self._crosses(name, type_):
             return None
@@ -79,7 +85,7 @@ class Definitions:
         )
 
     def _crosses(self, name: str, type_: TFun) -> bool:
-        """Whether all types have values on both sides."""
+        """Return whether a signature can be converted. If not, record the reason in `left_out`."""
         found = [refusal(t, to_python=False) for t in type_.params]
         found.append(refusal(type_.result, to_python=True))
         refused = next(filter(None, found), None)
@@ -88,7 +94,7 @@ class Definitions:
         return refused is None
 
     def _value(self, raw: str, unit: Unit) -> str:
-        """A function of the program as a value."""
+        """Return code for a compiled function as a value, wrapped in `Suspending` if necessary."""
         if unit not in self.module.effects.suspending:
             return raw
         return f"{self.module.runtime('meshrt.process', 'Suspending')}({raw})"
@@ -96,7 +102,7 @@ class Definitions:
     # ------------------------------------------------------------------ types
 
     def struct(self, struct: Struct) -> ast.stmt:
-        """The class for a struct."""
+        """Return the wrapper class of a struct."""
         module, name = self.module, struct.ref.name
         info = module.effects.modules[module.typed.name].interface.types[name]
         assert isinstance(info, StructInfo)
@@ -105,7 +111,7 @@ class Definitions:
         return self._class(("type", name), raw, raw, fields, struct.definition.doc)
 
     def sum_type(self, sum_: Sum) -> list[ast.stmt]:
-        """The classes for the variants of a sum type, and their union."""
+        """Return a wrapper class for each variant of a sum type, and an alias for their union."""
         module, name = self.module, sum_.definition.name
         info = module.effects.modules[module.typed.name].interface.types[name]
         assert isinstance(info, SumInfo)
@@ -135,7 +141,7 @@ class Definitions:
         refused = next(filter(None, (refusal(t, to_python=False) for _, t in fields)), None)
         routine = self._routine(name, fields, first="cls")
         if refused is not None:
-            reason = f"{name} cannot be made in Python: {show(refused.type)}: {refused.reason}"
+            reason = f"{name} cannot be constructed in Python: {show(refused.type)}: {refused.reason}"
             body = f"raise TypeError({reason!r})"
         elif fields:
             body = f"return {make}({', '.join(routine.arguments())})"
@@ -168,7 +174,9 @@ class Definitions:
     # ------------------------------------------------------------------ processes
 
     def actor(self, actor: Actor) -> ast.stmt | None:
-        """A class whose `spawn` starts an actor."""
+        """Return a class whose `spawn` method starts the actor, or None if Python cannot call
+        it.
+        """
         module, node = self.module, actor.definition
         type_ = actor.scheme.type
         assert isinstance(type_, TFun)
@@ -184,8 +192,7 @@ class Definitions:
         return self._named_class(public, ["@staticmethod", ast.unparse(made)])
 
     def service(self, service: Service) -> ast.stmt:
-        """A class whose instances are for one service each: with a method for each call and
-        cast."""
+        """Return the client class of a service, with a method for each call and cast."""
         module, name = self.module, service.definition.name
         clients = module.effects.modules[module.typed.name].interface.services[name].clients
         public = module.public(module.typed.name, ("service", name))

@@ -1,4 +1,4 @@
-"""One Python function while it is made, for one of the program."""
+"""Construction of a single Python wrapper function."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ from meshc.syntax import tree
 from meshc.types.terms.term import Type
 
 Parameters = Sequence[tuple[str, Type]]
-"""Their Python names, and their types."""
+"""The Python name and Mesh type of each parameter."""
 
 
 def named(clauses: Sequence[Sequence[tree.Param]], types: Sequence[Type]) -> Parameters:
-    """Parameters by the names that one of the clauses has for them."""
+    """Name each parameter after the first clause that binds it to a name, or else `argN`."""
     out: dict[str, Type] = {}
     for at, type_ in enumerate(types):
         patterns = (params[at].pattern for params in clauses)
@@ -31,8 +31,16 @@ def named(clauses: Sequence[Sequence[tree.Param]], types: Sequence[Type]) -> Par
 
 
 class FunctionBuilder:
-    """`function` is its name in failures, `first` what it has before its parameters. `is_apart`:
-    the function of the program runs in a process. `awaits`: this one is awaited then."""
+    """The builder of one wrapper function.
+
+    Args:
+        module: The context of the wrapper module.
+        function: The function's name in error messages.
+        parameters: The parameters of the Mesh function.
+        first: An extra first parameter, such as `self` or `cls`.
+        is_apart: Whether the Mesh function runs in a process.
+        awaits: Whether the wrapper is async. Applies only if `is_apart` is true.
+    """
 
     def __init__(
         self,
@@ -54,14 +62,14 @@ class FunctionBuilder:
         self.exchange = InboundConversions(self.f, function, is_apart=is_apart)
 
     def arguments(self) -> list[str]:
-        """What the function of the program gets."""
+        """Return code for the converted arguments of the Mesh function."""
         return [
             self.exchange.argument(type_, name)
             for name, (_, type_) in zip(self.given, self.parameters, strict=True)
         ]
 
     def call(self, result: Type, function: str, arguments: list[str]) -> str:
-        """The statements that call a function of the program and return what comes of it."""
+        """Return statements that call a Mesh function and return its converted result."""
         value = self.f.names.claim("result")
         converted = self.exchange.result(result, value)
         if self.is_apart:
@@ -78,7 +86,7 @@ class FunctionBuilder:
         )
 
     def in_process(self, convert: str, function: str, arguments: list[str]) -> str:
-        """The call of a function that needs a process."""
+        """Return an expression that calls `function` in a new process."""
         name = "in_process_async" if self.awaits else "in_process"
         caller = self.module.runtime("meshrt.python.inbound_calls", name)
         called = f"{caller}({', '.join([convert, function, *arguments])})"
@@ -87,8 +95,10 @@ class FunctionBuilder:
     def definition(
         self, name: str, result: str, body: str, hidden: Mapping[str, str], doc: str | None = None
     ) -> ast.stmt:
-        """The function, with the parameters of the program. `result` is a hint; `hidden` are other
-        names for built-in ones."""
+        """Return the AST of the finished wrapper, with its real parameter names.
+
+        `result` is the return annotation. `hidden` maps shadowed built-in names to their aliases.
+        """
         hints = (f"{name}: {hint(self.module, type_, 'given')}" for name, type_ in self.parameters)
         head = f"def {name}({', '.join(filter(None, [self.first, *hints]))}) -> {result}:"
         lines = f"{doc!r}\n{body}" if doc else body

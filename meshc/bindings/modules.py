@@ -1,4 +1,4 @@
-"""Whole Python modules for the modules of a program, and their code."""
+"""Generation and compilation of the wrapper modules of a program."""
 
 from __future__ import annotations
 
@@ -24,16 +24,17 @@ from meshc.types.typed import TypedModule
 
 @dataclass(frozen=True, slots=True)
 class Binding:
-    """A Python module: its full name, and what is in it."""
+    """A generated Python module: its qualified name and its AST."""
 
     name: str
     source: ast.Module
 
 
 def compile_package(inputs: Inputs, package: str) -> Program:
-    """The code of a program, and that of the package through which Python code uses it.
+    """Compile a program together with the wrapper package that Python code imports.
 
-    Raises CompilationFailed and ProjectError as `compile_program` does; a `main` is not needed.
+    The program does not need a `main`. Raises CompilationFailed or ProjectError, like
+    `compile_program`.
     """
     analysis = analyse_program(inputs, needs_main=False)
     program = program_of(analysis)
@@ -44,7 +45,7 @@ def compile_package(inputs: Inputs, package: str) -> Program:
 
 
 def bindings(analysis: Analysis, inputs: Inputs, package: str) -> Iterator[Binding]:
-    """The Python modules of a project: below `package`, and below `package.aio` for async code."""
+    """Yield the wrapper modules: blocking ones in `package`, and async ones in `package.aio`."""
     relative = {file.shown: file.relative for file in inputs.files}
     places = {
         module.name: "" if module.name == ENTRY else module_path("", relative[module.source.path])
@@ -61,7 +62,7 @@ def bindings(analysis: Analysis, inputs: Inputs, package: str) -> Iterator[Bindi
 
 
 class _Module:
-    """One Python module while it is made. `exported` are the names that it has for others."""
+    """The builder of one wrapper module. `source` sets `exported` to its public names."""
 
     exported: set[str]
 
@@ -88,8 +89,11 @@ class _Module:
         )
 
     def source(self, bound: set[Unit], plain: set[str] | None = None) -> ast.Module:
-        """The module. `bound` are the units that need a process. For async code, `plain` are the
-        names of the other module: those whose calls are not awaited are taken from there."""
+        """Return the AST of the module. `bound` holds the units that need a process.
+
+        To build the async variant, pass the blocking module's exports as `plain`. Names that need
+        no async wrapper are re-exported from that module.
+        """
         typed, module = self.typed, self.module
         awaits = plain is not None
         make = Definitions(module, bound, awaits, self.hidden)
@@ -116,16 +120,16 @@ class _Module:
         return ast.Module([*self._head(make.left_out), *definitions], [])
 
     def _start(self) -> ast.stmt:
-        """What makes the program ready before anything of it is called."""
+        """Return the statement that loads the program when the package is imported."""
         load = self.module.runtime("meshrt.python.name_lookup", "load_program")
         modules = [python_name(module.name) for module in self.analysis.modules]
         return ast.parse(f"{load}({modules!r})").body[0]
 
     def _head(self, left_out: dict[str, str]) -> list[ast.stmt]:
-        """The documentation, the imports, the constants, and what is for others."""
+        """Return the module's docstring, imports, constants and `__all__`."""
         doc = f"The Mesh module {self.typed.name}."
         if left_out:
-            doc += " Not for Python code:\n\n"
+            doc += " Not available in Python:\n\n"
             doc += "\n".join(f"{name}: {reason}" for name, reason in left_out.items())
         lines = [repr(doc), "from __future__ import annotations"]
         for (source, name), alias in sorted(self.names.imports.items()):
@@ -138,7 +142,7 @@ class _Module:
 
 
 def _bound(statement: ast.stmt) -> Iterator[str]:
-    """The names that a definition gives to the module."""
+    """Yield the name that a top-level statement defines, if any."""
     if isinstance(statement, ast.Assign):
         yield ast.unparse(statement.targets[0])
     elif isinstance(statement, ast.FunctionDef | ast.AsyncFunctionDef | ast.ClassDef):
@@ -146,7 +150,7 @@ def _bound(statement: ast.stmt) -> Iterator[str]:
 
 
 def _parameters(typed: TypedModule) -> Iterator[str]:
-    """The names of all parameters and fields."""
+    """Yield the Python names of all parameters and struct fields in a module."""
     listed = [clause.clause.params for f in typed.functions for clause in f.clauses]
     listed += [actor.definition.params for actor in typed.actors]
     for service in typed.services:

@@ -1,8 +1,8 @@
-"""What the definitions of a Mesh module are called in Python.
+"""The Python names of Mesh definitions.
 
-Python code sees the names of the program; those that are words of Python have an underscore behind
-them. Where the code below needs a built-in name that the module or a parameter has taken, it knows
-that by another name (`Renaming`).
+A definition has the same name in Python, except that a Python keyword gets a trailing underscore.
+If a definition or parameter shadows a built-in name, the generated code uses an alias for that
+built-in (see `Renaming`).
 """
 
 from __future__ import annotations
@@ -16,30 +16,33 @@ from meshc.lower.pyast.names import Globals, slot_name
 from meshc.types.typed import TypedModule
 
 Key = tuple[str | int, ...]
-"""`("fn", name, arity)`, `("type", name)`, `("variant", type, name)`, `("actor", name)`,
-`("service", name)`."""
+"""The identity of a definition: `("fn", name, arity)`, `("type", name)`, `("variant", type,
+name)`, `("actor", name)` or `("service", name)`.
+"""
 
 _BUILTINS = frozenset(dir(builtins))
 
 
 def public_name(name: str) -> str:
-    """A Mesh name in Python. Those of inline modules have dots."""
+    """Return the Python identifier for a Mesh name. Dots from inline modules become `_`."""
     return slot_name(name.replace(".", "_"))
 
 
 def module_path(package: str, relative: str) -> str:
-    """The Python module for the file at `relative`."""
+    """Return the name of the wrapper module for the source file at the path `relative`."""
     return ".".join([package, *map(public_name, relative.removesuffix(".mpl").split("/"))])
 
 
 def _definition_name(name: str) -> str:
-    # `aio` is the package for async code.
+    # `aio` is reserved for the async subpackage.
     return "aio_" if name == "aio" else public_name(name)
 
 
 def public_names(typed: TypedModule) -> dict[Key, str]:
-    """The Python names of a module's definitions. Functions that differ in the number of their
-    parameters have that number behind their names."""
+    """Return the Python names of a module's definitions.
+
+    A function that is overloaded by arity gets the arity as a suffix, as in `sort_2`.
+    """
     names = Globals()
     found: dict[Key, str] = {}
     for struct in typed.structs:
@@ -70,7 +73,7 @@ def public_names(typed: TypedModule) -> dict[Key, str]:
 
 
 class Renaming(ast.NodeTransformer):
-    """Gives names in emitted code another meaning. Parameters keep theirs."""
+    """An AST transformer that renames variables, but not the parameters in signatures."""
 
     def __init__(self, names: Mapping[str, str]) -> None:
         self.names = names
@@ -80,7 +83,7 @@ class Renaming(ast.NodeTransformer):
 
 
 def hidden_builtins(names: Globals, taken: Iterable[str]) -> dict[str, str]:
-    """Other names for those of Python's built-in ones that are taken."""
+    """Import each built-in that a name in `taken` shadows, and return the aliases by name."""
     return {
         name: names.import_name("builtins", name, f"builtin_{name}")
         for name in sorted(_BUILTINS.intersection(taken))

@@ -1,5 +1,4 @@
-"""Type stubs (`.pyi`) for the modules that Python code imports, made of these modules themselves:
-signatures without what they do."""
+"""Type stubs (`.pyi`), derived from the wrapper modules by removing the function bodies."""
 
 from __future__ import annotations
 
@@ -11,7 +10,7 @@ from meshc.bindings.modules import Binding
 
 
 def stub_files(bindings: Iterable[Binding]) -> dict[str, str]:
-    """The text of each stub, by its path below the directory that has the package."""
+    """Return the source of each stub, keyed by its path relative to the package's parent."""
     made = {binding.name: binding.source for binding in bindings}
     files = {}
     for name, source in made.items():
@@ -22,14 +21,14 @@ def stub_files(bindings: Iterable[Binding]) -> dict[str, str]:
 
 
 def stub(source: ast.Module) -> str:
-    """The stub of one module."""
+    """Return the stub source for one wrapper module."""
     body = [made for node in source.body for made in _declared(node)]
     used = {node.id for made in body for node in ast.walk(made) if isinstance(node, ast.Name)}
     imports = [node for node in source.body if isinstance(node, ast.ImportFrom)]
     head = [
         node
         for node in imports
-        # `import A as A` is for those who import this module.
+        # `import A as A` marks a re-export.
         if any((a.asname or a.name) in used or a.asname == a.name for a in node.names)
     ]
     return ast.unparse(ast.Module([*head, *body], [])) + "\n"
@@ -42,13 +41,13 @@ def _declared(node: ast.stmt) -> Iterator[ast.stmt]:
         members = [made for member in node.body for made in _member(member)]
         yield ast.ClassDef(node.name, node.bases, [], members or _NOTHING, [])
     elif isinstance(node, ast.Assign) and isinstance(node.value, ast.BinOp | ast.Name | ast.List):
-        # The name of a sum type, or `__all__`.
+        # The union alias of a sum type, or `__all__`.
         yield node
 
 
 def _member(node: ast.stmt) -> Iterator[ast.stmt]:
     if isinstance(node, ast.AnnAssign):
-        # Nobody changes a part of a struct.
+        # Fields are immutable, so declare them as read-only properties.
         assert isinstance(node.target, ast.Name)
         yield from ast.parse(
             f"@property\ndef {node.target.id}(self) -> {ast.unparse(node.annotation)}: ..."

@@ -1,5 +1,8 @@
-"""Mesh types as type hints of Python: of what is given, of what comes back, and of what is inside
-of structs, where values are as the program has them."""
+"""Translation of Mesh types to Python type hints.
+
+The hint depends on the position: an argument (`given`), a result (`got`), or a struct field
+(`inside`), which retains its Mesh representation.
+"""
 
 from __future__ import annotations
 
@@ -13,11 +16,11 @@ Way = Literal["given", "got", "inside"]
 
 _SCALARS = {"Int": "int", "Float": "float", "String": "str", "Bool": "bool", "Bytes": "bytes"}
 
-# Python may give whatever can be gone through in that way. So can Mesh's own collections.
+# Arguments accept any implementation of these ABCs, including Mesh's own collections.
 _ABSTRACT = {"List": "Sequence", "Map": "Mapping", "Set": "Set"}
 _CONCRETE = {"List": "list", "Map": "dict", "Set": "set"}
 
-# By the modules that define the classes.
+# The module and class name for each type. The module is empty for built-in classes.
 _OBJECTS = {
     "Atom": ("", "str"),
     "DateTime": ("datetime", "datetime"),
@@ -34,7 +37,7 @@ _OBJECTS_INSIDE = {
 
 
 def hint(module: BindingContext, type_: Type, way: Way) -> str:
-    """The type hint for a value of `type_`."""
+    """Return the type hint for `type_` in the position `way`, and import the names it needs."""
     type_ = prune(type_)
     if isinstance(type_, TTuple):
         items = ", ".join(hint(module, item, way) for item in type_.items)

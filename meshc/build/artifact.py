@@ -1,14 +1,15 @@
-"""Compiled programs as files: `.pyc` modules and one runnable file.
+"""Build artifacts: `.pyc` modules and a single executable file.
 
-The runnable file is a zip archive behind a few lines of shell. Python reads zip archives
-from their end, so whatever comes first does not matter to it; a shell reads the lines and
-replaces itself by a Python that runs the same file. The lines look for that Python:
-`$MESH_PYTHON`, the interpreter that built the file, then those on the path. The archive
-holds the program's modules as sourceless `.pyc` files below `mesh/` and a `__main__.py`
-that explains itself to a Python of another version or without `meshrt`.
+The executable is a short shell script followed by a zip archive. Python reads a zip archive from
+its end, and ignores the script. The shell runs the script, which finds a Python interpreter and
+`exec`s it on the same file. It tries `$MESH_PYTHON`, then the interpreter that built the file, then
+those on `PATH`.
 
-The same tree is also written unpacked, to `target/NAME` beside the sources: `python
-target/NAME` runs it, and Python programs can import its modules.
+The archive holds the program's modules as sourceless `.pyc` files in `mesh/`. Its `__main__.py`
+prints an explanation if the Python version is wrong or `meshrt` is missing.
+
+The same files are also written unpacked to `target/NAME`, beside the sources. `python target/NAME`
+runs the program, and Python programs can import its modules from there.
 """
 
 from __future__ import annotations
@@ -36,7 +37,7 @@ BUILT_FOR = {version!r}
 if sys.version_info[:2] != BUILT_FOR:
     sys.exit(
         "error: this program was built for Python %d.%d, but %s is Python %d.%d; "
-        "set MESH_PYTHON to a fitting Python, or build the program again"
+        "set MESH_PYTHON to a matching Python, or rebuild the program"
         % (BUILT_FOR + (sys.executable,) + tuple(sys.version_info[:2]))
     )
 try:
@@ -52,7 +53,7 @@ sys.exit(finish(start({entry!r}, uses_processes={uses_processes!r})))
 
 _LAUNCHER = """\
 #!/bin/sh
-# A Mesh program for Python {major}.{minor}: these lines find it, the rest is a zip archive.
+# A Mesh program for Python {major}.{minor}: this shell launcher, then a zip archive.
 built={built}
 if [ -n "${{MESH_PYTHON:-}}" ]; then exec "$MESH_PYTHON" "$0" "$@"; fi
 if [ -x "$built" ]{guard}; then exec "$built" "$0" "$@"; fi
@@ -68,9 +69,9 @@ _EPOCH = (1980, 1, 1, 0, 0, 0)
 
 
 def files_of(program: Program) -> dict[str, bytes]:
-    """The files of a program by their paths: `.pyc` modules and `__main__.py`.
+    """Return the contents of a program's `.pyc` files and `__main__.py`, keyed by path.
 
-    A module with modules below it becomes the package file of its directory.
+    A module that has submodules becomes the `__init__.pyc` of its directory.
     """
     names = set(program.codes)
     packages = {"mesh"}
@@ -91,22 +92,26 @@ def files_of(program: Program) -> dict[str, bytes]:
 
 
 def pyc(code: CodeType) -> bytes:
-    """The content of a `.pyc` file without a source: PEP 552's header, all zero but the
-    magic number, and the code."""
+    """Serialize code as a sourceless `.pyc` file.
+
+    The header follows PEP 552. All of its fields except the magic number are zero.
+    """
     return MAGIC_NUMBER + bytes(12) + marshal.dumps(code)
 
 
 def default_output(path: str) -> str:
-    """Where the runnable file of `meshc build PATH` goes: into the directory, under the
-    last part of its path as given; `output` where that has none. For a file: beside
-    it, without the extension."""
+    """Return the default path of the executable for `meshc build PATH`.
+
+    For a directory, the executable is inside it and named after the last component of `path`, or
+    `output` if `path` ends in no name. For a file, it is `path` without the extension.
+    """
     if path.endswith(".mpl") and os.path.isfile(path):
         return path.removesuffix(".mpl")
     return os.path.join(path, _last_part(path) or "output")
 
 
 def real_name_output(path: str) -> str | None:
-    """A second place, for a directory given as `.` or `..`: under its real name."""
+    """Return a second output path, named after the real directory, if `path` is `.` or `..`."""
     if os.path.isdir(path) and not _last_part(path):
         name = os.path.basename(os.path.realpath(path))
         return os.path.join(path, name) if name else None
@@ -126,11 +131,11 @@ def unpacked_directory(path: str, output: str) -> str:
 
 
 def write_runnable(program: Program, output: str) -> None:
-    """Write the runnable file. Raises ProjectError when that is not possible."""
+    """Write the executable atomically. Raises ProjectError on failure."""
     archive = BytesIO()
     with zipfile.ZipFile(archive, "w", zipfile.ZIP_STORED) as target:
         for path, data in files_of(program).items():
-            # A fixed time makes equal programs equal files.
+            # A fixed timestamp keeps builds reproducible.
             target.writestr(zipfile.ZipInfo(path, _EPOCH), data)
     launcher = _LAUNCHER.format(
         built=_shell_quoted(sys.executable),
@@ -139,7 +144,7 @@ def write_runnable(program: Program, output: str) -> None:
         minor=sys.version_info.minor,
     ).encode("utf-8", "surrogateescape")
     if os.path.isdir(output):
-        raise ProjectError(f"cannot write '{output}': a directory of that name is in the way")
+        raise ProjectError(f"cannot write '{output}': a directory with that name exists")
     temporary = f"{output}.{os.getpid()}.tmp"
     try:
         # "x" does not follow a link, and `os.replace` replaces the link itself.
@@ -156,7 +161,7 @@ def write_runnable(program: Program, output: str) -> None:
 
 
 def write_unpacked(program: Program, folder: str) -> None:
-    """Write the same files as a directory, in place of an earlier one."""
+    """Write the program's files to `folder`, replacing those of an earlier build."""
     try:
         shutil.rmtree(writable(folder, "mesh"), ignore_errors=True)
         for path, data in files_of(program).items():

@@ -1,17 +1,17 @@
-"""Compiled programs kept between runs.
+"""The on-disk cache of compiled programs.
 
-An entry is one file in `$XDG_CACHE_HOME/mesh-py` (or `~/.cache/mesh-py`). Its name is the
-hash of what was compiled: all source files with their paths, the manifest, the path under which
-the project was named (it is in the code objects and the warnings), the place of the compiler, the
-disabled optimizer passes, and the Python version.
+Each entry is one file in `$XDG_CACHE_HOME/mesh-py`, or `~/.cache/mesh-py` by default. Its name is a
+hash of the compiler's inputs: all source files and their paths, the manifest, the project path as
+given (it appears in code objects and warnings), the compiler's location, the disabled optimizer
+passes, and the Python version.
 
-An entry lists the files of the compiler and the runtime that were loaded when it was written, with
-their sizes and modification times. It is valid only while these are unchanged. Checking all of the
-compiler's files instead would take a third of the start-up time. Entries are written atomically,
-and the oldest ones are evicted when there are too many.
+An entry lists the compiler and runtime files that were loaded when it was written, with their sizes
+and modification times. It is valid only while these are unchanged. Checking all of the compiler's
+files instead would take a third of the start-up time. Entries are written atomically, and the
+oldest ones are evicted when there are too many.
 
-The content is a digest and marshalled data. The digest guards `marshal` against damaged
-files. A cache that cannot be read or written is as good as none.
+An entry consists of a checksum and marshalled data. The checksum protects `marshal` from corrupt
+files. If the cache cannot be read or written, the compiler works without it.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ from meshc.build.program import Program
 from meshc.discovery import Inputs
 from meshrt.system.ownership import is_own
 
-try:  # The extension module alone loads in a tenth of the time of hashlib.
+try:  # `_blake2` imports ten times faster than `hashlib`.
     from _blake2 import blake2b
 except ImportError:
     from hashlib import blake2b
@@ -35,7 +35,7 @@ DIGEST_BYTES = 20
 ENTRIES_KEPT = 256
 NO_CODE = "__pycache__", "templates"
 COMPILER = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-"""The folder of the compiler."""
+"""The directory of the `meshc` package."""
 
 _STARTED = time.time_ns()
 
@@ -51,7 +51,7 @@ def key_of(inputs: Inputs, package: str = "", disabled: frozenset[str] = frozens
     digest = blake2b(digest_size=DIGEST_BYTES)
 
     def add(data: bytes) -> None:
-        # Lengths keep neighbouring parts apart.
+        # The length prefix makes the boundaries between fields unambiguous.
         digest.update(len(data).to_bytes(8, "little"))
         digest.update(data)
 
@@ -64,14 +64,14 @@ def key_of(inputs: Inputs, package: str = "", disabled: frozenset[str] = frozens
     add(b"" if inputs.manifest is None else b"+" + inputs.manifest)
     for file in inputs.files:
         add(os.fsencode(file.relative))
-        # A package may lie elsewhere than before.
+        # A package may have moved since the last run.
         add(os.fsencode(file.shown))
         add(file.data)
     return digest.hexdigest()
 
 
 def _loaded_files() -> list[str]:
-    """Those of the compiler and the runtime that this process has read."""
+    """Return the paths of the compiler and runtime files that this process has loaded."""
     modules = [
         m for name, m in list(sys.modules.items()) if name.partition(".")[0] in ("meshc", "meshrt")
     ]
@@ -80,12 +80,12 @@ def _loaded_files() -> list[str]:
 
 
 def _stamps(paths: list[str]) -> list[tuple[int, int]]:
-    """The sizes of files, with the times at which they were changed. Raises OSError."""
+    """Return the size and modification time of each file. Raises OSError."""
     return [(status.st_size, status.st_mtime_ns) for status in map(os.stat, paths)]
 
 
 def sources_fingerprint(*folders: str) -> bytes:
-    """Changes when any of the sources below `folders` does."""
+    """Return a fingerprint that changes whenever a source file below `folders` changes."""
     found: list[str] = []
     pending = [*folders]
     while pending:
@@ -123,7 +123,7 @@ def directory() -> str | None:
 
 
 def fetch(key: str) -> Program | None:
-    """The program stored under `key`, if there is one."""
+    """Return the program cached under `key`, or None if the entry is missing or invalid."""
     folder = directory()
     if folder is None:
         return None
@@ -146,7 +146,7 @@ def fetch(key: str) -> Program | None:
 
 
 def store(key: str, program: Program) -> None:
-    """Keep `program` under `key`; does nothing where that is not possible."""
+    """Cache `program` under `key`. I/O errors are ignored."""
     folder = directory()
     if folder is None:
         return
@@ -156,7 +156,7 @@ def store(key: str, program: Program) -> None:
         stamps = _stamps(paths)
         now = time.time_ns()
         if any(_STARTED < changed <= now for _, changed in stamps):
-            # It may have been loaded before that.
+            # A compiler file changed during this run, so the loaded code may be outdated.
             return
         content = marshal.dumps(
             (paths, stamps, program.codes, program.uses_processes, program.warnings)
@@ -170,7 +170,7 @@ def store(key: str, program: Program) -> None:
 
 
 def _drop_oldest(folder: str) -> None:
-    """Halve the number of entries when there are too many."""
+    """Evict the oldest entries, down to half the limit, if the cache exceeds its limit."""
     with os.scandir(folder) as entries:
         files = [(entry.stat().st_mtime_ns, entry.path) for entry in entries]
     if len(files) > ENTRIES_KEPT:

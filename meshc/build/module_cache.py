@@ -1,5 +1,4 @@
-"""What programs have in common that are compiled one after another, as the test files of a
-project."""
+"""In-memory cache of the modules that several programs share, such as a project's test files."""
 
 from __future__ import annotations
 
@@ -15,9 +14,11 @@ from meshc.types.typed import TypedModule
 
 
 class ModuleCache:
-    """Modules that are no entry modules, so far as they are known: parsed, checked, and compiled
-    for programs in which they become the same code (`needed_by_others`). The key of `codes` also
-    holds the disabled optimizer passes."""
+    """The parsed, type-checked and compiled forms of non-entry modules.
+
+    Compiled code also depends on the rest of the program. The key of `codes` therefore includes the
+    result of `needed_by_others` and the disabled optimizer passes.
+    """
 
     def __init__(self) -> None:
         self.parsed: Parsed = {}
@@ -26,9 +27,11 @@ class ModuleCache:
 
 
 def needed_by_others(effects: Effects, entry: TypedModule) -> Hashable:
-    """All that the code of the other modules of a program depends on besides themselves. It is a
-    value of its own where the entry module has impls, or starts functions on other nodes: these
-    leave traces in the others."""
+    """Return a cache key for the whole-program facts that affect the non-entry modules' code.
+
+    If the entry module has impls or starts functions on other nodes, it affects that code in
+    further ways. The key is then unique, which disables sharing.
+    """
     if entry.impls or entry.remote_starts:
         return object()
     own: set[Node] = set()

@@ -1,13 +1,14 @@
-"""The compiler: every pass, in order.
+"""The compiler pipeline, which runs all passes in order.
 
-    text ─parse→ tree ─resolve→ names ─infer→ typed tree ─effects, lower→ Python ast ─→ code
+    source ─parse→ AST ─resolve→ scopes ─infer→ typed AST ─effects, lower→ Python AST ─→ code
 
-`analyse_program` goes as far as the typed trees, which is all that checking needs; `lower_program`
-and `compile_program` do the rest. A pass reports what it finds and goes on; the pipeline stops
-before a pass whose input would be broken.
+`analyse_program` stops at the typed AST, which is enough for `meshc check`. `lower_program` and
+`compile_program` run the remaining passes. Each pass continues after reporting an error, but the
+pipeline stops before a pass whose input would be invalid.
 
-Meanwhile the recursion limit is high (`meshc.syntax.nesting_limit`) and the cyclic garbage
-collector is off: trees and parse nodes would make it walk the same live objects again and again.
+During compilation the recursion limit is raised (see `meshc.syntax.nesting_limit`). The cyclic
+garbage collector is disabled, because it would repeatedly traverse the same live AST and parse
+nodes.
 """
 
 from __future__ import annotations
@@ -38,8 +39,7 @@ from meshc.types.typed import TypedModule
 
 
 class CompilationFailed(Exception):
-    """A program with errors; `diagnostics` holds them, and the warnings found on the way,
-    in the order in which they are shown."""
+    """Raised if a program has errors. `diagnostics` holds errors and warnings in display order."""
 
     def __init__(self, diagnostics: list[Diagnostic]) -> None:
         super().__init__("Compilation failed due to errors above.")
@@ -48,7 +48,7 @@ class CompilationFailed(Exception):
 
 @dataclass(slots=True)
 class Analysis:
-    """A program without errors: its typed modules, dependencies first, and its warnings."""
+    """A program that passed all checks: its typed modules in dependency order, and its warnings."""
 
     modules: list[TypedModule]
     effects: Effects
@@ -62,10 +62,17 @@ def compile_program(
     *,
     measured: bool = False,
 ) -> tuple[Program, list[Diagnostic]]:
-    """Compile a whole program; also gives its warnings. `disabled` names the optimizer
-    passes to skip, and `measured` is that of `program_of`.
+    """Compile a whole program, and return it together with its warnings.
 
-    Raises CompilationFailed, or ProjectError for what has no place in a source file.
+    Args:
+        inputs: The files of the program.
+        disabled: The optimizer passes to skip.
+        shared: A cache of modules from other programs of the same project.
+        measured: Whether to instrument the code for coverage (see `program_of`).
+
+    Raises:
+        CompilationFailed: The source has errors.
+        ProjectError: There is an error that has no source location.
     """
     analysis = analyse_program(inputs, shared=shared)
     return program_of(analysis, disabled, shared, measured=measured), analysis.warnings
@@ -78,8 +85,11 @@ def program_of(
     *,
     measured: bool = False,
 ) -> Program:
-    """The code of an analysed program; with `measured` the line tables of all modules but the entry
-    module tell of each branch. Raises as `compile_program` does."""
+    """Generate the code for an analysed program. Raises the same errors as `compile_program`.
+
+    If `measured` is true, all modules except the entry module get a line table entry for each
+    branch, for coverage.
+    """
     with _compiling():
         codes = _compile_all(analysis, disabled, shared, measured)
     warnings = rendered(analysis.warnings, color=False), rendered(analysis.warnings, color=True)
@@ -87,15 +97,17 @@ def program_of(
 
 
 def rendered(warnings: Iterable[Diagnostic], *, color: bool) -> str:
-    """Warnings as `Program.warnings` has them."""
+    """Render warnings in the format of `Program.warnings`."""
     return "".join(render(warning, color=color) + "\n" for warning in warnings)
 
 
 def _compile_all(
     analysis: Analysis, disabled: frozenset[str], shared: ModuleCache | None, measured: bool
 ) -> dict[str, CodeType]:
-    """The code of every module, by its Python name. The entry module comes last where anything is
-    shared."""
+    """Return the code of every module, keyed by its Python name.
+
+    If `shared` is given, the entry module must be last in `analysis.modules`.
+    """
     made = shared.codes if shared is not None else {}
     entry = analysis.modules[-1]
     needed = needed_by_others(analysis.effects, entry) if shared is not None else None
@@ -117,8 +129,10 @@ def _compile_all(
 def analyse_program(
     inputs: Inputs, *, needs_main: bool = True, shared: ModuleCache | None = None
 ) -> Analysis:
-    """Parse, resolve and check a program, or a module with those that it imports. Raises as
-    `compile_program` does."""
+    """Parse, resolve and type-check a program, or a module and its imports.
+
+    Raises the same errors as `compile_program`.
+    """
     with _compiling():
         project = load(inputs, shared.parsed if shared is not None else None)
         modules, diagnostics = _infer_all(project, shared)
@@ -131,7 +145,7 @@ def analyse_program(
 def lower_program(
     analysis: Analysis, disabled: frozenset[str] = frozenset()
 ) -> Iterator[tuple[TypedModule, ast.Module]]:
-    """The Python syntax tree of every module, dependencies first."""
+    """Yield each module with its Python AST, in dependency order."""
     for module in analysis.modules:
         yield module, lower_module(analysis, module, disabled)
 
@@ -139,7 +153,7 @@ def lower_program(
 def lower_module(
     analysis: Analysis, module: TypedModule, disabled: frozenset[str], *, measured: bool = False
 ) -> ast.Module:
-    """The Python syntax tree of one module of a program; `measured` is that of `generate`."""
+    """Return the Python AST of one module. `measured` enables coverage instrumentation."""
     with _optimizer_hint(disabled), _compiling(), _depth_of(module):
         return generate(module, analysis.effects, disabled, measured=measured)
 
@@ -147,13 +161,15 @@ def lower_module(
 def _infer_all(
     project: Project, shared: ModuleCache | None
 ) -> tuple[list[TypedModule], list[Diagnostic]]:
-    """Check every module against those before it. A module's errors come before its
-    warnings, and both in the order of their places. A syntax error hides what it may be the cause
-    of, and nothing else."""
+    """Type-check all modules in dependency order, and return them with all diagnostics.
+
+    Within a module, errors precede warnings, and each group is sorted by position. A syntax error
+    suppresses only the errors that it may have caused.
+    """
     scopes, diagnostics = resolve(project)
     checked = shared.checked if shared is not None else {}
     if shared is not None:
-        # So that what is shared does not depend on it.
+        # Check the entry module last, so that the cached modules cannot depend on it.
         scopes.sort(key=lambda scope: scope.entry)
     by_module: dict[str, list[Diagnostic]] = {scope.source.path: [] for scope in scopes}
     typed: dict[str, TypedModule] = {}
@@ -165,7 +181,7 @@ def _infer_all(
         diagnostics += found
     checked.pop(project.entry.tree)
     if not all(module.interface.is_closed for module in typed.values() if module.interface):
-        # The next program may use them at other types.
+        # Some exported types are still open, and the next program may infer them differently.
         checked.clear()
     for diagnostic in diagnostics:
         by_module[diagnostic.source.path].append(diagnostic)
@@ -179,7 +195,7 @@ def _infer_all(
 
 
 def _add_mistakes(project: Project, by_module: dict[str, list[Diagnostic]]) -> None:
-    """Add the syntax errors of a project to what else is wrong with its modules."""
+    """Add the syntax errors to each module's diagnostics, and remove their follow-on errors."""
     from meshc.syntax.recovery.cascading_errors import without_consequences
 
     for module in project.modules:
@@ -231,12 +247,12 @@ def _optimizer_hint(disabled: frozenset[str]) -> Iterator[None]:
         raise
 
 
-# ------------------------------------------------------------- the interpreter's settings
+# ------------------------------------------------------------- interpreter settings
 
 
 @contextmanager
 def _compiling() -> Iterator[None]:
-    """No garbage collection, deep recursion; the settings found are put back."""
+    """Temporarily disable garbage collection and raise the recursion limit."""
     collecting = gc.isenabled()
     gc.disable()
     try:
@@ -249,7 +265,7 @@ def _compiling() -> Iterator[None]:
 
 @contextmanager
 def _depth_of(module: ModuleScope | TypedModule) -> Iterator[None]:
-    """Turns running out of recursion into an error at the place that is nested most deeply."""
+    """Convert a RecursionError to a diagnostic at the module's most deeply nested node."""
     try:
         yield
     except RecursionError:

@@ -1,4 +1,4 @@
-"""A compiled program: code objects, and what must be known to start them."""
+"""The result of compilation: code objects, and the metadata needed to run them."""
 
 from __future__ import annotations
 
@@ -7,14 +7,18 @@ if TYPE_CHECKING:
     from types import CodeType
 
 ENTRY_MODULE = "mesh.main"
-"""The Python name of every entry module, whatever its file is called."""
+"""The Python name of the entry module, regardless of its file name."""
 
 
 class Program:
-    """`codes` maps Python module names to their code, dependencies first. `uses_processes`
-    says that the program needs the scheduler (and Trio with it). `warnings` is what the
-    compiler had to say, rendered without and with colour; each ends in a line end or is
-    empty."""
+    """A compiled program.
+
+    Attributes:
+        codes: The code of each module by Python name, in dependency order.
+        uses_processes: Whether the program needs the scheduler, and therefore Trio.
+        warnings: The compiler's warnings, rendered without and with colour. Each string is empty or
+            ends in a newline.
+    """
 
     __slots__ = ("codes", "uses_processes", "warnings")
 

@@ -1,4 +1,4 @@
-"""The packages that a project uses, and those that they use in their turn."""
+"""Resolution of a project's transitive dependencies."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from meshc.manifest.schema import Dependency, Manifest, read
 
 
 class Requirement(NamedTuple):
-    """A dependency, and the manifest in `directory` that names it.
+    """A dependency, together with the manifest in `directory` that declares it.
 
     If that manifest is part of a fetched package, `fetched` is the package and its directory.
     """
@@ -23,7 +23,7 @@ class Requirement(NamedTuple):
     fetched: tuple[Dependency, str] | None = None
 
     def refusal(self, message: str, label: str, *helps: str) -> ProjectError:
-        """What to raise if it cannot be had."""
+        """Return an error that points at this dependency in its manifest."""
         return self.manifest.refusal(self.dependency.name, message, label, *helps)
 
     def local_directory(self) -> str:
@@ -52,16 +52,17 @@ class Requirement(NamedTuple):
             name = self.dependency.name
             message = f"the package `{name}` is not in '{path}'"
             raise self.refusal(
-                message, "there is no such directory", "the path begins at this file"
+                message, "directory not found", "the path is relative to this file"
             )
         return path
 
 
 def resolve(root: str, locate: Callable[[Requirement], str]) -> dict[str, str]:
-    """The directories of all packages that the project in `root` needs, by their names. `locate`
-    gives that of one, and may install it.
+    """Return the directory of each transitive dependency of the project in `root`, by name.
 
-    Raises ProjectError for a circle, for two packages of one name, and what `locate` raises."""
+    `locate` returns the directory of one dependency, and may install it first. Its exceptions
+    propagate. Raises ProjectError for a cycle or for two different packages with the same name.
+    """
     found: dict[str, tuple[Requirement, str]] = {}
     _visit(root, (), found, locate)
     _refuse_namesakes(found)
@@ -83,13 +84,13 @@ def _visit(
         if name in chain:
             circle = " -> ".join((*chain[chain.index(name) :], name))
             message = f"Dependency cycle detected: {circle}"
-            raise wish.refusal(message, "this leads back to where it came from")
+            raise wish.refusal(message, "this dependency closes the cycle")
         if name in found:
             other = found[name][0]
             if _identity(other) != _identity(wish):
                 message = f"Dependency conflict: two packages are called `{name}`"
                 label = f"{_shown(wish)}; in {other.manifest.text.path}: {_shown(other)}"
-                raise wish.refusal(message, label, "all who use a package must name the same one")
+                raise wish.refusal(message, label, "use the same source and revision in every manifest")
             continue
         if dependency.kind == "git":
             _check_repository(wish, [other.dependency for other, _ in found.values()])
@@ -114,8 +115,7 @@ def _check_repository(wish: Requirement, others: list[Dependency]) -> None:
 
 
 def _refuse_namesakes(found: dict[str, tuple[Requirement, str]]) -> None:
-    """Raise ProjectError if two packages call themselves the same, whatever those who use them call
-    them."""
+    """Raise ProjectError if two dependencies declare the same `[package].name`."""
     known: dict[str, str] = {}
     for name, (wish, directory) in found.items():
         manifest = manifest_in(directory)
@@ -123,8 +123,8 @@ def _refuse_namesakes(found: dict[str, tuple[Requirement, str]]) -> None:
         other = known.setdefault(own, name)
         if other != name:
             message = f"Dependency conflict: `{other}` and `{name}` are both the package `{own}`"
-            label = f"{manifest.text.path if manifest else directory} says so"
-            raise wish.refusal(message, label, "a package is listed once, by its own name")
+            label = f"{manifest.text.path if manifest else directory} declares that name"
+            raise wish.refusal(message, label, "list the package once, under its own name")
 
 
 def manifest_in(directory: str) -> Manifest | None:
@@ -140,7 +140,7 @@ def manifest_in(directory: str) -> Manifest | None:
 
 
 def _identity(wish: Requirement) -> tuple[str, str, object]:
-    """What makes two dependencies the same package."""
+    """Return a key that is equal for two requirements on the same package."""
     kind, source = wish.dependency.kind, wish.dependency.source
     if kind == "path":
         source = os.path.realpath(os.path.join(wish.directory, source))

@@ -1,4 +1,4 @@
-"""Where the packages of a project are. Nothing is fetched here: `meshc deps` does that."""
+"""Lookup of a project's installed packages. Only `meshc deps` fetches packages."""
 
 from __future__ import annotations
 
@@ -10,14 +10,15 @@ from meshc.manifest.graph import Requirement, resolve
 from meshc.manifest.lock import read_lock
 
 CHECKOUTS = ".mesh", "deps"
-ADVICE = "`meshc deps` fetches what is listed here"
+ADVICE = "run `meshc deps` to fetch the dependencies"
 
 
 def package_roots(root: str) -> list[str]:
-    """The directories of all packages that the project in `root` depends on, directly or not.
+    """Return the directories of all transitive dependencies of the project in `root`.
 
-    Raises ProjectError for a faulty manifest, and for a package that is not there, or not as
-    locked."""
+    Raises ProjectError if a manifest is invalid, or a package is missing or differs from the lock
+    file.
+    """
     locked = read_lock(root)
 
     def locate(wish: Requirement) -> str:
@@ -28,18 +29,18 @@ def package_roots(root: str) -> list[str]:
             directory = release_directory(root, dependency.name, dependency.source)
             if not os.path.isdir(directory):
                 message = f"the package `{dependency.name}` {dependency.source} is not installed"
-                raise wish.refusal(message, "this one", ADVICE)
+                raise wish.refusal(message, "required here", ADVICE)
             return directory
         directory = checkout_directory(root, dependency.name)
         commit = checked_out(directory)
         if commit is None:
             raise wish.refusal(
-                f"the package `{dependency.name}` is not installed", "this one", ADVICE
+                f"the package `{dependency.name}` is not installed", "required here", ADVICE
             )
         known = locked.get(dependency.name)
         if known is None or not known.answers(dependency) or known.revision != commit:
-            message = f"the package `{dependency.name}` is there in another version than wanted"
-            raise wish.refusal(message, "this has changed since", ADVICE)
+            message = f"the package `{dependency.name}` is not installed at the required revision"
+            raise wish.refusal(message, "changed since the last `meshc deps`", ADVICE)
         return directory
 
     return list(resolve(root, locate).values())

@@ -1,4 +1,4 @@
-"""`mesh.lock`: which packages a project was last given by `meshc deps`."""
+"""The lock file, `mesh.lock`, which records the packages that `meshc deps` installed."""
 
 from __future__ import annotations
 
@@ -17,8 +17,11 @@ FORMAT = 1
 
 
 class Locked(NamedTuple):
-    """One package. `revision` is a commit, a version, or `local`; `wanted` says how the manifest
-    named the commit; `sha256` is that of a published archive."""
+    """One entry of the lock file.
+
+    `revision` is a commit hash, a version or `local`. `wanted` is the `rev`, `tag` or `branch` that
+    the manifest requested. `sha256` is the checksum of a published archive.
+    """
 
     name: str
     version: str
@@ -28,7 +31,7 @@ class Locked(NamedTuple):
     sha256: str | None = None
 
     def answers(self, dependency: Dependency) -> bool:
-        """Return whether this entry is valid for a git dependency. A `rev` overrules the lock."""
+        """Return whether this entry satisfies a git dependency. A `rev` overrides the lock."""
         kind, name = dependency.revision or ("", "")
         return (
             (self.source == dependency.source or self.source == hide_passwords(dependency.source))
@@ -38,9 +41,9 @@ class Locked(NamedTuple):
 
 
 def read_lock(root: str) -> dict[str, Locked]:
-    """Return the locked packages of a project by name, or none if it has no lock file.
+    """Return the locked packages by name. The result is empty if there is no lock file.
 
-    Raises ProjectError if the file is damaged or is a link that leaves the project.
+    Raises ProjectError if the file is corrupt or is a link that leaves the project.
     """
     path = readable(root, LOCK)
     try:
@@ -67,13 +70,13 @@ def _locked(package: dict[str, str]) -> Locked:
 
 
 def lock_text(packages: Iterable[Locked]) -> str:
-    """The lock for these packages, in the order of their names."""
+    """Return the contents of a lock file for these packages, sorted by name."""
     tables = []
     for package in sorted(packages):
         fields = package._asdict()
         wanted = fields.pop("wanted")
         fields |= dict([wanted] if wanted else [])
-        # A text in JSON is one in TOML.
+        # A JSON string is also a valid TOML string.
         lines = (
             f"{key} = {dumps(value, ensure_ascii=False)}"
             for key, value in fields.items()

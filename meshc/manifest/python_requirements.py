@@ -1,4 +1,4 @@
-"""The Python packages that a project requires: `[python] requires` in its `mesh.toml`."""
+"""Checks of the Python packages that `[python] requires` lists in `mesh.toml`."""
 
 from __future__ import annotations
 
@@ -13,8 +13,10 @@ from meshc.source import Source, Span
 
 
 def missing(manifest: bytes, shown: str) -> list[Diagnostic]:
-    """A warning for each package that this environment lacks, or has in another version. `shown` is
-    the path of the manifest."""
+    """Return a warning (W0007) for each requirement that this environment does not satisfy.
+
+    `shown` is the path of the manifest, for display.
+    """
     text = manifest.decode("utf-8")
     found = []
     for written in read(manifest, shown).requires:
@@ -22,7 +24,7 @@ def missing(manifest: bytes, shown: str) -> list[Diagnostic]:
         if problem:
             start = max(text.find(written), 0)
             span = Span(start, start + len(written))
-            helps = ["`meshc deps` installs what is listed here"]
+            helps = ["run `meshc deps` to install the required packages"]
             found.append(
                 Diagnostic(
                     "W0007", problem, Source(shown, text), span, helps=helps, severity="warning"
@@ -32,17 +34,17 @@ def missing(manifest: bytes, shown: str) -> list[Diagnostic]:
 
 
 def _problem(written: str) -> str:
-    """What is wrong with a requirement here, if anything is."""
+    """Return why a requirement is invalid or unsatisfied, or an empty string if it is met."""
     try:
         requirement = Requirement(written)
     except InvalidRequirement:
-        return f"`{written}` is no requirement as pip knows them"
+        return f"`{written}` is not a valid pip requirement"
     if requirement.marker is not None and not requirement.marker.evaluate():
         return ""
     try:
         version = importlib.metadata.version(requirement.name)
     except importlib.metadata.PackageNotFoundError:
-        return f"there is no Python package `{requirement.name}` in {sys.prefix}"
+        return f"the Python package `{requirement.name}` is not installed in {sys.prefix}"
     if requirement.specifier.contains(version, prereleases=True):
         return ""
-    return f"`{requirement.name}` in {sys.prefix} is {version}, and not {requirement.specifier}"
+    return f"`{requirement.name}` in {sys.prefix} is {version}, but {requirement.specifier} is required"

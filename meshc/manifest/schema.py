@@ -1,7 +1,8 @@
-"""What `mesh.toml` may say, and what is reported of one that says something else.
+"""Parsing and validation of `mesh.toml`.
 
-A project with dependencies reads it at every start, so what only mistakes need is loaded for
-them."""
+A project with dependencies reads its manifest on every start, so the modules that only error
+reporting needs are imported lazily.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +24,7 @@ PACKAGE = ("name", "version", "description", "authors", "license", "entrypoint")
 SECTIONS = ("package", "dependencies", "python", "tool")
 SOURCES = ("version", "git", "path")
 REVISIONS = ("rev", "tag", "branch")
-"""The ways to name a commit; the first one that is given counts."""
+"""The keys that select a git commit, in order of precedence."""
 
 _NAME = re.compile(r"\w[\w.+-]*(/\w[\w.+-]*)?", re.ASCII)
 _VERSION = re.compile(r"\w[\w.+-]*", re.ASCII)
@@ -32,7 +33,7 @@ _POSITION = re.compile(r" \(at (?:line (\d+), column (\d+)|end of document)\)$")
 
 
 class ManifestError(ProjectError):
-    """A faulty manifest; `diagnostics` say where."""
+    """An invalid manifest. `diagnostics` holds the errors with their source spans."""
 
     def __init__(self, message: str, diagnostics: Iterable[Diagnostic] = ()) -> None:
         super().__init__(hide_passwords(message))
@@ -40,8 +41,11 @@ class ManifestError(ProjectError):
 
 
 class Dependency(NamedTuple):
-    """A package of Mesh that a project uses: `kind` is one of `SOURCES`, `source` what stands
-    behind it. `revision` is the kind and name of a commit: `("tag", "v1")`."""
+    """A Mesh package that a project depends on.
+
+    `kind` is one of `SOURCES`, and `source` is the version, URL or path. `revision` selects a git
+    commit, as in `("tag", "v1")`.
+    """
 
     name: str
     kind: str
@@ -56,8 +60,11 @@ class Dependency(NamedTuple):
 
 
 class Manifest(NamedTuple):
-    """A valid manifest. `entrypoint` is in normal form; `requires` are packages of Python, as pip
-    takes them; `warnings` are about keys that mean nothing."""
+    """A validated manifest.
+
+    `entrypoint` is a normalized path, `requires` holds pip requirement specifiers, and `warnings`
+    reports unknown keys.
+    """
 
     text: Source
     name: str
@@ -83,21 +90,22 @@ def is_commit(text: str) -> bool:
 
 
 def is_name(text: str) -> bool:
-    """Whether a package can have this name: `shapes`, `owner/shapes`."""
+    """Return whether this is a valid package name, such as `shapes` or `owner/shapes`."""
     return _NAME.fullmatch(text) is not None
 
 
 def is_version(text: str) -> bool:
-    """Whether this is an exact version."""
+    """Return whether this is an exact version rather than a range."""
     return _VERSION.fullmatch(text) is not None
 
 
 @lru_cache(maxsize=16)
 def read(data: bytes, shown: str) -> Manifest:
-    """The manifest with these bytes; `shown` is its path in messages.
+    """Parse and validate a manifest. `shown` is its path in messages.
 
-    Raises ManifestError for bad TOML, values of a wrong type, a missing name or version, an invalid
-    entrypoint or dependency, and the section `[cluster]`, which declarations have replaced."""
+    Raises ManifestError for invalid TOML, a value of the wrong type, a missing name or version, an
+    invalid entrypoint or dependency, or the obsolete `[cluster]` section.
+    """
     try:
         text = Source(shown, data.decode("utf-8"))
     except UnicodeDecodeError:
@@ -115,7 +123,7 @@ def _bad_toml(text: Source, message: str) -> ManifestError:
     if found is not None and found[1]:
         at = text.line_starts()[int(found[1]) - 1] + int(found[2]) - 1
     problem = message[: found.start()] if found is not None else message
-    return _error(text, Span(at, at + 1), problem, "here the text is no TOML")
+    return _error(text, Span(at, at + 1), problem, "invalid TOML")
 
 
 def _error(text: Source, span: Span | None, message: str, label: str, *helps: str) -> ManifestError:
@@ -130,7 +138,7 @@ def _diagnostic(text: Source, span: Span, message: str, label: str, *helps: str)
 
 
 def _place(text: Source, path: Path, *, value: bool) -> Span | None:
-    """The place of a key or its value, or of the table that it would be in."""
+    """Return the span of a key or its value, or of the parent table if the key is missing."""
     from meshc.manifest.toml_spans import places
 
     known = places(text.text)
@@ -141,7 +149,7 @@ def _place(text: Source, path: Path, *, value: bool) -> Span | None:
 
 
 class _Reader:
-    """Reads a document, and collects what is wrong with it."""
+    """A validator that converts a TOML document to a `Manifest`, and collects all errors."""
 
     def __init__(self, text: Source, document: dict[str, Any]) -> None:
         self.text = text
@@ -152,11 +160,11 @@ class _Reader:
     def manifest(self) -> Manifest:
         if "cluster" in self.document:
             message = "the [cluster] section is no longer supported; mark functions with @cluster"
-            self._wrong(("cluster",), message, "functions say it themselves")
+            self._wrong(("cluster",), message, "remove this section")
         self._unknown((), self.document.keys() - {"cluster"}, SECTIONS)
         package = self.document.get("package")
         if not isinstance(package, dict):
-            self._wrong(("package",), "missing section [package]", "this is no section")
+            self._wrong(("package",), "missing section [package]", "not a section")
             package = dict.fromkeys(("name", "version"), "")
         self._unknown(("package",), package, PACKAGE)
         name, version, *_ = (self._string(package, key) for key in PACKAGE if key != "authors")
@@ -185,7 +193,7 @@ class _Reader:
         self.errors.append(_error(self.text, span, message, label, *helps))
 
     def _unknown(self, table: Path, found: Iterable[str], known: tuple[str, ...]) -> None:
-        """Warn of keys that mean nothing."""
+        """Add a warning (W0008) for each unknown key."""
         for key in found:
             if key in known:
                 continue
@@ -193,13 +201,13 @@ class _Reader:
             from meshc.diagnostics.suggest import suggest
 
             nearest = suggest(key, known)
-            advice = f"did you mean `{nearest}`?" if nearest else f"known are {', '.join(known)}"
-            where = f"[{'.'.join(table)}]" if table else "a manifest"
-            message = f"`{key}` means nothing in {where}"
+            advice = f"did you mean `{nearest}`?" if nearest else f"valid keys: {', '.join(known)}"
+            where = f"[{'.'.join(table)}]" if table else "the manifest"
+            message = f"unknown key `{key}` in {where}"
             span = _place(self.text, (*table, key), value=False) or Span(0, 1)
             self.warnings.append(
                 Diagnostic(
-                    *("W0008", message, self.text, span, "it is ignored"),
+                    *("W0008", message, self.text, span, "this key is ignored"),
                     helps=[advice],
                     severity="warning",
                 )
@@ -223,7 +231,7 @@ class _Reader:
         elif key in ("name", "version"):
             example = {"name": "shop", "version": "0.1.0"}[key]
             message = f"missing key [package].{key}"
-            self._wrong(path, message, "this section lacks it", f'write `{key} = "{example}"`')
+            self._wrong(path, message, "missing from this section", f'write `{key} = "{example}"`')
         return None
 
     def _strings(self, section: str, table: dict[str, Any], key: str) -> list[str]:
@@ -246,8 +254,8 @@ class _Reader:
         problem, path = _normal_entrypoint(written)
         if problem:
             message = f"[package].entrypoint {problem}"
-            help_ = 'a path inside the project, such as "lib/start.mpl"'
-            self._wrong(("package", "entrypoint"), message, "this path", help_, value=True)
+            help_ = 'use a path inside the project, such as "lib/start.mpl"'
+            self._wrong(("package", "entrypoint"), message, "invalid path", help_, value=True)
         return path
 
     # ------------------------------------------------------------ dependencies
@@ -260,14 +268,14 @@ class _Reader:
     def _dependency(self, name: str, written: object) -> Dependency | None:
         path = ("dependencies", name)
         if not is_name(name):
-            message = f"`{name}` cannot be the name of a package"
-            self._wrong(path, message, "not this", "names look like `shapes` or `owner/shapes`")
+            message = f"`{name}` is not a valid package name"
+            self._wrong(path, message, "invalid name", "names look like `shapes` or `owner/shapes`")
             return None
         table = {"version": written} if isinstance(written, str) else written
         kinds = [kind for kind in SOURCES if isinstance(table, dict) and kind in table]
         if not isinstance(table, dict) or len(kinds) != 1:
-            message = f"dependency `{name}` must have one of version, git and path"
-            label = f"this has {' and '.join(kinds)}" if kinds else "this has none"
+            message = f"dependency `{name}` must have exactly one of `version`, `git` and `path`"
+            label = f"this has {' and '.join(kinds)}" if kinds else "no source specified"
             help_ = f'`{name} = {{ path = "../{name}" }}`, or with git = "https://…"'
             self._wrong(path, message, label, help_, value=True)
             return None
@@ -276,7 +284,7 @@ class _Reader:
         self._unknown(path, table, allowed)
         for key in allowed:
             if not isinstance(table.get(key, ""), str) or not table.get(key, "x"):
-                message = f"`{key}` of dependency `{name}` must be a string that is not empty"
+                message = f"`{key}` of dependency `{name}` must be a non-empty string"
                 label = f"this is {_kind(table[key])}"
                 self._wrong((*path, key), message, label, value=True)
                 return None
@@ -287,32 +295,32 @@ class _Reader:
                 self._wrong((*path, key), message, label, value=True)
                 return None
         if {"tag", "branch"} <= table.keys() and kind == "git":
-            message = f"dependency `{name}` has a tag and a branch"
-            help_ = "a tag stays at its commit, a branch moves on: keep the one that is meant"
-            self._wrong((*path, "branch"), message, "only one of them can be had", help_)
+            message = f"dependency `{name}` has both a tag and a branch"
+            help_ = "use `tag` to pin a commit, or `branch` to follow new commits"
+            self._wrong((*path, "branch"), message, "`tag` and `branch` cannot be used together", help_)
             return None
         return self._checked(name, kind, table, path if isinstance(written, str) else (*path, kind))
 
     def _checked(
         self, name: str, kind: str, table: dict[str, str], path: Path
     ) -> Dependency | None:
-        """The dependency, if its version or commit is one."""
+        """Return the dependency, or report an invalid version or commit hash and return None."""
         if kind == "version" and not is_version(table[kind]):
-            message = f"`{table[kind]}` is no version"
-            help_ = 'versions are exact, such as "1.2.0"; there are no ranges'
-            self._wrong(path, message, "this is not exact", help_, value=True)
+            message = f"`{table[kind]}` is not a valid version"
+            help_ = 'versions are exact, such as "1.2.0"; ranges are not supported'
+            self._wrong(path, message, "expected an exact version", help_, value=True)
             return None
         revision = next(((key, table[key]) for key in REVISIONS if key in table), None)
         if revision is not None and revision[0] == "rev" and not is_commit(revision[1]):
-            message = f"`{revision[1]}` is no full commit hash"
-            help_ = "`git rev-parse HEAD` prints one; a tag or a branch has a key of its own"
-            self._wrong((*path[:-1], "rev"), message, "40 hex digits", help_, value=True)
+            message = f"`{revision[1]}` is not a full commit hash"
+            help_ = "run `git rev-parse HEAD` to get the hash, or use `tag` or `branch`"
+            self._wrong((*path[:-1], "rev"), message, "expected 40 hex digits", help_, value=True)
             return None
         return Dependency(name, kind, table[kind], revision if kind == "git" else None)
 
 
 def _normal_entrypoint(text: str) -> tuple[str, str]:
-    """The rule that a written entrypoint breaks ("" if none), and its normal form."""
+    """Return the rule that an entrypoint violates ("" if it is valid), and its normalized path."""
     text = text.strip()
     if not text:
         return "must not be blank", text
@@ -332,11 +340,11 @@ def _quoted(key: str, value: object) -> str:
 
 
 def _kind(value: object) -> str:
-    """What a value of TOML is, with an article."""
+    """Describe the type of a TOML value for a message, as in "a string"."""
     if isinstance(value, str):
         return "a string" if value else "an empty string"
     if isinstance(value, bool):
-        return "a truth value"
+        return "a boolean"
     if isinstance(value, int | float):
         return "a number"
     if isinstance(value, dict):

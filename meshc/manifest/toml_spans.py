@@ -1,4 +1,4 @@
-"""Where keys and values stand in a TOML text, which `tomllib` does not tell."""
+"""Source spans of TOML keys and values, which `tomllib` does not provide."""
 
 from __future__ import annotations
 
@@ -22,22 +22,24 @@ _OTHER = re.compile(r"[^,\]}\r\n#]*[^,\]}\s#]")
 
 
 class KeySpan(NamedTuple):
-    """The places of a key and its value; the value of a table with a header is that header."""
+    """The spans of a key and its value. For a `[table]`, both are the name in the header."""
 
     key: Span
     value: Span
 
 
 def places(text: str) -> dict[Path, KeySpan]:
-    """The places of all keys of a text that `tomllib` accepts, by their paths. The elements of a
-    list have their numbers as keys."""
+    """Return the spans of all keys in a valid TOML document, by key path.
+
+    The key of an array element is its index, as a string.
+    """
     scanner = _Scanner(text)
     scanner.document()
     return scanner.found
 
 
 class _Scanner:
-    """Reads from `at` on; what is valid is known, so nothing is checked."""
+    """A TOML scanner whose current offset is `at`. It assumes that the input is valid."""
 
     def __init__(self, text: str) -> None:
         self.text = text
@@ -62,8 +64,10 @@ class _Scanner:
         self._note(table + key, len(table), span, self._value(table + key))
 
     def _note(self, path: Path, known: int, key: Span, value: Span) -> None:
-        """Keep the places of a path, and of the tables that the dots behind its `known` parts
-        make."""
+        """Record the spans for `path` and for the tables that a dotted key creates implicitly.
+
+        The first `known` components of `path` are already recorded.
+        """
         for length in range(known + 1, len(path) + 1):
             self.found.setdefault(path[:length], KeySpan(key, value))
 
@@ -104,13 +108,13 @@ class _Scanner:
         return Span(start, self.at)
 
     def _skip(self, mark: str) -> None:
-        """Go past a mark, if it is there, and the gap behind it."""
+        """Skip `mark` if it is present, and then any whitespace and comments."""
         if self.text.startswith(mark, self.at):
             self.at += len(mark)
         self._next()
 
     def _next(self) -> bool:
-        """Go past blanks and comments; whether there is more."""
+        """Skip whitespace and comments, and return whether any input remains."""
         gap = _GAP.match(self.text, self.at)
         assert gap is not None
         self.at = gap.end()

@@ -1,20 +1,20 @@
-"""What follows the body of a test: its teardown, which knows what the body has bound, and runs
-whatever becomes of the body.
+"""Desugaring of `teardown`, which always runs after a test and can use the test's variables.
 
-Without such a binding the body is a closure that `test attempt` calls, and the teardown comes
-behind it. One that uses a name of the body stands where that is known, and what follows the
-binding is attempted by itself:
+In the simple case, the test body becomes a closure that `test attempt` calls, and the teardown
+follows that call. If the teardown uses a variable of the body, it is placed in the scope of that
+variable, and the statements after the binding get their own `test attempt`:
 
     let file = open()                     test attempt(fn ->
     assert(fill(file))                      let file = open()
-                                  is        test attempt(fn -> assert(fill(file)) end)
+                                  =>        test attempt(fn -> assert(fill(file)) end)
     teardown do                             if test tearing(0) do close(file); print("closed") end
       close(file)                         end)
       print("closed")                     if test tearing(0) do print("closed") end
     end
 
-The last line is for a body that fails before it has bound the name: what is left of the teardown is
-the statements that do without. `test tearing` is true once for each teardown of a test.
+The last line handles a body that fails before it binds the variable. It runs only the statements of
+the teardown that do not need the variable. `test tearing` returns true only once for each teardown
+of a test.
 """
 
 from __future__ import annotations
@@ -34,8 +34,14 @@ _Statements = tuple[tree.Statement, ...]
 
 @dataclass(frozen=True, slots=True)
 class Teardown:
-    """The teardown of a group. `number` is its own among the groups around a test. `body` are the
-    statements of the test; `known` are the names that setups bind."""
+    """The teardown of a group, applied to one test.
+
+    Attributes:
+        statements: The statements of the teardown.
+        number: The nesting level of the group, which identifies the teardown within the test.
+        body: The statements of the test.
+        known: The names that the enclosing setups bind.
+    """
 
     statements: _Statements
     number: int
@@ -43,7 +49,7 @@ class Teardown:
     known: Collection[str]
 
     def follows(self, span: tree.Span, statements: _Statements) -> _Statements:
-        """The statements, attempted, and the teardown behind them."""
+        """Return `statements` wrapped in `test attempt`, followed by the teardown."""
         used = set(used_by(self.statements))
         wanted = bound_by(self.body) & used
         if not wanted & bound_by(s for s in statements if s in self.body):
@@ -53,7 +59,10 @@ class Teardown:
     def _around(
         self, span: tree.Span, statements: _Statements, wanted: set[str], unbound: set[str]
     ) -> _Statements:
-        """The same where names of the body are `wanted`, of which `unbound` are not bound yet."""
+        """Nest a `test attempt` after each binding of a name that the teardown needs.
+
+        `wanted` holds those names, and `unbound` the ones that are not bound yet.
+        """
         for at, statement in enumerate(statements, 1):
             bound = wanted.intersection(_bound(statement))
             if bound and statement in self.body:
@@ -73,7 +82,7 @@ class Teardown:
 
 
 def bound_by(statements: Iterable[tree.Statement]) -> set[str]:
-    """The names that the statements bind."""
+    """Return the names that the statements bind."""
     return {name for statement in statements for name in _bound(statement)}
 
 
@@ -82,13 +91,13 @@ def _attempt(span: tree.Span, statements: _Statements) -> tree.Call:
 
 
 def attempted(span: tree.Span, statements: _Statements) -> tree.Closure:
-    """What the library needs to run statements of a test."""
+    """Wrap test statements in a closure for the test runtime to call."""
     clause = tree.Clause(span, (), None, tree.Block(span, statements))
     return tree.Closure(span, (clause,))
 
 
 def _without(statements: _Statements, unbound: set[str]) -> Iterator[tree.Statement]:
-    """The statements that do without the names, and without those that come of them."""
+    """Yield the statements that do not depend on `unbound`, directly or indirectly."""
     unbound = {*unbound}
     for statement in statements:
         if unbound.isdisjoint(used_by((statement,))):
@@ -104,7 +113,7 @@ def _bound(statement: tree.Statement) -> list[str]:
 
 
 def used_by(nodes: Iterable[tree.Node]) -> Iterator[str]:
-    """The names that stand in the nodes."""
+    """Yield every name that the nodes refer to."""
     waiting = list(nodes)
     while waiting:
         node = waiting.pop()

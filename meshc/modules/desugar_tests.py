@@ -1,18 +1,19 @@
-"""Test files become ordinary modules: `main` runs what their blocks hold.
+"""Desugaring of a test file to an ordinary module whose `main` runs the tests.
 
     describe("tax") do                    fn main() do
       setup do                              test run("tax > adds", fn ->
-        let base = 200            is          let base = 200
+        let base = 200            =>          let base = 200
       end                                     assert_eq(base + 38, 238)
       test("adds") do                       end)
         assert_eq(base + 38, 238)           test finish()
       end                                 end
     end
 
-A `for` around tests stays around them, so that each case is a test of its own.
+A `for` loop around tests is preserved, so each iteration runs as a separate test.
 
-Every test has a copy of the setup and teardown of the groups around it, outer setups first, inner
-teardowns first (`desugar_teardown`). Closures of `main` may use `self()` and `receive`.
+Each test gets a copy of the setups and teardowns of its enclosing groups. Outer setups run first,
+and inner teardowns run first (see `desugar_teardown`). The closures in `main` may use `self()` and
+`receive`.
 """
 
 from __future__ import annotations
@@ -34,7 +35,7 @@ from meshc.syntax.walk import children, rebuilt
 
 _N = TypeVar("_N", bound=tree.Node)
 
-# Names that no program can write, so that none can mean something else.
+# Names with a space are not valid identifiers, so user code cannot shadow them.
 _RUN, _FINISH = "test run", "test finish"
 _ASSERT, _ASSERT_SHOWN = "assert", "assert shown"
 
@@ -51,15 +52,18 @@ TEST_NAMES = {
     TEARING: "Test.tearing",
     _FINISH: "Test.finish",
 }
-"""The library functions that test files know by a name without module."""
+"""The standard library functions that test files can call without a qualifier."""
 
 _MAIN = "main"
 
 
 @dataclass(slots=True)
 class _Group:
-    """What a `describe`, a `for`, or the file, says about the tests in it. Of several setups or
-    teardowns the last one counts. `bindings` are the `let`s of a `describe` or a `for`."""
+    """A group of tests: a `describe`, a `for` loop, or the whole file.
+
+    `bindings` holds the `let`s of a `describe` or `for`. If a group has several setups or
+    teardowns, the last one wins.
+    """
 
     label: tree.Expr | None
     is_file: bool = False
@@ -69,15 +73,17 @@ class _Group:
 
     @property
     def before(self) -> tuple[tree.Statement, ...]:
-        """What stands before the body of each test."""
+        """The statements that run before the body of each test."""
         setup = () if self.setup is None else self.setup.body.statements
         return *self.bindings, *setup
 
 
 @recursion_limit(TREE_LIMIT)
 def rewrite_tests(source: Source, module: tree.Module) -> tuple[tree.Module, list[Diagnostic]]:
-    """The module that a test file is, and the errors of blocks in wrong places. Any other module,
-    and a test file without tests, is given back as it is."""
+    """Desugar a test file, and return the new AST and the errors for misplaced blocks.
+
+    Other modules are returned unchanged. A test file without tests gets no `main`.
+    """
     if not is_test_file(source.path):
         return module, []
     if not any(_binds_assert(item) for item in module.items):
@@ -93,7 +99,7 @@ def rewrite_tests(source: Source, module: tree.Module) -> tuple[tree.Module, lis
     found += _own_main(source, rest)
     end = tree.Span(module.span.end, module.span.end)
     finish = tree.Call(end, tree.Name(end, _FINISH), (), (), False)
-    # Around the tests, so that who looks for a place in one finds it by the way of `main`.
+    # The span of `main` must cover the tests, so that a search by position descends into them.
     around = tree.Span(min(call.span.start for call in calls), module.span.end)
     main = _function(around, end, (*calls, finish))
     return replace(module, items=(*rest, main)), found
@@ -101,8 +107,10 @@ def rewrite_tests(source: Source, module: tree.Module) -> tuple[tree.Module, lis
 
 @recursion_limit(TREE_LIMIT)
 def listed_tests(source: Source, module: tree.Module) -> list[tuple[str, int]]:
-    """The names of the tests in a test file, in the order in which they are run, and their lines.
-    Of a name with expressions in it their texts are shown; tests in a `for` are there once."""
+    """Return the name and line of each test in a file, in execution order.
+
+    An interpolation in a name appears as its source text. A test in a `for` loop is listed once.
+    """
     found = []
     for call in _calls(_tests(module.items, [_Group(None, is_file=True)], [], count())):
         name = call.args[0]
@@ -113,7 +121,7 @@ def listed_tests(source: Source, module: tree.Module) -> list[tuple[str, int]]:
 
 
 def _calls(statements: Iterable[tree.Statement]) -> Iterator[tree.Call]:
-    """The calls that run tests, out of their loops."""
+    """Yield the `test run` calls, including those inside loops."""
     for statement in statements:
         if isinstance(statement, tree.For):
             yield from _calls(statement.body.statements)
@@ -136,9 +144,11 @@ def _tests(
     rest: list[tree.Statement],
     numbers: Iterator[int],
 ) -> Iterator[tree.Statement]:
-    """The calls that run the tests of the innermost group, and the loops around them. What is no
-    part of them, definitions and at file level everything, goes to `rest`. `numbers` are for the
-    tests."""
+    """Yield the `test run` calls of the innermost group, and the loops around them.
+
+    Definitions, and all other statements at file level, are appended to `rest`. `numbers` supplies
+    the index of each test.
+    """
     group = groups[-1]
     inside: list[tree.TestBlock | tree.For] = []
     for statement in statements:
@@ -169,8 +179,7 @@ def _tests(
 
 
 def _cases(iterable: tree.Expr, bindings: Sequence[tree.Statement]) -> tree.Expr:
-    """What a loop around tests goes through, together with the bindings of its groups that it
-    needs."""
+    """Return the iterable of a loop around tests, wrapped with the group bindings that it uses."""
     wanted = set(used_by([iterable]))
     needed: list[tree.Statement] = []
     for statement in reversed(bindings):
@@ -185,7 +194,7 @@ def _cases(iterable: tree.Expr, bindings: Sequence[tree.Statement]) -> tree.Expr
 
 
 def _has_tests(statement: tree.Statement) -> TypeGuard[tree.For]:
-    """Whether it is a loop around tests."""
+    """Return whether a statement is a `for` loop that contains tests."""
     return isinstance(statement, tree.For) and any(
         isinstance(inner, tree.TestBlock) or _has_tests(inner)
         for inner in statement.body.statements
@@ -193,7 +202,7 @@ def _has_tests(statement: tree.Statement) -> TypeGuard[tree.For]:
 
 
 def _run(test: tree.TestBlock, groups: Sequence[_Group], number: int) -> tree.Call:
-    """The call that runs a test."""
+    """Build the `test run` call for a test, including its setups and teardowns."""
     statements = test.body.statements
     for level in reversed(range(len(groups))):
         group = groups[level]
@@ -208,7 +217,7 @@ def _run(test: tree.TestBlock, groups: Sequence[_Group], number: int) -> tree.Ca
 
 
 def _name(test: tree.TestBlock, groups: Sequence[_Group]) -> tree.Expr:
-    """`group > label`."""
+    """Build the expression for a test's full name, `group > label`."""
     label = test.label
     if isinstance(label, tree.Unit):
         label = tree.String(label.span, "unnamed")
@@ -226,7 +235,7 @@ def _name(test: tree.TestBlock, groups: Sequence[_Group]) -> tree.Expr:
 
 
 def _binds_assert(node: tree.Node) -> bool:
-    """Whether `assert` means something of the program's own anywhere in a tree."""
+    """Return whether user code defines or imports the name `assert` anywhere in `node`."""
     if getattr(node, "name", None) == _ASSERT and not isinstance(node, tree.Name | tree.Field):
         return True
     if isinstance(node, tree.Import):
@@ -235,7 +244,7 @@ def _binds_assert(node: tree.Node) -> bool:
 
 
 def _with_sources(source: Source, node: _N) -> _N:
-    """The tree with the text of its argument added to each `assert`, for the message."""
+    """Rewrite each `assert` to also pass the source of its argument, for the failure message."""
     node = rebuilt(node, lambda child: _with_sources(source, child))
     if isinstance(node, tree.Call) and isinstance(node.callee, tree.Name) and len(node.args) == 1:
         callee = node.callee
@@ -271,16 +280,16 @@ def _own_main(source: Source, items: Iterable[tree.Statement]) -> Iterator[Diagn
         if isinstance(item, tree.FunctionDef) and item.name == _MAIN:
             yield Diagnostic(
                 "E0023",
-                "a file with tests has a `main` already",
+                "a file with tests cannot define `main`",
                 source,
                 item.name_span,
                 label="defined here",
-                helps=["give it another name, and call it from a test"],
+                helps=["rename the function, and call it from a test"],
             )
 
 
 def _misplaced(source: Source, nodes: Iterable[tree.Node]) -> Iterator[Diagnostic]:
-    """An error for every block of a test file inside a function or a test."""
+    """Yield an error for each test or setup block inside a function or another test."""
     waiting = list(nodes)
     seen: set[tree.Span] = set()
     while waiting:
@@ -289,16 +298,16 @@ def _misplaced(source: Source, nodes: Iterable[tree.Node]) -> Iterator[Diagnosti
             seen.add(node.span)
             yield Diagnostic(
                 "P0001",
-                f"`{node.word}` stands inside a function or a test",
+                f"`{node.word}` is not allowed inside a function or a test",
                 source,
                 tree.Span(node.span.start, node.span.start + len(node.word)),
-                label="not at file level or in a `describe`",
+                label="move this to the top level or into a `describe`",
             )
         waiting += children(node)
 
 
 def _without_blocks(node: Any) -> Any:
-    """The tree with errors in place of blocks of test files, which later passes do not know."""
+    """Replace test and setup blocks, which later passes cannot handle, with `ErrorExpr`."""
     if isinstance(node, tree.TestBlock | tree.SetupBlock):
         return tree.ErrorExpr(node.span)
     return rebuilt(node, _without_blocks)

@@ -1,4 +1,4 @@
-"""What a module offers to the modules that import it."""
+"""The exported names of project modules and of the standard library."""
 
 from __future__ import annotations
 
@@ -10,9 +10,14 @@ from meshc.syntax import tree
 
 @dataclass(frozen=True, slots=True)
 class Exports:
-    """`public` holds the names that `from … import` may list, `private` the top-level
-    names that lack `pub`, `variants` each variant name with its sum type; `lost` the names that
-    a syntax error hides."""
+    """The names that a module exports.
+
+    Attributes:
+        public: The names that `from … import` may list.
+        private: The top-level names without `pub`.
+        variants: The sum type of each public variant.
+        lost: The names in code that was discarded after a syntax error.
+    """
 
     public: frozenset[str]
     private: frozenset[str]
@@ -23,8 +28,8 @@ class Exports:
 def exports_of(module: tree.Module) -> Exports:
     """Collect the exports of a parsed module.
 
-    Actors and services are always exported; interfaces are visible everywhere anyway, so
-    naming one is allowed; supervisors and inline modules are not exported at all.
+    Actors and services are always exported. Interfaces are visible everywhere, so importing one is
+    allowed. Supervisors and inline modules are never exported.
     """
     public: set[str] = set()
     private: set[str] = set()
@@ -41,16 +46,16 @@ def exports_of(module: tree.Module) -> Exports:
                 public.add(item.name)
             case _:
                 pass
-    # What inline modules and blocks define is not exported.
+    # Definitions lifted from inline modules and blocks are not exported.
     public = {name for name in public if "." not in name}
     private = {name for name in private if "." not in name}
-    # One public arity of a function makes its name importable.
+    # A function name is importable if any of its arities is public.
     return Exports(frozenset(public), frozenset(private - public), variants, module.lost)
 
 
 @cache
 def library_modules() -> dict[str, frozenset[str]]:
-    """The modules of the standard library, each with the names of its functions."""
+    """Return the function names of each standard library module."""
     from meshrt.library import LIBRARY
     from meshrt.std import load
 

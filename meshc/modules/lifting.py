@@ -1,19 +1,22 @@
-"""Lifts definitions out of inline modules and blocks to the top level of their file.
+"""Lifting of definitions from inline modules and blocks to the top level of their file.
 
-`module Shapes do pub fn area(…) … end` becomes a function `Shapes.area` of the file, a
-struct in a block of `main` becomes `main.Point`; names that mean them are rewritten to the
-qualified name, using the frames of `local_scopes`. Later passes know flat files only. The pass
-reports private or missing members of inline modules, modules used as values, and variables that a
-definition in a block cannot capture.
+`module Shapes do pub fn area(…) … end` becomes the top-level function `Shapes.area`, and a struct
+`Point` inside `main` becomes `main.Point`. References are rewritten to the qualified names, using
+the frames of `local_scopes`, so later passes see only flat files. The pass reports private or
+missing members of inline modules, modules used as values, and variables that a definition in a
+block cannot capture.
 
-Scoping is lexical: an inline module or a definition in a block sees everything around it,
-except for the local variables of functions. From outside, a module's members are reached
-through its name if they are `pub` (actors, services and interfaces always are); its public
-types and their variants also without it, as if the module were imported. What an import inside
-a module or block brings bears that one's name too; only types come into scope in the whole
-file, as with any import. Definitions in a block are visible in the whole block.
+Scoping is lexical:
 
-Files without such definitions pass through untouched, at the cost of one search for words.
+* An inline module or a definition in a block sees all enclosing names, except the local variables
+  of functions. A definition in a block is visible in the whole block.
+* Outside a module, its `pub` members are accessible through the module's name. Actors, services and
+  interfaces are always public. Public types and their variants are also accessible without the
+  name, as if the module were imported.
+* Names that are imported inside a module or block are qualified in the same way. Only imported
+  types are visible in the whole file, as with any import.
+
+A file without nested definitions is returned unchanged, at the cost of one regex search.
 """
 
 from __future__ import annotations
@@ -62,8 +65,7 @@ _ALLOWED_AT_TOP = tuple(kind for kind in DEFINITIONS if kind is not tree.ModuleD
 
 
 def lift_definitions(source: Source, module: tree.Module) -> tuple[tree.Module, list[Diagnostic]]:
-    """The file with all definitions at its top level, and what is wrong with the names of
-    inline modules."""
+    """Lift all definitions to the top level. Return the new AST and any name errors."""
     if not _has_inner(source, module):
         return module, []
     lifter = _Lifter(source)
@@ -71,7 +73,7 @@ def lift_definitions(source: Source, module: tree.Module) -> tuple[tree.Module, 
 
 
 def _has_inner(source: Source, module: tree.Module) -> bool:
-    # Most items need not be walked through: they have no such word but their own.
+    # Skip the items whose only definition keyword is their own, which are the majority.
     stack: list[tree.Node] = [
         item
         for item in module.items
@@ -90,12 +92,16 @@ def _has_inner(source: Source, module: tree.Module) -> bool:
 
 
 class _Lifter:
-    """The walk over one file. `rules` has a method for each kind of node that binds or uses names.
+    """The visitor that lifts the definitions of one file.
 
-    `lifted` collects what the blocks of the current item define, `imports` the file's
-    imports; `owner` is the function that is being read, whose name its blocks' definitions
-    bear. `inside` has the scope of each inline module, by the place of its name: a module of
-    a name that is taken has one too, though nothing can refer to it."""
+    Attributes:
+        rules: The handler for each node class that binds or uses names.
+        lifted: The definitions lifted from the blocks of the current item.
+        imports: The imports of the file.
+        owner: The name of the current function, which qualifies the definitions in its blocks.
+        inside: The scope of each inline module, keyed by the span of its name. A duplicate module
+            has a scope too, although no name refers to it.
+    """
 
     rules: ClassVar[dict[type, Any]]
 
@@ -115,10 +121,10 @@ class _Lifter:
         items = self.items(module.items, frame, scope)
         return replace(module, items=(*self.imports, *items))
 
-    # ------------------------------------------------------------ declaring
+    # ------------------------------------------------------------ declarations
 
     def declare(self, scope: LocalScope, items: tuple[tree.Statement, ...]) -> None:
-        """Fill the tables of a scope and of the modules inside."""
+        """Declare `items` in `scope`, and recursively declare the members of inline modules."""
         first: dict[str, Span] = {}
         for item in items:
             if not isinstance(item, tree.ModuleDef):
@@ -155,8 +161,10 @@ class _Lifter:
     def items(
         self, items: tuple[tree.Statement, ...], frame: Frame, scope: LocalScope
     ) -> list[tree.Statement]:
-        """The top-level items that those of a file, module or block become. Imports come
-        first, since they may bring names of inline modules into scope."""
+        """Convert the items of a file, module or block to top-level items.
+
+        Imports are processed first, because they may bring members of inline modules into scope.
+        """
         for item in items:
             if isinstance(item, tree.Import):
                 self.import_(item, frame, scope)
@@ -192,8 +200,7 @@ class _Lifter:
         return [made]
 
     def global_pattern(self, pattern: tree.Pattern, frame: Frame, prefix: str) -> tree.Pattern:
-        """The pattern of a `let` at the top level of a file or module: its names are those
-        of definitions."""
+        """Rewrite the pattern of a file-level or module-level `let`, qualifying its names."""
         shadow = Frame(frame)
         visited: tree.Pattern = self.visit(pattern, shadow)
         return self.prefixed(visited, prefix) if prefix else visited
@@ -209,7 +216,7 @@ class _Lifter:
     # ------------------------------------------------------------ imports
 
     def import_(self, item: tree.Import, frame: Frame, scope: LocalScope) -> None:
-        """An import of an inline module is settled here, any other becomes the file's."""
+        """Resolve an import of an inline module, or move any other import to the top level."""
         outermost = lookup_module(frame, item.path[0])
         module = outermost.find(item.path[1:]) if outermost is not None else None
         if module is None:
@@ -255,7 +262,7 @@ class _Lifter:
     # ------------------------------------------------------------ blocks
 
     def block(self, node: tree.Block, frame: Frame) -> tree.Block:
-        """The block without its definitions, which are lifted."""
+        """Lift the definitions out of a block, and return the remaining block."""
         inner = tuple(s for s in node.statements if isinstance(s, DEFINITIONS))
         if not inner:
             return self.with_statements(node, node.statements, Frame(frame))
@@ -271,11 +278,13 @@ class _Lifter:
         rest = tuple(s for s in node.statements if not isinstance(s, DEFINITIONS))
         return self.with_statements(node, rest, within)
 
-    # ------------------------------------------------------------ the walk
+    # ------------------------------------------------------------ traversal
 
     def visit(self, node: Any, frame: Frame) -> Any:
-        """The node with all names rewritten; the same object when nothing changes. Names
-        that it binds are added to `frame`."""
+        """Return `node` with its names rewritten, or `node` itself if nothing changes.
+
+        Names that the node binds are added to `frame`.
+        """
         if node is None:
             return None
         rule = self.rules.get(node.__class__)
@@ -297,7 +306,7 @@ class _Lifter:
     def with_statements(
         self, node: tree.Block, statements: tuple[tree.Statement, ...], frame: Frame
     ) -> tree.Block:
-        """The block with these of its statements, rewritten; `frame` is the block's own."""
+        """Return the block with `statements`, rewritten in the block's `frame`, as its body."""
         new = []
         for statement in statements:
             if isinstance(statement, tree.FunctionDef):
@@ -308,7 +317,7 @@ class _Lifter:
         return replace(node, statements=tuple(new))
 
     def scoped(self, node: N, frame: Frame) -> N:
-        """A node whose bindings end with it."""
+        """Visit a node that opens a new scope."""
         inner = Frame(frame, type_params=getattr(node, "type_params", ()))
         return rebuilt(node, lambda child: self.visit(child, inner))
 
@@ -358,7 +367,7 @@ class _Lifter:
         )
 
     def supervisor(self, node: tree.SupervisorDef, frame: Frame) -> tree.SupervisorDef:
-        # The other words of a supervisor are no names.
+        # Only `start` is an expression. The other settings do not refer to definitions.
         children_ = tuple(
             self.changed(child, start=self.visit(child.start, frame)) for child in node.children
         )
@@ -451,7 +460,7 @@ class _Lifter:
                 node.span,
                 "not visible here",
                 [
-                    "a definition inside a block does not see the block's variables: pass "
+                    "a definition inside a block cannot capture the block's variables; pass "
                     f"`{node.name}` as an argument"
                 ],
             )
@@ -515,7 +524,7 @@ class _Lifter:
         return self.changed(node, name=name, fields=values)
 
     def module_of(self, node: tree.Expr, frame: Frame) -> LocalScope | None:
-        """The inline module that the left side of a dot names."""
+        """Return the inline module that the expression before a dot refers to, or None."""
         if isinstance(node, tree.Name):
             return lookup_module(frame, node.name)
         if isinstance(node, tree.Field):
@@ -523,12 +532,12 @@ class _Lifter:
             return outer.modules.get(node.name) if outer is not None else None
         return None
 
-    # ------------------------------------------------------------ reports
+    # ------------------------------------------------------------ diagnostics
 
     def check_public(
         self, module: LocalScope, member: Member, name: str, span: Span, frame: Frame
     ) -> None:
-        """E0004 for a member that is private to a module which does not enclose this place."""
+        """Report E0004 if a private member is used outside its module."""
         if member.public:
             return
         at: Frame | None = frame
@@ -560,12 +569,15 @@ class _Lifter:
 
 
 def _is_library_function(module: str, name: str) -> bool:
-    """Whether the library has the function: a module of its name hides only what it defines."""
+    """Return whether the standard library has this function.
+
+    An inline module with the name of a standard module shadows only the members that it defines.
+    """
     return name in library_modules().get(module, ())
 
 
 def _path(node: tree.Expr) -> tuple[str, ...]:
-    """The names of `A.B.C`; nothing for any other expression."""
+    """Return the components of `A.B.C`, or an empty tuple for any other expression."""
     if isinstance(node, tree.Name):
         return (node.name,)
     if isinstance(node, tree.Field):

@@ -1,12 +1,12 @@
-"""What the names of definitions inside modules and blocks stand for.
+"""Symbol tables for the definitions inside inline modules and blocks.
 
-Every inline module, and every block that holds more than functions and `let`s, is a
-`LocalScope`. Its definitions live in the file under a qualified name of their own
-(`Shapes.area`; `main.Point` for a type in a block of `main`), which no program can write as
-one word; the tables here lead from the written name to that one.
+Each inline module has a `LocalScope`, as does each block that defines more than functions and
+`let`s. Its definitions are lifted to the top level under qualified names, such as `Shapes.area`, or
+`main.Point` for a type inside `main`. These names are not valid identifiers, so they cannot collide
+with user code. The tables map source names to qualified names.
 
-A chain of `Frame`s says what a name means at a place: frames of local variables and frames
-of definitions alternate as the blocks do.
+Names are looked up in a chain of `Frame`s, which mirrors the nesting of the blocks. A frame holds
+either local variables or definitions.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from typing import Literal, NamedTuple
 from meshc.syntax import tree
 from meshc.syntax.walk import children
 
-# Definitions that a block or inline module may hold besides functions and `let`s.
+# The definitions that a block or inline module may contain, besides functions and `let`s.
 DEFINITIONS = (
     tree.StructDef,
     tree.SumDef,
@@ -37,8 +37,7 @@ Space = Literal["value", "type", "variant"]
 
 
 class Member(NamedTuple):
-    """A definition: its qualified name (of a variant, that of its type), and whether it can
-    be used outside of its module."""
+    """A definition's qualified name and visibility. For a variant, `name` is that of its type."""
 
     name: str
     public: bool
@@ -48,9 +47,8 @@ class Member(NamedTuple):
 class LocalScope:
     """The definitions of a file, an inline module or a block.
 
-    `prefix` comes before the name of each; it is empty for the file. `modules` are the
-    inline modules inside, by name; `qualifiers` the names under which other files are imported
-    here.
+    `prefix` qualifies their names, and is empty for a file. `modules` holds the nested inline
+    modules by name. `qualifiers` holds the names under which this scope imports other files.
     """
 
     prefix: str
@@ -62,7 +60,7 @@ class LocalScope:
 
     @property
     def name(self) -> str:
-        """The module as it is called in messages."""
+        """The module's name in diagnostics."""
         return self.prefix.rstrip(".")
 
     def table(self, space: Space) -> dict[str, Member]:
@@ -71,7 +69,7 @@ class LocalScope:
         return self.types if space == "type" else self.variants
 
     def declare(self, item: tree.Statement) -> None:
-        """Note what a definition defines; inline modules come separately."""
+        """Add the names that `item` defines. The caller handles inline modules."""
         if isinstance(item, tree.Let):
             for name in bound_names(item.pattern):
                 self.values[name] = Member(self.prefix + name, False)
@@ -88,8 +86,10 @@ class LocalScope:
                     self.variants[variant.name] = full
 
     def import_(self, item: tree.Import) -> None:
-        """Note what an import of another file brings: a qualifier, or names of which it is not
-        known what they are."""
+        """Record an import of another file.
+
+        Whether an imported name is a value or a type is not known yet, so it is declared as both.
+        """
         if item.names is None:
             self.qualifiers.add(item.path[-1])
             return
@@ -97,15 +97,14 @@ class LocalScope:
             self.values[name] = self.types[name] = Member(self.prefix + name, False)
 
     def open(self, module: LocalScope) -> None:
-        """Let the public types of a module and their variants be used without its name,
-        like those of an imported file."""
+        """Bring a module's public types and variants into this scope, as an import would."""
         for mine, theirs in ((self.types, module.types), (self.variants, module.variants)):
             for name, member in theirs.items():
                 if member.public:
                     mine.setdefault(name, member)
 
     def find(self, path: tuple[str, ...]) -> LocalScope | None:
-        """The inline module at a path below this scope."""
+        """Return the inline module at `path` relative to this scope, or None."""
         scope: LocalScope | None = self
         for name in path:
             scope = scope.modules.get(name) if scope is not None else None
@@ -113,9 +112,11 @@ class LocalScope:
 
 
 class Frame:
-    """One step of the chain of scopes: local variables, the definitions of a scope, or the
-    type parameters of a definition. Local variables from beyond a `barrier` cannot be captured;
-    `block_names` holds all those of a block, bound so far or not."""
+    """One link in the scope chain, holding local variables, definitions or type parameters.
+
+    Local variables outside a `barrier` frame cannot be captured. `block_names` holds all variables
+    of a block, including those that are bound later.
+    """
 
     __slots__ = ("barrier", "block_names", "names", "parent", "scope", "type_params")
 
@@ -136,14 +137,17 @@ class Frame:
 
 
 class Uncaptured:
-    """A local variable that a definition inside its block cannot capture."""
+    """The result of `lookup` for a local variable that a nested definition cannot capture."""
 
 
 def lookup(
     frame: Frame | None, name: str, *spaces: Space
 ) -> tuple[Space, Member] | Uncaptured | None:
-    """What a bare name means: a definition, with the space in which it was found; None for
-    a local variable, a type parameter, and what the file itself does not define."""
+    """Resolve an unqualified name to its namespace and definition.
+
+    Returns None for a local variable, a type parameter, or a name that the file does not define.
+    Returns `Uncaptured` for a local variable outside a barrier.
+    """
     uncaptured = False
     passed = False
     while frame is not None:
@@ -164,7 +168,7 @@ def lookup(
 
 
 def lookup_module(frame: Frame | None, name: str) -> LocalScope | None:
-    """The inline module that a name means, unless it is a local variable."""
+    """Return the inline module called `name`, or None if it is undefined or shadowed."""
     passed = False
     while frame is not None:
         if name in frame.names and not passed:
@@ -177,8 +181,10 @@ def lookup_module(frame: Frame | None, name: str) -> LocalScope | None:
 
 
 def lookup_qualifier(frame: Frame | None, name: str) -> str:
-    """The qualifier that `name` is among those of the file, if a module or block around
-    imports another file under that name."""
+    """Return the lifted name of a qualifier that an enclosing module or block imports.
+
+    Any other name is returned unchanged.
+    """
     passed = False
     while frame is not None:
         if name in frame.names and not passed:
@@ -191,7 +197,7 @@ def lookup_qualifier(frame: Frame | None, name: str) -> str:
 
 
 def bound_names(pattern: tree.Pattern) -> list[str]:
-    """The names that a pattern binds, taking every bare name for a binding."""
+    """Return the names that a pattern binds. Every unqualified name is treated as a binding."""
     found: list[str] = []
     stack: list[tree.Node] = [pattern]
     while stack:

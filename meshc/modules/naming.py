@@ -1,19 +1,18 @@
-"""From file names to Mesh module names to Python module names."""
+"""The mapping from file paths to Mesh module names and Python module names."""
 
 from __future__ import annotations
 
 ENTRY = "Main"
 
 INPUT = "input of repl"
-"""The function that an expression becomes which `meshc repl` runs, in its process. No program can
-write that name."""
+"""The name of the function that wraps an input of `meshc repl`. It is not a valid identifier."""
 
 
 def module_name(relative: str) -> str:
-    """The Mesh name of the file at `relative` (parts separated by `/`).
+    """Return the Mesh module name for the `/`-separated path `relative`.
 
-    Each part is converted to PascalCase: split into words at `_`, the first character of each
-    word upper-cased, the rest left alone: `types/user_id.mpl` is `Types.UserId`.
+    Each component is converted to PascalCase by splitting it at `_` and capitalizing the first
+    character of each word. For example, `types/user_id.mpl` becomes `Types.UserId`.
     """
     return ".".join(map(_pascal, relative.removesuffix(".mpl").split("/")))
 
@@ -23,5 +22,5 @@ def _pascal(part: str) -> str:
 
 
 def python_name(mesh_name: str) -> str:
-    """The name of the Python module that a Mesh module becomes."""
+    """Return the name of the Python module that a Mesh module compiles to."""
     return "mesh." + mesh_name.lower()

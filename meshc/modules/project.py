@@ -1,4 +1,4 @@
-"""A project as a graph of parsed modules, in the order in which they are compiled."""
+"""The module graph: loads and parses a project's files, and sorts them in dependency order."""
 
 from __future__ import annotations
 
@@ -19,12 +19,12 @@ from meshc.syntax.unknown_escapes import unknown_escapes
 
 @dataclass(slots=True, eq=False)
 class ProjectModule:
-    """One file of a project.
+    """One parsed file of a project.
 
-    `path_name` is the module name that its path gives and that imports use; `name` is the
-    name under which it is compiled. They differ only for an entry file that is not the
-    root's `main.mpl`: the entry is always compiled as `Main`. `written` is the tree as the
-    file has it, with its tests and inline modules.
+    `path_name` is derived from the file's path, and is the name that imports use. `name` is the
+    name under which the module is compiled. The entry module is always compiled as `Main`, so the
+    two differ only if the entry file is not the root's `main.mpl`. `written` is the AST before test
+    desugaring and lifting, and `tree` is the AST after them.
     """
 
     name: str
@@ -37,16 +37,20 @@ class ProjectModule:
     written: Module | None = None
 
     def imports(self) -> list[Import]:
-        """The imports at file level: only these have an effect."""
+        """Return the top-level imports, which include those lifted from nested scopes."""
         return [item for item in self.tree.items if isinstance(item, Import)]
 
 
 @dataclass(slots=True, eq=False)
 class Project:
-    """`modules` are in dependency order: a module comes after those that it imports, ties
-    are broken alphabetically. Only an import that closes a cycle refers to a later module or to
-    its own. `by_name` maps the names that imports use to modules.
-    `diagnostics` are the syntax errors of all files."""
+    """The parsed modules of a program.
+
+    Attributes:
+        modules: The modules in dependency order, with ties broken alphabetically. Only an import
+            that closes a cycle refers to a later module or to its own module.
+        diagnostics: The syntax errors of all files.
+        by_name: The modules, keyed by the names that imports use.
+    """
 
     modules: list[ProjectModule]
     diagnostics: list[Diagnostic]
@@ -58,15 +62,16 @@ class Project:
 
 
 Parsed = dict[InputFile, tuple[ProjectModule, list[Diagnostic]]]
-"""Files that are in several programs, but the entry file of none, with their syntax errors."""
+"""A cache of the non-entry modules that several programs share, with their syntax errors."""
 
 
 def load(path: str | PathLike[str] | Inputs, parsed: Parsed | None = None) -> Project:
-    """Read and parse a project: a directory, one `.mpl` file, or files already read. What is in
-    `parsed` is not parsed again, and what is parsed is put there.
+    """Read and parse a project, given as a directory, a `.mpl` file or loaded `Inputs`.
 
-    Raises ProjectError for what stops a compilation before its first diagnostic: a missing
-    path or entrypoint, an unreadable file, or two files with one module name.
+    `parsed` is an optional cache, which is both read and updated.
+
+    Raises ProjectError for a missing path or entrypoint, an unreadable file, or two files with the
+    same module name.
     """
     inputs = path if isinstance(path, Inputs) else discover(fspath(path))
     entry = entry_path(inputs)
@@ -86,7 +91,10 @@ def load(path: str | PathLike[str] | Inputs, parsed: Parsed | None = None) -> Pr
 def parse_module(
     file: InputFile, is_entry: bool, is_single: bool, kept: ItemCache | None = None
 ) -> tuple[ProjectModule, list[Diagnostic]]:
-    """One file as a module, and its syntax errors. `kept` is what `parse` takes."""
+    """Parse and desugar one file. Return the module and its syntax errors.
+
+    `kept` is the cache for incremental parsing (see `meshc.syntax.parse`).
+    """
     try:
         source = decode_source(file.data, file.shown)
     except SourceError as error:
@@ -110,7 +118,7 @@ def parse_module(
 
 
 def entry_path(inputs: Inputs) -> str:
-    """The path of the entry file inside the project."""
+    """Return the entry file's path within the project. Raises ProjectError if it is missing."""
     if inputs.entry is not None:
         return inputs.entry
     if inputs.single:
@@ -118,7 +126,7 @@ def entry_path(inputs: Inputs) -> str:
     entry = written_entry(inputs)
     if any(file.relative == entry for file in inputs.files):
         return entry
-    # Say which of the possible reasons it is.
+    # Find the cause, to report a specific error.
     from os.path import exists, isfile, join
 
     full = join(inputs.root, entry)
@@ -130,8 +138,10 @@ def entry_path(inputs: Inputs) -> str:
 
 
 def written_entry(inputs: Inputs) -> str:
-    """The path of the entry file that the manifest gives, or the default one, which need not
-    exist. Raises ProjectError for a faulty manifest."""
+    """Return the manifest's entrypoint or the default, without checking that the file exists.
+
+    Raises ProjectError if the manifest is invalid.
+    """
     if inputs.manifest is None:
         return MAIN[0]
     from meshc.manifest.schema import read
@@ -141,8 +151,11 @@ def written_entry(inputs: Inputs) -> str:
 
 
 def index_modules(modules: list[ProjectModule]) -> dict[str, ProjectModule]:
-    """Modules by the name that imports use; gives a displaced `main.mpl` a name to compile
-    under. Raises ProjectError when two files have one name."""
+    """Return the modules, keyed by the names that imports use.
+
+    A `main.mpl` that is not the entry file is renamed to `Main.Main`. Raises ProjectError if two
+    files have the same module name.
+    """
     by_path_name: dict[str, ProjectModule] = {}
     for module in modules:
         other = by_path_name.setdefault(module.path_name, module)
@@ -150,7 +163,7 @@ def index_modules(modules: list[ProjectModule]) -> dict[str, ProjectModule]:
             raise ProjectError(f"{_both(other, module)} are both module '{module.path_name}'")
         if module.name == ENTRY and not module.entry:
             module.name = f"{ENTRY}.{ENTRY}"
-    # Python modules are named in lower case, so `MyMod` and `Mymod` would be one.
+    # Python module names are lower-cased, so `MyMod` and `Mymod` would collide.
     python_names: dict[str, ProjectModule] = {}
     for module in modules:
         other = python_names.setdefault(module.name.lower(), module)
@@ -163,7 +176,7 @@ def index_modules(modules: list[ProjectModule]) -> dict[str, ProjectModule]:
 
 
 def _both(one: ProjectModule, other: ProjectModule) -> str:
-    """The files of two modules; those of two packages may have one path inside them."""
+    """Name two files for a message. Full paths are used if their relative paths are equal."""
     if one.relative != other.relative:
         return f"Files '{one.relative}' and '{other.relative}'"
     return f"Files '{one.source.path}' and '{other.source.path}'"
@@ -230,7 +243,7 @@ def import_chain(
 ) -> list[tuple[ProjectModule, Import]]:
     """Return the shortest chain of imports from `start` to `goal`, each with its module.
 
-    Raises KeyError if there is none.
+    Raises KeyError if `goal` is unreachable.
     """
     chains: dict[ProjectModule, list[tuple[ProjectModule, Import]]] = {start: []}
     queue = [start]

@@ -1,11 +1,12 @@
 """Import resolution, with the errors E0031, E0034, E0035 and E0054.
 
-The rules: a project module with exactly the written name wins; else the last segment of
-`import A.B`, or the first of `from A.B import x`, may name a module of the standard
-library; else the module does not exist. `import A.B` makes a module available under its
-last segment; of two imports with one last segment, or of two imports of one name, the
-later one wins. What a faulty import should have brought is noted as unresolved, so that its
-uses are not reported as well.
+An import refers to the project module with exactly that name, if one exists. Otherwise the last
+segment of `import A.B`, or the first segment of `from A.B import x`, may name a standard library
+module. If neither matches, the module is not found.
+
+`import A.B` makes the module available as `B`. If two imports bind the same qualifier or name, the
+later one wins. The names of a failed import are recorded as unresolved, so that their uses cause no
+further errors.
 """
 
 from __future__ import annotations
@@ -25,7 +26,7 @@ from meshc.syntax.soft_keywords import is_test_file
 
 @dataclass(frozen=True, slots=True)
 class _World:
-    """What imports can refer to: project modules, and library modules with their names."""
+    """The importable modules of the project and the standard library, with their exports."""
 
     modules: dict[str, ProjectModule]
     exports: dict[str, Exports]
@@ -63,8 +64,11 @@ def resolve(project: Project) -> tuple[list[ModuleScope], list[Diagnostic]]:
 
 
 def _offers(world: _World) -> dict[str, tuple[str, str]]:
-    """`ModuleScope.offers`: of several modules with one name the first. The entry module, which
-    imports the others, has nothing for them."""
+    """Build `ModuleScope.offers`, the index for import suggestions.
+
+    If several modules export a name, the alphabetically first one wins. The entry module is
+    excluded, because it imports the others.
+    """
     found: dict[str, tuple[str, str]] = {}
     for module, exports in sorted(world.exports.items(), reverse=True):
         if not world.modules[module].entry:
@@ -85,8 +89,8 @@ def _resolve_import(item: tree.Import, scope: ModuleScope, world: _World) -> lis
         return _import_names(item, item.names, module.name, scope, world.exports[written])
     if item.names is None:
         if item.path[-1] in world.library:
-            # `List.map` needs no import; a project module of that name imported earlier
-            # under the same qualifier gives way.
+            # Standard modules need no import. This one only overrides an earlier import of a
+            # project module under the same qualifier.
             if not item.prefix:
                 scope.qualifiers.pop(item.path[-1], None)
             return []
@@ -141,7 +145,7 @@ def _import_names(
             continue
         if name not in exports.variants:
             scope.unresolved.add(item.prefix + name)
-            # If it is a type, its variants are not known either.
+            # If the name is a type, its variants are unknown too.
             scope.incomplete = scope.incomplete or name[:1].isupper()
         if name in exports.lost:
             continue
@@ -206,15 +210,15 @@ def _not_exported(
 def _module_not_found(source: Source, span: tree.Span, name: str, world: _World) -> Diagnostic:
     known = [*sorted(world.modules), *sorted(world.library)]
     last = name.rpartition(".")[2]
-    # A file in a directory is often imported without the directory's name.
+    # Users often omit the directory from the name of a nested module.
     same_end = (other for other in known if other.rpartition(".")[2] == last)
     near = suggest(name, known) or next(same_end, None)
     helps = [suggestion_for(near)] if near else []
     if name == "Main":
-        helps = ["the file of `main` cannot be imported: move what others use into another one"]
+        helps = ["the entry module cannot be imported; move shared code into another module"]
     elif not helps and len(world.modules) == 1:
         helps = [
-            "a file sees others of its project, below a directory with a `main.mpl` or a "
+            "to import other files, put them in a project: a directory with a `main.mpl` or a "
             "`mesh.toml`"
         ]
     return Diagnostic(

@@ -1,4 +1,4 @@
-"""What a module sees of the others: the result of resolving its imports."""
+"""Module scopes, the result of import resolution."""
 
 from __future__ import annotations
 
@@ -13,24 +13,21 @@ from meshc.syntax import tree
 class ModuleScope:
     """The names that the imports of one module bring into its scope.
 
-    `name` is the module's Mesh name (`Types.User`; the module of `main.mpl` is `Main`) and
-    `entry` says whether the program starts there.
-
-    `qualifiers` maps a qualifier as written in expressions (the last segment of `import
-    A.B`) to the Mesh name of a project module. `names` maps a bare name, imported by
-    `from A.B import name`, to its module and its name there; the name may stand for
-    functions of several arities, an actor, a service, a struct, a sum type, an alias or an
-    interface. `library_names` maps a bare name to a library function (`from String import
-    length` gives `{"length": "String.length"}`). `visible` lists the project modules
-    imported in either way, whose public types come into scope unqualified, in order of
-    their imports.
-
-    `unresolved` holds the names, qualifiers included, that faulty imports should have brought:
-    they have been reported once and stand for anything. `incomplete` says that a module
-    was not found, so that the names of its types are not known.
-
-    `offers` tells of all names that modules of the project export: the module, and what to import
-    from it, which for a variant is its type.
+    Attributes:
+        name: The module's Mesh name, such as `Types.User`. The entry module is `Main`.
+        entry: Whether this is the entry module.
+        qualifiers: The project module for each qualifier, such as the `B` of `import A.B`.
+        names: The module and original name for each name from `from A.B import name`. A name may
+            denote functions of several arities, an actor, a service, a struct, a sum type, an alias
+            or an interface.
+        library_names: The standard library function for each unqualified name. For example, `from
+            String import length` adds `{"length": "String.length"}`.
+        visible: All imported project modules, in import order. Their public types are in scope
+            without a qualifier.
+        unresolved: The names and qualifiers of failed imports. Their uses are not reported.
+        incomplete: Whether an import failed, so that some type and variant names are unknown.
+        offers: For each name that a project module exports, that module and the name to import. For
+            a variant, the name to import is its type.
     """
 
     name: str

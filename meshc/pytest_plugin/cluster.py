@@ -1,5 +1,4 @@
-"""A cluster for a test: nodes in processes of their own, which know a project, and the process of
-the test."""
+"""Test clusters: the test's own node, plus member nodes in separate OS processes."""
 
 from __future__ import annotations
 
@@ -14,25 +13,27 @@ from meshrt.process import Process, Suspending
 from meshrt.python.inbound_calls import in_process
 from meshrt.std import node
 
-# Seconds that a node has to come up or to leave.
+# The time to wait for a node's OS process to exit, in seconds.
 _PATIENCE = 60
 
 
 class Cluster:
-    """`name` is the node that this process is."""
+    """A cluster for one test. `name` is the name of the node that runs in the pytest process."""
 
     def __init__(self) -> None:
         self._cookie = secrets.token_hex(16)
         self._members: dict[str, subprocess.Popen[str]] = {}
         started = _node(Suspending(node.start), "test@127.0.0.1:0", self._cookie)
         if started:
-            raise RuntimeError(f"the node of the test cannot start: Node.start gave {started}")
+            raise RuntimeError(f"cannot start the test's node: Node.start returned {started}")
         self.name: str = _node(node.self_name)
 
     def start(self, project: str | os.PathLike[str], count: int = 1) -> list[str]:
-        """Start nodes that can do what is in a project, whose `main` they do not run, and connect
-        with them: their names. Raises RuntimeError if one does not come up; it has said why on
-        standard error."""
+        """Start `count` nodes, connect to them, and return their names.
+
+        Each node loads `project` but does not run its `main`. Raises RuntimeError if a node fails
+        to start. The node prints the reason to stderr.
+        """
         command = [sys.executable, "-P", "-m", "meshc.pytest_plugin.node_main", os.fspath(project)]
         first = len(self._members) + 1
         started = [
@@ -55,28 +56,28 @@ class Cluster:
             if not name or _node(Suspending(node.connect), name):
                 for each in started:
                     each.kill()
-                raise RuntimeError(f"{name or 'a node of the cluster'} has not come up")
+                raise RuntimeError(f"{name or 'a node of the cluster'} failed to start")
             self._members[name] = process
             names.append(name)
         return names
 
     def nodes(self) -> list[str]:
-        """The nodes to which this one is connected."""
+        """Return the names of the nodes that the test's node is connected to."""
         found: list[str] = _node(node.list_nodes).to_python()
         return found
 
     def kill(self, name: str) -> None:
-        """End the process of a node at once, and wait until this one has noticed."""
+        """Kill a node's OS process, and wait until the test's node detects the failure."""
         process = self._members.pop(name)
         _node(Suspending(_lose), name, process.kill)
         process.wait(_PATIENCE)
 
     def cut(self, name: str) -> None:
-        """End the connection to a node, which goes on, and wait until it has."""
+        """Disconnect from a node without stopping it, and wait until the connection is closed."""
         _node(Suspending(_lose), name, lambda: node.disconnect(name))
 
     def stop(self) -> None:
-        """End all nodes but that of the test, which ends with its processes."""
+        """Stop all member nodes. The test's own node stops together with its Mesh processes."""
         for process in self._members.values():
             assert process.stdin is not None
             process.stdin.close()
@@ -85,12 +86,12 @@ class Cluster:
 
 
 def _node(function: Callable[..., Any], *arguments: Any) -> Any:
-    """What a function of the library gives in a process."""
+    """Call a standard library function in a Mesh process, and return its result."""
     return in_process(lambda result: result, function, *arguments)
 
 
 def _lose(me: Process, name: str, action: Callable[[], object]) -> Generator[Any, Any, None]:
-    """End the connection to a node, and wait for the message that says so."""
+    """Monitor a node, run `action`, and wait for the message that the node is down."""
     node.monitor(name)
     action()
     yield from me.receive()

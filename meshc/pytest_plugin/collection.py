@@ -1,8 +1,7 @@
-"""Test files as pytest has them.
+"""Collection of Mesh test files and their tests as pytest items.
 
-A file is run once, when the first of its tests is due: with all that were chosen, as `meshc test`
-does it. Where several processes share the tests (pytest-xdist), one of them runs the file, and the
-others read what has come of it.
+When pytest reaches the first test of a file, all selected tests in that file run at once, as in
+`meshc test`. With pytest-xdist, one worker runs the file and the others read its results.
 """
 
 from __future__ import annotations
@@ -32,7 +31,7 @@ from meshrt.system.terminal import escape_lines
 
 
 class Failed(Exception):
-    """A test has failed; the text is that of `meshc test`."""
+    """A test failure, with the message that `meshc test` would print."""
 
 
 class TestFile(pytest.File):
@@ -57,7 +56,7 @@ class TestFile(pytest.File):
             yield TestItem.from_parent(self, name=name, number=number, line=line)
 
     def outcome(self, number: int) -> TestResult:
-        """What has come of a test. Raises `Failed` if it has not been run to its end."""
+        """Return the result of a test. Raises `Failed` if the test did not run to completion."""
         if self._outcomes is None:
             chosen = [
                 i.number for i in self.session.items if isinstance(i, TestItem) and i.parent is self
@@ -69,16 +68,16 @@ class TestFile(pytest.File):
             for test in result.tests:
                 known = self._outcomes.setdefault(test.number, test)
                 if known is not test:
-                    # Another case of the same test.
+                    # Merge the iterations of a test in a `for` loop.
                     known.failures += test.failures
         if number not in self._outcomes:
-            raise Failed(self._error or "the file ended before this test")
+            raise Failed(self._error or "the test file exited before this test ran")
         return self._outcomes[number]
 
     def _result(self, chosen: frozenset[int]) -> FileResult:
         if not hasattr(self.config, "workerinput"):
             return self._run(chosen)
-        # Inside of a directory for all processes of this test run.
+        # All xdist workers of this run share the parent of their temporary directories.
         shared = Path(self.config._tmp_path_factory.getbasetemp()).parent  # type: ignore[attr-defined]
         name = f"mesh-{sha256(os.fsencode(self.path)).hexdigest()[:16]}.json"
         with open(shared / name, "a+", encoding="utf-8") as file:
@@ -104,7 +103,7 @@ class TestFile(pytest.File):
 
 
 class TestItem(pytest.Item):
-    """One test; `number` is its place in the file."""
+    """One Mesh test. `number` is its index in the file."""
 
     def __init__(self, *, number: int, line: int, **more: Any) -> None:
         super().__init__(**more)
@@ -112,18 +111,18 @@ class TestItem(pytest.Item):
         self.line = line
 
     def runtest(self) -> None:
-        """Fail if the test did."""
+        """Raise `Failed` if the Mesh test failed."""
         assert isinstance(self.parent, TestFile)
         failures = self.parent.outcome(self.number).failures
         if failures:
             raise Failed("\n".join(failures))
 
     def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
-        """What pytest shows of a failure."""
+        """Return the text that pytest displays for a failure."""
         if isinstance(excinfo.value, Failed):
             return escape_lines(str(excinfo.value))
         return super().repr_failure(excinfo, style)
 
     def reportinfo(self) -> tuple[os.PathLike[str], int, str]:
-        """Where the test is; lines count from 0."""
+        """Return the test's path, zero-based line and name."""
         return self.path, self.line - 1, self.name

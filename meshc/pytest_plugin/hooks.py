@@ -1,4 +1,4 @@
-"""What pytest finds by the entry point `mesh`."""
+"""The pytest hooks and fixtures, registered through the entry point `mesh`."""
 
 from __future__ import annotations
 
@@ -24,8 +24,10 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Col
 
 @pytest.fixture
 def mesh() -> Iterator[Any]:
-    """Mesh processes for one test, and the names of `meshrt.python`: `mesh.Inbox()`,
-    `mesh.send(pid, 1)`."""
+    """Run the Mesh runtime for one test, and provide the `meshrt.python` module.
+
+    For example, the test can call `mesh.Inbox()` and `mesh.send(pid, 1)`.
+    """
     import meshrt.python
 
     with meshrt.python.running():
@@ -34,7 +36,7 @@ def mesh() -> Iterator[Any]:
 
 @pytest.fixture
 def mesh_cluster(mesh: Any) -> Iterator[Cluster]:
-    """A cluster for one test, with the node that this process is then."""
+    """Provide a `Cluster` for one test. The pytest process becomes one of its nodes."""
     from meshc.pytest_plugin.cluster import Cluster
 
     cluster = Cluster()

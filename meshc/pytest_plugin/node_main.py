@@ -1,7 +1,8 @@
-"""A node of a test: `python -m meshc.pytest_plugin.node_main PROJECT NAME`, with the cookie on
-standard input.
+"""The entry point of a test cluster's member node.
 
-It does what other nodes ask of the project until standard input ends."""
+Usage: `python -m meshc.pytest_plugin.node_main PROJECT NAME`, with the cookie on stdin. The node
+serves requests from other nodes until stdin is closed.
+"""
 
 from __future__ import annotations
 
@@ -15,10 +16,10 @@ from meshrt.std import node
 
 
 def serve(name: str, cookie: str) -> None:
-    """Be a node of that name until nobody needs it."""
+    """Start the node, print its name, and block until stdin is closed."""
     code = in_process(lambda result: result, Suspending(node.start), name, cookie)
     if code:
-        sys.exit(f"Node.start({name}) gave {code}")
+        sys.exit(f"Node.start({name}) returned {code}")
     print(in_process(lambda result: result, node.self_name), flush=True)
     sys.stdin.read()
 

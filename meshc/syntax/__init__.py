@@ -1,7 +1,7 @@
-"""Source text to syntax tree: lexer, layout, grammar, parser, tree builder.
+"""The compiler front end: lexer, layout pass, grammar, parser and AST builder.
 
-`parse` is the one entry. The parsing machinery is imported by the first call, so that the
-tree classes can be used without it.
+`parse` is the entry point. It imports the parser on its first call, so the AST classes can be used
+without loading the parser.
 """
 
 from __future__ import annotations
@@ -18,11 +18,11 @@ __all__ = ["parse"]
 
 
 def parse(source: Source, kept: ItemCache | None = None) -> tuple[Module, list[Diagnostic]]:
-    """The tree of one file and its syntax errors (code P0001), sorted by position.
+    """Parse a file, and return its AST and its syntax errors (P0001), sorted by position.
 
-    There is always a tree; where an error was found it lacks an item or contains an
-    ErrorExpr. With `kept`, which the same file was parsed with before, items that are as they
-    were keep their trees.
+    An AST is returned even if there are errors. It then omits the broken items or contains
+    `ErrorExpr` nodes. If `kept` is the cache from an earlier parse of the same file, unchanged
+    items reuse their AST nodes.
     """
     from meshc.syntax.parser import parse_source
 

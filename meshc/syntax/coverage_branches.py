@@ -1,9 +1,8 @@
-"""Where the way of a program parts: the arms of `case`, `receive` and `if`, and the clauses of
-functions.
+"""Branch points for coverage: the arms of `case`, `receive` and `if`, and function clauses.
 
-Python's line table cannot tell two arms of one line apart, nor a guard or a definition from the
-body behind it. So code that is to be measured has an entry of its own in the table for each arm,
-with a line number behind the end of the file.
+Python's line table cannot distinguish two arms on the same line, or a guard or function header from
+the body on that line. Code compiled for coverage therefore has a separate line table entry for each
+branch, with a synthetic line number past the end of the file.
 """
 
 from __future__ import annotations
@@ -18,10 +17,15 @@ from meshc.syntax.walk import children
 
 @dataclass(frozen=True, slots=True)
 class Branch:
-    """One way to go on from line `head`, beginning on `line`; for the body of a function with one
-    clause there is no head, but 0. `message` is the pattern of an arm of `receive`, with its guard,
-    and `owner` the name of what receives; both are empty for others. `start` is where the block of
-    the arm is in the tree; where an `if` has no `else`, its end."""
+    """One branch of the control flow.
+
+    Attributes:
+        head: The line of the branching construct, or 0 for the body of a single-clause function.
+        line: The first line of the branch.
+        start: The span of the branch's block. For a missing `else`, the end of the `if`.
+        message: The pattern and guard of a `receive` arm. Empty for other branches.
+        owner: The definition that contains the `receive`. Empty for other branches.
+    """
 
     head: int
     line: int
@@ -31,13 +35,13 @@ class Branch:
 
 
 def branches(source: Source, module: tree.Module) -> list[Branch]:
-    """All branches of a module, in the order of their places."""
+    """Return all branches of a module, in source order."""
     found = {branch.start: branch for branch in _below(source, module, "")}
     return sorted(found.values(), key=lambda branch: branch.start)
 
 
 def entries(source: Source, module: tree.Module) -> dict[Span, int]:
-    """The number that each branch has in the line table of code that is measured."""
+    """Return the synthetic line number of each branch, keyed by `Branch.start`."""
     first = len(source.line_starts()) + 1
     return {branch.start: first + n for n, branch in enumerate(branches(source, module))}
 
@@ -75,7 +79,7 @@ def _below(source: Source, node: tree.Node, owner: str) -> Iterator[Branch]:
 
 
 def _clauses(source: Source, node: tree.Node) -> Iterator[Branch]:
-    """The clauses of the functions that are defined directly below a node."""
+    """Yield a branch for each clause of a closure or of the functions directly below `node`."""
     named: dict[tuple[str, int], list[tree.Clause]] = {}
     for child in children(node):
         if isinstance(child, tree.FunctionDef):

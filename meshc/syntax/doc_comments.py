@@ -1,4 +1,4 @@
-"""Finds documentation in the comments between two tokens."""
+"""Extraction of doc comments from the gaps between tokens."""
 
 from __future__ import annotations
 
@@ -9,9 +9,9 @@ _LINE_END = re.compile(r"\r\n?|\n")
 
 
 def _comment_lines(gap: str) -> list[str]:
-    """The lines of a gap without block comments, each without its indentation.
+    """Return the lines of a gap, stripped of block comments and indentation.
 
-    A gap is text between two tokens: blanks, line ends and comments only.
+    A gap is the text between two tokens. It contains only whitespace and comments.
     """
     kept: list[str] = []
     pos = 0
@@ -42,9 +42,9 @@ def _block_end(gap: str, mark: int) -> int:
 
 
 def doc_before(gap: str, *, after_token: bool) -> str | None:
-    """The text of the `##` lines directly above the token that ends the gap.
+    """Return the text of the `##` lines at the end of a gap, or None.
 
-    With `after_token`, the first line of the gap belongs to the token before it.
+    If `after_token` is true, the first line is skipped, because it belongs to the preceding token.
     """
     lines = _comment_lines(gap)
     if after_token:
@@ -58,7 +58,7 @@ def doc_before(gap: str, *, after_token: bool) -> str | None:
 
 
 def module_doc(gap: str) -> str | None:
-    """The text of the `##!` lines at the start of a file."""
+    """Return the text of the `##!` lines at the start of a file, or None."""
     found = [_text(line, "##!") for line in _comment_lines(gap) if line.startswith("##!")]
     return "\n".join(found) if found else None
 

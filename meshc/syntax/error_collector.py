@@ -1,4 +1,4 @@
-"""Collects the syntax errors of one file as diagnostics (code P0001)."""
+"""Collection of a file's syntax errors as diagnostics (P0001)."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ MAX_ERRORS = 20
 
 
 class SyntaxErrors:
-    """The errors found so far in one file, in the order found."""
+    """The syntax errors of one file, in the order in which they were reported."""
 
     def __init__(self, source: Source) -> None:
         self.source = source
         self.found: list[Diagnostic] = []
-        # Where reading stopped, when the rest of the file cannot be told from a string.
+        # The offset at which the lexer stopped, if the rest of the file may be inside a string.
         self.unread_from: int | None = None
 
     def report(
@@ -35,8 +35,8 @@ class SyntaxErrors:
     ) -> None:
         """Add an error at the character range `start:end`.
 
-        `label` is the text at the range (the message when empty), `opener` a second place
-        (start, end, text), `help` and `note` lines of advice.
+        `label` is shown at the range and defaults to the message. `opener` is a secondary label, as
+        `(start, end, text)`. `help` and `note` are printed below the source excerpt.
         """
         labels = [Label(Span(opener[0], opener[1]), opener[2])] if opener else []
         self.found.append(
@@ -54,7 +54,7 @@ class SyntaxErrors:
         )
 
     def in_order(self) -> list[Diagnostic]:
-        """The errors by position, one for each position, not more than anyone reads."""
+        """Return at most `MAX_ERRORS` errors, sorted by position, with one per position."""
         seen: set[int] = set()
         result = []
         for diagnostic in sorted(self.found, key=lambda d: d.span):
@@ -64,12 +64,12 @@ class SyntaxErrors:
         return result[:MAX_ERRORS]
 
     def discard_from(self, offset: int) -> None:
-        """Forget errors at or after an offset (the text there is about to be read again)."""
+        """Discard the errors at or after `offset`, because that source will be scanned again."""
         self.found = [d for d in self.found if d.span.start < offset]
 
 
 def unread(source: Source) -> Module:
-    """The tree of a file of which nothing can be read."""
+    """Return an empty AST for a file that cannot be parsed, with all its names marked as lost."""
     return Module(
         Span(0, len(source.text)), (), None, frozenset(re.findall(r"[A-Za-z_]\w*", source.text))
     )

@@ -1,18 +1,16 @@
-"""Makes parsimonious grammars from `grammar.peg`, and keeps the built ones in a cache.
+"""Construction and caching of the parsimonious grammars for `grammar.peg`.
 
-`grammar.peg` speaks of tokens by their spelling; `translate` turns it into parsimonious
-text over kind characters. Two grammars come from it:
+`grammar.peg` refers to tokens by their spelling. `translate` converts it to a parsimonious grammar
+over token kind characters. There are two variants:
 
-* the lean one (`lean_rules`), in which one regular expression swallows a whole expression
-  of plain operands, run by `peg_engine`;
-* the detailed one (`detailed_rules`), run by parsimonious itself, whose packrat cache
-  tells what was expected where a text stopped matching.
+* The lean grammar (`lean_rules`) runs on `peg_engine`. It matches an expression of one-token
+  operands with a single regular expression.
+* The detailed grammar (`detailed_rules`) runs on parsimonious itself. Its packrat cache shows which
+  tokens were expected at a syntax error.
 
-Building a grammar takes about a hundred milliseconds, loading a pickled one a few. Pickles
-live beside the bytecode of this package, or in the user's cache directory when that cannot
-be written; the file name contains a hash of everything the pickle depends on, so a stale
-file is never read. Files are written under another name and renamed, so that a reader
-never sees half of one.
+Building a grammar takes about 100 ms, and unpickling one takes a few. The pickles are stored beside
+this package's bytecode, or in the user's cache directory if that is not writable. The file name
+contains a hash of the pickle's inputs, so a stale file is never read. Files are written atomically.
 """
 
 from __future__ import annotations
@@ -32,12 +30,12 @@ from meshc.syntax.token_kinds import CODE, regex_class
 from meshrt.system.ownership import is_own
 
 _DIRECTORY = os.path.dirname(os.path.abspath(__file__))
-# Whoever installs the package may be the first to use it, and not the only one.
+# The user who creates the cache may not be the only user of this installation.
 _FILE_MODE = 0o644
 
 BINARY_OPERATORS = "|> SLOT or || and && == != < > <= >= .. <> ++ :: + - * / %"
 _PLAIN_OPERANDS = "ID INT FLOAT STR ATOM REGEX true false nil self break continue ERROR"
-# After a plain operand these go on with the expression in a way that is not plain.
+# If one of these follows a one-token operand, the expression needs the full rule.
 _NOT_PLAIN = "( [ { . ? DO_TC"
 
 _EXPRESSIONS = f"""
@@ -55,8 +53,11 @@ binop           = '{BINARY_OPERATORS}'
 
 
 def _simple_regex() -> str:
-    """Plain operands, fields and operators: `a`, `-x.y + 2 * b`. Possessive, since no
-    shorter match could be followed by something that is not plain."""
+    """Return the regex for one-token operands with fields and operators: `a`, `-x.y + 2 * b`.
+
+    The quantifiers are possessive, because a shorter match would end in the middle of an
+    expression.
+    """
     operand = (
         f"{regex_class('- ! not')}*+{regex_class(_PLAIN_OPERANDS)}"
         f"(?:{regex_class('.')}{regex_class('ID')})*+"
@@ -69,7 +70,7 @@ _TOKEN = re.compile(r"\"([^\"]+)\"|'([^']+)'|\b([A-Z][A-Z_]+)\b")
 
 
 def translate(text: str, *, detailed: bool) -> str:
-    """`grammar.peg` as the text of a parsimonious grammar over kind characters."""
+    """Translate `grammar.peg` to the source of a parsimonious grammar over kind characters."""
     text = "\n".join(line for line in text.splitlines() if not line.startswith("#"))
     text = text.replace("@EXPR@", _DETAILED_EXPRESSIONS if detailed else _EXPRESSIONS)
     terminals: dict[str, str] = {}
@@ -92,7 +93,7 @@ def translate(text: str, *, detailed: bool) -> str:
             rules.append(f"{name}= {_simple_regex()}")
             continue
         body = _TOKEN.sub(terminal, body).strip()
-        # A rule that is a single token keeps its own name; an alias would lose it.
+        # Inline the terminal of a single-token rule. As an alias, the rule would lose its name.
         for definition, rule in terminals.items():
             if body == rule:
                 body = definition
@@ -102,7 +103,7 @@ def translate(text: str, *, detailed: bool) -> str:
 
 
 def build(*, detailed: bool) -> peg_engine.Rules:
-    """A stock parsimonious grammar, built from the grammar text."""
+    """Build an unmodified parsimonious grammar from `grammar.peg`."""
     from parsimonious.grammar import Grammar
 
     return dict(Grammar(translate(_grammar_text(), detailed=detailed)))
@@ -115,7 +116,7 @@ def _grammar_text() -> str:
 
 @cache
 def lean_rules() -> peg_engine.Rules:
-    """The grammar for parsing, by rule name."""
+    """Return the rules of the fast grammar that is used for parsing, by name."""
     rules: peg_engine.Rules | None = _load("lean")
     if rules is None:
         rules = peg_engine.accelerate(build(detailed=False))
@@ -125,7 +126,7 @@ def lean_rules() -> peg_engine.Rules:
 
 @cache
 def detailed_rules() -> peg_engine.Rules:
-    """The grammar for explaining errors, by rule name; every token is matched by itself."""
+    """Return the rules of the grammar for error messages, which matches each token separately."""
     rules: peg_engine.Rules | None = _load("detailed")
     if rules is None:
         rules = build(detailed=True)
@@ -137,7 +138,7 @@ def detailed_rules() -> peg_engine.Rules:
 
 
 def _key() -> str:
-    """Changes with everything that a pickle depends on."""
+    """Return a hash of all inputs of a pickled grammar."""
     import parsimonious.expressions as expressions
 
     builders = (
@@ -174,12 +175,12 @@ def _load(name: str) -> Any:
         try:
             with open(path, "rb") as file:
                 if not is_own(os.fstat(file.fileno())):
-                    continue  # a pickle can run code: only from the user or the system
+                    continue  # A pickle can run code, so trust only files of this user or root.
                 rules = pickle.load(file)
             if "chunk" in rules:
                 return rules
         except Exception:
-            # No file, or a damaged pickle, which can raise anything.
+            # The file is missing or corrupt. A corrupt pickle can raise any exception.
             continue
     return None
 

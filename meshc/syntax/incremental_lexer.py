@@ -1,8 +1,8 @@
-"""The tokens of a text that was changed: only the items around the change are read again.
+"""Incremental lexing: after an edit, only the items around the change are scanned again.
 
-An item begins with a word of its own in column 1, outside of strings. What precedes such a place
-tells nothing of what follows, and the other way round, as long as all strings and comments between
-two of them are closed; else the whole text is read.
+An item starts with a definition keyword in column 1, outside any string. The tokens on the two
+sides of such a boundary are independent, provided that all strings and comments between two
+boundaries are closed. Otherwise the whole file is scanned again.
 """
 
 from __future__ import annotations
@@ -21,8 +21,10 @@ _ITEM = kind_set(
 
 
 def rescan(old: str, known: Scan, text: str, problems: SyntaxErrors) -> Scan:
-    """As `scan(text, problems)`, where `known` are the tokens of the text `old`, which had no
-    errors."""
+    """Return the result of `scan(text, problems)`, reusing tokens where possible.
+
+    `known` holds the tokens of the previous source `old`, which must have had no lexical errors.
+    """
     same = common(old, text)
     limit = min(len(old), len(text)) - same
     same_end = common(old[::-1][:limit], text[::-1][:limit])
@@ -35,7 +37,7 @@ def rescan(old: str, known: Scan, text: str, problems: SyntaxErrors) -> Scan:
         last += 1
     if first <= 0 or last >= count:
         return scan(text, problems)
-    # The line end before an item is read with it, for words have other meanings behind one.
+    # Include the newline before the item, because some keywords are lexed differently after it.
     first -= 1
     moved = len(text) - len(old)
     start = known.starts[first]
@@ -67,7 +69,7 @@ def _begins_item(text: str, known: Scan, index: int) -> bool:
 
 
 def common(one: str, other: str) -> int:
-    """How many characters two texts have in common at their beginnings."""
+    """Return the length of the common prefix of two strings."""
     low, high = 0, min(len(one), len(other))
     while low < high:
         middle = (low + high + 1) // 2

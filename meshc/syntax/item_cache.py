@@ -1,8 +1,8 @@
-"""Trees of top-level items that outlive a change of their file.
+"""Cache of the ASTs of top-level items, for incremental parsing.
 
-What an item means to the parser is told by its tokens and the comment above it, so that an item
-whose text is the same has the same tree, at another place perhaps: then the spans in it are moved.
-Later passes recognise what has not changed by the identity of its nodes.
+An item's AST depends only on its tokens and its doc comment. An unchanged item therefore reuses its
+AST, and its spans are shifted if it has moved. Later passes recognize unchanged items by the
+identity of their nodes.
 """
 
 from __future__ import annotations
@@ -22,17 +22,17 @@ if TYPE_CHECKING:
     from meshc.syntax.layout_cache import KnownLayouts
 
 Key = tuple[str, str]
-"""The text of an item from the end of the one before it, and the kinds of its tokens."""
+"""An item's source, starting at the end of the previous item, and its token kinds."""
 
 
 def item_key(text: str, tokens: Tokens, start: int, end: int) -> tuple[str, str]:
-    """What tells whether the item of the tokens `start:end` is as it was (`ItemCache`)."""
+    """Return the `ItemCache` key of the item that consists of the tokens `start:end`."""
     before = tokens.ends[start - 1] if start else 0
     return text[before : tokens.ends[end - 1]], tokens.kinds[start:end]
 
 
 class _Kept:
-    """The statements of an item that begins at `start`; `nodes` are all nodes in them."""
+    """A cached item: its statements, its start offset, and a lazily built list of all its nodes."""
 
     __slots__ = ("nodes", "start", "statements")
 
@@ -42,7 +42,7 @@ class _Kept:
         self.nodes: list[tuple[tree.Node, tuple[str, ...]]] | None = None
 
     def move(self, start: int) -> None:
-        """Let the item begin at another offset."""
+        """Shift all spans so that the item begins at the offset `start`."""
         by = start - self.start
         if not by:
             return
@@ -64,9 +64,12 @@ class _Kept:
 
 
 class ItemCache:
-    """The items of one file as it was parsed last, by what they look like; `scanned` are its
-    tokens, `layouts` what was made of them. While it is parsed again items are taken from here and,
-    with the new ones, put into the next generation."""
+    """The items of a file's most recent parse, keyed by their source.
+
+    A new parse takes items from the previous generation and adds them, together with newly parsed
+    items, to the next generation. `scanned` caches the file's tokens, and `layouts` the output of
+    the layout pass.
+    """
 
     def __init__(self) -> None:
         self.scanned: Scan | None = None
@@ -76,13 +79,15 @@ class ItemCache:
         self._next: dict[Key, list[_Kept]] = {}
 
     def scan(self, source: Source, problems: SyntaxErrors) -> Scan:
-        """All tokens of the file, as `meshc.syntax.lexer.scan` gives them. Nobody may change them
-        but those of test files."""
+        """Return the tokens of the file, like `meshc.syntax.lexer.scan` but incrementally.
+
+        The result is cached, so the caller may modify it only for a test file.
+        """
         text = source.text
         if self._text is None or self.scanned is None:
             self.scanned = scan(text, problems)
         elif self._text != text:
-            # Commands read each text once.
+            # Imported lazily, because one-shot commands never scan a file twice.
             from meshc.syntax.incremental_lexer import rescan
 
             self.scanned = rescan(self._text, self.scanned, text, problems)
@@ -91,13 +96,13 @@ class ItemCache:
         return self.scanned
 
     def begin(self) -> None:
-        """Parse the file from its beginning."""
+        """Start a new parse of the file."""
         for key, items in self._next.items():
             self._last.setdefault(key, []).extend(items)
         self._next = {}
 
     def take(self, key: Key, start: int) -> tuple[tree.Statement, ...] | None:
-        """The statements of an item that looks like this, moved to `start`."""
+        """Return the cached statements for `key`, shifted to the offset `start`, or None."""
         found = self._last.get(key)
         if not found:
             return None
@@ -110,7 +115,7 @@ class ItemCache:
         self._next.setdefault(key, []).append(_Kept(start, statements))
 
     def end(self) -> None:
-        """Forget what is no longer in the file."""
+        """Finish a parse, and evict the items that are no longer in the file."""
         self._last = {}
 
 

@@ -1,8 +1,8 @@
-"""What the layout pass made of a file before it changed.
+"""Incremental layout: reuses the output of the layout pass after an edit.
 
-Where an item begins and nothing is open, what follows is read as at the beginning of a file. So a
-run over a changed text begins at the last such place before the change, and ends at the first one
-behind it from which the file is as it was.
+At an item boundary the stack is empty, so the pass is in the same state as at the start of a file.
+A run over edited source therefore starts at the last boundary before the edit. It stops at the
+first later boundary after which the file is unchanged.
 """
 
 from __future__ import annotations
@@ -15,11 +15,11 @@ from meshc.syntax.lexer import Scan
 from meshc.syntax.tokens import Place, Recovery, Tokens
 
 _AHEAD = 3
-"""So many tokens behind a line end the pass looks at, at most."""
+"""The maximum lookahead of the layout pass after a newline, in tokens."""
 
 
 class KnownLayout(NamedTuple):
-    """A run over a text: what it read, what it wrote, and where items begin."""
+    """A finished layout run: its input, its output and its item boundaries."""
 
     text: str
     scan: Scan
@@ -28,12 +28,14 @@ class KnownLayout(NamedTuple):
 
 
 KnownLayouts = dict[Recovery | None, KnownLayout]
-"""The last runs over a file, by what each was told of its structure."""
+"""The latest runs over a file, keyed by their `recovery` argument."""
 
 
 class Reuse:
-    """What can be taken from an earlier run for that over another text: all before the item that
-    begins at `begin`, and perhaps a `rest`."""
+    """The parts of an earlier run that are still valid for edited source.
+
+    All output before the boundary `begin` is reusable. `rest` returns any reusable suffix.
+    """
 
     def __init__(self, known: KnownLayout, text: str, scan: Scan) -> None:
         self._known = known
@@ -51,17 +53,17 @@ class Reuse:
         self.begin = self.places[-1] if self.places else Place(0, 0, 0)
 
     def _unchanged(self, same: int, blamed: int) -> list[Place]:
-        """The places before which everything is as it was, and sound."""
+        """Return the boundaries that precede both the first change and the first error."""
         old, new = self._known.scan, self._scan
         read = bisect_left(old.ends, same) - _AHEAD
         found = [p for p in self._known.places if p.read <= read and p.written <= blamed]
         end = found[-1].read + _AHEAD if found else 0
-        # Where a text without its closing quote ends depends on what comes behind it.
+        # The extent of an unterminated string depends on the source after it.
         is_same = old.kinds[:end] == new.kinds[:end] and old.ends[:end] == new.ends[:end]
         return found if is_same else []
 
     def before(self) -> tuple[list[str], list[int], list[int], list[tuple[int, int]], list[int]]:
-        """The tokens, items and depths before `begin`."""
+        """Return the output tokens, items and depths before `begin`."""
         tokens, (_, written, items) = self._known.tokens, self.begin
         return (
             list(tokens.kinds[:written]),
@@ -72,7 +74,7 @@ class Reuse:
         )
 
     def rest(self, place: Place) -> tuple[Tokens, list[Place]] | None:
-        """What the run will write from a place on, if that is known, and the places in it."""
+        """Return the cached output and boundaries from `place` on, or None if they are stale."""
         if self._scan.starts[place.read] <= self._rest_from:
             return None
         same = self._by_read.get(place.read - self._further)

@@ -1,13 +1,12 @@
-"""Text to tokens: one compiled regular expression and a stack of string modes.
+"""The lexer: one compiled regular expression and a stack of string modes.
 
-`scan` reads the whole file with one master pattern whose alternatives are told apart by
-their group number. A string without interpolation is one token. A string with
-interpolations becomes `SSTART (STEXT | IOPEN … ICLOSE)* SEND`; while a hole is open, the
-stack holds the quote of its string and the depth of braces around it, so that strings in
-holes in strings nest to any depth up to the limit.
+`scan` reads the whole file with one master pattern, and dispatches on the number of the group that
+matched. A string without interpolation is a single token. A string with interpolations becomes
+`SSTART (STEXT | IOPEN … ICLOSE)* SEND`. For each open interpolation (a *hole*), the stack holds the
+string's quote and the enclosing brace depth, so strings can nest up to `NESTING_LIMIT`.
 
-Scanning never fails. A bad character is reported and skipped; a string that is never
-closed is reported and taken to end with its line, and scanning goes on behind it.
+Scanning never fails. An invalid character is reported and skipped. An unterminated string is
+reported and assumed to end on its first line, and scanning resumes after it.
 """
 
 from __future__ import annotations
@@ -20,9 +19,9 @@ from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.literals import ESCAPE, LiteralError, unicode_value
 from meshc.syntax.token_kinds import CODE, FIELDS, KEYWORDS, NAMES_AFTER_DOT, OPERATORS
 
-# Strings and interpolations inside one another; also the limit of the layout pass.
+# The maximum nesting depth of interpolations. The layout pass uses the same limit.
 NESTING_LIMIT = 200
-# After so many strings that are never closed, the rest of the file is not read.
+# The lexer stops after this many unterminated strings.
 _UNCLOSED_LIMIT = 8
 # The label of every error about a reserved word in place of a name.
 RESERVED_LABEL = "reserved word"
@@ -95,9 +94,9 @@ _IOPEN, _ICLOSE, _BRACE_MAP = CODE["IOPEN"], CODE["ICLOSE"], CODE["%{"]
 _BAD_CHARACTER_HELP = {
     "'": 'strings are written with double quotes: "text"',
     "&": "write `&&` or `and`",
-    "$": '`$` has a meaning only inside strings: "${value}"',
+    "$": '`$` is only valid inside strings: "${value}"',
     "^": "there is no `^` operator; for powers see the Math module",
-    "\\": "an expression goes on in the next line after an operator, without a backslash",
+    "\\": "to continue a line, end it with an operator; no backslash is needed",
     "~": "a regex is written ~r/pattern/",
     "`": 'strings are written with double quotes: "text"',
 }
@@ -124,7 +123,7 @@ def _probable_end(text: str, start: int, end: int) -> int:
 
 
 class _Mode(NamedTuple):
-    """What to go back to when the innermost interpolation closes."""
+    """The lexer state to restore when the innermost interpolation closes."""
 
     quote: str
     depth: int
@@ -132,7 +131,7 @@ class _Mode(NamedTuple):
 
 
 class _Scanner:
-    """The state of one scan; `scan` is the entry."""
+    """The state of one call to `scan`."""
 
     def __init__(self, text: str, problems: SyntaxErrors, unclosed_at: Collection[int]) -> None:
         self.text = text
@@ -142,11 +141,11 @@ class _Scanner:
         self.starts: list[int] = []
         self.ends: list[int] = []
         self.modes: list[_Mode] = []
-        self.depth = 0  # of braces in the innermost interpolation
+        self.depth = 0  # The brace depth inside the innermost interpolation.
         self.unclosed = 0
 
     def run(self) -> None:
-        """Read all tokens. The groups are those of `_MASTER`, the most frequent ones first."""
+        """Scan all tokens. The groups of `_MASTER` are tested in order of frequency."""
         text, modes, unclosed_at = self.text, self.modes, self.unclosed_at
         kinds, starts, ends = self.kinds, self.starts, self.ends
         add_kind, add_start, add_end = kinds.append, starts.append, ends.append
@@ -230,9 +229,11 @@ class _Scanner:
             add_end(pos)
 
     def is_name(self, kind: str, end: int) -> bool:
-        """Whether a keyword is the name of a function or actor here: `monitor(pid)` is an ordinary
-        call, `fn not(self)` defines the method of the trait Not, and only before a name does
-        `supervisor` begin a definition."""
+        """Return whether a keyword is used as the name of a function or actor here.
+
+        `monitor(pid)` is an ordinary call, and `fn not(self)` defines the method of the trait
+        `Not`. `supervisor` starts a definition only if a name follows it.
+        """
         if kind == _SUPERVISOR:
             named = bool(self.kinds) and self.kinds[-1] == _ACTOR
             return named or _WORD_FOLLOWS.match(self.text, end) is None
@@ -240,8 +241,10 @@ class _Scanner:
         return named and _CALL_FOLLOWS.match(self.text, end) is not None
 
     def is_key(self, kind: str, end: int) -> bool:
-        """Whether a keyword is a name before a value: `json { type: "Point" }`. `do:` is what other
-        languages begin a short body with."""
+        """Return whether a keyword is used as a key, as in `json { type: "Point" }`.
+
+        `do:` is excluded, because other languages use it to start a one-line body.
+        """
         return (
             _KEY_FOLLOWS.match(self.text, end) is not None
             and kind != _DO
@@ -250,8 +253,7 @@ class _Scanner:
         )
 
     def is_field(self, end: int) -> bool:
-        """Whether such a word is the name of a struct's field: `type :: String` on a line of its
-        own."""
+        """Return whether a keyword declares a struct field, as in the line `type :: String`."""
         return self.kinds[-1:] in ([_NL], [_DO]) and _TYPE_FOLLOWS.match(self.text, end) is not None
 
     def word_after_dot(self, kind: str, start: int, end: int) -> str:
@@ -260,7 +262,7 @@ class _Scanner:
         if self.ends[-1] != start:
             return kind
         if self.kinds[-2:-1] == [_ID] and self.text[self.starts[-2]].isupper():
-            # Library modules have functions of any name: `Http.json`, `Expr.case`.
+            # Standard library functions can have any name: `Http.json`, `Expr.case`.
             return _ID
         word = self.text[start:end]
         self.problems.report(
@@ -272,21 +274,21 @@ class _Scanner:
         return _ID
 
     def closes_hole(self, brace: str) -> bool:
-        """Whether a brace ends the innermost interpolation; counts those inside of it."""
+        """Return whether `brace` closes the innermost interpolation, and track the brace depth."""
         if brace == "}" and self.depth == 0:
             return True
         self.depth += -1 if brace == "}" else 1
         return False
 
     def close_hole(self, start: int, end: int) -> int:
-        """End the innermost interpolation and read on in its string."""
+        """Close the innermost interpolation, and continue scanning its string."""
         self.add(_ICLOSE, start, end)
         mode = self.modes.pop()
         self.depth = mode.depth
         return self.string_text(end, mode.quote, mode.string_index)
 
     def string_text(self, pos: int, quote: str, string_index: int) -> int:
-        """Read string text up to the closing quote or the next interpolation."""
+        """Scan string text up to the closing quote or next interpolation. Return the new offset."""
         text = self.text
         m = _TEXT[quote].match(text, pos)
         if m is not None and m.end() > pos:
@@ -324,10 +326,10 @@ class _Scanner:
         self.ends.append(end)
 
     def unclosed_string(self, string_index: int) -> int:
-        """Report a string without a closing quote, and return the offset at which to continue.
+        """Report an unterminated string, and return the offset at which to continue.
 
-        A plain string is taken to end in its first line. If that line opens a heredoc, nothing more
-        is read.
+        An ordinary string is assumed to end on its first line. If that line opens a heredoc,
+        scanning stops.
         """
         text = self.text
         inner = self.starts[string_index]
@@ -337,7 +339,7 @@ class _Scanner:
         end = self.line_end(start)
         self.problems.discard_from(start)
         if inner < end and text.startswith('"""', inner):
-            # A heredoc in an interpolation has swallowed the end of the string around it.
+            # A heredoc inside an interpolation has consumed the end of the enclosing string.
             start = inner
         has_heredoc = any(
             at < end and text.startswith('"""', at) and not text.count('"""', at + 3, end)
@@ -393,7 +395,7 @@ class _Scanner:
         digits = self.text[start + 1 : end - 1]
         if digits.lstrip("0") in ("", "1"):
             self.problems.report(
-                f"`|{digits}>` is not a pipe: slots count from 2",
+                f"`|{digits}>` is not a pipe: slot numbers start at 2",
                 start,
                 end,
                 label="slot must be 2 or more",
@@ -411,7 +413,7 @@ class _Scanner:
                 return
 
     def odd_character(self, pos: int) -> int:
-        """A character that no alternative accepts: a letter beyond ASCII, or an error."""
+        """Handle input that `_MASTER` rejects: a non-ASCII identifier or a lexical error."""
         text = self.text
         while text[pos] in " \t":
             pos += 1
@@ -426,7 +428,7 @@ class _Scanner:
                 "a `|` directly before a digit is read as a slot pipe",
                 pos,
                 pos + 1,
-                help="put a blank after `|`",
+                help="add a space after `|`",
             )
             self.add(CODE["|"], pos, pos + 1)
             return pos + 1

@@ -1,4 +1,4 @@
-"""The values of literals: numbers, string escapes, heredoc margins."""
+"""Decoding of literals: numbers, string escapes and heredoc margins."""
 
 from __future__ import annotations
 
@@ -23,19 +23,19 @@ SIMPLE_ESCAPES: Final = {
 }
 _BLANKS: Final = " \t"
 _BASES: Final = {"x": (16, "hexadecimal"), "b": (2, "binary"), "o": (8, "octal")}
-# No 64-bit number has more significant digits in any base; int() refuses very long texts.
+# No 64-bit number has more significant digits in any base, and int() rejects very long strings.
 _MAX_DIGITS: Final = 70
 
 
 class LiteralError(Exception):
-    """A literal without a value; the message is for the user."""
+    """An invalid literal. The message is shown to the user."""
 
 
 def int_value(word: str, *, negative: bool = False) -> int:
-    """Return the value of an integer token, negated if a minus belongs to it.
+    """Return the value of an integer token, negated if `negative` is true.
 
-    Raises LiteralError if it does not fit into 64 bits, has no digits, or has a digit that its base
-    lacks.
+    Raises LiteralError if it does not fit in 64 bits, has no digits, or has a digit that is invalid
+    in its base.
     """
     base, digits = 10, word
     if word[:1] == "0" and word[1:2].lower() in _BASES:
@@ -97,7 +97,7 @@ def _decode(match: re.Match[str]) -> str:
 
 
 def unquoted(token: str) -> tuple[str, bool]:
-    """The raw text of a string token, and whether it is a heredoc."""
+    """Return a string token's text without its quotes, and whether it is a heredoc."""
     if token.startswith('"""') and token.endswith('"""') and len(token) >= 6:
         return token[3:-3], True
     return token[1:].removesuffix('"'), False
@@ -106,11 +106,11 @@ def unquoted(token: str) -> tuple[str, bool]:
 def heredoc_segments(raw: Sequence[str]) -> list[str]:
     """Return the text segments of a heredoc, decoded and without their margin.
 
-    `raw` are the segments between interpolations (empty ones included), so there is one
-    more than there are interpolations. The margin is the indentation of the last line. One
-    newline after the opening quotes and a blank last line are not part of the value. The
-    margin is removed only where a line begins; an interpolation is an opaque character.
-    Escapes are decoded last, so an escaped space or newline is never removed.
+    `raw` holds the segments around the interpolations, including empty ones, so it has one more
+    entry than there are interpolations. The margin is the indentation of the last line. It is
+    removed only at the start of a line, and an interpolation counts as a non-space character. A
+    newline directly after the opening quotes and a whitespace-only last line are dropped. Escapes
+    are decoded last, so an escaped space or newline is never removed.
     """
     margin = _indentation(_last_line_start(raw))
     pieces = [segment.split("\n") for segment in raw]
@@ -132,7 +132,7 @@ def heredoc_segments(raw: Sequence[str]) -> list[str]:
 
 
 def _last_line_start(raw: Sequence[str]) -> str:
-    """The text at the start of the last line, up to the first interpolation in it."""
+    """Return the last line of a heredoc, up to its first interpolation."""
     for segment in reversed(raw):
         if "\n" in segment:
             return segment[segment.rindex("\n") + 1 :]

@@ -1,5 +1,8 @@
-"""How deep programs may be nested: passes recurse over trees, which needs a higher limit than
-Python's own; where even that is not enough, the deepest place of the tree is reported."""
+"""Recursion limits for deeply nested programs.
+
+Compiler passes recurse over the AST, so they need a higher limit than Python's default. If a
+program exceeds even that, the compiler reports an error at the most deeply nested node.
+"""
 
 from __future__ import annotations
 
@@ -12,13 +15,13 @@ from meshc.syntax.tree import Span
 from meshc.syntax.walk import children
 
 ORIGINAL_LIMIT = sys.getrecursionlimit()
-"""That of programs, and of `compile()`, whose C code trusts it to protect the stack."""
+"""The limit for running programs and for `compile()`, which relies on it to protect the C stack."""
 TREE_LIMIT = 60_000
 
 
 @contextmanager
 def recursion_limit(limit: int) -> Iterator[None]:
-    """Another limit for the time of a `with` block, or of the calls of a function."""
+    """Set Python's recursion limit temporarily. Use as a context manager or a decorator."""
     before = sys.getrecursionlimit()
     sys.setrecursionlimit(limit)
     try:
@@ -28,7 +31,7 @@ def recursion_limit(limit: int) -> Iterator[None]:
 
 
 def deepest(root: tree.Node) -> Span:
-    """The span of the first of the nodes that are furthest from the root."""
+    """Return the span of the most deeply nested node, or of the first one if there is a tie."""
     found, depth = root, 0
     stack: list[tuple[tree.Node, int]] = [(root, 0)]
     while stack:

@@ -1,9 +1,9 @@
-"""Source text to syntax tree.
+"""The parser driver: converts source text to an AST.
 
-The tokens of a file are cut into items by the layout pass. Each item is matched by the
-lean grammar and turned into tree nodes at once, so that the packrat cache never holds more
-than one item and an error stays inside its item. When anything is wrong, `recover` reads
-the file again with more care; a file without errors never pays for it.
+The layout pass splits a file's tokens into items. Each item is matched by the lean grammar and
+converted to AST nodes immediately. The packrat cache therefore holds only one item at a time, and
+an error affects only its own item. After any error, `recovery.reparse` parses the file again in a
+slower, error-tolerant mode, so valid files never pay for error recovery.
 """
 
 from __future__ import annotations
@@ -29,8 +29,10 @@ from meshc.syntax.tree import Module, Span
 
 
 class ConcreteTree(NamedTuple):
-    """A file without syntax errors: its tree, and how that is written, which the tree drops: the
-    tokens, and a `chunk` of the grammar for each of the tokens' items."""
+    """The AST of a valid file together with its concrete syntax.
+
+    `chunks` holds one `chunk` parse node for each of `tokens.items`.
+    """
 
     module: Module
     tokens: Tokens
@@ -39,7 +41,7 @@ class ConcreteTree(NamedTuple):
 
 @recursion_limit(TREE_LIMIT)
 def parse_concrete(source: Source) -> ConcreteTree | None:
-    """The tree of a file and how it is written, or None when the file has syntax errors."""
+    """Return the AST and concrete syntax of a file, or None if it has syntax errors."""
     problems = SyntaxErrors(source)
     chunks: list[Node] = []
     try:
@@ -52,12 +54,7 @@ def parse_concrete(source: Source) -> ConcreteTree | None:
 
 @recursion_limit(TREE_LIMIT)
 def parse_source(source: Source, kept: ItemCache | None = None) -> tuple[Module, list[Diagnostic]]:
-    """The tree of one file and its syntax errors, sorted by position.
-
-    There is always a tree; where an error was found it lacks an item or has an ErrorExpr. With
-    `kept`, which the same file was parsed with before, items that are as they were keep their
-    trees.
-    """
+    """Parse a file, and return its AST and its syntax errors. See `meshc.syntax.parse`."""
     problems = SyntaxErrors(source)
     try:
         tokens, structure = _laid_out(source, problems, kept)
@@ -77,7 +74,7 @@ def parse_source(source: Source, kept: ItemCache | None = None) -> tuple[Module,
 def _laid_out(
     source: Source, problems: SyntaxErrors, kept: ItemCache | None = None
 ) -> tuple[Tokens, Recovery]:
-    """The tokens of a file, and what is wrong with its structure."""
+    """Run the lexer and the layout pass. Return the tokens and any delimiter imbalance."""
     scanned = scan(source.text, problems) if kept is None else kept.scan(source, problems)
     mark_test_words(source, scanned)
     known = kept.layouts if kept is not None else None
@@ -91,8 +88,11 @@ def _parse_valid(
     chunks: list[Node] | None = None,
     kept: ItemCache | None = None,
 ) -> tuple[Module, Tokens] | None:
-    """The tree and `tokens` of a file without syntax errors; None or problems when it has some.
-    The grammar's nodes go to `chunks`; they take too much memory to be kept for nothing."""
+    """Parse without error recovery, and return the AST and `tokens`.
+
+    On a syntax error, the result is None or the error is added to `problems`. Parse nodes use a lot
+    of memory, so they are retained only if the caller passes a `chunks` list.
+    """
     text = source.text
     if problems.found:
         return None

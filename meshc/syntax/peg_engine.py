@@ -1,17 +1,16 @@
-"""A lean matching engine under a parsimonious grammar over kind strings.
+"""A fast PEG matcher for parsimonious grammars over strings of token kinds.
 
-`match_core` is the method that parsimonious documents for Expression subclasses to
-override. `accelerate` computes FIRST sets (the kinds that can start a match) from the
-Expression tree of an ordinary Grammar and gives every Expression a subclass of its own
-class with a leaner `match_core`:
+`accelerate` computes the FIRST set of each `Expression`, which is the set of token kinds that can
+start a match. It then switches each `Expression` to a subclass with a faster `match_core`, the
+method that parsimonious documents for overriding:
 
-* a choice looks only at the members that can start with the current kind, and returns the
-  chosen member's node itself, without a node around it;
-* `x?` and `x*` do not enter `x` when the current kind cannot start it;
-* only the rules in `MEMOISED`, through which all recursion passes, are cached.
+* A choice tries only the alternatives that can start with the current token. It returns the node of
+  the chosen alternative, without a wrapper node.
+* `x?` and `x*` skip `x` if it cannot start with the current token.
+* Only the rules in `MEMOISED` are memoized. All recursion passes through them.
 
-There is no error tracking: a text that does not match is matched again by the stock
-engine. Texts must end in the EOF kind, so that `text[pos]` never runs off the end.
+The matcher does not track errors, so input that fails is matched again by parsimonious' own engine.
+The input must end with the EOF kind, so that `text[pos]` is always in range.
 """
 
 from __future__ import annotations
@@ -57,7 +56,7 @@ class LeanEmpty(Literal):  # type: ignore[misc]
 
 
 class LeanSet(Regex):  # type: ignore[misc]
-    """A regular expression that is one class of kinds."""
+    """A regular expression that consists of a single character class."""
 
     __slots__ = ()
 
@@ -159,7 +158,7 @@ class MemoOneOf(LeanOneOf):
 
 
 def expressions_of(rules: Rules) -> list[Expression]:
-    """All Expressions reachable from the rules."""
+    """Return all expressions that are reachable from the rules."""
     seen: dict[int, Expression] = {}
     todo = list(rules.values())
     while todo:
@@ -171,10 +170,10 @@ def expressions_of(rules: Rules) -> list[Expression]:
 
 
 def first_sets(expressions: Iterable[Expression]) -> dict[int, _First]:
-    """For every Expression, by id: the kinds it can start with, and whether it can be empty.
+    """Return the FIRST set and nullability of each expression, keyed by `id`.
 
-    The least fixed point of the usual equations for LL(1) grammars. A lookahead at the
-    front of a sequence narrows its set.
+    The result is the least fixed point of the usual equations for LL(1) grammars. A lookahead at
+    the start of a sequence narrows the sequence's set.
     """
     expressions = list(expressions)
     info: dict[int, _First] = {id(e): (frozenset(), False) for e in expressions}
@@ -221,7 +220,7 @@ def _sequence_first(members: Iterable[Expression], info: dict[int, _First]) -> _
         first |= starts
         if not empty:
             return first & gate, False
-    # Nothing but lookaheads and possibly empty parts: any kind may follow.
+    # The sequence has only lookaheads and nullable members, so it can match the empty string.
     return (first & gate) if first else gate, True
 
 
@@ -268,7 +267,7 @@ def _lean_class(e: Expression) -> type[Any]:
 
 
 def accelerate(rules: Rules) -> Rules:
-    """Turn the Expressions of a stock grammar into lean ones, in place."""
+    """Convert the expressions of a parsimonious grammar to the fast subclasses, in place."""
     expressions = expressions_of(rules)
     info = first_sets(expressions)
     shared: dict[frozenset[str], frozenset[str]] = {}
@@ -280,7 +279,7 @@ def accelerate(rules: Rules) -> Rules:
 
 
 def link(rules: Rules) -> Rules:
-    """Bind the methods that matching calls; they are not part of a pickle."""
+    """Cache the bound methods and dispatch tables used in matching, which are not pickled."""
     for e in expressions_of(rules):
         if isinstance(e, LeanRegex):
             e.matcher = e.re.match

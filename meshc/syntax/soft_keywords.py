@@ -1,7 +1,7 @@
-"""The words of test files: `test`, `describe`, `setup`, `teardown` and `assert_receive`.
+"""Soft keywords of test files: `test`, `describe`, `setup`, `teardown` and `assert_receive`.
 
-They are words only where they begin a statement of a `*.test.mpl` file and what follows fits;
-everywhere else they are names like any other, so that `test(3)` calls a program's own function.
+These are keywords only at the start of a statement in a `*.test.mpl` file, and only if the right
+tokens follow. Elsewhere they are ordinary identifiers, so `test(3)` calls a user-defined function.
 """
 
 from __future__ import annotations
@@ -12,10 +12,10 @@ from meshc.syntax.lexer import Scan
 from meshc.syntax.token_kinds import CODE, kind_set
 
 ASSERT_RECEIVE_MS = 100
-"""How long `assert_receive` waits where nothing is said, in milliseconds."""
+"""The default timeout of `assert_receive`, in milliseconds."""
 
 RECEIVE_MISSED = "assert_receive missed"
-"""What records that `assert_receive` got no message: a name that no program can write."""
+"""The function that records a timeout of `assert_receive`. The name is not a valid identifier."""
 
 _ID, _DO, _LP, _RP, _STR = (CODE[n] for n in ("ID", "do", "(", ")", "STR"))
 _SSTART = CODE["SSTART"]
@@ -30,17 +30,17 @@ TEST_WORDS = tuple(_WORDS)
 _BEFORE = kind_set("NL ; do -> else")
 _NOT_IN_LABEL = kind_set("; EOF")
 _OPEN, _CLOSE = kind_set("( SSTART IOPEN"), kind_set(") SEND ICLOSE")
-# What no pattern begins with: the name is used as a name.
+# No pattern starts with these tokens, so an `assert_receive` before them is an identifier.
 _NO_PATTERN = kind_set("= . :: NL ; EOF , + * / |>")
 
 
 def is_test_file(path: str) -> bool:
-    """Whether the file at `path` holds tests, by its name."""
+    """Return whether `path` is the name of a test file."""
     return path.endswith(TEST_SUFFIX)
 
 
 def mark_test_words(source: Source, scan: Scan) -> None:
-    """Give the words that begin a form of test files kinds of their own, in place."""
+    """Change the token kinds of the soft keywords in a test file, in place."""
     if not is_test_file(source.path):
         return
     kinds = scan.kinds
@@ -53,7 +53,7 @@ def mark_test_words(source: Source, scan: Scan) -> None:
 
 
 def _is_labelled_block(kinds: list[str], at: int) -> bool:
-    """Whether a label, in parentheses or not, and `do` stand at `at`."""
+    """Return whether token `at` starts an optionally parenthesized label followed by `do`."""
     if kinds[at] == _STR:
         return kinds[at + 1] == _DO
     if kinds[at] not in (_LP, _SSTART):

@@ -1,9 +1,9 @@
-"""Which calls stand in tail position: nothing of the function is left to do behind them.
+"""Tail call detection.
 
-Tail positions are the last expression of a block, both branches of `if`, the bodies of
-`case` and `receive` arms and of `after`, the operand of `return`, and what follows the last `and`
-or `or`. Calls inside loops do not count (they would have to leave the loop), nor do those inside
-closures.
+The tail positions are the last expression of a block, both branches of `if`, the bodies of `case`
+and `receive` arms and of `after`, the operand of `return`, and the right operand of the last `and`
+or `or`. Calls inside closures do not count. Neither do calls inside loops, which would have to exit
+the loop first.
 """
 
 from __future__ import annotations
@@ -17,8 +17,10 @@ from meshc.syntax.walk import children
 def tail_callees(
     body: tree.Block, behind: Callable[[tree.Binary], bool] | None = None
 ) -> Iterator[tree.Expr]:
-    """What the calls and pipes in tail position of `body` call, as it is written. `behind` tells
-    further operations whose right operands count as such."""
+    """Yield the callee expressions of the calls and pipes in tail position of `body`.
+
+    If the predicate `behind` accepts a binary operation, its right operand is a tail position too.
+    """
     # (node, in tail position, inside a loop)
     stack: list[tuple[tree.Node, bool, bool]] = [(body, True, False)]
     while stack:

@@ -1,12 +1,12 @@
-"""Token kinds, one character each.
+"""Token kinds, each encoded as one character.
 
-A token stream is an ordinary string of kind characters beside two lists of offsets. The
-grammar is written over that string, so that regular expressions work on it and the
-positions of parsimonious nodes are token indices.
+A token stream is a string of kind characters, with two parallel lists of offsets. The grammar
+matches that string, so it can use regular expressions, and the positions of parse nodes are token
+indices.
 
-A kind has a name: the spelling for keywords and operators (`if`, `|>`), a word in capitals
-for everything else (`ID`, `INT`, `NL`). Single-character operators stand for themselves
-where that is harmless in a regular expression; the rest get letters.
+Each kind has a name. Keywords and operators are named by their spelling (`if`, `|>`), and other
+tokens by an upper-case word (`ID`, `INT`, `NL`). A single-character operator is its own code where
+that is safe in a regular expression. The other kinds are assigned letters and digits.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ KEYWORDS: Final = (
 NAMES_AFTER_DOT: Final = frozenset(
     ("self", "monitor", "spawn", "link", "send", "where", "call", "cast", "not", "from", "json")
 )
-"""Reserved words that are plain names there."""
+"""Reserved words that are ordinary identifiers after a dot."""
 
 FIELDS: Final = frozenset(
     (
@@ -34,7 +34,7 @@ FIELDS: Final = frozenset(
         *("service", "struct", "trait", "type", "when", "with"),
     )
 )
-"""Reserved words that structs may have as fields, since others name the members of JSON so."""
+"""Reserved words that are allowed as struct fields, because they are common keys in JSON."""
 
 # fmt: off
 OPERATORS: Final = (
@@ -44,10 +44,14 @@ OPERATORS: Final = (
 )
 # fmt: on
 
-# FN: the `fn`/`def` of a definition; DO_TC: the `do` of a trailing closure; ELIF: an `else`
-# directly before `if`; ARROW_NL: an arrow at the end of a line; FROM: `from` that starts an
-# import; FOREIGN: the `@` of `@python`; ERROR: stands for source text that was reported and cut
-# out; TEST, SETUP: `test` or `describe`, `setup` or `teardown`, and ASSERT_RECEIVE, in test files.
+# FN: the `fn` or `def` of a definition.
+# DO_TC: the `do` of a trailing closure.
+# ELIF: an `else` directly before `if`.
+# ARROW_NL: an arrow at the end of a line.
+# FROM: a `from` that starts an import.
+# FOREIGN: the `@` of `@python`.
+# ERROR: a placeholder for source that error recovery removed.
+# TEST (`test`, `describe`), SETUP (`setup`, `teardown`), ASSERT_RECEIVE: only in test files.
 # fmt: off
 CLASSES: Final = (
     "ID", "INT", "FLOAT", "STR", "ATOM", "REGEX", "SSTART", "STEXT", "SEND", "IOPEN", "ICLOSE",
@@ -56,7 +60,7 @@ CLASSES: Final = (
 )
 # fmt: on
 
-# Characters with a meaning in regular expressions or in grammar text.
+# Characters that are special in regular expressions or in parsimonious' grammar syntax.
 _AWKWARD: Final = frozenset("\\^]-[\"'")
 _MNEMONIC: Final = {"ID": "i", "INT": "n", "FLOAT": "f", "STR": "s", "NL": "_"}
 
@@ -124,18 +128,18 @@ _PRETTY: Final = {
 
 
 def kind_set(names: str) -> frozenset[str]:
-    """The kind characters of space-separated kind names."""
+    """Return the kind characters for a space-separated list of kind names."""
     return frozenset(CODE[name] for name in names.split())
 
 
 def pretty(kind: str) -> str:
-    """How a kind is called in a message."""
+    """Return the description of a token kind for error messages."""
     name = NAME[kind]
     return _PRETTY.get(name) or f"`{name}`"
 
 
 def regex_class(names: str) -> str:
-    """A regular-expression class that matches any of the named kinds."""
+    """Return a regex character class that matches any of the named kinds."""
     return "[" + "".join(_escaped(CODE[name]) for name in names.split()) + "]"
 
 

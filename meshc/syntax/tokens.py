@@ -6,18 +6,21 @@ from typing import NamedTuple
 
 
 class Recovery(NamedTuple):
-    """What the first run found: blocks or brackets left open, ends that close nothing."""
+    """The result of the first layout run: whether it found unclosed delimiters or extra `end`s."""
 
     unclosed: bool
     surplus: bool
 
 
 class Tokens(NamedTuple):
-    """Tokens after layout.
+    """The output of the layout pass.
 
-    `kinds` is a string, `starts` and `ends` are character offsets. `items` are half-open
-    token ranges. `depths`, the stack depth behind every token, is empty unless recovering;
-    `blamed` are the tokens at which this pass has reported an error.
+    Attributes:
+        kinds: One kind character per token.
+        starts, ends: The character offsets of each token.
+        items: The half-open token range of each top-level item.
+        depths: The stack depth after each token. Empty except during error recovery.
+        blamed: The indices of the tokens at which the pass reported an error.
     """
 
     kinds: str
@@ -29,8 +32,7 @@ class Tokens(NamedTuple):
 
 
 class Place(NamedTuple):
-    """Where an item begins: how many tokens were read, how many written, and how many items were
-    done."""
+    """An item boundary, as the number of input tokens, output tokens and items before it."""
 
     read: int
     written: int

@@ -1,4 +1,4 @@
-"""Generic walks over the tree."""
+"""Generic AST traversal and rewriting."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _WITHOUT_NODES = frozenset(
 
 
 def _field_names(cls: type) -> tuple[str, ...]:
-    """The fields that may hold nodes, as their annotations tell."""
+    """Return the names of the fields whose annotations allow them to contain nodes."""
     names = _FIELDS.get(cls)
     if names is None:
         names = _FIELDS[cls] = tuple(
@@ -29,7 +29,7 @@ def _field_names(cls: type) -> tuple[str, ...]:
 
 
 def children(node: tree.Node) -> list[tree.Node]:
-    """The nodes directly below `node`, in source order."""
+    """Return the direct children of `node`, in source order."""
     found: list[tree.Node] = []
     for name in _FIELDS.get(node.__class__) or _field_names(node.__class__):
         value = getattr(node, name)
@@ -41,7 +41,7 @@ def children(node: tree.Node) -> list[tree.Node]:
 
 
 def descendants(node: tree.Node) -> Iterator[tree.Node]:
-    """`node` and all nodes below it."""
+    """Yield `node` and all its descendants."""
     stack = [node]
     while stack:
         at = stack.pop()
@@ -58,8 +58,7 @@ def _add(items: tuple[object, ...], found: list[tree.Node]) -> None:
 
 
 def rebuilt(node: N, change: Callable[[Any], Any]) -> N:
-    """`node` with `change` applied to the nodes directly below it; the same object when that
-    changes nothing."""
+    """Return a copy of `node` with `change` applied to each child, or `node` if none changed."""
     facts: dict[str, Any] = {}
     for spec in fields(node):
         value = getattr(node, spec.name)
@@ -70,7 +69,7 @@ def rebuilt(node: N, change: Callable[[Any], Any]) -> N:
 
 
 def mapped(value: Any, change: Callable[[Any], Any]) -> Any:
-    """A field of a node with `change` applied to the nodes in it, at any depth of tuples."""
+    """Apply `change` to the nodes in a field value, including those in nested tuples."""
     if isinstance(value, tree.Node):
         return change(value)
     if value.__class__ is tuple:

@@ -1,4 +1,4 @@
-" Made from the tables of the lexer by meshc.tools.highlighting.vim.
+" Generated from the lexer tables by meshc.tools.highlighting.vim.
 if exists("b:current_syntax")
   finish
 endif

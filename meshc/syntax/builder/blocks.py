@@ -32,12 +32,12 @@ _ID, _SEMI, _NL = CODE["ID"], CODE[";"], CODE["NL"]
 
 
 def build_block(cx: TreeBuilder, n: Node) -> Block:
-    """The Block of a `stmts` node."""
+    """Build the `Block` for a `stmts` node."""
     return build_statements(cx, n.start, n.children)
 
 
 def build_statements(cx: TreeBuilder, at: int, lines: list[Node]) -> Block:
-    """A Block of `sep` and item nodes; `at` is the token where it begins."""
+    """Build a `Block` from `sep` and item nodes. `at` is the index of its first token."""
     statements = []
     first = last = None
     for line in lines:
@@ -62,7 +62,7 @@ def build_do_block(cx: TreeBuilder, n: Node) -> Block:
 
 
 def build_expression_block(cx: TreeBuilder, n: Node) -> Block:
-    """An expression as the body of an arm or a closure."""
+    """Wrap an expression in a `Block`, for use as the body of an arm or a closure."""
     return Block(cx.span(n), (cx.walk(n),))
 
 
@@ -80,7 +80,7 @@ def _arm_lines(cx: TreeBuilder, n: Node) -> Block:
 
 
 def _body(cx: TreeBuilder, n: Node) -> Block:
-    """The body behind an arrow: `"->" x` or `ARROW_NL x`."""
+    """Build the body that follows an arrow: `"->" x` or `ARROW_NL x`."""
     content = n.children[1]
     if content.expr.name in ("do_block", "lines", "arm_lines"):
         block: Block = cx.walk(content)
@@ -89,7 +89,7 @@ def _body(cx: TreeBuilder, n: Node) -> Block:
 
 
 def _bare_span(cx: TreeBuilder, n: Node) -> Span:
-    """The span of a node without the separators at its end."""
+    """Return the span of a node, excluding trailing separators."""
     end = n.end
     while cx.kinds[end - 1] in (_NL, _SEMI):
         end -= 1
@@ -147,11 +147,11 @@ def _closure_params(cx: TreeBuilder, n: Node) -> tuple[Param, ...]:
 
 
 def build_guard(cx: TreeBuilder, n: Node) -> Expr | None:
-    """The expression of `guard?`."""
+    """Build the condition of a `guard?` node, or return None if the guard is absent."""
     return cx.walk(n.children[0].children[1]) if n.children else None
 
 
-# ------------------------------------------------------------ control
+# ------------------------------------------------------------ control flow
 
 
 @rule("if")
@@ -217,7 +217,7 @@ def _for(cx: TreeBuilder, n: Node) -> Expr:
             cx.problem(
                 binding,
                 "expected a loop variable, `(a, b)` or `{key, value}`",
-                help="take each element apart with `let` or `case` in the body",
+                help="destructure each element with `let` or `case` in the loop body",
             )
     return For(
         cx.span(n),

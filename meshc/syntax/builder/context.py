@@ -58,11 +58,11 @@ class TreeBuilder:
         self.problems = problems
 
     def walk(self, n: Node) -> Any:
-        """The tree node of a parse node."""
+        """Build the AST node for a parse node."""
         return RULES[n.expr.name](self, n)
 
     def optional(self, n: Node) -> Any:
-        """The tree node of `x?`, or None."""
+        """Build the AST node for an optional `x?`, or return None if it is absent."""
         children = n.children
         if not children:
             return None
@@ -70,7 +70,7 @@ class TreeBuilder:
         return RULES[child.expr.name](self, child)
 
     def word(self, index: int) -> str:
-        """The source text of a token."""
+        """Return the source text of a token."""
         return self.text[self.starts[index] : self.ends[index]]
 
     def token_span(self, index: int) -> Span:
@@ -83,7 +83,7 @@ class TreeBuilder:
         return Span(self.starts[start], self.ends[end - 1])
 
     def spread(self, n: Node) -> list[Any]:
-        """The tree nodes of a rule `x x_more* …`, where `x_more = "," x`."""
+        """Build the AST nodes of a comma-separated list: `x x_more*`, where `x_more = "," x`."""
         first, more = n.children[0], n.children[1]
         result = [RULES[first.expr.name](self, first)]
         for m in more.children:
@@ -95,7 +95,7 @@ class TreeBuilder:
         return self.spread(n.children[0]) if n.children else []
 
     def words(self, n: Node) -> list[int]:
-        """The token indices of the names in a `names` node."""
+        """Return the token indices of the names in a `names` node."""
         return [n.start] + [more.children[1].start for more in n.children[1].children]
 
     def optional_words(self, n: Node) -> list[int]:
@@ -131,6 +131,6 @@ class TreeBuilder:
             return 0.0
 
     def string_at(self, index: int) -> str:
-        """The value of a string token in an expression."""
+        """Return the decoded value of a string token in an expression."""
         raw, heredoc = literals.unquoted(self.word(index))
         return literals.heredoc_segments([raw])[0] if heredoc else literals.unescape(raw)

@@ -1,8 +1,7 @@
 """Builder rules for expressions. Expressions that contain blocks are in `blocks`.
 
-Operators arrive as a flat list of operands and operators and are folded by precedence with
-the two stacks of Dijkstra's shunting-yard algorithm; all binary operators but `::` are
-left-associative.
+The grammar parses operators and operands as a flat list. Dijkstra's shunting-yard algorithm then
+folds the list by precedence. All binary operators except `::` are left-associative.
 """
 
 from __future__ import annotations
@@ -59,7 +58,7 @@ _SELF, _ATOM, _REGEX, _NIL = CODE["self"], CODE["ATOM"], CODE["REGEX"], CODE["ni
 _TRUE, _FALSE, _SPAWN, _SEND = CODE["true"], CODE["false"], CODE["spawn"], CODE["send"]
 _BREAK, _CONTINUE = CODE["break"], CODE["continue"]
 
-# An expression with its extent in the text, which includes parentheses around it.
+# An expression with its start and end offsets, which include any enclosing parentheses.
 _Operand = tuple[Expr, int, int]
 
 
@@ -67,7 +66,7 @@ _Operand = tuple[Expr, int, int]
 
 
 def _operand(cx: TreeBuilder, index: int) -> Expr:
-    """A one-token expression."""
+    """Build an expression that consists of a single token."""
     kind = cx.kinds[index]
     start, end = cx.starts[index], cx.ends[index]
     span = Span(start, end)
@@ -98,7 +97,7 @@ def _operand(cx: TreeBuilder, index: int) -> Expr:
 
 
 def _negated(cx: TreeBuilder, minus: int, index: int) -> Expr:
-    """`-` directly before a number that is nothing but a number."""
+    """Build a negative literal from a `-` token and the number directly after it."""
     span = Span(cx.starts[minus], cx.ends[index])
     if cx.kinds[index] == _INT:
         return Int(span, cx.int_at(index, negative=True))
@@ -115,7 +114,7 @@ def _prefixed(cx: TreeBuilder, prefixes: list[int], operand: Expr, end: int) -> 
 
 @rule("simple")
 def _simple(cx: TreeBuilder, n: Node) -> Expr:
-    """Plain operands with prefix operators, fields and binary operators."""
+    """Build an expression of one-token operands, field accesses and operators."""
     index, end = n.start, n.end
     if end - index == 1:
         return _operand(cx, index)
@@ -192,13 +191,13 @@ def _reduce(cx: TreeBuilder, values: list[_Operand], operator: int) -> None:
     left, start, _ = values.pop()
     kind = cx.kinds[operator]
     if kind in _PIPES and isinstance(right, Call) and right_start < right.span.start:
-        # A call in parentheses is a value like any other: what it gives is called.
+        # A parenthesized call is an ordinary value, so the pipe calls its result.
         right = Call(Span(right_start, end), right, (), (), False)
     span, op_span = Span(start, end), cx.token_span(operator)
     if kind == _PIPE:
         expr: Expr = Pipe(span, left, right, 1, op_span)
     elif kind == _SLOT:
-        # An absurdly long number cannot be an argument position: any big one will do.
+        # Truncate very long slot numbers. They are out of range either way.
         slot = int(cx.word(operator)[1:-1][:9])
         expr = Pipe(span, left, right, max(slot, 1), op_span)
     else:
@@ -261,7 +260,7 @@ def _call(cx: TreeBuilder, span: Span, callee: Expr, n: Node) -> Expr:
 
 
 def _arguments(cx: TreeBuilder, n: Node) -> tuple[tuple[Expr, ...], tuple[FieldInit, ...], bool]:
-    """The arguments of a `call` node, and whether the last is a trailing closure."""
+    """Return a call's positional and keyword arguments, and whether it has a trailing closure."""
     _, listed, _, trailing = n.children
     args: list[Expr] = []
     keywords: list[FieldInit] = []
@@ -295,7 +294,7 @@ def _actor_call(cx: TreeBuilder, n: Node) -> Expr:
     if kind != _SPAWN:
         return Link(cx.span(n), args)
     if not args:
-        cx.problem(n, "`spawn` needs the actor to start", help="spawn(actor, arguments…)")
+        cx.problem(n, "`spawn` needs an actor as its first argument", help="spawn(actor, arguments…)")
         return ErrorExpr(cx.span(n))
     return Spawn(cx.span(n), args[0], args[1:])
 
@@ -306,7 +305,7 @@ def _field(cx: TreeBuilder, n: Node) -> FieldInit:
 
 
 def _struct_fields(cx: TreeBuilder, n: Node) -> tuple[FieldInit, ...]:
-    """The fields of a `struct_body` node."""
+    """Build the fields of a `struct_body` node."""
     return tuple(cx.optional_spread(n.children[1]))
 
 

@@ -49,7 +49,7 @@ _SCHEMA_VALUES = {
     "has_one": ("an atom", frozenset({_ATOM})),
 }
 _RELATIONS = frozenset({"belongs_to", "has_many", "has_one"})
-# What `@cluster` without a number means.
+# The count that `@cluster` has when no number is written.
 _DEFAULT_CLUSTER_COUNT = 2
 
 
@@ -97,7 +97,7 @@ def _glob_import(cx: TreeBuilder, n: Node, path: tuple[str, ...]) -> None:
     module = ".".join(path)
     cx.problem(
         n,
-        "glob imports are not allowed: name what you import",
+        "glob imports are not allowed: list the names to import",
         label="expected names",
         help=f"write `from {module} import name, Other`",
     )
@@ -131,7 +131,7 @@ def _fn_def(cx: TreeBuilder, n: Node) -> FunctionDef:
 
 
 def _python_code(cx: TreeBuilder, n: Node, parameters: tuple[str, ...] | None = None) -> PythonCode:
-    """What `@python("…", :option)` says."""
+    """Build the `PythonCode` node for a `@python("…", :option)` decorator."""
     text = n.start + 3
     options = tuple(cx.word(option.start + 1)[1:] for option in n.children[4].children)
     return PythonCode(cx.token_span(text), cx.string_at(text), options, parameters)
@@ -143,8 +143,8 @@ def _python_fn(cx: TreeBuilder, n: Node) -> FunctionDef:
     if lone.children:
         cx.problem(
             lone,
-            "the type of an error stands behind that of the result",
-            help="without a result write `-> () ! String`",
+            "the error type must follow a result type",
+            help="if the function returns no value, write `-> () ! String`",
         )
     own = build_plain_params(cx, params, "a Python function", used=True)
     names = tuple(getattr(param.pattern, "name", "_") for param in own)
@@ -182,7 +182,7 @@ def _python_type(cx: TreeBuilder, n: Node) -> SumDef:
 
 
 def _cluster_count(cx: TreeBuilder, n: Node) -> int | None:
-    """The count of `@cluster(N)`."""
+    """Return the `N` of `@cluster(N)`, or None if the function has no such decorator."""
     if not n.children:
         return None
     _, name, count = n.children[0].children
@@ -228,7 +228,7 @@ def _deriving(cx: TreeBuilder, n: Node) -> tuple[str, ...] | None:
     clause = n.children[0]
     word = cx.word(clause.start)
     if word != "deriving":
-        # The layout pass takes whatever name stands there for it.
+        # The layout pass marks misspellings as DERIVING too, so that they are reported here.
         help_ = "did you mean `deriving`?"
         cx.problem_at(clause.start, f"expected `deriving`, found `{word}`", help=help_)
     return tuple(cx.word(index) for index in cx.optional_words(clause.children[2]))
@@ -267,7 +267,7 @@ def _member(
             cx.problem_at(
                 n.start,
                 f"expected {what} after `{word}`",
-                help=f"`{word}` declares a part of the schema and cannot name a field",
+                help=f"`{word}` is a schema option and cannot be a field name",
             )
             return
         _schema_option(cx, n, word, options)
@@ -386,7 +386,7 @@ def _impl(cx: TreeBuilder, n: Node) -> ImplDef:
     if target_args.children:
         cx.problem(
             target_args,
-            "the type of an `impl` is named without arguments",
+            "the target type of an `impl` cannot have type arguments",
             help=f"write `for {cx.word(target.start)}`",
         )
     associated = []
@@ -395,7 +395,7 @@ def _impl(cx: TreeBuilder, n: Node) -> ImplDef:
         if line.expr.name == "fn_def":
             method = _fn_def(cx, line)
             if method.cluster is not None:
-                cx.problem_at(line.start, "`@cluster` cannot stand on a method")
+                cx.problem_at(line.start, "`@cluster` is not allowed on a method")
             methods.append(method)
         elif line.expr.name == "associated_type":
             _, name, _, type_ = line.children

@@ -55,7 +55,7 @@ def _type_named(cx: TreeBuilder, n: Node) -> TypeExpr:
 
 
 def _with_suffixes(cx: TreeBuilder, type_: TypeExpr, option: Node, error: Node) -> TypeExpr:
-    """`T?` and `T!E`."""
+    """Apply the optional suffixes of `T?` and `T!E` to a type."""
     start = type_.span.start
     if option.children:
         type_ = TypeOption(Span(start, cx.ends[option.end - 1]), type_)
@@ -66,20 +66,20 @@ def _with_suffixes(cx: TreeBuilder, type_: TypeExpr, option: Node, error: Node) 
 
 
 def build_type_args(cx: TreeBuilder, n: Node) -> tuple[TypeExpr, ...]:
-    """The types of `type_args?`."""
+    """Build the type arguments of a `type_args?` node."""
     return tuple(cx.optional_spread(n.children[0].children[1])) if n.children else ()
 
 
 @rule("type_paren")
 def _type_paren(cx: TreeBuilder, n: Node) -> TypeExpr:
-    """`(A, B)`, or with an arrow `(A, B) -> R`."""
+    """Build the tuple type `(A, B)` or the function type `(A, B) -> R`."""
     before, arrow = n.children
     if not arrow.children:
         type_: TypeExpr = cx.walk(before)
         return type_
     _, params, end, option, error = before.children
     if option.children or error.children:
-        cx.problem_at(end.end, "what stands before `->` in a function type is a list of types")
+        cx.problem_at(end.end, "the parameter list of a function type cannot be followed by `?` or `!`")
     result = cx.walk(arrow.children[0].children[1])
     return TypeFun(cx.span(n), tuple(cx.optional_spread(params)), result)
 
@@ -124,7 +124,7 @@ def _pattern(cx: TreeBuilder, n: Node) -> Pattern:
 
 
 def _cons(cx: TreeBuilder, first: int, head: Pattern, more: Node) -> Pattern:
-    """`head :: more…`, right-associative; `first` is the first token of the head."""
+    """Build the right-associative pattern `head :: more…`. The head starts at token `first`."""
     parts = [head] + [cx.walk(item.children[1]) for item in more.children]
     begins = [first] + [item.start + 1 for item in more.children]
     result: Pattern = parts.pop()
@@ -136,7 +136,7 @@ def _cons(cx: TreeBuilder, first: int, head: Pattern, more: Node) -> Pattern:
 
 
 def with_as_name(cx: TreeBuilder, n: Node, pattern: Pattern, as_part: Node) -> Pattern:
-    """`pattern as name`."""
+    """Wrap `pattern` in a `PAs` node if it is followed by `as name`."""
     if not as_part.children:
         return pattern
     at = as_part.start
@@ -191,7 +191,7 @@ def _pat_name(cx: TreeBuilder, n: Node) -> Pattern:
 
 def _struct_pattern(cx: TreeBuilder, n: Node, names: tuple[str, ...], end: Node) -> Pattern:
     if len(names) > 1:
-        cx.problem_at(n.start, "a struct in a pattern is named without a qualifier")
+        cx.problem_at(n.start, "a struct name in a pattern cannot have a qualifier")
     fields = end.children[1]
     found = []
     if fields.children:
@@ -214,7 +214,7 @@ def _pat_literal(cx: TreeBuilder, n: Node) -> Pattern:
     if kind == _FLOAT:
         return PLiteral(span, cx.float_at(index))
     if kind == _STR:
-        # Margins are never removed in patterns.
+        # A heredoc in a pattern retains its margin.
         return PLiteral(span, literals.unescape(literals.unquoted(cx.word(index))[0]))
     if kind == _ATOM:
         return PAtom(span, cx.word(index)[1:])
@@ -246,7 +246,7 @@ def _pat_list(cx: TreeBuilder, n: Node) -> Pattern:
             head = cx.text[items[-1].span.start : last.span.start].rstrip(" \t|")
             cx.problem(
                 n,
-                "a list is not taken apart with `|`",
+                "`|` does not split a list into head and tail",
                 help=f"write `{head} :: {last.name}`",
             )
     return PList(cx.span(n), tuple(items))
@@ -271,14 +271,14 @@ def _pat_error(cx: TreeBuilder, n: Node) -> Pattern:
 
 
 def _params(cx: TreeBuilder, n: Node) -> tuple[Param, ...]:
-    """The parameters of `params?`."""
+    """Build the parameters of a `params?` node."""
     if not n.children:
         return ()
     return tuple(cx.optional_spread(n.children[0].children[1]))
 
 
 def build_clause_params(cx: TreeBuilder, n: Node) -> tuple[Param, ...]:
-    """Parameters of a function, where `self` is the receiver."""
+    """Build the parameters of a function, and reject a type annotation on `self`."""
     params = _params(cx, n)
     for param in params:
         pattern, annotation = param.pattern, param.annotation
@@ -287,8 +287,8 @@ def build_clause_params(cx: TreeBuilder, n: Node) -> tuple[Param, ...]:
                 "`self` takes no type annotation",
                 annotation.span.start,
                 annotation.span.end,
-                label="the `impl` says its type",
-                help="write `self` alone",
+                label="its type comes from the `impl`",
+                help="remove the annotation",
             )
     return params
 
@@ -296,16 +296,19 @@ def build_clause_params(cx: TreeBuilder, n: Node) -> tuple[Param, ...]:
 def build_plain_params(
     cx: TreeBuilder, n: Node, what: str, *, used: bool = False
 ) -> tuple[Param, ...]:
-    """Parameters that must be names. `used`: and not `_`."""
+    """Build parameters that must be names rather than patterns.
+
+    `what` describes their owner in the error message. If `used` is true, `_` is rejected too.
+    """
     params = _params(cx, n)
     for param in params:
         if not isinstance(param.pattern, PName if used else PName | PWildcard):
             cx.problems.report(
-                f"the parameters of {what} are plain names",
+                f"the parameters of {what} must be names, not patterns",
                 param.pattern.span.start,
                 param.pattern.span.end,
                 label="expected a name",
-                help=None if used else "take the value apart in the body",
+                help=None if used else "destructure the value in the body",
             )
     return params
 
@@ -321,7 +324,7 @@ def _plain_param(cx: TreeBuilder, n: Node) -> Param:
 
 @rule("colon_param")
 def _colon_param(cx: TreeBuilder, n: Node) -> Param:
-    """`by: Int` in the methods of an interface, where `by :: Int` means the same."""
+    """Build `by: Int`, which interface methods accept as a synonym for `by :: Int`."""
     name, _, type_ = n.children
     return Param(
         cx.span(n),
@@ -356,10 +359,11 @@ def _bar_param(cx: TreeBuilder, n: Node) -> Param:
 
 
 def _tail_pattern(type_: TypeExpr) -> Pattern | None:
-    """What follows `::` after a pattern parameter, when it can only be the tail of a list.
+    """Reinterpret the type after `pattern ::` as a list tail, or return None if it is a type.
 
-    `0 :: rest` is a list, `(a, b) :: (Int, Int)` and `_ :: Int` are annotated: a type
-    begins with a capital letter or a parenthesis, the tail of a list is a lower-case name.
+    In a parameter, `::` is ambiguous. `0 :: rest` is a list pattern, whereas `(a, b) :: (Int, Int)`
+    and `_ :: Int` are annotations. A type starts with a capital letter or a parenthesis, and a list
+    tail is a lower-case name.
     """
     if isinstance(type_, TypeName) and len(type_.path) == 1 and not type_.args:
         name = type_.path[0]

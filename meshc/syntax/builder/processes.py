@@ -37,7 +37,7 @@ _CHILD_SETTINGS: dict[str, tuple[str, tuple[type[Any], ...]]] = {
 
 
 def doc_comment(cx: TreeBuilder, n: Node) -> str | None:
-    """The `##` lines directly above an item."""
+    """Return the text of the `##` lines directly above an item, or None."""
     before = n.start - 1
     while before >= 0 and cx.kinds[before] == _NL:
         before -= 1
@@ -50,7 +50,7 @@ def doc_comment(cx: TreeBuilder, n: Node) -> str | None:
 def _actor(cx: TreeBuilder, n: Node) -> ActorDef:
     _, name, params, _, lines, _ = n.children
     terminates = [line for line in lines.children if line.expr.name == "terminate"]
-    _at_most_one(cx, terminates, "an actor has at most one `terminate`")
+    _at_most_one(cx, terminates, "an actor can have only one `terminate`")
     body = [line for line in lines.children if line.expr.name != "terminate"]
     return ActorDef(
         cx.span(n),
@@ -78,7 +78,7 @@ def _at_most_one(cx: TreeBuilder, members: list[Node], message: str) -> None:
 def _service(cx: TreeBuilder, n: Node) -> ServiceDef:
     _, name, _, lines, _ = n.children
     messages = [line for line in lines.children if line.expr.name == "messages"]
-    _at_most_one(cx, messages, "a service has at most one `receive`")
+    _at_most_one(cx, messages, "a service can have only one `receive`")
     return ServiceDef(
         cx.span(n),
         cx.word(name.start),
@@ -95,8 +95,8 @@ def _messages(cx: TreeBuilder, n: Node) -> Messages:
     if after.children:
         cx.problem_at(
             after.start,
-            "the `receive` of a service has no `after`",
-            help="a service always waits: let `Timer.send_after` send it a message",
+            "the `receive` of a service cannot have an `after` clause",
+            help="for a timeout, send the service a message with `Timer.send_after`",
         )
     bound = state.start + 1 if state.children else None
     return Messages(
@@ -113,8 +113,8 @@ def _handler(cx: TreeBuilder, n: Node) -> Handler:
     if kind == "cast" and result.children:
         cx.problem(
             result,
-            "a `cast` handler has no result type",
-            help="a cast is not answered; use `call` for a reply",
+            "a `cast` handler cannot have a result type",
+            help="a cast has no reply; use `call` to return a value",
         )
     bound = state.start + 1 if state.children else None
     return Handler(
@@ -185,13 +185,13 @@ def _setting(
     where: str,
     known: dict[str, tuple[str, tuple[type[Any], ...]]],
 ) -> None:
-    """One `word: value` line of a supervisor or a child."""
+    """Validate a `word: value` line of a supervisor or child, and add it to `settings`."""
     word = cx.word(n.start)
     if word not in known:
         cx.problem_at(
             n.start,
             f"unexpected `{word}` in a {where}",
-            help="allowed are " + ", ".join(f"`{name}`" for name in known),
+            help="the valid settings are " + ", ".join(f"`{name}`" for name in known),
         )
         return
     what, classes = known[word]

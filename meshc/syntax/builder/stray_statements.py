@@ -1,5 +1,7 @@
-"""Statements that are remains of something else: valid by themselves, since separators are
-optional, but never meant as they are read."""
+"""Detection of unsupported syntax that happens to parse as a sequence of statements.
+
+Statement separators are optional, so the grammar alone does not reject these forms.
+"""
 
 from __future__ import annotations
 
@@ -10,8 +12,10 @@ from meshc.syntax.tree import Call, Import, Name, Statement
 
 
 def check_stray_words(text: str, statements: Sequence[Statement], problems: SyntaxErrors) -> None:
-    """Report `import A as B`, which would be an import and two names, and
-    `clustered(work) fn …`, an older way to write `@cluster`."""
+    """Report `import A as B` and `clustered(work) fn …`.
+
+    The first would parse as an import and two names. The second is the obsolete form of `@cluster`.
+    """
     for at, statement in enumerate(statements):
         following = statements[at + 1] if at + 1 < len(statements) else None
         adjacent = following is not None and not any(
@@ -24,7 +28,7 @@ def check_stray_words(text: str, statements: Sequence[Statement], problems: Synt
                     following.span.start,
                     following.span.end,
                     label="`as` has no meaning here",
-                    help="leave out `as` and the new name",
+                    help="remove `as` and the new name",
                 )
             continue
         callee = statement.callee if isinstance(statement, Call) else statement

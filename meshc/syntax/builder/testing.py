@@ -25,7 +25,7 @@ from meshc.syntax.tree import (
     Unit,
 )
 
-# A name that no program can write.
+# The space prevents a collision with a user's identifier.
 _LIMIT = "receive limit"
 
 
@@ -43,8 +43,10 @@ def _setup_block(cx: TreeBuilder, n: Node) -> SetupBlock:
 
 @rule("assert_receive")
 def _assert_receive(cx: TreeBuilder, n: Node) -> Expr:
-    """`assert_receive pattern, ms` is a `receive` with one arm that does nothing, whose
-    `after` records that the message did not come."""
+    """Desugar `assert_receive pattern, ms` to a `receive`.
+
+    Its only arm does nothing, and its `after` clause records the missing message as a test failure.
+    """
     _, pattern, limit = n.children
     span = cx.span(n)
     shown = cx.text[cx.starts[pattern.start] : cx.ends[pattern.end - 1]]
@@ -53,7 +55,7 @@ def _assert_receive(cx: TreeBuilder, n: Node) -> Expr:
     ms = cx.walk(limit.children[0].children[1])
     if isinstance(ms, Int):
         return _awaited(span, cx.walk(pattern), shown, ms)
-    # Its value is needed twice.
+    # The timeout is used twice, so bind it to a name to evaluate it only once.
     inner = _awaited(span, cx.walk(pattern), shown, Name(ms.span, _LIMIT))
     arm = Arm(span, PName(ms.span, _LIMIT), None, Block(span, (inner,)))
     return Case(span, ms, (arm,))

@@ -2,7 +2,7 @@
 
 reparse            the error-tolerant second parse
 expected_tokens    the tokens that were expected at the furthest failure
-repairs            small edits that let an item parse, so that little of it is lost
+repairs            small token edits that let a broken item parse
 cascading_errors   suppresses follow-on errors of later passes
 hints              suggestions for common errors
 runaway_strings    strings whose closing quote is missing

@@ -1,8 +1,8 @@
-"""Suppression of the errors that a syntax error may have caused.
+"""Suppression of follow-on errors after a syntax error.
 
-The tree of a file that does not parse has gaps. An error of a later pass is hidden if it is in the
-statement or the line of a syntax error, or in a line that uses a name which such a statement
-defines. Warnings are hidden in the whole file. All other errors are shown.
+The AST of a file with syntax errors is incomplete. An error from a later pass is suppressed if it
+is in the same statement or line as a syntax error, or in a line that uses a name which that
+statement defines. All warnings in the file are suppressed. Other errors are still shown.
 """
 
 from __future__ import annotations
@@ -19,8 +19,10 @@ from meshc.syntax.walk import children, descendants
 def without_consequences(
     module: tree.Module, mistakes: Sequence[Diagnostic], found: Sequence[Diagnostic]
 ) -> list[Diagnostic]:
-    """`found` without what the syntax errors of the same file, `mistakes`, may be the cause of.
-    `module` is the tree of that file."""
+    """Return the diagnostics in `found` that cannot be caused by the given syntax errors.
+
+    `module` is the AST of the file that has the syntax errors.
+    """
     if not mistakes:
         return list(found)
     source = mistakes[0].source
@@ -33,12 +35,12 @@ def without_consequences(
 
 
 class _Neighbourhood:
-    """The lines and statements that have syntax errors in them."""
+    """The lines, statements and names that are affected by syntax errors."""
 
     def __init__(self, source: Source, module: tree.Module, places: Sequence[int]) -> None:
         self._source = source
         self._module = module
-        # What is wrong with the first word of a line is often that the line before does not end.
+        # An error at the first token of a line often means that the previous line is incomplete.
         before = [len(source.text[:place].rstrip()) for place in places]
         self._lines = {source.position(max(0, place - 1))[0] for place in before}
         self._lines |= {source.position(place)[0] for place in places}
@@ -63,7 +65,7 @@ class _Neighbourhood:
         return statement in self._statements or _has_gap(statement)
 
     def _statement(self, offset: int) -> tree.Node:
-        """The innermost statement around a place; the file where there is none."""
+        """Return the innermost statement that contains `offset`, or the module if none does."""
         found: tree.Node = self._module
         nodes: list[tree.Node] = list(self._module.items)
         inside_block = True
@@ -89,8 +91,7 @@ def _defined_names(statement: tree.Node) -> list[str]:
 
 
 def _has_gap(statement: tree.Node) -> bool:
-    """Whether a node that stands for an error is in a statement, but in none of the blocks in
-    it."""
+    """Return whether a statement contains an error placeholder outside its nested blocks."""
     if isinstance(statement, tree.Module):
         return False
     stack = [statement]
@@ -104,7 +105,7 @@ def _has_gap(statement: tree.Node) -> bool:
 
 
 def is_faulty(node: tree.Node) -> bool:
-    """Whether a node stands for what a syntax error kept from the tree."""
+    """Return whether a node is a placeholder that error recovery inserted."""
     if isinstance(node, tree.TypeName):
         return not node.path[-1]
     return isinstance(node, tree.ErrorExpr) or getattr(node, "name", None) == ""

@@ -1,9 +1,8 @@
-"""What was expected where the text of an item stops making sense.
+"""Computation of the expected tokens at a syntax error.
 
-The stock parsimonious engine is a packrat parser: its cache knows, for every terminal and
-every position, whether the terminal was tried there and failed. All terminals that failed
-at the furthest position reached are what could have stood there. Rules that stand for a
-whole class (an expression, a pattern, a type) replace their many first tokens.
+Parsimonious is a packrat parser, so its cache records which terminals failed at which positions.
+The terminals that failed at the furthest position are the expected tokens. If a whole expression,
+pattern or type was expected, that category replaces its many possible first tokens.
 """
 
 from __future__ import annotations
@@ -19,30 +18,30 @@ from meshc.syntax import grammar, peg_engine
 from meshc.syntax.token_kinds import CODE, kind_set, pretty
 
 _NL, _ERROR = CODE["NL"], CODE["ERROR"]
-# What may follow any operand: mentioned only when nothing else is expected.
+# These tokens can follow any operand, so they are listed only if nothing else is expected.
 _CONTINUES_OPERAND = kind_set(grammar.BINARY_OPERATORS + " ( [ { . ? DO_TC")
-# What may follow any pattern, and any type.
+# Tokens that can follow any pattern or any type.
 _CONTINUES_PATTERN = kind_set(":: | when ID ( { .")
 _FOLLOWS_PATTERN = kind_set("-> = in")
 _CONTINUES_TYPE = kind_set("< ? ! . (")
-# The values of schema members, which few structs have.
+# The values of schema options, which few structs use.
 _SCHEMA = kind_set("ATOM STR true false")
 _CLASSES = (
     *(("pat", "a pattern"), ("type", "a type"), ("plain_type", "a type")),
     ("unary", "an expression"),
 )
-# What may begin the next statement, arm or member, or end the block.
+# Tokens that can start the next statement, arm or member, or end the block.
 _STARTS_LINE = kind_set(
     """ID FN FROM fn def pub let return import struct type interface impl actor service
     supervisor module terminate call cast after end else ELIF @ - ( [ STR INT FLOAT ATOM"""
 )
-# The kinds worth naming when too many are expected, most telling first.
+# The tokens to list if too many are expected, most informative first.
 _TELLING = ["ID", ")", "]", "}", ",", "end", "do", "=", "->", "=>", "::", ":", "in", "when", "NL"]
 _MOST_NAMED = 4
 
 
 class Expected(NamedTuple):
-    """Where matching failed, the kinds expected there, and the classes of rules."""
+    """A parse failure: its token index, and the token kinds and categories expected there."""
 
     position: int
     kinds: frozenset[str]
@@ -65,7 +64,10 @@ def _detailed() -> _Detailed:
 
 
 def furthest(kinds: str) -> Expected | None:
-    """Match the kinds of one item (ending in EOF); None when they match completely."""
+    """Return the furthest failure in an item's token kinds, or None if the item parses.
+
+    `kinds` must end with EOF.
+    """
     rules, first, terminals = _detailed()
     seen: Any = defaultdict(dict)
     error = ParseError(kinds)
@@ -94,10 +96,10 @@ def furthest(kinds: str) -> Expected | None:
 
 
 def described(expected: Expected, *, inside_line: bool) -> list[str]:
-    """What was expected, in words, the most telling part of it when there is much.
+    """Return phrases for the expected tokens, limited to the most informative ones.
 
-    `inside_line`: the error is not at the start of a statement. Where a statement could
-    have ended there, another one could begin, which is not worth saying.
+    `inside_line` is true if the error is not at the start of a statement. If the statement could
+    have ended there, the tokens that start a new statement are omitted.
     """
     kinds = set(expected.kinds)
     classes = expected.classes

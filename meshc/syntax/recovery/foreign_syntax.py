@@ -20,29 +20,30 @@ _IF, _PUB, _ARROW, _ELSE, _END, _BRACE = (_C[n] for n in ("if", "pub", "->", "el
 _COMMA = _C[","]
 _OPENING_BRACES, _CLOSING_BRACES = kind_set("{ %{ IOPEN"), kind_set("} ICLOSE")
 _BRACES = "blocks are written `do … end`, not with braces"
-# After these the first brace of a line may open a block.
+# In a line that starts with one of these tokens, a brace may be meant to open a block.
 _HEADERS = kind_set(
     """fn def pub if while for case match receive else struct type interface impl actor service
     supervisor module terminate }"""
 )
 _CHAINED_IF = frozenset({"elif", "elsif", "elseif"})
 _ENDS_OPERAND = kind_set("ID INT FLOAT STR ATOM true false nil ) ] }")
-# What may be meant to be something else.
+# The tokens that may need correction.
 _DOUBTFUL = frozenset((_IF, _COMMA)) | _OPENING_BRACES | _CLOSING_BRACES
 _DOUBTFUL_OR_NAME = _DOUBTFUL | {_ID}
 _SOME_ELIF = re.compile("|".join(_CHAINED_IF))
 
 
 def correct_words(text: str, scan: Scan, problems: SyntaxErrors) -> Scan:
-    """The tokens with misused words read as what they were meant to be; `scan` itself if there are
-    none."""
+    """Return the tokens with foreign syntax corrected, or `scan` itself if nothing changed."""
     return _Correction(text, scan, problems).run()
 
 
 class _Correction:
-    """One run over the tokens. `braces` tells of each open one whether it stands for
-    `do … end`; tokens before `skip_to` have been dealt with, those before `copied` are in
-    `result`."""
+    """The state of one correction pass.
+
+    `braces` records for each open brace whether it replaces `do … end`. The tokens before `skip_to`
+    have been handled, and those before `copied` have been added to `result`.
+    """
 
     def __init__(self, text: str, scan: Scan, problems: SyntaxErrors) -> None:
         self.text = text
@@ -70,7 +71,7 @@ class _Correction:
         return self.result
 
     def copy(self, end: int) -> None:
-        """Take over the tokens up to one that is to be another."""
+        """Copy the unchanged tokens before index `end` to the result."""
         result, part = self.result, slice(self.copied, end)
         result.kinds.extend(self.kinds[part])
         result.starts.extend(self.starts[part])
@@ -78,13 +79,13 @@ class _Correction:
         self.copied = end
 
     def corrected(self, i: int, kind: str) -> str | None:
-        """The kind of token that is meant; None where there should be none."""
+        """Return the intended kind of token `i`, or None if the token should be dropped."""
         kinds = self.kinds
         before = kinds[i - 1] if i else _NL
         after = kinds[i + 1] if i + 1 < len(kinds) else _NL
         if kind == _COMMA and kinds[i + 1 : i + 3] == [_DO, _COLON] and _in_function(kinds, i):
             self.skip_to = i + 3
-            self.report("a short body is written `= expression`", i, i + 2, label="write `=`")
+            self.report("a one-line body is written `= expression`", i, i + 2, label="write `=`")
             return _EQ
         if kind == _ID and self.word(i) in _CHAINED_IF:
             return self.chained_if(i)
@@ -98,7 +99,7 @@ class _Correction:
         return kind
 
     def chained_if(self, i: int) -> str:
-        """`elif` and its kin, before a `do` in their line."""
+        """Treat `elif` and its variants as `else if`, provided that the line has a `do`."""
         line = self.kinds[i : self.kinds.index(_NL, i) if _NL in self.kinds[i:] else None]
         if _DO not in line:
             return _ID
@@ -132,13 +133,13 @@ class _Correction:
         *,
         label: str,
     ) -> None:
-        """Report the tokens from `first` to `last`."""
+        """Report an error that spans the tokens from `first` to `last`, inclusive."""
         end = self.ends[first if last is None else last]
         self.problems.report(message, self.starts[first], end, label=label)
 
 
 def _is_guard(kinds: list[str], at: int) -> bool:
-    """Whether an `if` behind an operand belongs to an arm or to the header of a function."""
+    """Return whether an `if` after an operand is meant as the guard of an arm or function."""
     for i in range(at + 1, len(kinds)):
         if kinds[i] == _ARROW:
             return True
@@ -148,7 +149,7 @@ def _is_guard(kinds: list[str], at: int) -> bool:
 
 
 def _in_function(kinds: list[str], at: int) -> bool:
-    """Whether a token belongs to the header of a function that begins its line."""
+    """Return whether token `at` is in a function header that starts its line."""
     start = at
     while start and kinds[start - 1] != _NL:
         start -= 1
@@ -158,9 +159,9 @@ def _in_function(kinds: list[str], at: int) -> bool:
 
 
 def _opens_block(kinds: list[str], at: int) -> bool:
-    """Whether a brace stands where the `do` of a header should be.
+    """Return whether a brace is in the position of a header's `do`.
 
-    Behind another header than that of a function, it must also end its line.
+    Except in a function header, the brace must also end its line.
     """
     start = at
     while start and kinds[start - 1] not in (_NL, _DO, _EQ):

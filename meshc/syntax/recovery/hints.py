@@ -1,4 +1,4 @@
-"""Advice for common mistakes, chosen from the token found and its surroundings."""
+"""Hints for common syntax errors, chosen from the unexpected token and its context."""
 
 from __future__ import annotations
 
@@ -21,9 +21,9 @@ _KEYWORD_KINDS = frozenset(_C[word] for word in KEYWORDS)
 _OPENING, _CLOSING = kind_set("( [ { %{ IOPEN do"), kind_set(") ] } ICLOSE end")
 _DECLARATION_WORDS = frozenset({"var", "val", "const", "mut"})
 _PUB_HELP = {
-    "actor": "actors are always visible to other modules; leave `pub` out",
-    "service": "services are always visible to other modules; leave `pub` out",
-    "impl": "impls are visible everywhere; leave `pub` out",
+    "actor": "actors are always visible to other modules; remove `pub`",
+    "service": "services are always visible to other modules; remove `pub`",
+    "impl": "impls are visible everywhere; remove `pub`",
     "let": "a top-level `let` is private to its module",
     "@": "write `@cluster` before `pub`",
     "FOREIGN": "write `@python` before `pub`",
@@ -31,7 +31,7 @@ _PUB_HELP = {
 
 
 class _Place:
-    """The token found and what stands around it."""
+    """The unexpected token and its context."""
 
     def __init__(self, kinds: str, at: int, expected: Expected, word: Callable[[int], str]) -> None:
         self.kinds = kinds
@@ -41,7 +41,7 @@ class _Place:
         self.found = kinds[at]
         self.name = NAME[self.found]
         self.before = kinds[at - 1] if at else _NL
-        # Whether an expression, and with it the statement, could have ended before it.
+        # True if the expression and its statement could have ended before the token.
         self.complete = _NL in expected.kinds and _C["+"] in expected.kinds
         self.start = at
         while self.start and kinds[self.start - 1] not in _LINE_START:
@@ -54,16 +54,16 @@ class _Place:
         return what in self.expected.classes
 
     def line_has(self, names: str) -> bool:
-        """Whether one of the kinds stands on the line before the token."""
+        """Return whether one of the named kinds precedes the token on its line."""
         wanted = kind_set(names)
         return any(kind in wanted for kind in self.kinds[self.start : self.at])
 
     def starts_with(self, names: str) -> bool:
-        """Whether the statement starts with one of the kinds."""
+        """Return whether the statement starts with one of the named kinds."""
         return self.kinds[self.start] in kind_set(names)
 
     def is_in_json(self) -> bool:
-        """Whether this is a value of a `json { … }`, or in a list there."""
+        """Return whether the token is directly inside a `json { … }`, or in a list there."""
         closed = 0
         for i in range(self.at - 1, 0, -1):
             kind = self.kinds[i]
@@ -76,7 +76,7 @@ class _Place:
         return False
 
     def is_repeated(self) -> bool:
-        """Whether a loop or a closure is open around the statement."""
+        """Return whether the statement is inside a loop or a closure."""
         closed = 0
         for i in range(self.start - 1, -1, -1):
             kind = self.kinds[i]
@@ -90,12 +90,12 @@ class _Place:
         return False
 
     def is_arrow_closure(self, at: int) -> bool:
-        """Whether the body of the closure that begins there follows an arrow, not a `do`."""
+        """Return whether the closure at token `at` has an arrow body rather than a `do` body."""
         first = next((k for k in self.kinds[at:] if k in _ARROWS or k in _OPENS_BLOCK), _NL)
         return first in _ARROWS
 
     def opens_loop(self, at: int) -> bool:
-        """Whether the `do` there is that of a loop or a closure."""
+        """Return whether the `do` at token `at` opens a loop or a closure."""
         start = at
         while start and self.kinds[start - 1] not in _LINE_START:
             start -= 1
@@ -103,31 +103,31 @@ class _Place:
 
 
 def _definition_hint(p: _Place) -> str | None:
-    """Mistakes in the header of a definition."""
+    """Return a hint for an error in the header of a definition."""
     if p.before == _C["pub"]:
         return _PUB_HELP.get(p.name)
     if p.name == "pub" and p.expects("type FN") and not p.expects("struct"):
-        return "methods are as visible as their interface; leave `pub` out"
+        return "methods have the visibility of their interface; remove `pub`"
     if p.name == "do" and p.before in _ARROWS and p.line_has("FN"):
-        return "without a result type there is no `->`"
+        return "add a result type after `->`, or remove the `->`"
     if p.starts_with("call") and p.found in _ARROWS:
         return "the result type of a handler is written `call Name() :: Type do`"
     if p.expects("call cast"):
-        return "a service contains `init`, `call`, `cast` and `receive`"
+        return "a service can contain only `init`, `call`, `cast` and `receive`"
     if p.starts_with("@") and p.expects("FN"):
-        return "`@cluster` stands before a function"
+        return "`@cluster` must be followed by a function"
     if p.name == "!" and p.before == _C[")"] and p.expects("->"):
-        return "the type of an error stands behind that of the result: `-> Int ! String`"
+        return "write the error type after the result type: `-> Int ! String`"
     if p.starts_with("FOREIGN"):
         return _python_hint(p)
     if p.starts_with("import") and p.name in ("STR", "SSTART"):
-        return "a module is named by its path in the project: `import Dir.File`"
+        return "import a module by its dotted name, without quotes: `import Dir.File`"
     if p.starts_with("impl") and p.name == "do" and p.expects("for"):
         return "an impl names an interface and a type: `impl Interface for Type do`"
     if not p.line_has("FN struct type interface"):
         return None
     if p.name in ("?", "!") and p.before == _ID:
-        return "names have no `?` or `!` at the end"
+        return "a name cannot end with `?` or `!`"
     if p.found == _COLON and p.line_has("<"):
         return "bounds of type parameters are written after the header: `where T: Show`"
     if p.name == "+" and p.line_has("where"):
@@ -135,28 +135,28 @@ def _definition_hint(p: _Place) -> str | None:
     if p.found in _ARROWS and p.line_has("::") and p.expects(")"):
         return "a function type is written `Fun(A) -> R`"
     if p.found in _ARROWS and p.line_has("when"):
-        return "the result type stands before the guard: `-> Int when …`"
+        return "write the result type before the guard: `-> Int when …`"
     if p.found == _EQ and p.line_has("FN") and p.expects(") ,"):
-        return "there are no default arguments; write another clause or function"
+        return "default arguments are not supported; add another clause or function"
     if p.name == "[" and p.expects_class("a type"):
         return "the type of a list is written `List<T>`"
     if p.name == ")" and p.expects("->"):
-        return "a function type has a result: `Fun(A) -> R`"
+        return "a function type needs a result type: `Fun(A) -> R`"
     if p.found == _EQ and p.line_has("FN") and p.expects("do"):
-        return "the default of a method is written `do … end`"
+        return "the default body of a method is written `do … end`"
     if p.found == _BAR and p.starts_with("type pub"):
-        return "a sum type is written `type Name do`, its variants on lines of their own, `end`"
+        return "a sum type is written `type Name do … end`, with one variant per line"
     return None
 
 
 def _python_hint(p: _Place) -> str | None:
-    """Mistakes in a declaration of Python code."""
+    """Return a hint for an error in a `@python` declaration."""
     if p.name == "SSTART":
-        return "the text has no interpolation: parameters stand for their values in it"
+        return "interpolation is not allowed here; the Python code can use the parameters by name"
     if p.name in ("=", "do", "DO_TC", "where", "when"):
-        return "there is no body and no guard: the text behind `@python` says what is called"
+        return "a `@python` function has no body or guard; its string specifies the code to call"
     if p.expects("FN"):
-        return "`@python` stands before a function without a body, or before a `type` and its name"
+        return "`@python` must be followed by a function without a body, or by `type Name`"
     return None
 
 
@@ -167,15 +167,15 @@ def _assignment_hint(p: _Place) -> str | None:
         return "write a name before the `=`: `let name = …`"
     is_member = p.start + 1 < p.at and p.kinds[p.start : p.start + 2] == _ID + _C["::"]
     if p.expects("ATOM") or is_member:
-        return "fields have no default values"
+        return "fields cannot have default values"
     if p.starts_with("for") and p.expects("in"):
         return "a loop is written `for x in items do … end`"
     if p.starts_with("if while") and p.expects("do"):
-        return "equality is `==`"
+        return "use `==` to compare values"
     end = p.at - (p.before in _ARITHMETIC)
     if p.kinds[p.start : end] == _ID + _C["."] + _ID:
         name, field = p.word(p.start), p.word(p.start + 2)
-        return f"values never change: `%{{{name} | {field}: …}}` is a copy with another value there"
+        return f"values are immutable; `%{{{name} | {field}: …}}` creates an updated copy"
     if p.before in _ARITHMETIC:
         changed = p.at - 2 if p.at > 1 and p.kinds[p.at - 2] == _ID else p.start
         name, operator = p.word(changed), p.word(p.at - 1)
@@ -184,30 +184,30 @@ def _assignment_hint(p: _Place) -> str | None:
             or f"there is no `{operator}=`; write `let {name} = {name} {operator} …`"
         )
     if p.before in _COMPARISONS:
-        return "equality is `==`, inequality `!=`"
+        return "use `==` or `!=` to compare values"
     if _NL in p.expected.kinds or p.at == p.start + 1:
         if p.before == _ID and (p.at - 1 == p.start or p.word(p.start) in _DECLARATION_WORDS):
             name = p.word(p.at - 1)
             return _change_hint(p, name) or f"a binding needs `let`: `let {name} = …`"
-        return "a binding needs `let`; values never change"
+        return "values are immutable; use `let` to create a binding"
     return None
 
 
 def _change_hint(p: _Place, name: str) -> str | None:
-    """Advice for a new value for a name that is bound already: the word stands before."""
+    """Return a hint for a reassignment, or None if `name` does not occur earlier in the item."""
     if not any(p.kinds[i] == _ID and p.word(i) == name for i in range(p.start)):
         return None
     if p.is_repeated():
         return (
-            "bindings never change: hand the new value on, as `List.reduce` does and a function "
-            "that calls itself"
+            "bindings are immutable; to carry a value between iterations, use `List.reduce` or "
+            "recursion"
         )
-    return f"bindings never change; `let {name} = …` makes a new one, which ends with its block"
+    return f"bindings are immutable; `let {name} = …` shadows the name until the end of the block"
 
 
 def _colon_hint(p: _Place) -> str | None:
     if p.found == _ATOM and p.before == _ID and p.expects(":"):
-        return f"put a blank after the colon: `{p.word(p.at - 1)}: {p.word(p.at)[1:]}`"
+        return f"add a space after the colon: `{p.word(p.at - 1)}: {p.word(p.at)[1:]}`"
     if p.found != _COLON:
         return None
     if p.kinds[p.at + 1] == _EQ:
@@ -215,9 +215,9 @@ def _colon_hint(p: _Place) -> str | None:
     if p.line_has("%{"):
         return 'the keys of a map are expressions: `%{"key" => value}`'
     if (p.expects("::") and not p.expects("+")) or (p.starts_with("let") and p.expects("=")):
-        return "types are written with `::`"
+        return "type annotations are written with `::`"
     if p.line_has("?"):
-        return "there is no `? :`; write `if condition do a else b end`"
+        return "there is no `? :` operator; write `if condition do a else b end`"
     if p.expects_class("an expression"):
         return "an atom begins with a lower-case letter: `:name`"
     return None
@@ -225,23 +225,23 @@ def _colon_hint(p: _Place) -> str | None:
 
 def _arm_hint(p: _Place) -> str | None:
     if p.name == "=>" and p.expects("->"):
-        return "write `->`; `=>` is for the entries of maps"
+        return "write `->`; `=>` is only for map entries"
     if p.found in _ARROWS and p.expects("=>"):
         return "the entries of a map are written `key => value`"
     if p.before in _ARROWS and p.name in ("return", "let"):
-        return f"after `->` on the same line stands an expression; write `-> do {p.name} … end`"
+        return f"only an expression can follow `->` on the same line; write `-> do {p.name} … end`"
     if p.name == "if" and p.expects("when"):
         return "a guard begins with `when`"
     if p.found in _ARROWS and p.expects(")"):
         return "a closure is written `fn x -> … end`"
     if p.found in _ARROWS and p.complete:
-        return "begin every arm on a line of its own"
+        return "start each arm on a new line"
     if p.found == _COMMA and p.expects("->"):
         if p.before == _C[")"] and p.line_has("fn"):
-            return "enclose all the parameters: `fn((a, b), c) -> …`"
-        return "several values are matched as a tuple: `(a, b) -> …`"
+            return "put parentheses around all the parameters: `fn((a, b), c) -> …`"
+        return "use a tuple to match several values: `(a, b) -> …`"
     if p.name == "end" and p.expects("->") and p.starts_with("after"):
-        return "`after` has a body: `after 500 -> …`"
+        return "`after` needs a body: `after 500 -> …`"
     if p.name in ("end", "NL") and p.expects("->") and not p.line_has("FN struct type interface"):
         return "an arm is written `pattern -> value`"
     return None
@@ -250,50 +250,50 @@ def _arm_hint(p: _Place) -> str | None:
 def _expression_hint(p: _Place) -> str | None:
     if p.name == "do" and p.before == _ID and p.complete:
         if p.word(p.at - 1) in ("try", "begin"):
-            return "failures are values: `case` takes a Result apart, `?` hands an error on"
+            return "Mesh has no exceptions; match a Result with `case`, or propagate it with `?`"
         return "a trailing closure follows a call with parentheses: `f() do … end`"
     if p.name == "||" and p.before in kind_set("do DO_TC"):
-        return "without parameters write `do` alone"
+        return "remove `||` if the closure has no parameters"
     if p.name in ("INT", "FLOAT") and p.before == _C["."] and p.at > 1:
-        return "a tuple is taken apart by a pattern: `let (a, b) = t`"
+        return "destructure a tuple with a pattern: `let (a, b) = t`"
     if p.name == "/" and (p.before == _C["/"] or p.at == p.start):
         return "a comment begins with `#`"
     if p.name == "*" and p.before == _C["*"]:
         return "there is no `**` operator"
     if p.name == "}" and p.expects(":") and p.before == _ID:
-        return f"there is no short form for fields: `{p.word(p.at - 1)}: {p.word(p.at - 1)}`"
+        return f"field shorthand is not supported; write `{p.word(p.at - 1)}: {p.word(p.at - 1)}`"
     if p.name == "SSTART" and p.line_has("json"):
-        return "a key of a json object is written out; `Json.encode` makes an object of any map"
+        return "a `json` key must be a literal; for computed keys, pass a map to `Json.encode`"
     if p.name == ">=" and p.expects(">"):
-        return "put a blank between `>` and `=`"
+        return "add a space between `>` and `=`"
     if p.name == "?" and p.line_has("::"):
-        return "`?` follows a named type once; write `Option<…>`"
+        return "`?` can follow a type only once; write `Option<…>`"
     if p.found == _COMMA and p.starts_with("import"):
-        return "one module an import; for names write `from Module import a, b`"
+        return "import one module per line; to import names, write `from Module import a, b`"
     if p.found == _BAR and _NL in p.expected.kinds:
-        return "there is no `|` operator" if p.complete else "variants are separated by line ends"
+        return "there is no `|` operator" if p.complete else "variants are separated by newlines"
     if p.found in (_COMMA, _SEMI) and _NL in p.expected.kinds and not p.complete:
-        return "members are separated by line ends"
+        return "members are separated by newlines"
     if p.found == _SEMI and p.complete:
-        return "arms are separated by line ends"
+        return "arms are separated by newlines"
     is_tuple = p.expects_class("an expression") and p.at > p.start
     if p.name == "{" and p.is_in_json():
-        return "an object inside of another is written `json { … }` too"
+        return "a nested object is also written `json { … }`"
     if p.name == "{" and (is_tuple or p.expects_class("a pattern")):
         return "a tuple is written `(a, b)`, a map `%{key => value}`"
     if p.found == _C["."] and p.expects_class("an expression"):
-        return "a float has digits before its dot: `0.5`"
+        return "a float needs a digit before the decimal point: `0.5`"
     if p.before == _C["."] and p.at > 1 and p.kinds[p.at - 2] == _C["INT"]:
-        return "a float has digits behind its dot: `2.0`"
+        return "a float needs a digit after the decimal point: `2.0`"
     if p.name == "{" and p.at == p.start:
-        return "the `{` of a struct stands on the line of its name"
+        return "put the `{` on the same line as the struct name"
     if p.name == "self" or p.found in _KEYWORD_KINDS:
         if p.expects("ID"):
             return f"`{p.word(p.at)}` is a reserved word"
         if p.name == "return":
             return "`return` is a statement, not an expression"
     if p.found == _ID and p.before == _ID and p.word(p.at - 1) in _DECLARATION_WORDS:
-        return f"bindings never change; write `let {p.word(p.at)} = …`"
+        return f"bindings are immutable; write `let {p.word(p.at)} = …`"
     return None
 
 
@@ -301,7 +301,7 @@ _HINTS = (_definition_hint, _assignment_hint, _colon_hint, _arm_hint, _expressio
 
 
 def hint(kinds: str, at: int, expected: Expected, word: Callable[[int], str]) -> str | None:
-    """Advice for an error at token `at`, or None. `word` gives the text of a token."""
+    """Return a hint for an error at token `at`, or None. `word` returns the text of a token."""
     place = _Place(kinds, at, expected, word)
     for find in _HINTS:
         found = find(place)

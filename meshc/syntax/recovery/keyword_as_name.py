@@ -18,7 +18,7 @@ from meshc.syntax.token_kinds import CODE, FIELDS, KEYWORDS, NAME, kind_set
 _ID, _ERROR, _NL, _STRUCT = (CODE[name] for name in ("ID", "ERROR", "NL", "struct"))
 _KEYWORDS = frozenset(CODE[word] for word in KEYWORDS)
 _CONSTANTS = kind_set("true false nil self")
-# These are reserved, but have no use.
+# These words are reserved, but the grammar does not use them.
 _UNUSED = kind_set("alias cond trait trap with monitor")
 _DEFINITIONS = kind_set("fn def struct type interface actor service supervisor module")
 _STARTS_ITEM = _DEFINITIONS | kind_set("pub impl let import FROM @")
@@ -51,7 +51,7 @@ def correct_reserved_names(text: str, scan: Scan, problems: SyntaxErrors) -> Sca
 
 
 class _Names:
-    """One run over the tokens of a file. `kinds` is the corrected copy of their kinds."""
+    """The state of one pass over a file. `kinds` is a corrected copy of the token kinds."""
 
     def __init__(self, text: str, scan: Scan, problems: SyntaxErrors) -> None:
         self.text = text
@@ -133,7 +133,7 @@ class _Names:
             return before == "fn" or CODE[before] in _BEFORE_ELEMENT
         if before == "fn" and after == ",":
             return True
-        # The elements of a list can have lines of their own.
+        # List elements may be on separate lines.
         left = self.before(i - 1) if before == "NL" and i else before
         right = self.after(i + 1) if after == "NL" else after
         return (
@@ -143,7 +143,7 @@ class _Names:
         )
 
     def binds_self(self, i: int) -> bool:
-        """Return whether `self` is bound elsewhere than as the plain parameter of a function."""
+        """Return whether `self` is bound other than as an unannotated function parameter."""
         before, after, rest = self.before(i), self.after(i), self.rest(i)
         if before in ("let", "for", "fn") or after == "::" or (before, after) == ("NL", "->"):
             return True
@@ -168,7 +168,7 @@ class _Names:
         )
 
     def is_false_field(self, i: int) -> bool:
-        """Return whether the lexer took a parameter or pattern that starts a line for a field."""
+        """Return whether the lexer misread a parameter or pattern at line start as a field."""
         return self.word(i) in FIELDS and not self.in_struct(i)
 
     def in_struct(self, i: int) -> bool:
@@ -181,9 +181,9 @@ class _Names:
     # ------------------------------------------------------------ uses
 
     def use(self, i: int) -> str:
-        """Return the kind of a word that is both a keyword and a bound name.
+        """Return the token kind for a word that is both a keyword and a bound name.
 
-        The result is ERROR if either meaning is possible. That expression has every type.
+        The result is ERROR if it is ambiguous, because an error expression checks as any type.
         """
         kind, word, before, after = self.kinds[i], self.word(i), self.before(i), self.after(i)
         if CODE[before] in _ENDS_OPERAND:

@@ -1,8 +1,8 @@
-"""Reads misspelt keywords, and those of other languages, as what they were meant to be.
+"""Recovery from misspelt keywords and from the keywords of other languages.
 
-Only files that do not parse come here. A name at the start of a statement, followed by
-another operand, is no statement of Mesh; if it looks like a keyword that could stand there,
-it is reported and read as that keyword, so that its block is understood.
+This pass runs only on files that do not parse. A statement cannot start with a name followed by
+another operand. If such a name resembles a keyword that is valid there, the pass reports it and
+treats it as that keyword, so that its block still parses.
 """
 
 from __future__ import annotations
@@ -20,14 +20,14 @@ _LINE_END = kind_set("NL ;")
 _ENDS_OPERAND = kind_set("ID INT FLOAT STR SEND ATOM true false nil ) ]")
 _BEFORE_KEYWORD = _BEFORE_STATEMENT | _ENDS_OPERAND
 
-# What a block may begin with: with a name behind it, with a value, with neither.
+# The keywords that start a block: those followed by a name, and those followed by a value.
 _DEFINITIONS = ("struct", "type", "actor", "interface", "impl", "service", "supervisor", "module")
 _CONTROL = ("if", "case", "match", "while", "for")
-# `meshc.syntax.recovery.foreign_syntax` reads these.
+# `meshc.syntax.recovery.foreign_syntax` handles these.
 _CHAINED_IF = frozenset({"elif", "elsif", "elseif"})
-# Names with a meaning in some places.
+# Soft keywords, which must not be treated as typos.
 _CONTEXTUAL = frozenset({"child", "from", "table", "test", "describe", "setup", "teardown"})
-# Words alone on a line that are no likely names.
+# Misspellings that are unlikely to be intended as identifiers.
 _ENDS = frozenset({"ned", "edn", "dne", "endd", "eend", "ennd", "End", "END"})
 _ELSES = frozenset({"els", "esle", "eles", "elsee", "lese", "Else", "ELSE", "otherwise"})
 _DOS = frozenset({"od", "dp", "doo", "ddo", "Do", "DO", "begin"})
@@ -35,7 +35,7 @@ _WHENS = frozenset({"whne", "wehn", "hwen", "whn", "wen", "whenn", "When"})
 
 
 def correct_keywords(text: str, scan: Scan, problems: SyntaxErrors) -> Scan:
-    """The tokens with misspelt keywords read as keywords; `scan` itself if there are none."""
+    """Return the tokens with misspelt keywords corrected, or `scan` itself if nothing changed."""
     kinds, starts, ends = scan
     result = scan
     before = _NL
@@ -62,7 +62,7 @@ def correct_keywords(text: str, scan: Scan, problems: SyntaxErrors) -> Scan:
 
 
 def _meant(kinds: list[str], at: int, word: str) -> str | None:
-    """What the name at token `at` was meant to be, if it was meant to be a keyword."""
+    """Return the keyword that the name at token `at` was probably meant to be, or None."""
     before = kinds[at - 1] if at else _NL
     after = kinds[at + 1] if at + 1 < len(kinds) else _NL
     if word in _CHAINED_IF or word in _CONTEXTUAL:
@@ -87,10 +87,10 @@ def _meant(kinds: list[str], at: int, word: str) -> str | None:
 
 
 def _block(line: list[str], word: str) -> str | None:
-    """The keyword of a header that ends in `do`."""
+    """Return the intended keyword of a header that ends in `do`, or None."""
     other = keyword_for(word)
     if line[1] == _ID and line[2:3] == [_PAREN]:
-        # `actor name() do` or `fn name() do`: a call looks the same, but not a header.
+        # `word name(…) do` is the header of an actor or function, or a condition with a call.
         if other == "actor" or misspelt_keyword(word, ("actor",)):
             return "actor"
         return _function(word) or _with_value(other)
@@ -114,7 +114,7 @@ def _function(word: str) -> str | None:
 
 
 def _with_value(meant: str | None) -> str | None:
-    """`meant` if it is the keyword of a block with a value in its header."""
+    """Return `meant` if it is a control-flow keyword, otherwise None."""
     return meant if meant is not None and meant.split()[0] in _CONTROL else None
 
 

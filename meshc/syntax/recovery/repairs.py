@@ -1,8 +1,8 @@
-"""Small repairs of an item that does not match, so that little of it is lost.
+"""Local token repairs, which preserve as much of a broken item as possible.
 
-Where a token is missing, one without text is put in: `x.` gets an empty name, `let n =` a value
-that is an error. Where something is too much, the rest of its statement or argument is left out.
-Only when neither helps the whole statement is given up (`reparse`).
+A missing token is inserted with zero width: `x.` gets an empty name, and `let n =` gets an error
+expression. An unexpected token is deleted with the rest of its statement or argument. If neither
+repair works, `reparse` discards the whole statement.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ _ENDS_PIECE = kind_set(", NL ; do DO_TC end else ELIF -> ARROW_NL EOF")
 
 
 class Repair(NamedTuple):
-    """The tokens `start:end` become `filler`."""
+    """An edit that replaces the tokens `start:end` with the kinds in `filler`."""
 
     start: int
     end: int
@@ -31,12 +31,14 @@ class Repair(NamedTuple):
 
 
 def repairs(kinds: str, expected: Expected, *, first_on_line: bool) -> Iterator[Repair]:
-    """What may be done about a failure to match `kinds`, the likeliest first. `first_on_line` tells
-    of the token at the failure."""
+    """Yield candidate repairs for a parse failure in `kinds`, most likely first.
+
+    `first_on_line` is true if the unexpected token starts its line.
+    """
     at = expected.position
     before = kinds[at - 1] if at else ""
     if kinds[at] == _EQ and before == _ID and (at == 1 or kinds[at - 2] in _BEGINS_STATEMENT):
-        # `x = 1` binds a name, whatever the language says of it.
+        # Treat `x = 1` as `let x = 1`, so that later uses of `x` resolve.
         yield Repair(at - 1, at - 1, _LET)
     if before == _DOT and first_on_line:
         yield Repair(at, at, _ID + _NL)
@@ -58,7 +60,7 @@ def repairs(kinds: str, expected: Expected, *, first_on_line: bool) -> Iterator[
 
 
 def _end_of_piece(kinds: str, at: int) -> int:
-    """Where the argument, statement or header ends that the token at `at` stands in."""
+    """Return the end index of the argument, statement or header that contains token `at`."""
     depth = 0
     while at < len(kinds) - 1:
         kind = kinds[at]

@@ -1,14 +1,16 @@
-"""Reads a file that has syntax errors: reports each mistake once, keeps what is sound.
+"""Error-tolerant parsing: reports each syntax error once, and retains the valid code.
 
-Errors come from three places. The scanner reports bad characters and unclosed strings; the
-layout pass reports brackets and blocks that do not match, and adds what is missing; the
-grammar reports the rest, item by item. An item that does not match is matched by the
-detailed grammar, which tells what was expected. Then the item is tried again with a small repair
-(`repairs`), or with an ERROR token for the statement around the error, so that one function can
-show several errors, and all that is sound still reaches the tree.
+Errors come from three sources. The lexer reports invalid characters and unterminated strings. The
+layout pass reports unbalanced brackets and blocks, and inserts the missing tokens. The grammar
+reports all other errors, item by item.
 
-To avoid cascades, an error is not shown when the scanner or the layout pass has already
-reported one in the same statement or on the same line.
+If an item does not parse, the detailed grammar determines the expected tokens. The item is then
+parsed again, with a local repair (`repairs`) or with an ERROR token in place of the broken
+statement. One function can therefore report several errors, and its valid parts still reach the
+AST.
+
+To avoid cascades, an error is suppressed if the lexer or the layout pass has already reported an
+error in the same statement or on the same line.
 """
 
 from __future__ import annotations
@@ -39,21 +41,21 @@ from meshc.syntax.token_kinds import CODE, kind_set, pretty
 from meshc.syntax.tokens import Recovery, Tokens
 from meshc.syntax.tree import Module, Span
 
-# Matching with the stock engine is slow; big items get fewer rounds of it.
+# The token budget per item. The detailed grammar is slow, so large items get fewer retries.
 _MATCHING_BUDGET = 60_000
 
 _NL, _EOF, _END, _ELSE, _ELIF = (CODE[n] for n in ("NL", "EOF", "end", "else", "ELIF"))
 _ID = CODE["ID"]
 _EQ, _LET = CODE["="], CODE["let"]
 _DO = kind_set("do DO_TC")
-# `fn f() = …`, `type T = …`
+# Definitions whose header can end in `=`: `fn f() = …`, `type T = …`.
 _WITH_VALUE = kind_set("FN type")
 _SEPARATORS = kind_set("NL ; do DO_TC else ARROW_NL")
 _ERROR = CODE["ERROR"]
 _GOES_ON = kind_set(BINARY_OPERATORS + " ( [ { . ? -> ARROW_NL")
-# What a bad statement is replaced by: an expression, an arm, or nothing.
+# The replacements to try for a broken statement: an expression, an arm, or nothing.
 _FILLERS = (_ERROR, _ERROR + CODE["->"] + _ERROR, "")
-# A bad header becomes the shortest valid one, so that the body under it is read all the same.
+# A broken header is replaced by the shortest valid one, so that its body is still parsed.
 _BARE_HEADERS = {
     CODE[word]: "".join(CODE[name] for name in rest.split())
     for word, rest in {
@@ -64,17 +66,19 @@ _BARE_HEADERS = {
         "impl": "ID for ID",
     }.items()
 }
-# Tokens whose own text says more than the name of their kind.
+# Messages quote the source text of these tokens instead of naming their kind.
 _SHOWN_AS_WRITTEN = kind_set("ID INT FLOAT ATOM STR")
 _LONGEST_SHOWN = 30
 _UNCLOSED = "unterminated"
-# At the end of a line these promise an expression in the next.
+# At the end of a line, these tokens require an expression on the next line.
 _PROMISES = kind_set(BINARY_OPERATORS + " = , not !")
 
 
 class _Item:
-    """The tokens of one item; bad statements are cut out as they are found. `lost` has the places
-    of the names in them, `repaired` the offsets of small repairs."""
+    """The editable tokens of one item, from which broken statements are removed.
+
+    `lost` holds the spans of the removed names, and `repaired` the offsets of local repairs.
+    """
 
     def __init__(self, text: str, tokens: Tokens, start: int, end: int) -> None:
         self.text = text
@@ -84,13 +88,13 @@ class _Item:
         self.starts = [*tokens.starts[start:end], at]
         self.ends = [*tokens.ends[start:end], at]
         self.depths = [depth - before for depth in tokens.depths[start:end]] + [0]
-        # The position of every token before anything was cut.
+        # The index of each token before any edit.
         self.origin = list(range(start, end + 1))
         self.lost: list[tuple[int, int]] = []
         self.repaired: list[int] = []
 
     def statement(self, position: int) -> tuple[int, int]:
-        """The extent of the statement, arm or member around a token."""
+        """Return the token range of the statement, arm or member that contains a token."""
         kinds, depths = self.kinds, self.depths
         position = min(position, len(kinds) - 2)
         lowest = depths[position]
@@ -111,7 +115,8 @@ class _Item:
         n = len(filler)
         text_start, text_end = self.starts[start], self.ends[max(start, end - 1)]
         if start == end:
-            # What is put in has no text. It ends something, unless what follows goes on with it.
+            # Inserted tokens have zero width. They attach to the previous token, except for a
+            # placeholder operand that the next token continues.
             text_end = text_start
             if start and (filler[0] != _ERROR or self.kinds[start] not in _GOES_ON):
                 text_start = text_end = self.ends[start - 1]
@@ -136,7 +141,7 @@ class _Item:
         return made
 
     def header(self, position: int) -> tuple[int, int] | None:
-        """The extent of the header around a token, without its word and its `do` or `=`."""
+        """Return the token range of the enclosing header, between its keyword and `do` or `=`."""
         kinds, depths = self.kinds, self.depths
         lowest = depths[position]
         start = position - 1
@@ -155,13 +160,16 @@ class _Item:
         return None
 
     def first_on_line(self, position: int) -> bool:
-        """Whether a token stands on a line below the one before it."""
+        """Return whether a token is the first on its line."""
         between = slice(self.ends[position - 1] if position else 0, self.starts[position])
         return "\n" in self.text[between] or "\r" in self.text[between]
 
     def mended(self, expected: Expected) -> Expected | bool | None:
-        """Repair what is wrong at a failure. True when the item then matches, the next failure
-        when it matches further, None when there is no such repair."""
+        """Apply the first local repair that lets parsing advance past a failure.
+
+        Returns True if the item now parses, the next failure if parsing advances further, or None
+        if no repair helps.
+        """
         before = self.copy()
         offset = self.ends[expected.position - 1] if expected.position else self.starts[0]
         for start, end, filler in repairs(
@@ -176,8 +184,11 @@ class _Item:
         return None
 
     def without(self, position: int) -> Expected | bool | None:
-        """Cut the header or else the statement around a token. True when the item then
-        matches, the next failure when it matches further, None when cutting does not help."""
+        """Remove the header around a token or, failing that, its whole statement.
+
+        Returns True if the item now parses, the next failure if parsing advances further, or None
+        if the removal does not help.
+        """
         header = self.header(position)
         if header is not None:
             start, end = header
@@ -318,9 +329,11 @@ class _Recovery:
     def is_known(
         self, tokens: Tokens, item: _Item, position: int, blamed: list[int], bad_lines: set[int]
     ) -> bool:
-        """Whether what made matching fail has been reported: by the scanner or the layout pass
-        an error in the same line, or in the same statement unless it is inside of a deeper block;
-        or one that was repaired in the same line."""
+        """Return whether a failure is probably caused by an error that was already reported.
+
+        That is the case if the same line has a local repair or an error from the lexer or layout
+        pass. A layout error in the same statement counts too, unless it is in a nested block.
+        """
         line = self.line(item.starts[position])
         if line in bad_lines:
             return True
@@ -336,14 +349,16 @@ class _Recovery:
         )
 
     def failure(self, item: _Item, expected: Expected | None) -> Expected | None:
-        """The failure where a person sees it: the grammar may have read on with a meaning that
-        nobody had in mind."""
+        """Move a failure to the token that the user would consider wrong.
+
+        The grammar may have advanced past that token under an unintended interpretation.
+        """
         if expected is None:
             return None
         if expected.kinds != {_ID}:
             return expected
-        # A word behind a pattern begins `as name` for the grammar; when it is not `as`, the word is
-        # the error, and not what stands behind it.
+        # The grammar reads any word after a pattern as the start of `as name`. If the word is not
+        # `as`, report the word itself rather than the next token.
         before = expected.position - 1
         word = self.text[item.starts[before] : item.ends[before]]
         if item.kinds[before] != _ID or word == "as":
@@ -371,7 +386,7 @@ class _Recovery:
             if self.line(before[0]) < self.line(start):
                 opener = (*before, "an expression must follow this")
         if at and "`,`" in words and self.line(item.starts[at - 1]) < self.line(start):
-            # A comma is missing at the end of the line before.
+            # A comma is missing at the end of the previous line.
             start = end = item.ends[at - 1]
             found = "end of line"
         unexpected = words == [pretty(_NL)] and CODE["+"] in expected.kinds
@@ -386,9 +401,9 @@ class _Recovery:
 def parse_broken(
     source: Source, structure: Recovery, kept: ItemCache | None = None
 ) -> tuple[Module, list[Diagnostic]]:
-    """The tree and the errors of a file that does not parse. `structure` is what the layout pass
-    has found wrong with its tokens.
+    """Parse a file with error recovery, and return its AST and its syntax errors.
 
-    Raises RecursionError like the ordinary path.
+    `structure` is the result of the first layout run. Raises RecursionError if the file is nested
+    too deeply, as the normal parser does.
     """
     return _Recovery(source, structure, kept).run()

@@ -1,8 +1,8 @@
 """Recovery from a missing closing quote.
 
-A string can span lines, so a string without its closing quote runs on to the opening quote of the
-next string. From there on, code is read as text and text as code. Only files that do not parse come
-here.
+A string can span lines, so an unterminated string extends to the opening quote of the next string.
+From there on, the lexer confuses code and string text. This pass runs only on files that do not
+parse.
 """
 
 from __future__ import annotations
@@ -20,8 +20,11 @@ _AFTER_OPENING = re.compile(r"[^\s)\]},.;?]")
 
 
 def rescan_runaway_strings(text: str, tokens: Scan, problems: SyntaxErrors) -> Scan:
-    """Return the tokens with each runaway string cut off in its first line, or `tokens` if there
-    is none. The errors in `problems` are replaced by those of the returned tokens."""
+    """Scan again, ending each runaway string on its first line, and return the new tokens.
+
+    The errors of the new scan replace those in `problems`. Returns `tokens` itself if no string is
+    a runaway.
+    """
     unclosed: set[int] = set()
     while len(unclosed) < MAX_ERRORS and (start := _first_runaway(text, tokens)) is not None:
         unclosed.add(start)
@@ -32,8 +35,7 @@ def rescan_runaway_strings(text: str, tokens: Scan, problems: SyntaxErrors) -> S
 
 
 def _first_runaway(text: str, tokens: Scan) -> int | None:
-    """Return the offset of the first multi-line string that ends at what looks like an opening
-    quote."""
+    """Return the start of the first multi-line string that seems to end at an opening quote."""
     opened: list[int] = []
     for found in _STRING_TOKEN.finditer("".join(tokens.kinds)):
         start, end = tokens.starts[found.start()], tokens.ends[found.start()]

@@ -1,13 +1,13 @@
-"""The syntax tree: what the parser makes and every later pass reads.
+"""The abstract syntax tree (AST), which the parser builds and every later pass reads.
 
-Nodes compare by identity, so that side tables (`dict[Expr, Type]`) can hang facts on
-them; no pass changes a node after the parser has made it. `span` is a half-open range
-of character offsets in the module's source text.
+Nodes compare by identity, so passes can store information about them in side tables such as
+`dict[Expr, Type]`. Later passes never modify a node. `span` is a half-open range of character
+offsets in the module's source.
 
-Fields named `name` hold identifiers as written. Lists are tuples. A `Block` is a
-sequence of statements whose value is the value of the last one.
+Fields called `name` hold identifiers as written. Sequences are tuples. A `Block` is a sequence of
+statements, and evaluates to the value of the last one.
 
-Passes import the nodes from here; the modules below group them by what they stand for.
+Import the node classes from this package rather than from its submodules.
 """
 
 from meshc.source import Span

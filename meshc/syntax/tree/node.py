@@ -1,4 +1,4 @@
-"""What every node of the tree has."""
+"""The base class of all AST nodes."""
 
 from __future__ import annotations
 

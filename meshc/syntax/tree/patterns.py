@@ -1,4 +1,4 @@
-"""Patterns."""
+"""AST nodes for patterns."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from meshc.syntax.tree.node import Node
 
 @dataclass(slots=True, eq=False)
 class PWildcard(Node):
-    """`_`."""
+    """The wildcard pattern, `_`."""
 
 
 @dataclass(slots=True, eq=False)
@@ -22,28 +22,30 @@ class PName(Node):
 
 @dataclass(slots=True, eq=False)
 class PLiteral(Node):
-    """Int, Float, String or Bool literal (negative numbers included); `None` is `nil`/`()`."""
+    """An Int, Float, String or Bool literal, possibly negative. None represents `nil` and `()`."""
 
     value: int | float | str | bool | None
 
 
 @dataclass(slots=True, eq=False)
 class PAtom(Node):
-    """`:name`."""
+    """An atom pattern, `:name`."""
 
     name: str
 
 
 @dataclass(slots=True, eq=False)
 class PTuple(Node):
-    """`(p, q)`: two or more items. (`()` is PLiteral(None); `(p)` is reported or is `p`.)"""
+    """A tuple pattern with two or more items. `()` parses as `PLiteral(None)`, and `(p)` as `p`."""
 
     items: tuple[Pattern, ...]
 
 
 @dataclass(slots=True, eq=False)
 class PConstructor(Node):
-    """`Some(x)`, `Parcel.Boxed(x)`, `Parcel.Empty`. `args` is None without parentheses."""
+    """A variant pattern, such as `Some(x)` or `Parcel.Empty`. `args` is None without
+    parentheses.
+    """
 
     qualifier: str | None
     name: str
@@ -52,7 +54,7 @@ class PConstructor(Node):
 
 @dataclass(slots=True, eq=False)
 class PStruct(Node):
-    """`Point { x: a, y: _ }` (an extension): the named fields, in written order."""
+    """A struct pattern, `Point { x: a, y: _ }`. `fields` is in source order."""
 
     name: str
     fields: tuple[tuple[str, Pattern], ...]
@@ -60,7 +62,7 @@ class PStruct(Node):
 
 @dataclass(slots=True, eq=False)
 class PCons(Node):
-    """`head :: tail`."""
+    """A cons pattern, `head :: tail`."""
 
     head: Pattern
     tail: Pattern
@@ -68,21 +70,21 @@ class PCons(Node):
 
 @dataclass(slots=True, eq=False)
 class PList(Node):
-    """`[]`, `[a, b]` (an extension): exactly these elements."""
+    """A list pattern of fixed length, such as `[]` or `[a, b]`."""
 
     items: tuple[Pattern, ...]
 
 
 @dataclass(slots=True, eq=False)
 class POr(Node):
-    """`p | q`: two or more alternatives."""
+    """An or-pattern, `p | q`, with two or more alternatives."""
 
     alternatives: tuple[Pattern, ...]
 
 
 @dataclass(slots=True, eq=False)
 class PAs(Node):
-    """`p as name`."""
+    """An as-pattern, `p as name`, which also binds the whole value."""
 
     pattern: Pattern
     name: str

@@ -1,4 +1,4 @@
-"""Types as they are written."""
+"""AST nodes for type annotations."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from meshc.syntax.tree.node import Node
 
 @dataclass(slots=True, eq=False)
 class TypeName(Node):
-    """`Int`, `List<Int>`, `Orders.OrderId`, `Self.Elem`."""
+    """A named type, such as `Int`, `List<Int>`, `Orders.OrderId` or `Self.Elem`."""
 
     path: tuple[str, ...]
     args: tuple[TypeExpr, ...]
@@ -17,14 +17,14 @@ class TypeName(Node):
 
 @dataclass(slots=True, eq=False)
 class TypeTuple(Node):
-    """`(A, B)`; the empty tuple is unit."""
+    """A tuple type, `(A, B)`. The empty tuple is the unit type."""
 
     items: tuple[TypeExpr, ...]
 
 
 @dataclass(slots=True, eq=False)
 class TypeFun(Node):
-    """`Fun(A, B) -> R`."""
+    """A function type, `Fun(A, B) -> R`."""
 
     params: tuple[TypeExpr, ...]
     result: TypeExpr
@@ -32,14 +32,14 @@ class TypeFun(Node):
 
 @dataclass(slots=True, eq=False)
 class TypeOption(Node):
-    """`T?`."""
+    """The shorthand `T?` for `Option<T>`."""
 
     item: TypeExpr
 
 
 @dataclass(slots=True, eq=False)
 class TypeResult(Node):
-    """`T!E`."""
+    """The shorthand `T!E` for `Result<T, E>`."""
 
     ok: TypeExpr
     error: TypeExpr

@@ -1,5 +1,4 @@
-"""Documents of what stands in lines: statements, arms, members, and the expressions that hold
-them."""
+"""Layout of blocks: statements, arms, members, and the expressions that contain them."""
 
 from __future__ import annotations
 
@@ -28,18 +27,18 @@ SEPARATORS = kind_set("NL ;")
 _NEXT = Line("; ", hard=True)
 _EXPRESSIONS = frozenset(("simple", "full"))
 
-# Whether an empty line stands between two neighbours, if they are on several lines or not, and
-# there was one or not.
+# A policy that decides whether an empty line separates two adjacent nodes. It receives each node
+# with a flag for whether it is multi-line, and whether the source had an empty line there.
 Blanks: TypeAlias = Callable[[tuple[Node, bool], tuple[Node, bool], bool], bool]
 
 
 def as_written(_: tuple[Node, bool], __: tuple[Node, bool], blank: bool) -> bool:
-    """At most one empty line, where there was one."""
+    """Preserve an empty line from the source, collapsing several into one."""
     return blank
 
 
 def never(_: tuple[Node, bool], __: tuple[Node, bool], ___: bool) -> bool:
-    """No empty lines."""
+    """Remove all empty lines."""
     return False
 
 
@@ -51,8 +50,11 @@ def format_body(
     *,
     between: Line = _NEXT,
 ) -> Part:
-    """Statements or members in lines of their own, one level deeper, and the comments above
-    the token that closes them. `between` is the line end between two."""
+    """Lay out statements or members on separate, indented lines.
+
+    The comments above the token `closing` are included. `between` is the line break that separates
+    two nodes.
+    """
     parts: list[Part] = []
     comments = cx.comments
     previous: tuple[Node, bool] | None = None
@@ -78,7 +80,7 @@ def format_body(
 
 @rule("do_block")
 def format_do_block(cx: Formatter, n: Node, blanks: Blanks = as_written) -> Part:
-    """`do … end`"""
+    """Lay out `do … end`."""
     opening, statements, end = n.children
     inside = format_body(cx, statements.children, end.start, blanks)
     return row(cx.token(opening.start), inside, SPREAD, cx.token(end.start))
@@ -115,7 +117,7 @@ def _closure(cx: Formatter, n: Node) -> Part:
 
 
 def _clause(cx: Formatter, head: Part, body: Node) -> Part:
-    """One of several clauses of a closure. What needs several lines stands below the arrow."""
+    """Lay out one clause of a multi-clause closure. A multi-line body starts below the arrow."""
     if body.expr.name == "do_block":
         return row(head, " ", cx.part(body))
     head = row(head, " ", cx.token(body.start))
@@ -129,8 +131,11 @@ def _clause(cx: Formatter, head: Part, body: Node) -> Part:
 def _closure_block(
     cx: Formatter, head: Part, statements: Sequence[Node], end: Node, *, between: Line = _NEXT
 ) -> Part:
-    """The closure that begins with `head`, up to its `do` or `->`. A single statement stays in
-    its line, unless it is a literal with braces or needs several lines."""
+    """Lay out a single-clause closure. `head` is the part up to its `do` or `->`.
+
+    A single statement stays on the same line, unless it is a struct or map literal or needs several
+    lines.
+    """
     nodes = [n for n in statements if cx.kinds[n.start] not in SEPARATORS]
     comments = cx.comments
     commented = end.start in comments.above or ends_in_comment(head)
@@ -163,15 +168,17 @@ def _names(cx: Formatter, n: Node) -> Part:
 
 
 def _is_alone(cx: Formatter, nodes: Sequence[Node], *, any_kind: bool = False) -> bool:
-    """Whether these are a single expression, or statement of `any_kind`, without a comment
-    above it, which can stand in the line of what precedes it."""
+    """Return whether `nodes` is a single expression with no comment above it.
+
+    Such a body can stay on the line of its header. With `any_kind`, any statement qualifies.
+    """
     if len(nodes) != 1 or nodes[0].start in cx.comments.above:
         return False
     return any_kind or nodes[0].expr.name in _EXPRESSIONS
 
 
 def _behind_arrow(cx: Formatter, n: Node) -> Sequence[Node]:
-    """The statements behind the arrow with which a node begins."""
+    """Return the statements that follow the arrow at the start of `n`."""
     content = n.children[1]
     if content.expr.name in ("lines", "arm_lines"):
         return _lines_of(cx, content)
@@ -179,7 +186,7 @@ def _behind_arrow(cx: Formatter, n: Node) -> Sequence[Node]:
 
 
 def _lines_of(cx: Formatter, n: Node) -> list[Node]:
-    """The statements of `item line*` or of `arm_lines`."""
+    """Return the statements of a `lines` or `arm_lines` node."""
     first, more = n.children
     nodes = [first]
     for one in more.children:
@@ -190,7 +197,7 @@ def _lines_of(cx: Formatter, n: Node) -> list[Node]:
 
 @rule("arm_value", "arm_value_lines", "after_lines")
 def _arrow(cx: Formatter, n: Node) -> Part:
-    """An arrow and what stands behind it: a value or block in its line, statements below."""
+    """Lay out an arrow and its body. A value or `do` stays on the line, and statements do not."""
     arrow = cx.token(n.start)
     nodes = _behind_arrow(cx, n)
     if nodes[0].expr.name == "do_block" or _is_alone(cx, nodes):
@@ -209,7 +216,7 @@ def _after(cx: Formatter, n: Node) -> Part:
     return cx.spaced(n.children, "___")
 
 
-# ------------------------------------------------------------ control
+# ------------------------------------------------------------ control flow
 
 
 @rule("if")
@@ -242,14 +249,14 @@ def _receive(cx: Formatter, n: Node) -> Part:
 
 
 def _arms(cx: Formatter, head: Part, arms: Sequence[Node], end: Node) -> Part:
-    """`head`, arms below it, and `end`."""
+    """Lay out `head`, the indented arms, and `end`."""
     inside = format_body(cx, arms, end.start, never, between=HARD)
     return row(head, inside, SPREAD, cx.token(end.start))
 
 
 @rule("trailing")
 def _trailing(cx: Formatter, n: Node) -> Part:
-    """The closure behind a call: `do |x| … end`"""
+    """Lay out a trailing closure, `do |x| … end`."""
     do, params, statements, end = n.children
     inside = format_body(cx, statements.children, end.start)
     head = cx.with_blanks(cx.token(do.start), params)
@@ -263,7 +270,7 @@ def _call(cx: Formatter, n: Node) -> Part:
 
 
 def _is_literal(n: Node) -> bool:
-    """Whether an expression is a struct or map written out."""
+    """Return whether an expression is a struct or map literal."""
     if n.expr.name != "full" or n.children[1].children:
         return False
     prefixes, postfix = n.children[0].children

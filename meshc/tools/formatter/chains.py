@@ -1,7 +1,7 @@
 """Layout of operator chains and method chains.
 
-A chain that is too wide breaks at all of its weakest operators, or before all of its method calls.
-An operand or an argument list breaks only if it is still too wide after that.
+A chain that is too wide breaks at all of its lowest-precedence operators, or before all of its
+method calls. An operand or an argument list breaks only if it is still too wide after that.
 """
 
 from __future__ import annotations
@@ -87,7 +87,7 @@ def _expression_body(cx: Formatter, n: Node) -> Part:
 
 
 def _operators(cx: Formatter, operands: list[Part], operators: list[int], place: _Place) -> Part:
-    """Split a chain at its weakest operators, and lay out each piece recursively."""
+    """Split a chain at its lowest-precedence operators, and lay out the operands recursively."""
     if not operators:
         return operands[0]
     levels = [PRECEDENCE[cx.kinds[operator]] for operator in operators]
@@ -130,7 +130,7 @@ def _operators(cx: Formatter, operands: list[Part], operators: list[int], place:
     if kinds & _LOGICAL or splits[0] > 0:
         hugged = (row(first, *middle), last, "") if hugs and not is_hard(first) else None
         return Group(row(first, rest), hugged, reserve=place.reserve)
-    # A short rest stays behind the closing bracket of a first operand that has several lines.
+    # If the first operand spans several lines, a short remainder stays on its last line.
     hugged = (row(*middle), last, "") if hugs else None
     return row(first, Group(rest, hugged, reserve=place.reserve))
 

@@ -1,7 +1,7 @@
-"""Comments, each attached to a token: a line's comments to the token before them, comments on
-lines of their own to the token that follows.
+"""Attachment of comments to tokens.
 
-The rules print a token together with its comments, so that none can be lost.
+A trailing comment belongs to the token before it, and a comment on its own line belongs to the next
+token. Layout rules print each token together with its comments, so no comment is lost.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from meshc.syntax.token_kinds import CODE
 from meshc.syntax.tokens import Tokens
 
 _SEPARATORS = frozenset((CODE["NL"], CODE[";"]))
-# These join the line before them, if no comment keeps them from it.
+# These tokens join the previous line, unless a comment prevents it.
 _JOINING = frozenset(CODE[text] for text in ")]},")
 _PIECE = re.compile(r"\r\n?|\n|\#=|\#[^\r\n]*")
 _BLOCK_EDGE = re.compile(r"#=|=#")
@@ -21,9 +21,9 @@ _LINE_END = re.compile(r"\r\n?")
 
 
 class CommentLine(NamedTuple):
-    """The comments of one line that has nothing else, or stands before a token.
+    """A line that contains only comments.
 
-    `blank` tells of an empty line above, `start` and `end` are character offsets.
+    `blank` is true if an empty line precedes it. `start` and `end` are character offsets.
     """
 
     text: str
@@ -33,7 +33,7 @@ class CommentLine(NamedTuple):
 
 
 class TrailingComment(NamedTuple):
-    """A comment behind a token; `ends_line` unless it is a word among others."""
+    """A comment after a token. `ends_line` is false for an inline `#= … =#` comment."""
 
     text: str
     end: int
@@ -41,18 +41,18 @@ class TrailingComment(NamedTuple):
 
 
 class Comments:
-    """All comments of a file, to be taken by the tokens that they belong to."""
+    """All comments of a file, keyed by token index. Printing a token removes its comments."""
 
     def __init__(self, text: str, tokens: Tokens) -> None:
         self.above: dict[int, list[CommentLine]] = {}
-        """Comments on lines of their own above a token."""
+        """The comment lines above each token."""
         self.before: dict[int, str] = {}
-        """Comments directly before a token that is the first in its line."""
+        """The block comments that precede a token at the start of its line."""
         self.behind: dict[int, list[TrailingComment]] = {}
         self.blank: set[int] = set()
-        """Tokens with an empty line between them and what precedes them, be it a comment."""
+        """The tokens that have an empty line directly above them."""
         self.last = len(tokens.kinds) - 1
-        """The end of the file, which is a token."""
+        """The index of the EOF token."""
         previous = -1
         end = 0
         kinds, starts, ends = tokens.kinds, tokens.starts, tokens.ends
@@ -71,8 +71,8 @@ class Comments:
             end = ends[index]
 
     def _attach(self, gap: str, offset: int, previous: int, following: int, kind: str) -> None:
-        """Give the comments of a gap to the tokens around it; `kind` is that of the second."""
-        line: list[tuple[str, int, int]] = []  # the comments of the line that is read
+        """Attach the comments in a gap to its two tokens. `kind` is the second token's kind."""
+        line: list[tuple[str, int, int]] = []  # The comments on the current line.
         behind_token = previous >= 0
         newlines = 0 if behind_token else 1
         at = 0
@@ -117,12 +117,14 @@ class Comments:
             self.blank.add(following)
 
     def near(self, index: int) -> bool:
-        """Whether a comment above or behind a token needs a line for itself, or the rest of one."""
+        """Return whether a token has a comment that forces a line break."""
         return index in self.above or any(one.ends_line for one in self.behind.get(index, ()))
 
     def drop(self, index: int, following: int) -> None:
-        """Give the comments of a token that is left out, a comma at the end of a list, to the one
-        before it and to that which closes the list."""
+        """Reattach the comments of a trailing comma that the formatter removes.
+
+        They move to the previous token or to the closing token `following`.
+        """
         if not (index in self.above or index in self.behind):
             return
         above = self.above.pop(index, [])

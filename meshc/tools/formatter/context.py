@@ -51,7 +51,7 @@ class Formatter:
         self.comments = Comments(text, tokens)
 
     def part(self, n: Node) -> Part:
-        """The document of a node."""
+        """Return the document for a parse node."""
         if n.start == n.end:
             return ""
         name = n.expr.name
@@ -68,7 +68,7 @@ class Formatter:
         return self.part(children[0])
 
     def spaced(self, children: Sequence[Node], spacing: str) -> Part:
-        """Nodes side by side, with blanks as `SPACING` has them."""
+        """Concatenate nodes, with spaces as specified by a `SPACING` pattern."""
         parts: list[Part] = []
         if len(spacing) == 1:
             spacing *= len(children)
@@ -83,7 +83,7 @@ class Formatter:
         return row(*parts)
 
     def with_blanks(self, first: Part, *nodes: Node) -> Part:
-        """A part and nodes, with a blank before each that is there."""
+        """Append each non-empty node to `first`, separated by spaces."""
         parts = [first]
         for n in nodes:
             if n.start < n.end:
@@ -93,11 +93,11 @@ class Formatter:
     # ------------------------------------------------------------ tokens
 
     def word(self, index: int) -> str:
-        """The source text of a token."""
+        """Return the source text of a token."""
         return self.text[self.starts[index] : self.ends[index]]
 
     def token(self, index: int) -> Part:
-        """A token and the comments that belong to it."""
+        """Return the document for a token and its attached comments."""
         text = self.text[self.starts[index] : self.ends[index]]
         if self.kinds[index] == _BRACE_MAP:
             text = "%{"
@@ -116,8 +116,10 @@ class Formatter:
         return part
 
     def comments_above(self, index: int, *, closing: bool = False) -> list[Part]:
-        """The comments on lines of their own above a token, each with the line end behind it; the
-        last of those above a `closing` token without."""
+        """Remove and return the comment lines above a token, each followed by a line break.
+
+        If `closing` is true, the final line break is omitted.
+        """
         comments = self.comments
         parts: list[Part] = []
         for comment in comments.above.pop(index, ()):

@@ -1,12 +1,12 @@
-"""Documents: texts with the places where lines may end.
+"""The pretty-printer's document model: text with possible line breaks.
 
-The algebra is that of C. Lindig's strict version of P. Wadler's "A prettier printer": texts,
-lines, indentation, and groups that stand on one line if they fit. A part is a `str`, which has no
-line end in it, or a `Doc`. Widths are summed up when parts are put together, so that the printer
-never measures anything twice.
+The model follows C. Lindig's strict version of P. Wadler's "A prettier printer". It has text, line
+breaks, indentation, and groups that are printed on one line if they fit. A part is a `Doc`, or a
+`str` without newlines. Widths are computed during construction, so the printer never measures a
+part twice.
 
-Comments are parts too. `row`, by which parts are put side by side, sees to it that nothing ever
-stands behind a comment in its line: what follows goes on in the next one.
+Comments are parts too. `row`, which concatenates parts, ensures that a line break follows every
+line comment.
 """
 
 from __future__ import annotations
@@ -14,8 +14,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final, TypeAlias
 
-# What a part begins or ends with: text, a line end, a comment that needs the line for itself, or
-# a comment that is a word among others.
+# The kind of content at the start or end of a part: text, a line break, a line comment, or an
+# inline block comment.
 TEXT: Final = 0
 LINE: Final = 1
 COMMENT: Final = 2
@@ -23,7 +23,7 @@ WORD: Final = 3
 
 
 class Doc:
-    """`width` is that on one line; `hard` parts cannot stand on one line."""
+    """The base class of documents. `width` is the width on one line. A `hard` one must break."""
 
     __slots__ = ("begins", "ends", "hard", "width")
 
@@ -37,7 +37,7 @@ Part: TypeAlias = str | Doc
 
 
 class Seq(Doc):
-    """Parts one behind the other; made by `row`."""
+    """A concatenation of parts. Use `row` to create one."""
 
     __slots__ = ("parts",)
 
@@ -50,9 +50,12 @@ class Seq(Doc):
 
 
 class Line(Doc):
-    """A line end. In a group on one line, or in a hole of a string, `flat` stands there instead;
-    a `hard` one always ends the line, and `flat` is None where nothing could stand for it.
-    `blank` adds an empty line."""
+    """A possible line break.
+
+    `flat` replaces it in a group that fits on one line, and in a string interpolation. `flat` is
+    None if no replacement is valid. A `hard` break forces its group to break. `blank` adds an empty
+    line.
+    """
 
     __slots__ = ("blank", "flat")
 
@@ -65,8 +68,7 @@ class Line(Doc):
 
 
 class Nest(Doc):
-    """Lines that begin in here stand one level deeper. `once`: but not deeper than those of
-    another such part around it."""
+    """An indentation of `content` by one level. Directly nested `once` levels do not add up."""
 
     __slots__ = ("content", "once")
 
@@ -80,12 +82,14 @@ class Nest(Doc):
 
 
 class Group(Doc):
-    """On one line if it fits and nothing in it is hard, else its lines end.
+    """A part that is printed on one line if it fits and is not hard, and is broken otherwise.
 
-    `hugged`, where given, are three parts that are tried before that: if the first and the line
-    on which the second begins fit, only the second is spread over lines. A `pliable` group can
-    be such a second part although it has no hard line; one that does not `wrap` is spread in no
-    other case. `reserve` is the number of columns that must remain free after the group.
+    Attributes:
+        hugged: An optional layout in three parts, which is tried before breaking the group. If the
+            first part and the first line of the second part fit, only the second part breaks.
+        pliable: Whether this group can be such a second part even without a hard break.
+        wraps: If false, this group breaks only as such a second part, and not for its width.
+        reserve: The number of columns that must remain free after the group.
     """
 
     __slots__ = ("content", "hugged", "pliable", "reserve", "wraps")
@@ -112,7 +116,7 @@ class Group(Doc):
 
 
 class Raw(Doc):
-    """Text that is copied, line ends included."""
+    """Text that is copied verbatim, including newlines."""
 
     __slots__ = ("text",)
 
@@ -124,7 +128,7 @@ class Raw(Doc):
 
 
 class IfBreak(Doc):
-    """Text that stands only where the group around it is not on one line."""
+    """Content that is printed only if the enclosing group is broken."""
 
     __slots__ = ("content",)
 
@@ -136,7 +140,7 @@ class IfBreak(Doc):
 
 
 class Comment(Doc):
-    """A comment, which has no width: its length never breaks a line."""
+    """A comment. Its width counts as zero, so a long comment never causes a line break."""
 
     __slots__ = ("text",)
 
@@ -149,33 +153,36 @@ class Comment(Doc):
 
 
 def width(part: Part) -> int:
-    """The width of a part on one line."""
+    """Return the width of a part when it is printed on one line."""
     return len(part) if isinstance(part, str) else part.width
 
 
 def is_hard(part: Part) -> bool:
-    """Whether a part cannot stand on one line."""
+    """Return whether a part contains a forced line break."""
     return not isinstance(part, str) and part.hard
 
 
 def ends_in_comment(part: Part) -> bool:
-    """Whether nothing can follow a part in its line."""
+    """Return whether a part ends in a line comment."""
     return not isinstance(part, str) and part.ends == COMMENT
 
 
 HARD: Final = Line(None, hard=True)
-"""Always a line end."""
+"""An unconditional line break."""
 SPREAD: Final = Line(" ", hard=True)
-"""A line end, for which a blank stands in the holes of strings."""
+"""A forced line break that becomes a space inside a string interpolation."""
 BLANK: Final = Line(None, hard=True, blank=True)
-"""A line end and an empty line."""
+"""A line break followed by an empty line."""
 
 _CLOSING: Final = ")]},;."
 
 
 def row(*parts: Part) -> Part:
-    """Parts side by side. Behind a comment, and before one that stands on a line of its own, the
-    line ends, and the rest is indented."""
+    """Concatenate parts.
+
+    A line break is inserted after a line comment and before a comment that needs its own line. The
+    remaining parts are then indented.
+    """
     total, hard, only_text, comments = 0, False, True, False
     for part in parts:
         if part.__class__ is str:
@@ -204,7 +211,7 @@ def row(*parts: Part) -> Part:
 
 
 def _row_with_comments(parts: Sequence[Part]) -> Part:
-    """`row` where comments are at the edges of parts. A blank at a new line end vanishes."""
+    """Implement `row` for parts that start or end in comments. Spaces at breaks are dropped."""
     outer: list[Part] = []
     target = outer
     hard, before, gap = False, TEXT, False
@@ -225,7 +232,7 @@ def _row_with_comments(parts: Sequence[Part]) -> Part:
             hard = True
         elif first != LINE and (gap or (before == WORD and not _closes(part))):
             target.append(" ")
-        # A line end that depends on a group must be one behind a comment.
+        # An optional line break after a line comment must be taken.
         hard = hard or before == COMMENT or is_hard(part)
         gap = False
         target.append(part)
@@ -244,7 +251,7 @@ def _closes(part: Part) -> bool:
 
 
 def on_one_line(part: Part) -> str | None:
-    """A part as text without line ends of its own, or None if that cannot be."""
+    """Render a part without line breaks, or return None if it requires one."""
     pieces: list[str] = []
     todo: list[Part] = [part]
     while todo:

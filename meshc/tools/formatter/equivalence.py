@@ -1,4 +1,4 @@
-"""Whether two trees are the same program."""
+"""AST equivalence, the safety check that formatting preserves a program."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ _FIELDS: dict[type, tuple[str, ...]] = {}
 
 
 def same(one: Any, other: Any) -> bool:
-    """Whether two trees, or parts of them, differ only in their places in the text."""
+    """Return whether two ASTs, or two field values, are equal apart from their spans."""
     todo = [(one, other)]
     while todo:
         one, other = todo.pop()
@@ -40,7 +40,7 @@ def same(one: Any, other: Any) -> bool:
 
 
 def _quotes_source(node: tree.Node) -> bool:
-    """Whether it is the report of `assert_receive`, which holds the pattern as it is written."""
+    """Return whether a node is the `assert_receive` failure call, which quotes source text."""
     if not isinstance(node, tree.Call) or not isinstance(node.callee, tree.Name):
         return False
     return node.callee.name == RECEIVE_MISSED

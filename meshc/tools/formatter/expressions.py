@@ -1,4 +1,4 @@
-"""Documents of types, patterns and expressions without blocks."""
+"""Layout of types, patterns, and expressions without blocks."""
 
 from __future__ import annotations
 
@@ -33,21 +33,21 @@ def _type_args(cx: Formatter, n: Node) -> Part:
 
 @rule("type_tuple")
 def _type_tuple(cx: Formatter, n: Node) -> Part:
-    """`(A, B)?`, `() ! E`"""
+    """Lay out `(A, B)?` or `() ! E`."""
     *_, option, error = n.children
     return cx.with_blanks(row(format_list(cx, n), cx.part(option)), error)
 
 
 @rule("type_fun")
 def _type_fun(cx: Formatter, n: Node) -> Part:
-    """`Fun(A) -> B`"""
+    """Lay out `Fun(A) -> B`."""
     name, *_, arrow, result = n.children
     return row(cx.part(name), format_list(cx, n, 1), " ", cx.part(arrow), " ", cx.part(result))
 
 
 @rule("fun_paren")
 def _fun_paren(cx: Formatter, n: Node) -> Part:
-    """`(A) -> B`"""
+    """Lay out `(A) -> B`."""
     return row(format_list(cx, n), " ", cx.spaced(n.children[3:], "__"))
 
 
@@ -78,8 +78,7 @@ def _pat_fields(cx: Formatter, n: Node) -> Part:
 
 @rule("simple")
 def _simple(cx: Formatter, n: Node) -> Part:
-    """Plain operands with prefix operators, fields and binary operators, which are one
-    match."""
+    """Lay out a `simple` expression from its tokens, because it has no child nodes."""
     index, end, kinds = n.start, n.end, cx.kinds
     if end - index == 1:
         return cx.token(index)
@@ -138,7 +137,7 @@ def _postfix(cx: Formatter, n: Node) -> Part:
 
 @rule("string")
 def _string(cx: Formatter, n: Node) -> Part:
-    """Text is copied; what stands in holes is on one line if that is possible at all."""
+    """Lay out a string. Text is copied, and interpolations stay on one line if possible."""
     opening, inside, closing = n.children
     parts = [cx.part(opening)]
     for piece in inside.children:
@@ -171,7 +170,7 @@ def _list(cx: Formatter, n: Node) -> Part:
 
 @rule("map")
 def _map(cx: Formatter, n: Node) -> Part:
-    """`%{"a" => 1}`, `%{base | a: 1}`"""
+    """Lay out `%{"a" => 1}` or `%{base | a: 1}`."""
     opening, body, closing = n.children
     if not body.children:
         return format_bracketed(cx, opening, [], closing)
@@ -199,7 +198,7 @@ def _json_body(cx: Formatter, n: Node) -> Part:
 
 @rule("struct_body")
 def _struct_body(cx: Formatter, n: Node) -> Part:
-    """Two or more fields have a line each."""
+    """Lay out a struct literal's fields, one per line if there are two or more."""
     opening, fields, closing = n.children
     elements = list_elements(cx, fields)
     shape = Shape(spread=len(elements) > 1, pad=" " if elements else "")
@@ -208,7 +207,7 @@ def _struct_body(cx: Formatter, n: Node) -> Part:
 
 @rule("bar_params")
 def _bar_params(cx: Formatter, n: Node) -> Part:
-    """`|a, b|`; two bars without a blank between them would be an operator."""
+    """Lay out `|a, b|`. An empty list needs a space, because `||` is an operator."""
     opening, names, closing = n.children
     inside = cx.part(names) if names.children else " "
     return row(cx.part(opening), inside, cx.part(closing))

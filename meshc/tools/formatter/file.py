@@ -1,4 +1,4 @@
-"""Formatting a text, and what changes by it."""
+"""The formatter's entry points: format a file, or compute the edits that format it."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from meshc.tools.formatter.equivalence import same
 from meshc.tools.formatter.items import format_file
 from meshc.tools.formatter.printer import printed
 
-# `splitlines` would end lines at further characters, which editors do not.
+# `splitlines` also splits at characters that editors do not treat as newlines.
 _LINE = re.compile(r"[^\r\n]*(?:\r\n?|\n)|[^\r\n]+")
 
 _ADDED = re.compile(r"[\s,;]+")
@@ -27,14 +27,14 @@ class Style(NamedTuple):
 
 
 class FormattingDefect(Exception):
-    """The formatted text would be another program; a defect of the formatter."""
+    """An internal error: the formatted source would not be the same program."""
 
 
 @recursion_limit(TREE_LIMIT)
 def formatted(source: Source, style: Style = Style()) -> str | None:  # noqa: B008
-    """The text of a file in the one form that `meshc fmt` knows, or None if it does not parse.
+    """Return the canonical formatting of a file, or None if it has syntax errors.
 
-    Raises FormattingDefect instead of ever giving a text that means something else.
+    Raises FormattingDefect if the result would not parse to the same AST.
     """
     parsed = parse_concrete(source)
     if parsed is None:
@@ -51,7 +51,7 @@ def formatted(source: Source, style: Style = Style()) -> str | None:  # noqa: B0
 
 
 class Edit(NamedTuple):
-    """The lines from `first` up to but not including `last`, counted from 0, become `text`."""
+    """A replacement of the zero-based lines `first:last` with `text`."""
 
     first: int
     last: int
@@ -59,15 +59,17 @@ class Edit(NamedTuple):
 
 
 def edits(source: Source, style: Style = Style()) -> list[Edit] | None:  # noqa: B008
-    """What formatting changes, as few whole lines as possible, from the top; None if the file does
-    not parse. Raises FormattingDefect as `formatted` does."""
+    """Return the minimal whole-line edits that format a file, in source order.
+
+    Returns None if the file has syntax errors. Raises FormattingDefect, like `formatted`.
+    """
     text = formatted(source, style)
     if text is None:
         return None
     old, new = _LINE.findall(source.text), _LINE.findall(text)
     found = []
-    read = written = 0  # lines of each
-    ahead = 0  # characters that have been read and not yet written
+    read = written = 0  # The number of lines consumed from `old` and from `new`.
+    ahead = 0  # The weight consumed from `old`, minus the weight consumed from `new`.
     while read < len(old) or written < len(new):
         first, start = read, written
         while first == read or start == written or ahead:
@@ -90,6 +92,8 @@ def edits(source: Source, style: Style = Style()) -> list[Edit] | None:  # noqa:
 
 
 def _weight(line: str) -> int:
-    """How many characters of a line formatting neither adds nor removes. Lines of the old and the
-    new text belong together where as many of them precede."""
+    """Count the characters in a line that formatting never adds or removes.
+
+    The old and new source are aligned wherever their running totals are equal.
+    """
     return len(_ADDED.sub("", line))

@@ -1,4 +1,4 @@
-"""Documents of definitions, and of a whole file."""
+"""Layout of definitions and whole files."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ _ONE_LINERS = frozenset(("field", "signature", "associated", "associated_type"))
 
 
 def _is_next_clause(cx: Formatter, before: Node, after: Node) -> bool:
-    """Whether two functions are clauses of one."""
+    """Return whether two nodes are clauses of the same function."""
     if not before.expr.name == after.expr.name == "fn_def":
         return False
     return cx.word(before.children[3].start) == cx.word(after.children[3].start)
@@ -48,7 +48,7 @@ def _is_next_clause(cx: Formatter, before: Node, after: Node) -> bool:
 def _member_blanks(
     cx: Formatter, before: tuple[Node, bool], after: tuple[Node, bool], blank: bool
 ) -> bool:
-    """Between members of definitions: an empty line between those of several lines."""
+    """Return whether an empty line separates two members, as it does multi-line members."""
     (first, long), (second, also_long) = before, after
     if long and also_long:
         return blank or not _is_next_clause(cx, first, second)
@@ -62,8 +62,11 @@ def _member_blanks(
 def _definition(
     cx: Formatter, n: Node, spacing: str, blanks: Blanks = as_written, *, more: int = 0
 ) -> Part:
-    """A head with `spacing`, members in lines, `end`, and what may follow that. There are
-    `more` parts with members than one."""
+    """Lay out a definition: its header, its members, `end`, and any clause after that.
+
+    `spacing` is the `SPACING` pattern of the header. The members are in the next `1 + more` child
+    nodes.
+    """
     at = len(spacing)
     head = cx.spaced(n.children[:at], spacing)
     lines = [line for part in n.children[at : at + 1 + more] for line in part.children]
@@ -103,7 +106,7 @@ def _python_code(cx: Formatter, n: Node) -> Part:
 
 @rule("python_fn", "python_type")
 def _python_fn(cx: Formatter, n: Node) -> Part:
-    """On one line if it fits, else the function begins the next one."""
+    """Lay out a `@python` declaration, and break after the decorator if it is too wide."""
     code, *function = n.children
     spacing = "___.._."[: len(function)]
     return Group(row(cx.part(code), Line(" "), cx.spaced(function, spacing)))
@@ -132,7 +135,7 @@ def _actor(cx: Formatter, n: Node) -> Part:
 def _actor_blanks(
     cx: Formatter, before: tuple[Node, bool], after: tuple[Node, bool], blank: bool
 ) -> bool:
-    """The statements of an actor are those of a function; `terminate` is a member."""
+    """Preserve empty lines between an actor's statements, and treat `terminate` as a member."""
     if "terminate" in (before[0].expr.name, after[0].expr.name):
         return _member_blanks(cx, before, after, blank)
     return blank
@@ -171,7 +174,7 @@ def _module(cx: Formatter, n: Node) -> Part:
 
 @rule("test_block")
 def _test_block(cx: Formatter, n: Node) -> Part:
-    """`test("label") do`, `describe "label" do`"""
+    """Lay out `test("label") do … end` or `describe "label" do … end`."""
     word, label, block = n.children
     blanks = partial(_member_blanks, cx) if cx.word(word.start) == "describe" else as_written
     gap = "" if cx.word(label.start) == "(" else " "
@@ -182,8 +185,11 @@ def _test_block(cx: Formatter, n: Node) -> Part:
 
 
 def format_file(cx: Formatter, nodes: Sequence[Node]) -> Part:
-    """A whole file, whose items are `nodes`. What stands between the comments `# fmt: off` and
-    `# fmt: on`, and an item before `# fmt: skip`, is copied."""
+    """Lay out a whole file, whose items are `nodes`.
+
+    Source between `# fmt: off` and `# fmt: on` is copied verbatim, as is an item that is followed
+    by `# fmt: skip`.
+    """
     parts: list[Part] = []
     off: int | None = None
     before: Node | None = None
@@ -223,7 +229,7 @@ def format_file(cx: Formatter, nodes: Sequence[Node]) -> Part:
 
 
 def _skipped(cx: Formatter, n: Node) -> Part | None:
-    """An item as it is written, if the comment behind it wants that."""
+    """Return an item's original source if `# fmt: skip` follows it, otherwise None."""
     for comment in cx.comments.behind.get(n.end - 1, ()):
         if comment.text == SKIP:
             return Raw(cx.text[cx.starts[n.start] : comment.end])
@@ -231,7 +237,7 @@ def _skipped(cx: Formatter, n: Node) -> Part | None:
 
 
 def _belong(cx: Formatter, before: Node | None, after: Node | None) -> bool:
-    """Whether two items of a file need no empty line between them."""
+    """Return whether two top-level items may be adjacent without an empty line."""
     if before is None or after is None:
         return False
     names = {before.expr.name, after.expr.name}
@@ -239,9 +245,11 @@ def _belong(cx: Formatter, before: Node | None, after: Node | None) -> bool:
 
 
 def _apart(cx: Formatter, before: Node | None, after: Node, blank: bool) -> bool:
-    """Whether there is an empty line between two neighbouring items of a file: always, but
-    never between imports, and between clauses of a function, or declarations of Python code,
-    only if there was one."""
+    """Return whether an empty line separates two adjacent top-level items.
+
+    Imports are never separated. Clauses of one function, and `@python` declarations, are separated
+    only if they were in the source. All other items are always separated.
+    """
     if not _belong(cx, before, after):
         return True
     return blank and after.expr.name not in _IMPORTS

@@ -1,4 +1,4 @@
-"""Documents of lists in brackets, of whatever kind."""
+"""Layout of comma-separated lists in brackets."""
 
 from __future__ import annotations
 
@@ -28,20 +28,20 @@ _COMMA, _PIPE = CODE[","], CODE["|>"]
 
 
 class Element(NamedTuple):
-    """A member of a list: nodes with blanks between them, and the comma behind it, if any."""
+    """A list element: its space-separated nodes, and the token index of its comma, if any."""
 
     nodes: Sequence[Node]
     comma: int | None
 
 
 class Shape(NamedTuple):
-    """How a list is laid out. It stands on one line, unless there are comments in it;
+    """The layout of a list. By default, a list stays on one line unless it contains comments.
 
-    * if it `breaks`, it has one member a line where it is too wide, or one member needs several;
-    * if it is `spread`, it always has, and no comma at the end.
-
-    `pad` is a blank inside the brackets, if any. A `pliable` list is the one that gives way when it
-    is the last argument of a call that is too wide.
+    Attributes:
+        breaks: Use one line per element if the list is too wide or an element is multi-line.
+        spread: Always use one line per element, without a trailing comma.
+        pad: The space, if any, inside the brackets.
+        pliable: As the last argument of a call that is too wide, break instead of the call.
     """
 
     breaks: bool = False
@@ -57,7 +57,7 @@ LINES: Final = Shape(spread=True)
 
 
 def list_elements(cx: Formatter, listed: Node) -> list[Element]:
-    """The members of `x x_more* ","?`, which may be optional, where `x_more = "," x`."""
+    """Return the elements of a possibly optional `x x_more* ","?`, where `x_more = "," x`."""
     if not listed.children:
         return []
     if not listed.expr.name:
@@ -70,7 +70,7 @@ def list_elements(cx: Formatter, listed: Node) -> list[Element]:
 
 
 def format_list(cx: Formatter, n: Node, at: int = 0, shape: Shape = INLINE) -> Part:
-    """The list that begins with the part `at` of a rule: `"(" x? ")"`."""
+    """Lay out the list `"(" x? ")"` that starts at child `at` of `n`."""
     opening, members, closing = n.children[at : at + 3]
     return format_bracketed(cx, opening, list_elements(cx, members), closing, shape)
 
@@ -84,7 +84,7 @@ def format_bracketed(
     *,
     before: Part = "",
 ) -> Part:
-    """A list in brackets; `before` stands behind the first bracket, in its line."""
+    """Lay out a bracketed list. `before` follows the opening bracket on the same line."""
     comments = cx.comments
     end = closing.start
     last_comma = elements[-1].comma if elements else None
@@ -121,7 +121,7 @@ def format_bracketed(
 
 
 def _is_commented(cx: Formatter, opening: Node, elements: list[Element], closing: Node) -> bool:
-    """Whether there are comments between the members, or between them and the brackets."""
+    """Return whether a comment between the elements or brackets forces a line break."""
     near = cx.comments.near
     return (
         near(opening.start)
@@ -139,7 +139,7 @@ def _one_a_line(
     commas: list[Part],
     end: int,
 ) -> Part:
-    """A list with one member a line, and the comments above them."""
+    """Lay out a list with one element per line, each below its comments."""
     inner: list[Part] = []
     for comments, member, comma in zip_longest(above, members, commas, fillvalue=""):
         inner += [SPREAD, *comments, row(member, comma)]
@@ -150,7 +150,7 @@ def _one_a_line(
 
 
 def _gives_way(cx: Formatter, last: Part, element: Element) -> bool:
-    """Whether the last argument of a call can have several lines while the others stay."""
+    """Return whether a call's last argument can break while the others stay on the first line."""
     if not is_hard(last):
         return isinstance(last, Group) and last.pliable
     value = element.nodes[-1]
@@ -160,7 +160,7 @@ def _gives_way(cx: Formatter, last: Part, element: Element) -> bool:
 
 
 def _is_pipe(cx: Formatter, n: Node) -> bool:
-    """Whether an expression is a chain with `|>` in it."""
+    """Return whether an expression is an operator chain that contains `|>`."""
     if n.expr.name == "full":
         return any(cx.kinds[more.start] == _PIPE for more in n.children[1].children)
     return n.expr.name == "simple" and _PIPE in cx.kinds[n.start : n.end]

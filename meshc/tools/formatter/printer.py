@@ -1,4 +1,4 @@
-"""Prints documents: a loop over a stack, so that deep ones cost no more than their length."""
+"""The document printer. It uses an explicit stack, so deep nesting costs no more than length."""
 
 from __future__ import annotations
 
@@ -15,8 +15,7 @@ from meshc.tools.formatter.document import (
     Seq,
 )
 
-# How a part is printed: on one line, over several, or over several behind a comment that broke
-# its line.
+# The print modes: on one line, broken, or on a continuation line after a comment.
 _FLAT: Final = 0
 _SPREAD: Final = 1
 _CONTINUED: Final = 2
@@ -25,12 +24,11 @@ _Entry = tuple[int, int, Part]
 
 
 def printed(document: Part, *, width: int, indent: int) -> str:
-    """The text of a document, in lines of `width` characters where groups allow it, and with
-    `indent` blanks a level."""
+    """Render a document, within `width` columns where possible and `indent` spaces per level."""
     pieces: list[str] = []
     write = pieces.append
     column = 0
-    margin = 0  # of a line that has no text yet, which would only be trailing blanks
+    margin = 0  # Pending indentation, which is deferred to avoid trailing spaces.
     todo: list[_Entry] = [(0, _SPREAD, document)]
     while todo:
         level, mode, part = todo.pop()
@@ -83,7 +81,7 @@ def printed(document: Part, *, width: int, indent: int) -> str:
 
 
 def _begins_within(room: int, hugged: tuple[Part, Part, Part]) -> bool:
-    """Whether the first line of a group fits whose second part is spread."""
+    """Return whether the first line of a hugged layout fits in `room` columns."""
     first, spread, _ = hugged
     todo: list[tuple[bool, Part]] = [(False, _spread(spread)), (True, first)]
     while todo and room >= 0:
@@ -110,5 +108,5 @@ def _begins_within(room: int, hugged: tuple[Part, Part, Part]) -> bool:
 
 
 def _spread(part: Part) -> Part:
-    """A part that shall not stand on one line."""
+    """Unwrap a group, so that it breaks even if it would fit on one line."""
     return part.content if isinstance(part, Group) and not part.hard else part

@@ -1,12 +1,13 @@
-"""Blanks between the parts of the grammar's rules that stay on one line."""
+"""The spacing table for grammar rules that are always printed on one line."""
 
 from __future__ import annotations
 
 from typing import Final
 
 SPACING: Final[dict[str, str]] = {
-    # A character for each part of the rule: what stands before it, `_` for a blank and `.` for
-    # nothing. That before the first says nothing. Repetitions of a part are set apart like it.
+    # Each pattern has one character per member of the rule: `_` for a space before the member, and
+    # `.` for no space. The first character is ignored. A repeated member uses the same character
+    # for each repetition.
     "let": "_____",
     "let_target": "__",
     "return": "__",

@@ -1,5 +1,4 @@
-"""A lexer for Pygments, by which Sphinx, MkDocs and others colour programs. Pygments finds it as
-`mesh`."""
+"""The Pygments lexer, registered as `mesh`, for syntax highlighting in Sphinx and MkDocs."""
 
 from __future__ import annotations
 
@@ -20,7 +19,7 @@ from meshc.tools.highlighting import token_classes as known
 
 
 class MeshLexer(RegexLexer):  # type: ignore[misc]
-    """Programs of Mesh."""
+    """The Pygments lexer for Mesh source code."""
 
     name = "Mesh"
     aliases = ("mesh",)

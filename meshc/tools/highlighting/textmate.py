@@ -11,7 +11,7 @@ Rule = dict[str, Any]
 
 
 def grammar() -> Rule:
-    """The grammar as the value of a JSON file. Rules come in the order in which they are tried."""
+    """Return the grammar as a JSON value. Rules are listed in the order in which they are tried."""
     code = ("comments", "literals", "strings", "declarations", "names", "words", "operators")
     return {
         "$schema": "https://raw.githubusercontent.com/martinring/tmlanguage/master/tmlanguage.json",
@@ -43,7 +43,7 @@ def _match(pattern: str, scope: str) -> Rule:
 
 
 def _parts(pattern: str, *scopes: str) -> Rule:
-    """A rule that names the groups of its pattern."""
+    """Return a rule that assigns a scope to each capture group of `pattern`."""
     captures = {str(at): {"name": f"{scope}.mesh"} for at, scope in enumerate(scopes, 1) if scope}
     return {"match": pattern, "captures": captures}
 
@@ -110,7 +110,7 @@ def _declarations() -> list[Rule]:
             f"{group}.end",
         ),
         _parts(r"(@)(python)\b", "punctuation.definition.annotation", f"{annotation}.python"),
-        # `fn row -> …` is a function without a name.
+        # The lookahead excludes closures such as `fn row -> …`.
         _parts(
             r"\b(fn|def)\s+([a-z_]\w*)(?=\s*[(<=]|\s+do\b)",
             "keyword.declaration",

@@ -1,4 +1,4 @@
-"""What the words of Mesh count as where programs are coloured."""
+"""The syntax highlighting classes of Mesh's keywords and built-in names."""
 
 from __future__ import annotations
 
@@ -32,5 +32,5 @@ VARIANTS: Final = ("Some", "None", "Ok", "Err")
 
 
 def one_of(words: tuple[str, ...]) -> str:
-    """A regular expression for any of the words."""
+    """Return a regular expression that matches any of the words."""
     return rf"\b(?:{'|'.join(words)})\b"

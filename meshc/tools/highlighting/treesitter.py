@@ -1,4 +1,4 @@
-"""What the Tree-sitter grammar takes from the lexer's tables, and its query for colours."""
+"""Tree-sitter support: the grammar's token tables and the highlighting query."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from meshc.syntax.token_kinds import KEYWORDS, OPERATORS
 from meshc.tools.highlighting import token_classes
 
 _STRUCTURE: Final = frozenset(("(", ")", "[", "]", "{", "}", "%{", "@", ":", ".", "=", "->"))
-"""Operators that rules of the grammar name."""
+"""The operators that the Tree-sitter grammar's rules match explicitly."""
 
 _BY_PLACE: Final = {
     "(parentheses) . (block)": (*token_classes.TESTS, *token_classes.AROUND_TESTS),
@@ -18,11 +18,11 @@ _BY_PLACE: Final = {
     "(type)": ("from",),
     "(identifier)": ("as",),
 }
-"""What stands behind words that mean something there only."""
+"""The soft keywords, keyed by the query pattern that must follow them."""
 
 
 def tables() -> dict[str, list[str]]:
-    """The value of `words.json`, which `grammar.js` reads."""
+    """Return the contents of `words.json`, which `grammar.js` reads."""
     return {
         "keywords": list(KEYWORDS),
         "fields": list(token_classes.KEYS),
@@ -31,14 +31,14 @@ def tables() -> dict[str, list[str]]:
 
 
 def highlights() -> str:
-    """The text of `highlights.scm`. Of patterns for one place the last one counts."""
+    """Return the contents of `highlights.scm`. If several patterns match, the last one wins."""
     quoted = {
         "keyword": (*token_classes.CONTROL, *token_classes.DECLARATIONS),
         "keyword.operator": token_classes.OPERATORS,
         "constant.builtin": token_classes.CONSTANTS,
     }
     lines = [
-        "; Made from the tables of the lexer by meshc.tools.highlighting.treesitter.",
+        "; Generated from the lexer tables by meshc.tools.highlighting.treesitter.",
         "(identifier) @variable",
         "(type) @type",
         *(

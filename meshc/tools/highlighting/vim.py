@@ -1,4 +1,4 @@
-"""The syntax file of Vim and Neovim."""
+"""Generation of the syntax file for Vim and Neovim."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ LINKS = {
     "Type": "Type",
     "Function": "Function",
 }
-"""What each group looks like."""
+"""The standard highlight group that each syntax group links to."""
 
 
 def _any(group: tuple[str, ...]) -> str:
@@ -37,7 +37,7 @@ def _or(group: tuple[str, ...]) -> str:
 
 
 def syntax() -> str:
-    """The file's text. Of matches at one place the last one counts."""
+    """Return the contents of the syntax file. If several patterns match, the last one wins."""
     matches = [
         ("Type", r"\<\u\w*\>"),
         ("BuiltIn", _any(token_classes.TYPES)),
@@ -63,7 +63,7 @@ def syntax() -> str:
         ("Documentation", r"##.*"),
     ]
     lines = [
-        '" Made from the tables of the lexer by meshc.tools.highlighting.vim.',
+        '" Generated from the lexer tables by meshc.tools.highlighting.vim.',
         'if exists("b:current_syntax")',
         "  finish",
         "endif",

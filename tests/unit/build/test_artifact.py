@@ -137,7 +137,7 @@ def test_equal_programs_are_equal_files(program: Program, tmp_path: Path) -> Non
 
 def test_a_directory_in_the_way(program: Program, tmp_path: Path) -> None:
     (tmp_path / "api").mkdir()
-    with pytest.raises(ProjectError, match="a directory of that name is in the way"):
+    with pytest.raises(ProjectError, match="a directory with that name exists"):
         artifact.write_runnable(program, str(tmp_path / "api"))
     with pytest.raises(ProjectError, match="cannot write"):
         artifact.write_runnable(program, str(tmp_path / "missing" / "api"))

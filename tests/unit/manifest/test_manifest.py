@@ -74,12 +74,12 @@ def shown(text: str) -> list[str]:
 def test_all_mistakes_are_told_where_they_are() -> None:
     text = '[package]\nname = 3\nversio = "1"\n\n[dependencies]\na = { path = "x", git = "y" }\n'
     assert shown(text) == [
-        "CFG0002 package: missing key [package].version; this section lacks it; "
+        "CFG0002 package: missing key [package].version; missing from this section; "
         """['write `version = "0.1.0"`']""",
         "CFG0002 3: [package].name must be a string; this is a number; ['write `name = \"3\"`']",
         "W0008 versio: `versio` means nothing in [package]; it is ignored; "
         "['did you mean `version`?']",
-        'CFG0002 { path = "x", git = "y" }: dependency `a` must have one of version, git and path; '
+        'CFG0002 { path = "x", git = "y" }: dependency `a` must have exactly one of `version`, `git` and `path`; '
         """this has git and path; ['`a = { path = "../a" }`, or with git = "https://…"']""",
     ]
 
@@ -95,13 +95,13 @@ def test_the_report_of_a_text_that_is_no_toml() -> None:
 @pytest.mark.parametrize(
     ("line", "message"),
     [
-        ("shapes = 1", "dependency `shapes` must have one of version, git and path"),
-        ("shapes = {}", "dependency `shapes` must have one of version, git and path"),
-        ("shapes = '>=1'", "`>=1` is no version"),
+        ("shapes = 1", "dependency `shapes` must have exactly one of `version`, `git` and `path`"),
+        ("shapes = {}", "dependency `shapes` must have exactly one of `version`, `git` and `path`"),
+        ("shapes = '>=1'", "`>=1` is not a valid version"),
         ("shapes = { path = 1 }", "`path` of dependency `shapes` must be a string"),
-        ("shapes = { git = 'u', rev = 'abc' }", "`abc` is no full commit hash"),
+        ("shapes = { git = 'u', rev = 'abc' }", "`abc` is not a full commit hash"),
         ("shapes = { git = 'u', tag = 'v1', branch = 'b' }", "dependency `shapes` has a tag and a"),
-        ("'../up' = '1'", "`../up` cannot be the name of a package"),
+        ("'../up' = '1'", "`../up` is not a valid package name"),
     ],
 )
 def test_dependencies_that_cannot_be(line: str, message: str) -> None:

@@ -35,7 +35,7 @@ def test_what_is_missing() -> None:
     assert problems('["nosuch-package", "trio<0.1", "?"]') == [
         f"nosuch-package: there is no Python package `nosuch-package` in {sys.prefix}",
         f"trio<0.1: `trio` in {sys.prefix} is {version('trio')}, and not <0.1",
-        "?: `?` is no requirement as pip knows them",
+        "?: `?` is not a valid pip requirement",
     ]
 
 

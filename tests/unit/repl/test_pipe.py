@@ -65,7 +65,7 @@ def test_failures_end_an_input_and_not_the_session(tmp_path: Path) -> None:
         "[E0004] Error: undefined variable: nope\n   ╭─[ <repl>:",
         "Error: exit(3)",
         "Mesh panic at <repl>:2: division by zero",
-        "`)` closes nothing",
+        "unmatched `)`",
         "Error: Unknown command: :what\nType :help for the commands.",
     ):
         assert said in done.stderr

@@ -269,14 +269,14 @@ def test_receive(source: str, tree_text: str) -> None:
 BAD_EXPRESSIONS = [
     ("f(k: 1, x)", "a positional argument cannot follow a keyword argument"),
     ("self(1)", "`self()` takes no arguments"),
-    ("spawn()", "`spawn` needs the actor to start"),
-    ("x |1> f()", "`|1>` is not a pipe: slots count from 2"),
-    ("x |0> f()", "`|0>` is not a pipe: slots count from 2"),
+    ("spawn()", "`spawn` needs an actor as its first argument"),
+    ("x |1> f()", "`|1>` is not a pipe: slot numbers start at 2"),
+    ("x |0> f()", "`|0>` is not a pipe: slot numbers start at 2"),
     ("x.end", "`end` is a reserved word and cannot be used after `.`"),
     ("for Some(a) in ps do a end", "expected a loop variable, `(a, b)` or `{key, value}`"),
     (
         "if f(g() do 1 end) do 2 end",
-        "a trailing closure cannot stand in the header of `if`",
+        "a trailing closure is not allowed in the header of `if`",
     ),
     ("clustered(work)", "the `clustered` declaration has been removed"),
 ]

@@ -209,16 +209,16 @@ def test_modules(source: str, tree_text: str) -> None:
 
 BAD_ITEMS = [
     ("@nope fn f() = 1", "unknown decorator `@nope`"),
-    ("impl I for T<Int> do end", "the type of an `impl` is named without arguments"),
-    ("impl I for T do @cluster fn f() = 1 end", "`@cluster` cannot stand on a method"),
+    ("impl I for T<Int> do end", "the target type of an `impl` cannot have type arguments"),
+    ("impl I for T do @cluster fn f() = 1 end", "`@cluster` is not allowed on a method"),
     (
         "actor a() do terminate do 1 end terminate do 2 end end",
-        "an actor has at most one `terminate`",
+        "an actor can have only one `terminate`",
     ),
-    ("actor a((x, y)) do 1 end", "the parameters of an actor are plain names"),
-    ("interface I do fn f(0) end", "the parameters of an interface method are plain names"),
-    ("service S do call G(1) do 1 end end", "the parameters of a handler are plain names"),
-    ("service S do cast G :: Int do 1 end end", "a `cast` handler has no result type"),
+    ("actor a((x, y)) do 1 end", "the parameters of an actor must be names, not patterns"),
+    ("interface I do fn f(0) end", "the parameters of an interface method must be names, not patterns"),
+    ("service S do call G(1) do 1 end end", "the parameters of a handler must be names, not patterns"),
+    ("service S do cast G :: Int do 1 end end", "a `cast` handler cannot have a result type"),
     ("supervisor S do nope: 1 end", "unexpected `nope` in a supervisor"),
     ("supervisor S do max_restarts: f(1) end", "expected an integer after `max_restarts:`"),
     ("supervisor S do strategy: 1 end", "expected a name after `strategy:`"),
@@ -229,8 +229,8 @@ BAD_ITEMS = [
     ("struct S do belongs_to :club end", "expected the related type after `belongs_to :club`"),
     ('struct S do table "x", Y end', "`table` takes one value"),
     ("struct S do name true end", "expected `::` after the field name `name`"),
-    ("from A import *", "glob imports are not allowed: name what you import"),
-    ("import A.*", "glob imports are not allowed: name what you import"),
+    ("from A import *", "glob imports are not allowed: list the names to import"),
+    ("import A.*", "glob imports are not allowed: list the names to import"),
 ]
 
 
