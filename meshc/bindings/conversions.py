@@ -77,7 +77,7 @@ class InboundConversions(Conversions):
 
     def argument(self, type_: Type, value: str) -> str:
         """Return code that converts a Python argument for the Mesh function."""
-        return self._apart(type_, self.from_python(type_, value))
+        return self._copy_for_thread(type_, self.from_python(type_, value))
 
     def result(self, type_: Type, value: str) -> str:
         """Return code that converts the result in the variable `value` to a Python value.
@@ -86,24 +86,26 @@ class InboundConversions(Conversions):
         """
         type_ = prune(type_)
         if not (isinstance(type_, TCon) and type_.module is None and type_.name == "Result"):
-            return self._apart(type_, self.to_python(type_, value))
-        ok, error = (self._apart(part, self.to_python(part, f"{value}._0")) for part in type_.args)
+            return self._copy_for_thread(type_, self.to_python(type_, value))
+        ok, error = (
+            self._copy_for_thread(part, self.to_python(part, f"{value}._0")) for part in type_.args
+        )
         is_ok = f"{value}.__class__ is {self.f.runtime('meshrt.values', 'Ok')}"
         rejected = self.runtime("rejected", "meshrt.python.exception_mapping")
         return f"({ok} if {is_ok} else {rejected}({error}))"
 
-    def _apart(self, type_: Type, value: str) -> str:
+    def _copy_for_thread(self, type_: Type, value: str) -> str:
         """Copy a value that crosses threads if it may contain a struct or variant.
 
         Their fields may hold collections, whose mutable internals must not be shared by threads.
         """
-        if not (self.is_apart and _holds_own(type_)):
+        if not (self.is_apart and _contains_user_type(type_)):
             return value
         return f"{self.runtime('copy_for_thread', 'meshrt.python.thread_copy')}({value})"
 
 
-def _holds_own(type_: Type) -> bool:
+def _contains_user_type(type_: Type) -> bool:
     type_ = prune(type_)
     return (isinstance(type_, TCon) and type_.module is not None) or any(
-        map(_holds_own, children(type_))
+        map(_contains_user_type, children(type_))
     )

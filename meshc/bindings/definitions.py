@@ -63,7 +63,7 @@ class Definitions:
         if any(each.method for each in function.dictionaries):
             self.left_out[name] = "it dispatches on a type parameter that Python cannot supply"
             return None
-        if not self._crosses(name, type_):
+        if not self._is_convertible(name, type_):
             return None
         module = self.module
         unit = (module.typed.name, name, function.arity)
@@ -84,7 +84,7 @@ class Definitions:
             self.module, name, parameters, first=first, is_apart=is_apart, awaits=self.awaits
         )
 
-    def _crosses(self, name: str, type_: TFun) -> bool:
+    def _is_convertible(self, name: str, type_: TFun) -> bool:
         """Return whether a signature can be converted. If not, record the reason in `left_out`."""
         found = [refusal(t, to_python=False) for t in type_.params]
         found.append(refusal(type_.result, to_python=True))
@@ -141,7 +141,9 @@ class Definitions:
         refused = next(filter(None, (refusal(t, to_python=False) for _, t in fields)), None)
         routine = self._routine(name, fields, first="cls")
         if refused is not None:
-            reason = f"{name} cannot be constructed in Python: {show(refused.type)}: {refused.reason}"
+            reason = (
+                f"{name} cannot be constructed in Python: {show(refused.type)}: {refused.reason}"
+            )
             body = f"raise TypeError({reason!r})"
         elif fields:
             body = f"return {make}({', '.join(routine.arguments())})"
@@ -180,8 +182,8 @@ class Definitions:
         module, node = self.module, actor.definition
         type_ = actor.scheme.type
         assert isinstance(type_, TFun)
-        told = any(each.method for each in actor.dictionaries)
-        if told or not self._crosses(node.name, type_):
+        needs_dispatch = any(each.method for each in actor.dictionaries)
+        if needs_dispatch or not self._is_convertible(node.name, type_):
             return None
         routine = self._routine(node.name, named([node.params], type_.params), is_apart=True)
         entry = module.definition(module.typed.name, ("actor", node.name))
@@ -202,7 +204,7 @@ class Definitions:
             scheme = client.type
             type_ = scheme.type if isinstance(scheme, Scheme) else scheme
             assert isinstance(type_, TFun)
-            if not self._crosses(f"{name}.{own}", type_):
+            if not self._is_convertible(f"{name}.{own}", type_):
                 continue
             called = self._value(
                 module.definition(module.typed.name, ("client", name, own)), client.ref.unit

@@ -32,7 +32,7 @@ except ImportError:
 
 MAGIC = b"mesh-py 2\n"
 DIGEST_BYTES = 20
-ENTRIES_KEPT = 256
+MAX_ENTRIES = 256
 NO_CODE = "__pycache__", "templates"
 COMPILER = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 """The directory of the `meshc` package."""
@@ -173,9 +173,9 @@ def _drop_oldest(folder: str) -> None:
     """Evict the oldest entries, down to half the limit, if the cache exceeds its limit."""
     with os.scandir(folder) as entries:
         files = [(entry.stat().st_mtime_ns, entry.path) for entry in entries]
-    if len(files) > ENTRIES_KEPT:
+    if len(files) > MAX_ENTRIES:
         files.sort()
-        for _, path in files[: len(files) - ENTRIES_KEPT // 2]:
+        for _, path in files[: len(files) - MAX_ENTRIES // 2]:
             _remove(path)
 
 

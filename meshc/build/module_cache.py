@@ -17,7 +17,7 @@ class ModuleCache:
     """The parsed, type-checked and compiled forms of non-entry modules.
 
     Compiled code also depends on the rest of the program. The key of `codes` therefore includes the
-    result of `needed_by_others` and the disabled optimizer passes.
+    result of `whole_program_key` and the disabled optimizer passes.
     """
 
     def __init__(self) -> None:
@@ -26,7 +26,7 @@ class ModuleCache:
         self.codes: dict[tuple[TypedModule, Hashable, frozenset[str]], CodeType] = {}
 
 
-def needed_by_others(effects: Effects, entry: TypedModule) -> Hashable:
+def whole_program_key(effects: Effects, entry: TypedModule) -> Hashable:
     """Return a cache key for the whole-program facts that affect the non-entry modules' code.
 
     If the entry module has impls or starts functions on other nodes, it affects that code in

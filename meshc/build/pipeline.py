@@ -20,7 +20,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from types import CodeType
 
-from meshc.build.module_cache import ModuleCache, needed_by_others
+from meshc.build.module_cache import ModuleCache, whole_program_key
 from meshc.build.program import Program
 from meshc.diagnostics import render
 from meshc.diagnostics.diagnostic import Diagnostic, too_deep
@@ -108,12 +108,12 @@ def _compile_all(
 
     If `shared` is given, the entry module must be last in `analysis.modules`.
     """
-    made = shared.codes if shared is not None else {}
+    compiled = shared.codes if shared is not None else {}
     entry = analysis.modules[-1]
-    needed = needed_by_others(analysis.effects, entry) if shared is not None else None
+    needed = whole_program_key(analysis.effects, entry) if shared is not None else None
     codes: dict[str, CodeType] = {}
     for module in analysis.modules:
-        code = made.get((module, needed, disabled))
+        code = compiled.get((module, needed, disabled))
         if code is None:
             tree = lower_module(
                 analysis, module, disabled, measured=measured and module is not entry
@@ -121,7 +121,7 @@ def _compile_all(
             with _optimizer_hint(disabled):
                 code = _code(tree, module)
             if module is not entry:
-                made[module, needed, disabled] = code
+                compiled[module, needed, disabled] = code
         codes[python_name(module.name)] = code
     return codes
 
@@ -186,7 +186,7 @@ def _infer_all(
     for diagnostic in diagnostics:
         by_module[diagnostic.source.path].append(diagnostic)
     if project.diagnostics:
-        _add_mistakes(project, by_module)
+        _add_syntax_errors(project, by_module)
     ordered: list[Diagnostic] = []
     for found in by_module.values():
         found.sort(key=lambda d: (d.severity == "warning", d.span))
@@ -194,14 +194,16 @@ def _infer_all(
     return list(typed.values()), ordered
 
 
-def _add_mistakes(project: Project, by_module: dict[str, list[Diagnostic]]) -> None:
+def _add_syntax_errors(project: Project, by_module: dict[str, list[Diagnostic]]) -> None:
     """Add the syntax errors to each module's diagnostics, and remove their follow-on errors."""
     from meshc.syntax.recovery.cascading_errors import without_consequences
 
     for module in project.modules:
         path = module.source.path
-        mistakes = [each for each in project.diagnostics if each.source is module.source]
-        by_module[path] = mistakes + without_consequences(module.tree, mistakes, by_module[path])
+        syntax_errors = [each for each in project.diagnostics if each.source is module.source]
+        by_module[path] = syntax_errors + without_consequences(
+            module.tree, syntax_errors, by_module[path]
+        )
 
 
 def _stop_on_errors(diagnostics: list[Diagnostic]) -> None:
@@ -241,9 +243,9 @@ def _optimizer_hint(disabled: frozenset[str]) -> Iterator[None]:
         yield
     except (CompilationFailed, ProjectError):
         raise
-    except Exception as defect:
+    except Exception as error:
         if ALL_PASSES - disabled:
-            defect.add_note("compiling with --no-optimize may avoid it")
+            error.add_note("compiling with --no-optimize may avoid it")
         raise
 
 

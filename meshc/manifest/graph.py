@@ -51,9 +51,7 @@ class Requirement(NamedTuple):
         if not os.path.isdir(path):
             name = self.dependency.name
             message = f"the package `{name}` is not in '{path}'"
-            raise self.refusal(
-                message, "directory not found", "the path is relative to this file"
-            )
+            raise self.refusal(message, "directory not found", "the path is relative to this file")
         return path
 
 
@@ -65,7 +63,7 @@ def resolve(root: str, locate: Callable[[Requirement], str]) -> dict[str, str]:
     """
     found: dict[str, tuple[Requirement, str]] = {}
     _visit(root, (), found, locate)
-    _refuse_namesakes(found)
+    _reject_duplicate_names(found)
     return {name: directory for name, (_, directory) in found.items()}
 
 
@@ -80,51 +78,57 @@ def _visit(
     for dependency in manifest.dependencies if manifest is not None else ():
         assert manifest is not None
         name = dependency.name
-        wish = Requirement(dependency, directory, manifest, fetched)
+        requirement = Requirement(dependency, directory, manifest, fetched)
         if name in chain:
-            circle = " -> ".join((*chain[chain.index(name) :], name))
-            message = f"Dependency cycle detected: {circle}"
-            raise wish.refusal(message, "this dependency closes the cycle")
+            cycle = " -> ".join((*chain[chain.index(name) :], name))
+            message = f"Dependency cycle detected: {cycle}"
+            raise requirement.refusal(message, "this dependency closes the cycle")
         if name in found:
             other = found[name][0]
-            if _identity(other) != _identity(wish):
+            if _identity(other) != _identity(requirement):
                 message = f"Dependency conflict: two packages are called `{name}`"
-                label = f"{_shown(wish)}; in {other.manifest.text.path}: {_shown(other)}"
-                raise wish.refusal(message, label, "use the same source and revision in every manifest")
+                label = f"{_shown(requirement)}; in {other.manifest.text.path}: {_shown(other)}"
+                raise requirement.refusal(
+                    message, label, "use the same source and revision in every manifest"
+                )
             continue
         if dependency.kind == "git":
-            _check_repository(wish, [other.dependency for other, _ in found.values()])
-        package = locate(wish)
-        found[name] = wish, package
+            _check_repository(requirement, [other.dependency for other, _ in found.values()])
+        package = locate(requirement)
+        found[name] = requirement, package
         inside = fetched if dependency.kind == "path" else (dependency, package)
         _visit(package, (*chain, name), found, locate, inside)
 
 
-def _check_repository(wish: Requirement, others: list[Dependency]) -> None:
+def _check_repository(requirement: Requirement, others: list[Dependency]) -> None:
     """Raise ProjectError if it is unsafe to install a git dependency beside `others`."""
-    name = wish.dependency.name
-    if wish.dependency.is_local and wish.fetched and not wish.fetched[0].is_local:
-        message = f"the package `{wish.fetched[0].name}` names a repository on this machine"
-        raise wish.refusal(message, "a downloaded package may only name remote repositories")
+    name = requirement.dependency.name
+    if (
+        requirement.dependency.is_local
+        and requirement.fetched
+        and not requirement.fetched[0].is_local
+    ):
+        message = f"the package `{requirement.fetched[0].name}` names a repository on this machine"
+        raise requirement.refusal(message, "a downloaded package may only name remote repositories")
     for other in others:
         # Some file systems ignore case.
         outer, inner = sorted((f"{name.lower()}/", f"{other.name.lower()}/"), key=len)
         if other.kind == "git" and inner.startswith(outer):
             message = f"Dependency conflict: `{other.name}` and `{name}` would share a directory"
-            raise wish.refusal(message, "rename one of the dependencies")
+            raise requirement.refusal(message, "rename one of the dependencies")
 
 
-def _refuse_namesakes(found: dict[str, tuple[Requirement, str]]) -> None:
+def _reject_duplicate_names(found: dict[str, tuple[Requirement, str]]) -> None:
     """Raise ProjectError if two dependencies declare the same `[package].name`."""
     known: dict[str, str] = {}
-    for name, (wish, directory) in found.items():
+    for name, (requirement, directory) in found.items():
         manifest = manifest_in(directory)
         own = name if manifest is None else manifest.name
         other = known.setdefault(own, name)
         if other != name:
             message = f"Dependency conflict: `{other}` and `{name}` are both the package `{own}`"
             label = f"{manifest.text.path if manifest else directory} declares that name"
-            raise wish.refusal(message, label, "list the package once, under its own name")
+            raise requirement.refusal(message, label, "list the package once, under its own name")
 
 
 def manifest_in(directory: str) -> Manifest | None:
@@ -139,14 +143,14 @@ def manifest_in(directory: str) -> Manifest | None:
         raise ProjectError(f"Failed to read '{path}': {error.strerror or error}") from None
 
 
-def _identity(wish: Requirement) -> tuple[str, str, object]:
+def _identity(requirement: Requirement) -> tuple[str, str, object]:
     """Return a key that is equal for two requirements on the same package."""
-    kind, source = wish.dependency.kind, wish.dependency.source
+    kind, source = requirement.dependency.kind, requirement.dependency.source
     if kind == "path":
-        source = os.path.realpath(os.path.join(wish.directory, source))
-    return kind, source, wish.dependency.revision
+        source = os.path.realpath(os.path.join(requirement.directory, source))
+    return kind, source, requirement.dependency.revision
 
 
-def _shown(wish: Requirement) -> str:
-    revision = wish.dependency.revision
-    return wish.dependency.source + (f" ({' '.join(revision)})" if revision else "")
+def _shown(requirement: Requirement) -> str:
+    revision = requirement.dependency.revision
+    return requirement.dependency.source + (f" ({' '.join(revision)})" if revision else "")

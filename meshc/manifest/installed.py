@@ -10,7 +10,7 @@ from meshc.manifest.graph import Requirement, resolve
 from meshc.manifest.lock import read_lock
 
 CHECKOUTS = ".mesh", "deps"
-ADVICE = "run `meshc deps` to fetch the dependencies"
+FETCH_HINT = "run `meshc deps` to fetch the dependencies"
 
 
 def package_roots(root: str) -> list[str]:
@@ -21,26 +21,26 @@ def package_roots(root: str) -> list[str]:
     """
     locked = read_lock(root)
 
-    def locate(wish: Requirement) -> str:
-        dependency = wish.dependency
+    def locate(requirement: Requirement) -> str:
+        dependency = requirement.dependency
         if dependency.kind == "path":
-            return wish.local_directory()
+            return requirement.local_directory()
         if dependency.kind == "version":
             directory = release_directory(root, dependency.name, dependency.source)
             if not os.path.isdir(directory):
                 message = f"the package `{dependency.name}` {dependency.source} is not installed"
-                raise wish.refusal(message, "required here", ADVICE)
+                raise requirement.refusal(message, "required here", FETCH_HINT)
             return directory
         directory = checkout_directory(root, dependency.name)
         commit = checked_out(directory)
         if commit is None:
-            raise wish.refusal(
-                f"the package `{dependency.name}` is not installed", "required here", ADVICE
+            raise requirement.refusal(
+                f"the package `{dependency.name}` is not installed", "required here", FETCH_HINT
             )
         known = locked.get(dependency.name)
         if known is None or not known.answers(dependency) or known.revision != commit:
             message = f"the package `{dependency.name}` is not installed at the required revision"
-            raise wish.refusal(message, "changed since the last `meshc deps`", ADVICE)
+            raise requirement.refusal(message, "changed since the last `meshc deps`", FETCH_HINT)
         return directory
 
     return list(resolve(root, locate).values())

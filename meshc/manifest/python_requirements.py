@@ -47,4 +47,4 @@ def _problem(written: str) -> str:
         return f"the Python package `{requirement.name}` is not installed in {sys.prefix}"
     if requirement.specifier.contains(version, prereleases=True):
         return ""
-    return f"`{requirement.name}` in {sys.prefix} is {version}, but {requirement.specifier} is required"
+    return f"`{requirement.name}` in {sys.prefix} is {version}; expected {requirement.specifier}"

@@ -80,7 +80,7 @@ class Manifest(NamedTuple):
 
     def error_at(self, path: Path, message: str, label: str, *helps: str) -> ManifestError:
         """Return an error that points at the TOML key `path`."""
-        span = _place(self.text, path, value=False) or Span(0, 1)
+        span = _span_of(self.text, path, value=False) or Span(0, 1)
         return ManifestError(message, [_diagnostic(self.text, span, message, label, *helps)])
 
 
@@ -137,7 +137,7 @@ def _diagnostic(text: Source, span: Span, message: str, label: str, *helps: str)
     return Diagnostic("CFG0002", message, text, span, label=label, helps=list(helps))
 
 
-def _place(text: Source, path: Path, *, value: bool) -> Span | None:
+def _span_of(text: Source, path: Path, *, value: bool) -> Span | None:
     """Return the span of a key or its value, or of the parent table if the key is missing."""
     from meshc.manifest.toml_spans import places
 
@@ -160,11 +160,11 @@ class _Reader:
     def manifest(self) -> Manifest:
         if "cluster" in self.document:
             message = "the [cluster] section is no longer supported; mark functions with @cluster"
-            self._wrong(("cluster",), message, "remove this section")
+            self._report(("cluster",), message, "remove this section")
         self._unknown((), self.document.keys() - {"cluster"}, SECTIONS)
         package = self.document.get("package")
         if not isinstance(package, dict):
-            self._wrong(("package",), "missing section [package]", "not a section")
+            self._report(("package",), "missing section [package]", "not a section")
             package = dict.fromkeys(("name", "version"), "")
         self._unknown(("package",), package, PACKAGE)
         name, version, *_ = (self._string(package, key) for key in PACKAGE if key != "authors")
@@ -186,10 +186,10 @@ class _Reader:
             raise ManifestError(str(self.errors[0]), found)
         return read
 
-    def _wrong(
+    def _report(
         self, path: Path, message: str, label: str, *helps: str, value: bool = False
     ) -> None:
-        span = _place(self.text, path, value=value)
+        span = _span_of(self.text, path, value=value)
         self.errors.append(_error(self.text, span, message, label, *helps))
 
     def _unknown(self, table: Path, found: Iterable[str], known: tuple[str, ...]) -> None:
@@ -204,7 +204,7 @@ class _Reader:
             advice = f"did you mean `{nearest}`?" if nearest else f"valid keys: {', '.join(known)}"
             where = f"[{'.'.join(table)}]" if table else "the manifest"
             message = f"unknown key `{key}` in {where}"
-            span = _place(self.text, (*table, key), value=False) or Span(0, 1)
+            span = _span_of(self.text, (*table, key), value=False) or Span(0, 1)
             self.warnings.append(
                 Diagnostic(
                     *("W0008", message, self.text, span, "this key is ignored"),
@@ -217,7 +217,9 @@ class _Reader:
         section = self.document.get(name, {})
         if isinstance(section, dict):
             return section
-        self._wrong((name,), f"[{name}] must be a section", f"this is {_kind(section)}", value=True)
+        self._report(
+            (name,), f"[{name}] must be a section", f"this is {_kind(section)}", value=True
+        )
         return {}
 
     def _string(self, package: dict[str, Any], key: str) -> str | None:
@@ -227,11 +229,11 @@ class _Reader:
             return value
         if value is not None:
             message = f"[package].{key} must be a string"
-            self._wrong(path, message, f"this is {_kind(value)}", _quoted(key, value), value=True)
+            self._report(path, message, f"this is {_kind(value)}", _quoted(key, value), value=True)
         elif key in ("name", "version"):
             example = {"name": "shop", "version": "0.1.0"}[key]
             message = f"missing key [package].{key}"
-            self._wrong(path, message, "missing from this section", f'write `{key} = "{example}"`')
+            self._report(path, message, "missing from this section", f'write `{key} = "{example}"`')
         return None
 
     def _strings(self, section: str, table: dict[str, Any], key: str) -> list[str]:
@@ -244,7 +246,7 @@ class _Reader:
         if isinstance(value, list):
             at = next(at for at, each in enumerate(value) if not isinstance(each, str))
             path, value = (*path, str(at)), value[at]
-        self._wrong(path, message, f"this is {_kind(value)}", help_, value=True)
+        self._report(path, message, f"this is {_kind(value)}", help_, value=True)
         return []
 
     def _entrypoint(self, package: dict[str, Any]) -> str | None:
@@ -255,7 +257,7 @@ class _Reader:
         if problem:
             message = f"[package].entrypoint {problem}"
             help_ = 'use a path inside the project, such as "lib/start.mpl"'
-            self._wrong(("package", "entrypoint"), message, "invalid path", help_, value=True)
+            self._report(("package", "entrypoint"), message, "invalid path", help_, value=True)
         return path
 
     # ------------------------------------------------------------ dependencies
@@ -269,7 +271,9 @@ class _Reader:
         path = ("dependencies", name)
         if not is_name(name):
             message = f"`{name}` is not a valid package name"
-            self._wrong(path, message, "invalid name", "names look like `shapes` or `owner/shapes`")
+            self._report(
+                path, message, "invalid name", "names look like `shapes` or `owner/shapes`"
+            )
             return None
         table = {"version": written} if isinstance(written, str) else written
         kinds = [kind for kind in SOURCES if isinstance(table, dict) and kind in table]
@@ -277,7 +281,7 @@ class _Reader:
             message = f"dependency `{name}` must have exactly one of `version`, `git` and `path`"
             label = f"this has {' and '.join(kinds)}" if kinds else "no source specified"
             help_ = f'`{name} = {{ path = "../{name}" }}`, or with git = "https://…"'
-            self._wrong(path, message, label, help_, value=True)
+            self._report(path, message, label, help_, value=True)
             return None
         kind = kinds[0]
         allowed = (kind, *REVISIONS) if kind == "git" else (kind,)
@@ -286,18 +290,20 @@ class _Reader:
             if not isinstance(table.get(key, ""), str) or not table.get(key, "x"):
                 message = f"`{key}` of dependency `{name}` must be a non-empty string"
                 label = f"this is {_kind(table[key])}"
-                self._wrong((*path, key), message, label, value=True)
+                self._report((*path, key), message, label, value=True)
                 return None
             value = table.get(key, "")
             if "\0" in value or (kind == "git" and value.startswith("-")):
                 message = f"`{key}` of dependency `{name}` is invalid"
                 label = "it starts with `-` or contains a NUL character"
-                self._wrong((*path, key), message, label, value=True)
+                self._report((*path, key), message, label, value=True)
                 return None
         if {"tag", "branch"} <= table.keys() and kind == "git":
             message = f"dependency `{name}` has both a tag and a branch"
             help_ = "use `tag` to pin a commit, or `branch` to follow new commits"
-            self._wrong((*path, "branch"), message, "`tag` and `branch` cannot be used together", help_)
+            self._report(
+                (*path, "branch"), message, "`tag` and `branch` cannot be used together", help_
+            )
             return None
         return self._checked(name, kind, table, path if isinstance(written, str) else (*path, kind))
 
@@ -308,13 +314,13 @@ class _Reader:
         if kind == "version" and not is_version(table[kind]):
             message = f"`{table[kind]}` is not a valid version"
             help_ = 'versions are exact, such as "1.2.0"; ranges are not supported'
-            self._wrong(path, message, "expected an exact version", help_, value=True)
+            self._report(path, message, "expected an exact version", help_, value=True)
             return None
         revision = next(((key, table[key]) for key in REVISIONS if key in table), None)
         if revision is not None and revision[0] == "rev" and not is_commit(revision[1]):
             message = f"`{revision[1]}` is not a full commit hash"
             help_ = "run `git rev-parse HEAD` to get the hash, or use `tag` or `branch`"
-            self._wrong((*path[:-1], "rev"), message, "expected 40 hex digits", help_, value=True)
+            self._report((*path[:-1], "rev"), message, "expected 40 hex digits", help_, value=True)
             return None
         return Dependency(name, kind, table[kind], revision if kind == "git" else None)
 

@@ -89,17 +89,17 @@ def load(path: str | PathLike[str] | Inputs, parsed: Parsed | None = None) -> Pr
 
 
 def parse_module(
-    file: InputFile, is_entry: bool, is_single: bool, kept: ItemCache | None = None
+    file: InputFile, is_entry: bool, is_single: bool, item_cache: ItemCache | None = None
 ) -> tuple[ProjectModule, list[Diagnostic]]:
     """Parse and desugar one file. Return the module and its syntax errors.
 
-    `kept` is the cache for incremental parsing (see `meshc.syntax.parse`).
+    `item_cache` is the cache for incremental parsing (see `meshc.syntax.parse`).
     """
     try:
         source = decode_source(file.data, file.shown)
     except SourceError as error:
         raise ProjectError(str(error)) from None
-    written, diagnostics = parse(source, kept)
+    written, diagnostics = parse(source, item_cache)
     module_tree, found = rewrite_tests(source, written)
     diagnostics = diagnostics + found
     module_tree, misnamed = lift_definitions(source, module_tree)

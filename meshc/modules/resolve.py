@@ -25,7 +25,7 @@ from meshc.syntax.soft_keywords import is_test_file
 
 
 @dataclass(frozen=True, slots=True)
-class _World:
+class _Importables:
     """The importable modules of the project and the standard library, with their exports."""
 
     modules: dict[str, ProjectModule]
@@ -35,12 +35,12 @@ class _World:
 
 def resolve(project: Project) -> tuple[list[ModuleScope], list[Diagnostic]]:
     """Return the scope of every module of `project`, in the same order, and the diagnostics."""
-    world = _World(
+    importables = _Importables(
         project.by_name,
         {name: exports_of(module.tree) for name, module in project.by_name.items()},
         library_modules(),
     )
-    offers = _offers(world)
+    offers = _offers(importables)
     scopes: list[ModuleScope] = []
     diagnostics: list[Diagnostic] = []
     earlier: set[ProjectModule] = set()
@@ -51,53 +51,55 @@ def resolve(project: Project) -> tuple[list[ModuleScope], list[Diagnostic]]:
             scope.library_names.update(TEST_NAMES)
         cyclic: dict[ProjectModule, tree.Import] = {}
         for item in module.imports():
-            imported = world.modules.get(".".join(item.path))
+            imported = importables.modules.get(".".join(item.path))
             if imported is None or imported in earlier:
-                diagnostics += _resolve_import(item, scope, world)
+                diagnostics += _resolve_import(item, scope, importables)
             else:
                 _leave_unresolved(item, scope)
                 cyclic.setdefault(imported, item)
-        diagnostics += [_cycle(module, item, other, world) for other, item in cyclic.items()]
+        diagnostics += [_cycle(module, item, other, importables) for other, item in cyclic.items()]
         scopes.append(scope)
         earlier.add(module)
     return scopes, diagnostics
 
 
-def _offers(world: _World) -> dict[str, tuple[str, str]]:
+def _offers(importables: _Importables) -> dict[str, tuple[str, str]]:
     """Build `ModuleScope.offers`, the index for import suggestions.
 
     If several modules export a name, the alphabetically first one wins. The entry module is
     excluded, because it imports the others.
     """
     found: dict[str, tuple[str, str]] = {}
-    for module, exports in sorted(world.exports.items(), reverse=True):
-        if not world.modules[module].entry:
+    for module, exports in sorted(importables.exports.items(), reverse=True):
+        if not importables.modules[module].entry:
             found.update((name, (module, type_)) for name, type_ in exports.variants.items())
             found.update((name, (module, name)) for name in exports.public)
     return found
 
 
-def _resolve_import(item: tree.Import, scope: ModuleScope, world: _World) -> list[Diagnostic]:
+def _resolve_import(
+    item: tree.Import, scope: ModuleScope, importables: _Importables
+) -> list[Diagnostic]:
     written = ".".join(item.path)
-    module = world.modules.get(written)
+    module = importables.modules.get(written)
     if module is not None:
         if module.name not in scope.visible:
             scope.visible = (*scope.visible, module.name)
         if item.names is None:
             scope.qualifiers[item.prefix + item.path[-1]] = module.name
             return []
-        return _import_names(item, item.names, module.name, scope, world.exports[written])
+        return _import_names(item, item.names, module.name, scope, importables.exports[written])
     if item.names is None:
-        if item.path[-1] in world.library:
+        if item.path[-1] in importables.library:
             # Standard modules need no import. This one only overrides an earlier import of a
             # project module under the same qualifier.
             if not item.prefix:
                 scope.qualifiers.pop(item.path[-1], None)
             return []
-    elif item.path[0] in world.library:
-        return _import_library_names(item, item.names, scope, world)
+    elif item.path[0] in importables.library:
+        return _import_library_names(item, item.names, scope, importables)
     _leave_unresolved(item, scope)
-    return [_module_not_found(scope.source, item.path_span, written, world)]
+    return [_module_not_found(scope.source, item.path_span, written, importables)]
 
 
 def _leave_unresolved(item: tree.Import, scope: ModuleScope) -> None:
@@ -110,10 +112,10 @@ def _leave_unresolved(item: tree.Import, scope: ModuleScope) -> None:
 
 
 def _cycle(
-    module: ProjectModule, item: tree.Import, imported: ProjectModule, world: _World
+    module: ProjectModule, item: tree.Import, imported: ProjectModule, importables: _Importables
 ) -> Diagnostic:
     """Return E0054 for the import `item` of `module`, with a label at each other import."""
-    chain = import_chain(world.modules, imported, module)
+    chain = import_chain(importables.modules, imported, module)
     names = [*(each.path_name for each, _ in chain), module.path_name, imported.path_name]
     message = f"Circular dependency: {' -> '.join(names)}"
     advice = "move the shared definitions into a module that imports none of these"
@@ -175,10 +177,10 @@ def _import_library_names(
     item: tree.Import,
     names: tuple[tuple[str, tree.Span], ...],
     scope: ModuleScope,
-    world: _World,
+    importables: _Importables,
 ) -> list[Diagnostic]:
     module = item.path[0]
-    available = world.library[module]
+    available = importables.library[module]
     diagnostics: list[Diagnostic] = []
     for name, span in names:
         if name in available:
@@ -207,8 +209,10 @@ def _not_exported(
     )
 
 
-def _module_not_found(source: Source, span: tree.Span, name: str, world: _World) -> Diagnostic:
-    known = [*sorted(world.modules), *sorted(world.library)]
+def _module_not_found(
+    source: Source, span: tree.Span, name: str, importables: _Importables
+) -> Diagnostic:
+    known = [*sorted(importables.modules), *sorted(importables.library)]
     last = name.rpartition(".")[2]
     # Users often omit the directory from the name of a nested module.
     same_end = (other for other in known if other.rpartition(".")[2] == last)
@@ -216,7 +220,7 @@ def _module_not_found(source: Source, span: tree.Span, name: str, world: _World)
     helps = [suggestion_for(near)] if near else []
     if name == "Main":
         helps = ["the entry module cannot be imported; move shared code into another module"]
-    elif not helps and len(world.modules) == 1:
+    elif not helps and len(importables.modules) == 1:
         helps = [
             "to import other files, put them in a project: a directory with a `main.mpl` or a "
             "`mesh.toml`"

@@ -14,7 +14,7 @@ from meshrt.python.inbound_calls import in_process
 from meshrt.std import node
 
 # The time to wait for a node's OS process to exit, in seconds.
-_PATIENCE = 60
+_EXIT_TIMEOUT_SECONDS = 60
 
 
 class Cluster:
@@ -69,12 +69,12 @@ class Cluster:
     def kill(self, name: str) -> None:
         """Kill a node's OS process, and wait until the test's node detects the failure."""
         process = self._members.pop(name)
-        _node(Suspending(_lose), name, process.kill)
-        process.wait(_PATIENCE)
+        _node(Suspending(_await_node_down), name, process.kill)
+        process.wait(_EXIT_TIMEOUT_SECONDS)
 
     def cut(self, name: str) -> None:
         """Disconnect from a node without stopping it, and wait until the connection is closed."""
-        _node(Suspending(_lose), name, lambda: node.disconnect(name))
+        _node(Suspending(_await_node_down), name, lambda: node.disconnect(name))
 
     def stop(self) -> None:
         """Stop all member nodes. The test's own node stops together with its Mesh processes."""
@@ -82,7 +82,7 @@ class Cluster:
             assert process.stdin is not None
             process.stdin.close()
         for process in self._members.values():
-            process.wait(_PATIENCE)
+            process.wait(_EXIT_TIMEOUT_SECONDS)
 
 
 def _node(function: Callable[..., Any], *arguments: Any) -> Any:
@@ -90,7 +90,9 @@ def _node(function: Callable[..., Any], *arguments: Any) -> Any:
     return in_process(lambda result: result, function, *arguments)
 
 
-def _lose(me: Process, name: str, action: Callable[[], object]) -> Generator[Any, Any, None]:
+def _await_node_down(
+    me: Process, name: str, action: Callable[[], object]
+) -> Generator[Any, Any, None]:
     """Monitor a node, run `action`, and wait for the message that the node is down."""
     node.monitor(name)
     action()

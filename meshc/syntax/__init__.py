@@ -17,13 +17,13 @@ if TYPE_CHECKING:
 __all__ = ["parse"]
 
 
-def parse(source: Source, kept: ItemCache | None = None) -> tuple[Module, list[Diagnostic]]:
+def parse(source: Source, item_cache: ItemCache | None = None) -> tuple[Module, list[Diagnostic]]:
     """Parse a file, and return its AST and its syntax errors (P0001), sorted by position.
 
     An AST is returned even if there are errors. It then omits the broken items or contains
-    `ErrorExpr` nodes. If `kept` is the cache from an earlier parse of the same file, unchanged
-    items reuse their AST nodes.
+    `ErrorExpr` nodes. If `item_cache` is the cache from an earlier parse of the same file,
+    unchanged items reuse their AST nodes.
     """
     from meshc.syntax.parser import parse_source
 
-    return parse_source(source, kept)
+    return parse_source(source, item_cache)

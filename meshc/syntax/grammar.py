@@ -34,9 +34,9 @@ _DIRECTORY = os.path.dirname(os.path.abspath(__file__))
 _FILE_MODE = 0o644
 
 BINARY_OPERATORS = "|> SLOT or || and && == != < > <= >= .. <> ++ :: + - * / %"
-_PLAIN_OPERANDS = "ID INT FLOAT STR ATOM REGEX true false nil self break continue ERROR"
+_SIMPLE_OPERANDS = "ID INT FLOAT STR ATOM REGEX true false nil self break continue ERROR"
 # If one of these follows a one-token operand, the expression needs the full rule.
-_NOT_PLAIN = "( [ { . ? DO_TC"
+_SUFFIX_STARTS = "( [ { . ? DO_TC"
 
 _EXPRESSIONS = f"""
 expr            = simple / full
@@ -59,10 +59,10 @@ def _simple_regex() -> str:
     expression.
     """
     operand = (
-        f"{regex_class('- ! not')}*+{regex_class(_PLAIN_OPERANDS)}"
+        f"{regex_class('- ! not')}*+{regex_class(_SIMPLE_OPERANDS)}"
         f"(?:{regex_class('.')}{regex_class('ID')})*+"
     )
-    more = regex_class(BINARY_OPERATORS + " " + _NOT_PLAIN)
+    more = regex_class(BINARY_OPERATORS + " " + _SUFFIX_STARTS)
     return f'~r"{operand}(?:{regex_class(BINARY_OPERATORS)}{operand})*+(?!{more})"'
 
 
@@ -153,7 +153,7 @@ def _key() -> str:
         _DETAILED_EXPRESSIONS,
         _simple_regex(),
         repr(sorted(CODE.items())),
-        repr(sorted(peg_engine.MEMOISED)),
+        repr(sorted(peg_engine.MEMOIZED)),
         sys.version,
         getattr(expressions.re, "__version__", "re"),
         repr([builder.__code__.co_code for builder in builders]),

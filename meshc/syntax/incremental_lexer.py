@@ -25,9 +25,9 @@ def rescan(old: str, known: Scan, text: str, problems: SyntaxErrors) -> Scan:
 
     `known` holds the tokens of the previous source `old`, which must have had no lexical errors.
     """
-    same = common(old, text)
+    same = common_prefix_length(old, text)
     limit = min(len(old), len(text)) - same
-    same_end = common(old[::-1][:limit], text[::-1][:limit])
+    same_end = common_prefix_length(old[::-1][:limit], text[::-1][:limit])
     first = bisect_left(known.starts, same) - 1
     while first > 0 and not _begins_item(old, known, first):
         first -= 1
@@ -68,7 +68,7 @@ def _begins_item(text: str, known: Scan, index: int) -> bool:
     return before.count(_SSTART) == before.count(_SEND)
 
 
-def common(one: str, other: str) -> int:
+def common_prefix_length(one: str, other: str) -> int:
     """Return the length of the common prefix of two strings."""
     low, high = 0, min(len(one), len(other))
     while low < high:

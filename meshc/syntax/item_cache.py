@@ -31,7 +31,7 @@ def item_key(text: str, tokens: Tokens, start: int, end: int) -> tuple[str, str]
     return text[before : tokens.ends[end - 1]], tokens.kinds[start:end]
 
 
-class _Kept:
+class _CachedItem:
     """A cached item: its statements, its start offset, and a lazily built list of all its nodes."""
 
     __slots__ = ("nodes", "start", "statements")
@@ -47,7 +47,7 @@ class _Kept:
         if not by:
             return
         if self.nodes is None:
-            self.nodes = [(node, _span_names(type(node))) for node in _below(self.statements)]
+            self.nodes = [(node, _span_names(type(node))) for node in _all_nodes(self.statements)]
         make, span_class = tuple.__new__, Span
         for node, names in self.nodes:
             for name in names:
@@ -75,8 +75,8 @@ class ItemCache:
         self.scanned: Scan | None = None
         self.layouts: KnownLayouts = {}
         self._text: str | None = None
-        self._last: dict[Key, list[_Kept]] = {}
-        self._next: dict[Key, list[_Kept]] = {}
+        self._last: dict[Key, list[_CachedItem]] = {}
+        self._next: dict[Key, list[_CachedItem]] = {}
 
     def scan(self, source: Source, problems: SyntaxErrors) -> Scan:
         """Return the tokens of the file, like `meshc.syntax.lexer.scan` but incrementally.
@@ -91,8 +91,8 @@ class ItemCache:
             from meshc.syntax.incremental_lexer import rescan
 
             self.scanned = rescan(self._text, self.scanned, text, problems)
-        is_sound = not problems.found and not is_test_file(source.path)
-        self._text = text if is_sound else None
+        is_reusable = not problems.found and not is_test_file(source.path)
+        self._text = text if is_reusable else None
         return self.scanned
 
     def begin(self) -> None:
@@ -112,14 +112,14 @@ class ItemCache:
         return item.statements
 
     def put(self, key: Key, start: int, statements: tuple[tree.Statement, ...]) -> None:
-        self._next.setdefault(key, []).append(_Kept(start, statements))
+        self._next.setdefault(key, []).append(_CachedItem(start, statements))
 
     def end(self) -> None:
         """Finish a parse, and evict the items that are no longer in the file."""
         self._last = {}
 
 
-def _below(statements: tuple[tree.Statement, ...]) -> list[tree.Node]:
+def _all_nodes(statements: tuple[tree.Statement, ...]) -> list[tree.Node]:
     found: list[tree.Node] = []
     stack: list[tree.Node] = list(statements)
     while stack:

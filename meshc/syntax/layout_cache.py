@@ -10,11 +10,11 @@ from __future__ import annotations
 from bisect import bisect_left
 from typing import NamedTuple
 
-from meshc.syntax.incremental_lexer import common
+from meshc.syntax.incremental_lexer import common_prefix_length
 from meshc.syntax.lexer import Scan
-from meshc.syntax.tokens import Place, Recovery, Tokens
+from meshc.syntax.tokens import ItemBoundary, Recovery, Tokens
 
-_AHEAD = 3
+_LOOKAHEAD = 3
 """The maximum lookahead of the layout pass after a newline, in tokens."""
 
 
@@ -24,7 +24,7 @@ class KnownLayout(NamedTuple):
     text: str
     scan: Scan
     tokens: Tokens
-    places: list[Place]
+    boundaries: list[ItemBoundary]
 
 
 KnownLayouts = dict[Recovery | None, KnownLayout]
@@ -40,24 +40,24 @@ class Reuse:
     def __init__(self, known: KnownLayout, text: str, scan: Scan) -> None:
         self._known = known
         self._scan = scan
-        same = common(known.text, text)
+        same = common_prefix_length(known.text, text)
         limit = min(len(text), len(known.text)) - same
-        same_end = common(known.text[::-1][:limit], text[::-1][:limit])
+        same_end = common_prefix_length(known.text[::-1][:limit], text[::-1][:limit])
         self._rest_from = len(text) - same_end
-        self._further = len(scan.kinds) - len(known.scan.kinds)
-        self._moved = len(text) - len(known.text)
-        self._by_read = {place.read: place for place in known.places}
+        self._token_shift = len(scan.kinds) - len(known.scan.kinds)
+        self._offset_shift = len(text) - len(known.text)
+        self._by_read = {boundary.read: boundary for boundary in known.boundaries}
         blamed = known.tokens.blamed
         self._last_blamed = max(blamed, default=-1)
-        self.places = self._unchanged(same, min(blamed, default=len(known.tokens.kinds)))
-        self.begin = self.places[-1] if self.places else Place(0, 0, 0)
+        self.boundaries = self._unchanged(same, min(blamed, default=len(known.tokens.kinds)))
+        self.begin = self.boundaries[-1] if self.boundaries else ItemBoundary(0, 0, 0)
 
-    def _unchanged(self, same: int, blamed: int) -> list[Place]:
+    def _unchanged(self, same: int, blamed: int) -> list[ItemBoundary]:
         """Return the boundaries that precede both the first change and the first error."""
         old, new = self._known.scan, self._scan
-        read = bisect_left(old.ends, same) - _AHEAD
-        found = [p for p in self._known.places if p.read <= read and p.written <= blamed]
-        end = found[-1].read + _AHEAD if found else 0
+        read = bisect_left(old.ends, same) - _LOOKAHEAD
+        found = [p for p in self._known.boundaries if p.read <= read and p.written <= blamed]
+        end = found[-1].read + _LOOKAHEAD if found else 0
         # The extent of an unterminated string depends on the source after it.
         is_same = old.kinds[:end] == new.kinds[:end] and old.ends[:end] == new.ends[:end]
         return found if is_same else []
@@ -73,21 +73,21 @@ class Reuse:
             tokens.depths[:written],
         )
 
-    def rest(self, place: Place) -> tuple[Tokens, list[Place]] | None:
-        """Return the cached output and boundaries from `place` on, or None if they are stale."""
-        if self._scan.starts[place.read] <= self._rest_from:
+    def rest(self, boundary: ItemBoundary) -> tuple[Tokens, list[ItemBoundary]] | None:
+        """Return the cached output and boundaries from `boundary` on, or None if they are stale."""
+        if self._scan.starts[boundary.read] <= self._rest_from:
             return None
-        same = self._by_read.get(place.read - self._further)
+        same = self._by_read.get(boundary.read - self._token_shift)
         if same is None or same.written <= self._last_blamed:
             return None
-        known, by, more = self._known, self._moved, place.written - same.written
-        if known.scan.kinds[same.read :] != self._scan.kinds[place.read :]:
+        known, by, more = self._known, self._offset_shift, boundary.written - same.written
+        if known.scan.kinds[same.read :] != self._scan.kinds[boundary.read :]:
             return None
         tokens, start = known.tokens, same.written
-        items = place.items - same.items
-        places = [
-            Place(read + self._further, written + more, done + items)
-            for read, written, done in known.places
+        items = boundary.items - same.items
+        boundaries = [
+            ItemBoundary(read + self._token_shift, written + more, done + items)
+            for read, written, done in known.boundaries
             if read > same.read
         ]
         rest = Tokens(
@@ -98,4 +98,4 @@ class Reuse:
             tokens.depths[start:],
             [],
         )
-        return rest, places
+        return rest, boundaries

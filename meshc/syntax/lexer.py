@@ -46,7 +46,7 @@ _HEREDOC = r"(?:[^\"\\\#$]++|\\.|[\#$](?!\{)|\"(?!\"\"))*+"
 _MASTER = re.compile(
     rf"""[ \t]*+(?:
   ([A-Za-z_]\w*)                                       # 1 word
- |((?:(?:\#(?!=)[^\r\n]*+)?(?:\r\n?|\n)[ \t]*)+)       # 2 line ends with their comments
+ |((?:(?:\#(?!=)[^\r\n]*+)?(?:\r\n?|\n)[ \t]*)+)       # 2 newlines with their comments
  |(\"\"\"{_HEREDOC}\"\"\"|\"(?!\"\"){_PLAIN}\")        # 3 string without interpolation
  |(0[xX][0-9a-fA-F_]*+|0[bBoO][0-9_]*+                 # 4 number
    |[0-9][0-9_]*+(?:\.[0-9][0-9_]*+)?+
@@ -154,7 +154,7 @@ class _Scanner:
         while True:
             m = match(text, pos)
             if m is None:
-                pos = self.odd_character(pos)
+                pos = self.unmatched_character(pos)
                 continue
             group = m.lastindex
             pos = m.end()
@@ -412,7 +412,7 @@ class _Scanner:
                 )
                 return
 
-    def odd_character(self, pos: int) -> int:
+    def unmatched_character(self, pos: int) -> int:
         """Handle input that `_MASTER` rejects: a non-ASCII identifier or a lexical error."""
         text = self.text
         while text[pos] in " \t":

@@ -21,7 +21,7 @@ SIMPLE_ESCAPES: Final = {
     "\\0": "\0",
     **{f"\\{char}": char for char in '\\"#$'},
 }
-_BLANKS: Final = " \t"
+_WHITESPACE: Final = " \t"
 _BASES: Final = {"x": (16, "hexadecimal"), "b": (2, "binary"), "o": (8, "octal")}
 # No 64-bit number has more significant digits in any base, and int() rejects very long strings.
 _MAX_DIGITS: Final = 70
@@ -119,7 +119,7 @@ def heredoc_segments(raw: Sequence[str]) -> list[str]:
         del first[0]
     last = pieces[-1]
     last_is_line = len(last) > 1 or len(pieces) == 1
-    if last_is_line and not last[-1].strip(_BLANKS):
+    if last_is_line and not last[-1].strip(_WHITESPACE):
         last.pop()
     result = []
     for index, lines in enumerate(pieces):
@@ -140,7 +140,7 @@ def _last_line_start(raw: Sequence[str]) -> str:
 
 
 def _indentation(line: str) -> int:
-    return len(line) - len(line.lstrip(_BLANKS))
+    return len(line) - len(line.lstrip(_WHITESPACE))
 
 
 def _without_margin(line: str, margin: int) -> str:

@@ -53,16 +53,18 @@ def parse_concrete(source: Source) -> ConcreteTree | None:
 
 
 @recursion_limit(TREE_LIMIT)
-def parse_source(source: Source, kept: ItemCache | None = None) -> tuple[Module, list[Diagnostic]]:
+def parse_source(
+    source: Source, item_cache: ItemCache | None = None
+) -> tuple[Module, list[Diagnostic]]:
     """Parse a file, and return its AST and its syntax errors. See `meshc.syntax.parse`."""
     problems = SyntaxErrors(source)
     try:
-        tokens, structure = _laid_out(source, problems, kept)
-        parsed = _parse_valid(source, tokens, problems, kept=kept)
+        tokens, structure = _laid_out(source, problems, item_cache)
+        parsed = _parse_valid(source, tokens, problems, item_cache=item_cache)
         if parsed is None or problems.found:
             from meshc.syntax.recovery.reparse import parse_broken
 
-            return parse_broken(source, structure, kept)
+            return parse_broken(source, structure, item_cache)
     except TooDeep:
         return unread(source), problems.in_order()
     except RecursionError:
@@ -72,12 +74,14 @@ def parse_source(source: Source, kept: ItemCache | None = None) -> tuple[Module,
 
 
 def _laid_out(
-    source: Source, problems: SyntaxErrors, kept: ItemCache | None = None
+    source: Source, problems: SyntaxErrors, item_cache: ItemCache | None = None
 ) -> tuple[Tokens, Recovery]:
     """Run the lexer and the layout pass. Return the tokens and any delimiter imbalance."""
-    scanned = scan(source.text, problems) if kept is None else kept.scan(source, problems)
+    scanned = (
+        scan(source.text, problems) if item_cache is None else item_cache.scan(source, problems)
+    )
     mark_test_words(source, scanned)
-    known = kept.layouts if kept is not None else None
+    known = item_cache.layouts if item_cache is not None else None
     return layout(source.text, scanned, problems, known=known)
 
 
@@ -86,7 +90,7 @@ def _parse_valid(
     tokens: Tokens,
     problems: SyntaxErrors,
     chunks: list[Node] | None = None,
-    kept: ItemCache | None = None,
+    item_cache: ItemCache | None = None,
 ) -> tuple[Module, Tokens] | None:
     """Parse without error recovery, and return the AST and `tokens`.
 
@@ -99,12 +103,12 @@ def _parse_valid(
     builder = TreeBuilder(text, tokens.kinds, tokens.starts, tokens.ends, problems)
     chunk = grammar.lean_rules()["chunk"].match_core
     statements: list[Any] = []
-    if kept is not None:
-        kept.begin()
+    if item_cache is not None:
+        item_cache.begin()
     for start, end in tokens.items:
-        if kept is not None:
+        if item_cache is not None:
             key = item_key(text, tokens, start, end)
-            same = kept.take(key, tokens.starts[start])
+            same = item_cache.take(key, tokens.starts[start])
             if same is not None:
                 statements += same
                 continue
@@ -113,12 +117,12 @@ def _parse_valid(
             return None
         found = build_statements(builder, start, node.children).statements
         statements += found
-        if kept is not None and not problems.found:
-            kept.put(key, tokens.starts[start], found)
+        if item_cache is not None and not problems.found:
+            item_cache.put(key, tokens.starts[start], found)
         if chunks is not None:
             chunks.append(node)
-    if kept is not None:
-        kept.end()
+    if item_cache is not None:
+        item_cache.end()
     return _module(source, tokens, statements), tokens
 
 

@@ -7,7 +7,7 @@ method that parsimonious documents for overriding:
 * A choice tries only the alternatives that can start with the current token. It returns the node of
   the chosen alternative, without a wrapper node.
 * `x?` and `x*` skip `x` if it cannot start with the current token.
-* Only the rules in `MEMOISED` are memoized. All recursion passes through them.
+* Only the rules in `MEMOIZED` are memoized. All recursion passes through them.
 
 The matcher does not track errors, so input that fails is matched again by parsimonious' own engine.
 The input must end with the EOF kind, so that `text[pos]` is always in range.
@@ -36,7 +36,7 @@ Rules = dict[str, Expression]
 _First = tuple[frozenset[str], bool]
 
 # Every cycle of the grammar passes through one of these.
-MEMOISED = frozenset({"expr", "item", "pattern", "type"})
+MEMOIZED = frozenset({"expr", "item", "pattern", "type"})
 
 
 class LeanLiteral(Literal):  # type: ignore[misc]
@@ -252,7 +252,7 @@ def _regex_first(expression: Regex) -> _First:
 
 
 def _lean_class(e: Expression) -> type[Any]:
-    memo = e.name in MEMOISED
+    memo = e.name in MEMOIZED
     if isinstance(e, Literal):
         return LeanLiteral if e.literal else LeanEmpty
     if isinstance(e, Regex):

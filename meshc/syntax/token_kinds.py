@@ -61,12 +61,12 @@ CLASSES: Final = (
 # fmt: on
 
 # Characters that are special in regular expressions or in parsimonious' grammar syntax.
-_AWKWARD: Final = frozenset("\\^]-[\"'")
+_METACHARACTERS: Final = frozenset("\\^]-[\"'")
 _MNEMONIC: Final = {"ID": "i", "INT": "n", "FLOAT": "f", "STR": "s", "NL": "_"}
 
 
 def _assign() -> dict[str, str]:
-    codes = {op: op for op in OPERATORS if len(op) == 1 and op not in _AWKWARD}
+    codes = {op: op for op in OPERATORS if len(op) == 1 and op not in _METACHARACTERS}
     codes.update(_MNEMONIC)
     taken = set(codes.values())
     pool = [c for c in map(chr, [*range(0x30, 0x7B), *range(0xC0, 0x100)]) if c.isalnum()]

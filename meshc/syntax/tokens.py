@@ -31,7 +31,7 @@ class Tokens(NamedTuple):
     blamed: list[int]
 
 
-class Place(NamedTuple):
+class ItemBoundary(NamedTuple):
     """An item boundary, as the number of input tokens, output tokens and items before it."""
 
     read: int

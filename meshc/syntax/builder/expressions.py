@@ -294,7 +294,9 @@ def _actor_call(cx: TreeBuilder, n: Node) -> Expr:
     if kind != _SPAWN:
         return Link(cx.span(n), args)
     if not args:
-        cx.problem(n, "`spawn` needs an actor as its first argument", help="spawn(actor, arguments…)")
+        cx.problem(
+            n, "`spawn` needs an actor as its first argument", help="spawn(actor, arguments…)"
+        )
         return ErrorExpr(cx.span(n))
     return Spawn(cx.span(n), args[0], args[1:])
 

@@ -79,7 +79,9 @@ def _type_paren(cx: TreeBuilder, n: Node) -> TypeExpr:
         return type_
     _, params, end, option, error = before.children
     if option.children or error.children:
-        cx.problem_at(end.end, "the parameter list of a function type cannot be followed by `?` or `!`")
+        cx.problem_at(
+            end.end, "the parameter list of a function type cannot be followed by `?` or `!`"
+        )
     result = cx.walk(arrow.children[0].children[1])
     return TypeFun(cx.span(n), tuple(cx.optional_spread(params)), result)
 

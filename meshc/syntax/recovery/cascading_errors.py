@@ -17,16 +17,16 @@ from meshc.syntax.walk import children, descendants
 
 
 def without_consequences(
-    module: tree.Module, mistakes: Sequence[Diagnostic], found: Sequence[Diagnostic]
+    module: tree.Module, syntax_errors: Sequence[Diagnostic], found: Sequence[Diagnostic]
 ) -> list[Diagnostic]:
     """Return the diagnostics in `found` that cannot be caused by the given syntax errors.
 
     `module` is the AST of the file that has the syntax errors.
     """
-    if not mistakes:
+    if not syntax_errors:
         return list(found)
-    source = mistakes[0].source
-    near = _Neighbourhood(source, module, [each.span.start for each in mistakes])
+    source = syntax_errors[0].source
+    near = _AffectedCode(source, module, [each.span.start for each in syntax_errors])
     return [
         each
         for each in found
@@ -34,24 +34,24 @@ def without_consequences(
     ]
 
 
-class _Neighbourhood:
+class _AffectedCode:
     """The lines, statements and names that are affected by syntax errors."""
 
-    def __init__(self, source: Source, module: tree.Module, places: Sequence[int]) -> None:
+    def __init__(self, source: Source, module: tree.Module, offsets: Sequence[int]) -> None:
         self._source = source
         self._module = module
         # An error at the first token of a line often means that the previous line is incomplete.
-        before = [len(source.text[:place].rstrip()) for place in places]
-        self._lines = {source.position(max(0, place - 1))[0] for place in before}
-        self._lines |= {source.position(place)[0] for place in places}
-        self._statements = {self._statement(place) for place in places}
+        before = [len(source.text[:offset].rstrip()) for offset in offsets]
+        self._lines = {source.position(max(0, offset - 1))[0] for offset in before}
+        self._lines |= {source.position(offset)[0] for offset in offsets}
+        self._statements = {self._statement(offset) for offset in offsets}
         # A broken definition may have the wrong type, or lack some of its parts.
         self._names = {name for each in self._statements for name in _defined_names(each)}
         self._names |= {
             item.name
             for item in module.items
             if isinstance(item, tree.ServiceDef)
-            and any(item.span.start <= place <= item.span.end for place in places)
+            and any(item.span.start <= offset <= item.span.end for offset in offsets)
         }
 
     def has(self, offset: int) -> bool:
@@ -62,7 +62,7 @@ class _Neighbourhood:
         if not self._names.isdisjoint(re.findall(r"\w+", self._source.line_text(line))):
             return True
         statement = self._statement(offset)
-        return statement in self._statements or _has_gap(statement)
+        return statement in self._statements or _has_placeholder(statement)
 
     def _statement(self, offset: int) -> tree.Node:
         """Return the innermost statement that contains `offset`, or the module if none does."""
@@ -90,21 +90,21 @@ def _defined_names(statement: tree.Node) -> list[str]:
     return []
 
 
-def _has_gap(statement: tree.Node) -> bool:
+def _has_placeholder(statement: tree.Node) -> bool:
     """Return whether a statement contains an error placeholder outside its nested blocks."""
     if isinstance(statement, tree.Module):
         return False
     stack = [statement]
     while stack:
         node = stack.pop()
-        if is_faulty(node):
+        if is_placeholder(node):
             return True
         if not isinstance(node, tree.Block):
             stack += children(node)
     return False
 
 
-def is_faulty(node: tree.Node) -> bool:
+def is_placeholder(node: tree.Node) -> bool:
     """Return whether a node is a placeholder that error recovery inserted."""
     if isinstance(node, tree.TypeName):
         return not node.path[-1]

@@ -36,8 +36,24 @@ _STARTS_LINE = kind_set(
     supervisor module terminate call cast after end else ELIF @ - ( [ STR INT FLOAT ATOM"""
 )
 # The tokens to list if too many are expected, most informative first.
-_TELLING = ["ID", ")", "]", "}", ",", "end", "do", "=", "->", "=>", "::", ":", "in", "when", "NL"]
-_MOST_NAMED = 4
+_MOST_INFORMATIVE = [
+    "ID",
+    ")",
+    "]",
+    "}",
+    ",",
+    "end",
+    "do",
+    "=",
+    "->",
+    "=>",
+    "::",
+    ":",
+    "in",
+    "when",
+    "NL",
+]
+_MAX_LISTED = 4
 
 
 class Expected(NamedTuple):
@@ -58,8 +74,8 @@ class _Detailed(NamedTuple):
 def _detailed() -> _Detailed:
     rules = grammar.detailed_rules()
     expressions = peg_engine.expressions_of(rules)
-    refused = {id(e.members[0]) for e in expressions if isinstance(e, Lookahead) and e.negativity}
-    terminals = [e for e in expressions if isinstance(e, Literal | Regex) and id(e) not in refused]
+    negated = {id(e.members[0]) for e in expressions if isinstance(e, Lookahead) and e.negativity}
+    terminals = [e for e in expressions if isinstance(e, Literal | Regex) and id(e) not in negated]
     return _Detailed(rules, peg_engine.first_sets(expressions), terminals)
 
 
@@ -126,7 +142,7 @@ def described(expected: Expected, *, inside_line: bool) -> list[str]:
     if kinds == {CODE["->"], _NL}:
         kinds.discard(CODE["->"])
     words = list(classes) + sorted({pretty(kind) for kind in kinds})
-    if len(words) > _MOST_NAMED:
-        telling = [pretty(CODE[name]) for name in _TELLING if CODE[name] in kinds]
-        words = [*classes, *telling][:_MOST_NAMED]
+    if len(words) > _MAX_LISTED:
+        informative = [pretty(CODE[name]) for name in _MOST_INFORMATIVE if CODE[name] in kinds]
+        words = [*classes, *informative][:_MAX_LISTED]
     return list(dict.fromkeys(words))

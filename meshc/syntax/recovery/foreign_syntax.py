@@ -28,8 +28,8 @@ _HEADERS = kind_set(
 _CHAINED_IF = frozenset({"elif", "elsif", "elseif"})
 _ENDS_OPERAND = kind_set("ID INT FLOAT STR ATOM true false nil ) ] }")
 # The tokens that may need correction.
-_DOUBTFUL = frozenset((_IF, _COMMA)) | _OPENING_BRACES | _CLOSING_BRACES
-_DOUBTFUL_OR_NAME = _DOUBTFUL | {_ID}
+_CANDIDATES = frozenset((_IF, _COMMA)) | _OPENING_BRACES | _CLOSING_BRACES
+_CANDIDATES_OR_NAME = _CANDIDATES | {_ID}
 _SOME_ELIF = re.compile("|".join(_CHAINED_IF))
 
 
@@ -55,9 +55,9 @@ class _Correction:
         self.skip_to = self.copied = 0
 
     def run(self) -> Scan:
-        doubtful = _DOUBTFUL_OR_NAME if _SOME_ELIF.search(self.text) else _DOUBTFUL
+        candidates = _CANDIDATES_OR_NAME if _SOME_ELIF.search(self.text) else _CANDIDATES
         for i, kind in enumerate(self.kinds):
-            if kind not in doubtful or i < self.skip_to:
+            if kind not in candidates or i < self.skip_to:
                 continue
             meant = self.corrected(i, kind)
             if meant != kind:

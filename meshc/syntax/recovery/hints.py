@@ -30,7 +30,7 @@ _PUB_HELP = {
 }
 
 
-class _Place:
+class _ErrorContext:
     """The unexpected token and its context."""
 
     def __init__(self, kinds: str, at: int, expected: Expected, word: Callable[[int], str]) -> None:
@@ -75,7 +75,7 @@ class _Place:
                 return self.kinds[i - 1] == _C["json"]
         return False
 
-    def is_repeated(self) -> bool:
+    def is_in_loop_or_closure(self) -> bool:
         """Return whether the statement is inside a loop or a closure."""
         closed = 0
         for i in range(self.start - 1, -1, -1):
@@ -102,7 +102,7 @@ class _Place:
         return any(kind in _REPEATS for kind in self.kinds[start:at])
 
 
-def _definition_hint(p: _Place) -> str | None:
+def _definition_hint(p: _ErrorContext) -> str | None:
     """Return a hint for an error in the header of a definition."""
     if p.before == _C["pub"]:
         return _PUB_HELP.get(p.name)
@@ -149,7 +149,7 @@ def _definition_hint(p: _Place) -> str | None:
     return None
 
 
-def _python_hint(p: _Place) -> str | None:
+def _python_hint(p: _ErrorContext) -> str | None:
     """Return a hint for an error in a `@python` declaration."""
     if p.name == "SSTART":
         return "interpolation is not allowed here; the Python code can use the parameters by name"
@@ -160,7 +160,7 @@ def _python_hint(p: _Place) -> str | None:
     return None
 
 
-def _assignment_hint(p: _Place) -> str | None:
+def _assignment_hint(p: _ErrorContext) -> str | None:
     if p.found != _EQ:
         return None
     if p.before == _LET:
@@ -180,7 +180,7 @@ def _assignment_hint(p: _Place) -> str | None:
         changed = p.at - 2 if p.at > 1 and p.kinds[p.at - 2] == _ID else p.start
         name, operator = p.word(changed), p.word(p.at - 1)
         return (
-            _change_hint(p, name)
+            _reassignment_hint(p, name)
             or f"there is no `{operator}=`; write `let {name} = {name} {operator} …`"
         )
     if p.before in _COMPARISONS:
@@ -188,16 +188,16 @@ def _assignment_hint(p: _Place) -> str | None:
     if _NL in p.expected.kinds or p.at == p.start + 1:
         if p.before == _ID and (p.at - 1 == p.start or p.word(p.start) in _DECLARATION_WORDS):
             name = p.word(p.at - 1)
-            return _change_hint(p, name) or f"a binding needs `let`: `let {name} = …`"
+            return _reassignment_hint(p, name) or f"a binding needs `let`: `let {name} = …`"
         return "values are immutable; use `let` to create a binding"
     return None
 
 
-def _change_hint(p: _Place, name: str) -> str | None:
+def _reassignment_hint(p: _ErrorContext, name: str) -> str | None:
     """Return a hint for a reassignment, or None if `name` does not occur earlier in the item."""
     if not any(p.kinds[i] == _ID and p.word(i) == name for i in range(p.start)):
         return None
-    if p.is_repeated():
+    if p.is_in_loop_or_closure():
         return (
             "bindings are immutable; to carry a value between iterations, use `List.reduce` or "
             "recursion"
@@ -205,7 +205,7 @@ def _change_hint(p: _Place, name: str) -> str | None:
     return f"bindings are immutable; `let {name} = …` shadows the name until the end of the block"
 
 
-def _colon_hint(p: _Place) -> str | None:
+def _colon_hint(p: _ErrorContext) -> str | None:
     if p.found == _ATOM and p.before == _ID and p.expects(":"):
         return f"add a space after the colon: `{p.word(p.at - 1)}: {p.word(p.at)[1:]}`"
     if p.found != _COLON:
@@ -223,7 +223,7 @@ def _colon_hint(p: _Place) -> str | None:
     return None
 
 
-def _arm_hint(p: _Place) -> str | None:
+def _arm_hint(p: _ErrorContext) -> str | None:
     if p.name == "=>" and p.expects("->"):
         return "write `->`; `=>` is only for map entries"
     if p.found in _ARROWS and p.expects("=>"):
@@ -247,7 +247,7 @@ def _arm_hint(p: _Place) -> str | None:
     return None
 
 
-def _expression_hint(p: _Place) -> str | None:
+def _expression_hint(p: _ErrorContext) -> str | None:
     if p.name == "do" and p.before == _ID and p.complete:
         if p.word(p.at - 1) in ("try", "begin"):
             return "Mesh has no exceptions; match a Result with `case`, or propagate it with `?`"
@@ -302,9 +302,9 @@ _HINTS = (_definition_hint, _assignment_hint, _colon_hint, _arm_hint, _expressio
 
 def hint(kinds: str, at: int, expected: Expected, word: Callable[[int], str]) -> str | None:
     """Return a hint for an error at token `at`, or None. `word` returns the text of a token."""
-    place = _Place(kinds, at, expected, word)
+    context = _ErrorContext(kinds, at, expected, word)
     for find in _HINTS:
-        found = find(place)
+        found = find(context)
         if found is not None:
             return found
     return None

@@ -19,7 +19,7 @@ _OPENING = kind_set("( [ { %{ IOPEN")
 _CLOSING = kind_set(") ] } ICLOSE")
 _BEGINS_STATEMENT = kind_set("NL ; do DO_TC else ARROW_NL -> |")
 _DO = kind_set("do DO_TC")
-_ENDS_PIECE = kind_set(", NL ; do DO_TC end else ELIF -> ARROW_NL EOF")
+_ENDS_FRAGMENT = kind_set(", NL ; do DO_TC end else ELIF -> ARROW_NL EOF")
 
 
 class Repair(NamedTuple):
@@ -54,12 +54,12 @@ def repairs(kinds: str, expected: Expected, *, first_on_line: bool) -> Iterator[
         yield Repair(at, at, _COLON + _ERROR)
     if _ARROW in expected.kinds:
         yield Repair(at, at, _ARROW + _ERROR)
-    end = _end_of_piece(kinds, at)
+    end = _end_of_fragment(kinds, at)
     if end > at and kinds[end] not in _DO:
         yield Repair(at, end, "")
 
 
-def _end_of_piece(kinds: str, at: int) -> int:
+def _end_of_fragment(kinds: str, at: int) -> int:
     """Return the end index of the argument, statement or header that contains token `at`."""
     depth = 0
     while at < len(kinds) - 1:
@@ -70,7 +70,7 @@ def _end_of_piece(kinds: str, at: int) -> int:
             if depth == 0:
                 return at
             depth -= 1
-        elif depth == 0 and kind in _ENDS_PIECE:
+        elif depth == 0 and kind in _ENDS_FRAGMENT:
             return at
         at += 1
     return at

@@ -52,7 +52,7 @@ _DO = kind_set("do DO_TC")
 _WITH_VALUE = kind_set("FN type")
 _SEPARATORS = kind_set("NL ; do DO_TC else ARROW_NL")
 _ERROR = CODE["ERROR"]
-_GOES_ON = kind_set(BINARY_OPERATORS + " ( [ { . ? -> ARROW_NL")
+_CONTINUES_OPERAND = kind_set(BINARY_OPERATORS + " ( [ { . ? -> ARROW_NL")
 # The replacements to try for a broken statement: an expression, an arm, or nothing.
 _FILLERS = (_ERROR, _ERROR + CODE["->"] + _ERROR, "")
 # A broken header is replaced by the shortest valid one, so that its body is still parsed.
@@ -71,7 +71,7 @@ _SHOWN_AS_WRITTEN = kind_set("ID INT FLOAT ATOM STR")
 _LONGEST_SHOWN = 30
 _UNCLOSED = "unterminated"
 # At the end of a line, these tokens require an expression on the next line.
-_PROMISES = kind_set(BINARY_OPERATORS + " = , not !")
+_NEEDS_OPERAND = kind_set(BINARY_OPERATORS + " = , not !")
 
 
 class _Item:
@@ -118,7 +118,7 @@ class _Item:
             # Inserted tokens have zero width. They attach to the previous token, except for a
             # placeholder operand that the next token continues.
             text_end = text_start
-            if start and (filler[0] != _ERROR or self.kinds[start] not in _GOES_ON):
+            if start and (filler[0] != _ERROR or self.kinds[start] not in _CONTINUES_OPERAND):
                 text_start = text_end = self.ends[start - 1]
         self.lost = self.lost + [
             (self.starts[at], self.ends[at]) for at in range(start, end) if self.kinds[at] == _ID
@@ -136,9 +136,9 @@ class _Item:
         self.lost, self.repaired = other.lost, other.repaired
 
     def copy(self) -> _Item:
-        made = object.__new__(_Item)
-        made.copy_from(self)
-        return made
+        copy = object.__new__(_Item)
+        copy.copy_from(self)
+        return copy
 
     def header(self, position: int) -> tuple[int, int] | None:
         """Return the token range of the enclosing header, between its keyword and `do` or `=`."""
@@ -164,7 +164,7 @@ class _Item:
         between = slice(self.ends[position - 1] if position else 0, self.starts[position])
         return "\n" in self.text[between] or "\r" in self.text[between]
 
-    def mended(self, expected: Expected) -> Expected | bool | None:
+    def try_repair(self, expected: Expected) -> Expected | bool | None:
         """Apply the first local repair that lets parsing advance past a failure.
 
         Returns True if the item now parses, the next failure if parsing advances further, or None
@@ -183,7 +183,7 @@ class _Item:
             self.copy_from(before)
         return None
 
-    def without(self, position: int) -> Expected | bool | None:
+    def try_removal(self, position: int) -> Expected | bool | None:
         """Remove the header around a token or, failing that, its whole statement.
 
         Returns True if the item now parses, the next failure if parsing advances further, or None
@@ -203,10 +203,10 @@ class _Item:
         if end <= start or (start == 0 and end >= len(self.kinds) - 1):
             return None
         before = self.copy()
-        ways = [(start, filler) for filler in _FILLERS]
+        candidates = [(start, filler) for filler in _FILLERS]
         if self.kinds[start] == _LET and _EQ in self.kinds[start:position]:
-            ways.insert(0, (self.kinds.index(_EQ, start) + 1, _ERROR))
-        for start, filler in ways:
+            candidates.insert(0, (self.kinds.index(_EQ, start) + 1, _ERROR))
+        for start, filler in candidates:
             self.copy_from(before)
             self.cut(start, end, filler)
             if self.match() is not None:
@@ -223,9 +223,9 @@ class _Item:
 
 
 class _Recovery:
-    def __init__(self, source: Source, structure: Recovery, kept: ItemCache | None) -> None:
+    def __init__(self, source: Source, structure: Recovery, item_cache: ItemCache | None) -> None:
         self.structure = structure
-        self.kept = kept
+        self.item_cache = item_cache
         self.source = source
         self.text = source.text
         self.problems = SyntaxErrors(source)
@@ -234,8 +234,10 @@ class _Recovery:
 
     def run(self) -> tuple[Module, list[Diagnostic]]:
         problems, text = self.problems, self.text
-        kept = self.kept
-        written = scan(text, problems) if kept is None else kept.scan(self.source, problems)
+        item_cache = self.item_cache
+        written = (
+            scan(text, problems) if item_cache is None else item_cache.scan(self.source, problems)
+        )
         raw = rescan_runaway_strings(text, written, problems)
         raw = correct_keywords(text, raw, problems)
         raw = correct_reserved_names(text, raw, problems)
@@ -244,7 +246,7 @@ class _Recovery:
         scanned = len(problems.found)
         first_look = SyntaxErrors(self.source)
         structure = self.structure
-        known = kept.layouts if kept is not None else None
+        known = item_cache.layouts if item_cache is not None else None
         try:
             if raw is not written:
                 _, structure = layout(text, raw, first_look, known=known)
@@ -259,12 +261,12 @@ class _Recovery:
             del problems.found[scanned:]
             return unread(self.source), self.one_per_line()
         blamed = sorted(tokens.blamed)
-        if self.kept is not None:
-            self.kept.begin()
+        if self.item_cache is not None:
+            self.item_cache.begin()
         for start, end in tokens.items:
             self.item(tokens, start, end, blamed, bad_lines)
-        if self.kept is not None:
-            self.kept.end()
+        if self.item_cache is not None:
+            self.item_cache.end()
         first = tokens.starts[0]
         doc = module_doc(text[:first]) if "##!" in text[:first] else None
         lost = frozenset(self.lost)
@@ -284,8 +286,8 @@ class _Recovery:
         problems.found = [
             found
             for found in problems.found
-            if found is (kept := first[self.line(found.span.start)])
-            or found.label == kept.label == RESERVED_LABEL
+            if found is (primary := first[self.line(found.span.start)])
+            or found.label == primary.label == RESERVED_LABEL
         ]
         return problems.in_order()
 
@@ -296,20 +298,22 @@ class _Recovery:
         self, tokens: Tokens, start: int, end: int, blamed: list[int], bad_lines: set[int]
     ) -> None:
         key = item_key(self.text, tokens, start, end)
-        same = self.kept.take(key, tokens.starts[start]) if self.kept is not None else None
+        same = (
+            self.item_cache.take(key, tokens.starts[start]) if self.item_cache is not None else None
+        )
         if same is not None:
             self.statements += same
             return
         item = _Item(self.text, tokens, start, end)
         node = item.match()
-        is_sound = node is not None
-        rounds = max(2, min(MAX_ERRORS, _MATCHING_BUDGET // (end - start)))
+        is_valid = node is not None
+        retries = max(2, min(MAX_ERRORS, _MATCHING_BUDGET // (end - start)))
         failure = self.failure(item, furthest(item.kinds)) if node is None else None
-        while failure is not None and rounds:
-            rounds -= 1
-            if not self.is_known(tokens, item, failure.position, blamed, bad_lines):
+        while failure is not None and retries:
+            retries -= 1
+            if not self.is_already_reported(tokens, item, failure.position, blamed, bad_lines):
                 self.report(item, failure)
-            outcome = item.mended(failure) or item.without(failure.position)
+            outcome = item.try_repair(failure) or item.try_removal(failure.position)
             if outcome is True:
                 node = item.match()
                 failure = None
@@ -322,11 +326,11 @@ class _Recovery:
             known = len(self.problems.found)
             statements = build_statements(builder, 0, node.children).statements
             self.statements += statements
-            if self.kept is not None and is_sound and len(self.problems.found) == known:
-                self.kept.put(key, tokens.starts[start], statements)
+            if self.item_cache is not None and is_valid and len(self.problems.found) == known:
+                self.item_cache.put(key, tokens.starts[start], statements)
         self.lost.update(self.text[first:last] for first, last in item.lost)
 
-    def is_known(
+    def is_already_reported(
         self, tokens: Tokens, item: _Item, position: int, blamed: list[int], bad_lines: set[int]
     ) -> bool:
         """Return whether a failure is probably caused by an error that was already reported.
@@ -379,9 +383,9 @@ class _Recovery:
             end = start
         inside_line = at > 0 and item.kinds[at - 1] not in _SEPARATORS
         words = described(expected, inside_line=inside_line)
-        advice = hint(item.kinds, at, expected, lambda i: self.text[item.starts[i] : item.ends[i]])
+        help_ = hint(item.kinds, at, expected, lambda i: self.text[item.starts[i] : item.ends[i]])
         opener = None
-        if at and item.kinds[at - 1] in _PROMISES and "an expression" in words:
+        if at and item.kinds[at - 1] in _NEEDS_OPERAND and "an expression" in words:
             before = item.starts[at - 1], item.ends[at - 1]
             if self.line(before[0]) < self.line(start):
                 opener = (*before, "an expression must follow this")
@@ -395,15 +399,15 @@ class _Recovery:
             message, label = f"expected {wanted}, found {found}", f"expected {wanted}"
         else:
             message, label = f"unexpected {found}", "not expected here"
-        self.problems.report(message, start, end, label=label, opener=opener, help=advice)
+        self.problems.report(message, start, end, label=label, opener=opener, help=help_)
 
 
 def parse_broken(
-    source: Source, structure: Recovery, kept: ItemCache | None = None
+    source: Source, structure: Recovery, item_cache: ItemCache | None = None
 ) -> tuple[Module, list[Diagnostic]]:
     """Parse a file with error recovery, and return its AST and its syntax errors.
 
     `structure` is the result of the first layout run. Raises RecursionError if the file is nested
     too deeply, as the normal parser does.
     """
-    return _Recovery(source, structure, kept).run()
+    return _Recovery(source, structure, item_cache).run()

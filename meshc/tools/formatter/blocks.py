@@ -97,19 +97,19 @@ def _closure(cx: Formatter, n: Node) -> Part:
         arrow, statements, end = rest.children
         return _closure_block(cx, row(start, " ", cx.part(arrow)), statements.children, end)
     params, guard, body = rest.children
-    head = cx.with_blanks(start, params, guard)
+    head = cx.with_spaces(start, params, guard)
     if body.expr.name == "closure_do":
         opening, statements, end = body.children
         return _closure_block(cx, row(head, " ", cx.part(opening)), statements.children, end)
     arrow, more, end = body.children
     if not more.children:
         head = row(head, " ", cx.token(arrow.start))
-        return _closure_block(cx, head, _behind_arrow(cx, arrow), end, between=HARD)
+        return _closure_block(cx, head, _after_arrow(cx, arrow), end, between=HARD)
     clauses = [_clause(cx, head, arrow)]
     for one in more.children:
         bar, clause = one.children
         params, guard, body = clause.children
-        head = cx.with_blanks(cx.token(bar.start), params, guard)
+        head = cx.with_spaces(cx.token(bar.start), params, guard)
         clauses.append(_clause(cx, head, body))
     gap = HARD if any(map(is_hard, clauses)) else " "
     parts = [part for clause in clauses for part in (clause, gap)]
@@ -121,7 +121,7 @@ def _clause(cx: Formatter, head: Part, body: Node) -> Part:
     if body.expr.name == "do_block":
         return row(head, " ", cx.part(body))
     head = row(head, " ", cx.token(body.start))
-    nodes = _behind_arrow(cx, body)
+    nodes = _after_arrow(cx, body)
     if not _is_alone(cx, nodes):
         return row(head, format_body(cx, nodes, between=HARD))
     part = cx.part(nodes[0])
@@ -177,7 +177,7 @@ def _is_alone(cx: Formatter, nodes: Sequence[Node], *, any_kind: bool = False) -
     return any_kind or nodes[0].expr.name in _EXPRESSIONS
 
 
-def _behind_arrow(cx: Formatter, n: Node) -> Sequence[Node]:
+def _after_arrow(cx: Formatter, n: Node) -> Sequence[Node]:
     """Return the statements that follow the arrow at the start of `n`."""
     content = n.children[1]
     if content.expr.name in ("lines", "arm_lines"):
@@ -199,16 +199,16 @@ def _lines_of(cx: Formatter, n: Node) -> list[Node]:
 def _arrow(cx: Formatter, n: Node) -> Part:
     """Lay out an arrow and its body. A value or `do` stays on the line, and statements do not."""
     arrow = cx.token(n.start)
-    nodes = _behind_arrow(cx, n)
+    nodes = _after_arrow(cx, n)
     if nodes[0].expr.name == "do_block" or _is_alone(cx, nodes):
-        return cx.with_blanks(arrow, nodes[0])
+        return cx.with_spaces(arrow, nodes[0])
     return row(arrow, format_body(cx, nodes, between=HARD))
 
 
 @rule("arm")
 def _arm(cx: Formatter, n: Node) -> Part:
     pattern, guard, body = n.children
-    return cx.with_blanks(cx.part(pattern), guard, body)
+    return cx.with_spaces(cx.part(pattern), guard, body)
 
 
 @rule("after")
@@ -259,14 +259,14 @@ def _trailing(cx: Formatter, n: Node) -> Part:
     """Lay out a trailing closure, `do |x| … end`."""
     do, params, statements, end = n.children
     inside = format_body(cx, statements.children, end.start)
-    head = cx.with_blanks(cx.token(do.start), params)
+    head = cx.with_spaces(cx.token(do.start), params)
     return row(head, inside, SPREAD, cx.token(end.start))
 
 
 @rule("call")
 def _call(cx: Formatter, n: Node) -> Part:
     call = format_list(cx, n, shape=ARGUMENTS)
-    return cx.with_blanks(call, n.children[3])
+    return cx.with_spaces(call, n.children[3])
 
 
 def _is_literal(n: Node) -> bool:

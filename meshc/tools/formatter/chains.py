@@ -41,7 +41,7 @@ _AFTER_HEADER = {CODE[name]: 3 for name in ("do", "->", "ARROW_NL")} | {
 _SPACE, _NOTHING = Line(" "), Line("")
 
 
-class _Place(NamedTuple):
+class _ChainContext(NamedTuple):
     """The surroundings of a chain.
 
     The continuation lines of a `header`, such as a condition, are indented twice to set them apart
@@ -56,11 +56,11 @@ class _Place(NamedTuple):
         return Nest(Nest(lines) if self.header else lines)
 
 
-def _place(cx: Formatter, n: Node) -> _Place:
+def _chain_context(cx: Formatter, n: Node) -> _ChainContext:
     reserve = _AFTER_HEADER.get(cx.kinds[n.end])
     if reserve is None:
-        return _Place()
-    return _Place(cx.kinds[n.start - 1] in _BEFORE_HEADER, reserve)
+        return _ChainContext()
+    return _ChainContext(cx.kinds[n.start - 1] in _BEFORE_HEADER, reserve)
 
 
 def _starts_with_comment(part: Part) -> bool:
@@ -69,7 +69,7 @@ def _starts_with_comment(part: Part) -> bool:
 
 def format_operators(cx: Formatter, n: Node, operands: list[Part], operators: list[int]) -> Part:
     """Lay out the expression `n`. `operators` are the indices of the tokens between `operands`."""
-    return _operators(cx, operands, operators, _place(cx, n)) if operators else operands[0]
+    return _operators(cx, operands, operators, _chain_context(cx, n)) if operators else operands[0]
 
 
 @rule("expr_body")
@@ -86,7 +86,9 @@ def _expression_body(cx: Formatter, n: Node) -> Part:
     return Group(row(sign, Nest(row(_SPACE, body))))
 
 
-def _operators(cx: Formatter, operands: list[Part], operators: list[int], place: _Place) -> Part:
+def _operators(
+    cx: Formatter, operands: list[Part], operators: list[int], context: _ChainContext
+) -> Part:
     """Split a chain at its lowest-precedence operators, and lay out the operands recursively."""
     if not operators:
         return operands[0]
@@ -98,7 +100,7 @@ def _operators(cx: Formatter, operands: list[Part], operators: list[int], place:
             cx,
             operands[start + 1 : end + 1],
             operators[start + 1 : end],
-            _Place(reserve=place.reserve if end == len(operators) else 0),
+            _ChainContext(reserve=context.reserve if end == len(operators) else 0),
         )
         for start, end in pairwise([-1, *splits, len(operators)])
     ]
@@ -120,7 +122,7 @@ def _operators(cx: Formatter, operands: list[Part], operators: list[int], place:
             links += [HARD if comment_before else _SPACE, row(sign, " ", operand)]
         else:
             links += [" ", sign, HARD if comment_after else _SPACE, operand]
-    rest = place.indent(row(*links))
+    rest = context.indent(row(*links))
     if commented:
         return Group(row(first, rest))
     flat = [part for sign, operand in pairs for part in (" ", sign, " ", operand)]
@@ -129,10 +131,10 @@ def _operators(cx: Formatter, operands: list[Part], operators: list[int], place:
     hugs = hugs and not any(map(is_hard, middle))
     if kinds & _LOGICAL or splits[0] > 0:
         hugged = (row(first, *middle), last, "") if hugs and not is_hard(first) else None
-        return Group(row(first, rest), hugged, reserve=place.reserve)
+        return Group(row(first, rest), hugged, reserve=context.reserve)
     # If the first operand spans several lines, a short remainder stays on its last line.
     hugged = (row(*middle), last, "") if hugs else None
-    return row(first, Group(rest, hugged, reserve=place.reserve))
+    return row(first, Group(rest, hugged, reserve=context.reserve))
 
 
 def format_postfix(cx: Formatter, n: Node, primary: Node, suffixes: Sequence[Node]) -> Part:
@@ -156,9 +158,9 @@ def format_postfix(cx: Formatter, n: Node, primary: Node, suffixes: Sequence[Nod
     first, *links = parts = [row(*piece) for piece in pieces]
     commented = any(ends_in_comment(a) or _starts_with_comment(b) for a, b in pairwise(parts))
     line = HARD if commented else _NOTHING
-    place = _place(cx, n)
-    rest = place.indent(row(*(part for link in links for part in (line, link))))
+    context = _chain_context(cx, n)
+    rest = context.indent(row(*(part for link in links for part in (line, link))))
     *middle, last = links
     hugs = is_hard(last) and not commented and not any(map(is_hard, middle))
     hugged = (row(*middle), last, "") if hugs else None
-    return row(first, Group(rest, hugged, reserve=place.reserve))
+    return row(first, Group(rest, hugged, reserve=context.reserve))

@@ -48,7 +48,7 @@ class Comments:
         """The comment lines above each token."""
         self.before: dict[int, str] = {}
         """The block comments that precede a token at the start of its line."""
-        self.behind: dict[int, list[TrailingComment]] = {}
+        self.trailing: dict[int, list[TrailingComment]] = {}
         self.blank: set[int] = set()
         """The tokens that have an empty line directly above them."""
         self.last = len(tokens.kinds) - 1
@@ -73,18 +73,18 @@ class Comments:
     def _attach(self, gap: str, offset: int, previous: int, following: int, kind: str) -> None:
         """Attach the comments in a gap to its two tokens. `kind` is the second token's kind."""
         line: list[tuple[str, int, int]] = []  # The comments on the current line.
-        behind_token = previous >= 0
-        newlines = 0 if behind_token else 1
+        after_token = previous >= 0
+        newlines = 0 if after_token else 1
         at = 0
 
         def finish(*, at_token: bool) -> None:
-            nonlocal behind_token, newlines
+            nonlocal after_token, newlines
             if not line:
                 return
             texts = [text for text, _, _ in line]
-            if behind_token:
+            if after_token:
                 ends_line = [text.startswith("#") and not text.startswith("#=") for text in texts]
-                self.behind[previous] = [
+                self.trailing[previous] = [
                     TrailingComment(text, end, ends)
                     for (text, _, end), ends in zip(line, ends_line, strict=True)
                 ]
@@ -105,7 +105,7 @@ class Comments:
             piece = found.group()
             if piece[0] != "#":
                 finish(at_token=False)
-                behind_token = False
+                after_token = False
                 newlines += 1
                 continue
             if piece == "#=":
@@ -118,21 +118,21 @@ class Comments:
 
     def near(self, index: int) -> bool:
         """Return whether a token has a comment that forces a line break."""
-        return index in self.above or any(one.ends_line for one in self.behind.get(index, ()))
+        return index in self.above or any(one.ends_line for one in self.trailing.get(index, ()))
 
     def drop(self, index: int, following: int) -> None:
         """Reattach the comments of a trailing comma that the formatter removes.
 
         They move to the previous token or to the closing token `following`.
         """
-        if not (index in self.above or index in self.behind):
+        if not (index in self.above or index in self.trailing):
             return
         above = self.above.pop(index, [])
-        behind = self.behind.pop(index, [])
+        trailing = self.trailing.pop(index, [])
         if above or self.near(index - 1):
-            above += [CommentLine(one.text, one.end, one.end, False) for one in behind]
+            above += [CommentLine(one.text, one.end, one.end, False) for one in trailing]
         else:
-            self.behind.setdefault(index - 1, []).extend(behind)
+            self.trailing.setdefault(index - 1, []).extend(trailing)
         if above:
             self.above[following] = above + self.above.get(following, [])
 

@@ -82,7 +82,7 @@ class Formatter:
                 parts.append(self.part(one))
         return row(*parts)
 
-    def with_blanks(self, first: Part, *nodes: Node) -> Part:
+    def with_spaces(self, first: Part, *nodes: Node) -> Part:
         """Append each non-empty node to `first`, separated by spaces."""
         parts = [first]
         for n in nodes:
@@ -105,9 +105,9 @@ class Formatter:
         comments = self.comments
         if index in comments.before:
             part = row(Comment(comments.before.pop(index), WORD), " ", part)
-        if index in comments.behind:
+        if index in comments.trailing:
             parts = [part]
-            for comment in comments.behind.pop(index):
+            for comment in comments.trailing.pop(index):
                 blank = "  " if comment.ends_line else "" if text in _OPENING else " "
                 parts.append(Comment(blank + comment.text, COMMENT if comment.ends_line else WORD))
             part = row(*parts)

@@ -35,7 +35,7 @@ def _type_args(cx: Formatter, n: Node) -> Part:
 def _type_tuple(cx: Formatter, n: Node) -> Part:
     """Lay out `(A, B)?` or `() ! E`."""
     *_, option, error = n.children
-    return cx.with_blanks(row(format_list(cx, n), cx.part(option)), error)
+    return cx.with_spaces(row(format_list(cx, n), cx.part(option)), error)
 
 
 @rule("type_fun")

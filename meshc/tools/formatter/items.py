@@ -72,7 +72,7 @@ def _definition(
     lines = [line for part in n.children[at : at + 1 + more] for line in part.children]
     end, *rest = n.children[at + 1 + more :]
     inside = format_body(cx, lines, end.start, blanks)
-    return cx.with_blanks(row(head, inside, SPREAD, cx.token(end.start)), *rest)
+    return cx.with_spaces(row(head, inside, SPREAD, cx.token(end.start)), *rest)
 
 
 @rule("params", "signature_params")
@@ -207,7 +207,7 @@ def format_file(cx: Formatter, nodes: Sequence[Node]) -> Part:
                 off = comment.start
                 continue
             if parts:
-                blank = comment.blank or not (commented or _belong(cx, before, n))
+                blank = comment.blank or not (commented or _may_be_adjacent(cx, before, n))
                 parts.append(BLANK if blank else HARD)
             parts.append(Comment(comment.text, COMMENT, begins=COMMENT))
             commented = True
@@ -218,7 +218,7 @@ def format_file(cx: Formatter, nodes: Sequence[Node]) -> Part:
         if parts:
             blank = index in cx.comments.blank
             if not commented:
-                blank = _apart(cx, before, n, blank)
+                blank = _needs_empty_line(cx, before, n, blank)
             parts.append(BLANK if blank else HARD)
         parts.append(part)
         before, commented = n, False
@@ -230,13 +230,13 @@ def format_file(cx: Formatter, nodes: Sequence[Node]) -> Part:
 
 def _skipped(cx: Formatter, n: Node) -> Part | None:
     """Return an item's original source if `# fmt: skip` follows it, otherwise None."""
-    for comment in cx.comments.behind.get(n.end - 1, ()):
+    for comment in cx.comments.trailing.get(n.end - 1, ()):
         if comment.text == SKIP:
             return Raw(cx.text[cx.starts[n.start] : comment.end])
     return None
 
 
-def _belong(cx: Formatter, before: Node | None, after: Node | None) -> bool:
+def _may_be_adjacent(cx: Formatter, before: Node | None, after: Node | None) -> bool:
     """Return whether two top-level items may be adjacent without an empty line."""
     if before is None or after is None:
         return False
@@ -244,12 +244,12 @@ def _belong(cx: Formatter, before: Node | None, after: Node | None) -> bool:
     return names <= _IMPORTS or names <= _FOREIGN or _is_next_clause(cx, before, after)
 
 
-def _apart(cx: Formatter, before: Node | None, after: Node, blank: bool) -> bool:
+def _needs_empty_line(cx: Formatter, before: Node | None, after: Node, blank: bool) -> bool:
     """Return whether an empty line separates two adjacent top-level items.
 
     Imports are never separated. Clauses of one function, and `@python` declarations, are separated
     only if they were in the source. All other items are always separated.
     """
-    if not _belong(cx, before, after):
+    if not _may_be_adjacent(cx, before, after):
         return True
     return blank and after.expr.name not in _IMPORTS

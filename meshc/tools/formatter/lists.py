@@ -101,7 +101,7 @@ def format_bracketed(
     if commented or shape.spread:
         if last_comma is not None:
             commas.append(cx.token(last_comma))
-        return _one_a_line(cx, head, above, members, commas, end)
+        return _one_per_line(cx, head, above, members, commas, end)
     close = cx.token(end)
     if not elements:
         return row(head, close)
@@ -116,7 +116,7 @@ def format_bracketed(
         inner.append(IfBreak(","))
     content = row(head, Nest(row(Line(pad), *inner)), Line(shape.pad), close)
     yields = not shape.pliable and not any(map(is_hard, others))
-    hugged = flat if yields and _gives_way(cx, last, elements[-1]) else None
+    hugged = flat if yields and _can_hug(cx, last, elements[-1]) else None
     return Group(content, hugged, pliable=shape.pliable)
 
 
@@ -131,7 +131,7 @@ def _is_commented(cx: Formatter, opening: Node, elements: list[Element], closing
     )
 
 
-def _one_a_line(
+def _one_per_line(
     cx: Formatter,
     head: Part,
     above: list[list[Part]],
@@ -149,7 +149,7 @@ def _one_a_line(
     return row(head, Nest(row(*inner)) if inner else "", SPREAD, cx.token(end))
 
 
-def _gives_way(cx: Formatter, last: Part, element: Element) -> bool:
+def _can_hug(cx: Formatter, last: Part, element: Element) -> bool:
     """Return whether a call's last argument can break while the others stay on the first line."""
     if not is_hard(last):
         return isinstance(last, Group) and last.pliable

@@ -10,7 +10,7 @@ from meshc.tools.highlighting import token_classes
 _STRUCTURE: Final = frozenset(("(", ")", "[", "]", "{", "}", "%{", "@", ":", ".", "=", "->"))
 """The operators that the Tree-sitter grammar's rules match explicitly."""
 
-_BY_PLACE: Final = {
+_SOFT_KEYWORDS: Final = {
     "(parentheses) . (block)": (*token_classes.TESTS, *token_classes.AROUND_TESTS),
     "(block)": token_classes.AROUND_TESTS,
     "(identifier) . (block)": ("child",),
@@ -64,7 +64,7 @@ def highlights() -> str:
         *(f"[{' '.join(_quoted(group))}] @{name}" for name, group in quoted.items()),
         *(
             f"((identifier) @keyword . {behind} (#any-of? @keyword {' '.join(_quoted(group))}))"
-            for behind, group in _BY_PLACE.items()
+            for behind, group in _SOFT_KEYWORDS.items()
         ),
         "(comment) @comment",
         "(block_comment) @comment",

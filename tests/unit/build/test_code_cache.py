@@ -128,7 +128,7 @@ def test_without_a_home_there_is_no_cache(monkeypatch: pytest.MonkeyPatch) -> No
 def test_old_entries_are_dropped_and_no_temporary_file_stays(
     folder: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(cache, "ENTRIES_KEPT", 8)
+    monkeypatch.setattr(cache, "MAX_ENTRIES", 8)
     for n in range(9):
         cache.store(f"k{n}", program())
         os.utime(folder / f"k{n}", ns=(n, n))

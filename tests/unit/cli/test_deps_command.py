@@ -270,7 +270,7 @@ def test_python_packages_that_a_package_needs(tmp_path: Path) -> None:
     # The program is in the cache when it is run again.
     for command in "check", "run", "run", "check":
         told = said(app, command, ".")
-        assert "[W0007] Warning: there is no Python package `nosuch-package`" in told
+        assert "[W0007] Warning: the Python package `nosuch-package` is not installed" in told
         assert "shapes/mesh.toml:7:14" in told
 
 

@@ -550,9 +550,9 @@ def test_assertions_are_unknown_outside_test_files(project: Path, call: str) -> 
     [
         ('test("x") do\n  assert_eq(1, "1")\nend\n', "E0001", ""),
         ('fn f() = self()\ntest("x") do\n  f()\nend\n', "E0015", ""),
-        ('fn f() do\n  test("x") do\n  end\nend\n', "P0001", "`test` stands inside a function"),
-        ('test("x") do\n  setup do\n  end\nend\n', "P0001", "`setup` stands inside a function"),
-        ('test("x") do\nend\nfn main() do\nend\n', "E0023", "has a `main` already"),
+        ('fn f() do\n  test("x") do\n  end\nend\n', "P0001", "`test` is not allowed inside"),
+        ('test("x") do\n  setup do\n  end\nend\n', "P0001", "`setup` is not allowed inside"),
+        ('test("x") do\nend\nfn main() do\nend\n', "E0023", "cannot define `main`"),
         ('import Main\ntest("x") do\nend\n', "E0031", "cannot be imported"),
         ('test("x") do\n  assert_receive 1 +\nend\n', "P0001", ""),
         ('test("x") do\n', "P0001", ""),

@@ -77,9 +77,10 @@ def test_all_mistakes_are_told_where_they_are() -> None:
         "CFG0002 package: missing key [package].version; missing from this section; "
         """['write `version = "0.1.0"`']""",
         "CFG0002 3: [package].name must be a string; this is a number; ['write `name = \"3\"`']",
-        "W0008 versio: `versio` means nothing in [package]; it is ignored; "
+        "W0008 versio: unknown key `versio` in [package]; this key is ignored; "
         "['did you mean `version`?']",
-        'CFG0002 { path = "x", git = "y" }: dependency `a` must have exactly one of `version`, `git` and `path`; '
+        'CFG0002 { path = "x", git = "y" }: dependency `a` must have exactly one of '
+        "`version`, `git` and `path`; "
         """this has git and path; ['`a = { path = "../a" }`, or with git = "https://…"']""",
     ]
 
@@ -98,9 +99,9 @@ def test_the_report_of_a_text_that_is_no_toml() -> None:
         ("shapes = 1", "dependency `shapes` must have exactly one of `version`, `git` and `path`"),
         ("shapes = {}", "dependency `shapes` must have exactly one of `version`, `git` and `path`"),
         ("shapes = '>=1'", "`>=1` is not a valid version"),
-        ("shapes = { path = 1 }", "`path` of dependency `shapes` must be a string"),
+        ("shapes = { path = 1 }", "`path` of dependency `shapes` must be a non-empty string"),
         ("shapes = { git = 'u', rev = 'abc' }", "`abc` is not a full commit hash"),
-        ("shapes = { git = 'u', tag = 'v1', branch = 'b' }", "dependency `shapes` has a tag and a"),
+        ("shapes = { git = 'u', tag = 'v1', branch = 'b' }", "dependency `shapes` has both a tag"),
         ("'../up' = '1'", "`../up` is not a valid package name"),
     ],
 )

@@ -33,8 +33,8 @@ def problems(requires: str) -> list[str]:
 def test_what_is_missing() -> None:
     assert problems('["trio", "trio>=0.1", "nosuch; python_version < \'3\'"]') == []
     assert problems('["nosuch-package", "trio<0.1", "?"]') == [
-        f"nosuch-package: there is no Python package `nosuch-package` in {sys.prefix}",
-        f"trio<0.1: `trio` in {sys.prefix} is {version('trio')}, and not <0.1",
+        f"nosuch-package: the Python package `nosuch-package` is not installed in {sys.prefix}",
+        f"trio<0.1: `trio` in {sys.prefix} is {version('trio')}; expected <0.1",
         "?: `?` is not a valid pip requirement",
     ]
 

@@ -216,8 +216,14 @@ BAD_ITEMS = [
         "an actor can have only one `terminate`",
     ),
     ("actor a((x, y)) do 1 end", "the parameters of an actor must be names, not patterns"),
-    ("interface I do fn f(0) end", "the parameters of an interface method must be names, not patterns"),
-    ("service S do call G(1) do 1 end end", "the parameters of a handler must be names, not patterns"),
+    (
+        "interface I do fn f(0) end",
+        "the parameters of an interface method must be names, not patterns",
+    ),
+    (
+        "service S do call G(1) do 1 end end",
+        "the parameters of a handler must be names, not patterns",
+    ),
     ("service S do cast G :: Int do 1 end end", "a `cast` handler cannot have a result type"),
     ("supervisor S do nope: 1 end", "unexpected `nope` in a supervisor"),
     ("supervisor S do max_restarts: f(1) end", "expected an integer after `max_restarts:`"),
