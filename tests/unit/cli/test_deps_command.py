@@ -111,7 +111,7 @@ def test_a_package_in_a_repository(tmp_path: Path) -> None:
     assert (said(app, "run", "."), locked(app)[0]["revision"]) == ("5\n", second)
     # Another commit is asked for: nothing old is taken for it.
     project(app, 'shapes = { git = "../shapes", tag = "v1" }')
-    assert "in another version than wanted" in said(app, "check", ".", status=1)
+    assert "not installed at the required revision" in said(app, "check", ".", status=1)
     said(app, "deps")
     assert said(app, "run", ".") == "6\n"
     assert locked(app)[0] == {

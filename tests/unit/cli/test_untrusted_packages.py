@@ -178,7 +178,7 @@ def test_the_lock_file_cannot_select_a_commit_that_the_manifest_excludes(
     project(app, f"shapes = {{ {', '.join(fields)} }}")
     run("deps")
     edit(app / "mesh.lock", f'revision = "{good}"', f'revision = "{other}"')
-    with pytest.raises(ProjectError, match="another version"):
+    with pytest.raises(ProjectError, match="required revision"):
         package_roots(".")
     if revision.startswith("rev"):
         run("deps")
