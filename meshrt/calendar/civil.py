@@ -1,5 +1,8 @@
-"""Days since 1970 and dates of the Gregorian calendar, extended both ways, with years that begin in
-March (H. Hinnant, "chrono-Compatible Low-Level Date Algorithms", 2013)."""
+"""Conversion between day numbers and dates of the proleptic Gregorian calendar.
+
+Day 0 is 1970-01-01. Internally, years start in March (H. Hinnant, "chrono-Compatible Low-Level Date
+Algorithms", 2013).
+"""
 
 from __future__ import annotations
 
@@ -12,13 +15,13 @@ if TYPE_CHECKING:
 __mesh_preemptible__ = True
 
 DAY = 86_400_000
-"""The milliseconds of a day."""
+"""The number of milliseconds in a day."""
 
 FIRST = -8334601228800000
-"""1 January of the year -262143, the first instant."""
+"""The earliest supported instant, 1 January of the year -262143."""
 
 LAST = 8210266876799999
-"""The last millisecond of the year 262142."""
+"""The latest supported instant, the last millisecond of the year 262142."""
 
 _MONTHS = (31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31)
 
@@ -44,7 +47,7 @@ def in_range(instant: Instant) -> bool:
 
 
 def days_from_civil(year: int, month: int, day: int) -> int:
-    """Days from 1970-01-01 to a date."""
+    """Return the number of days from 1970-01-01 to a date."""
     year -= month <= 2
     era, year_of_era = divmod(year, 400)
     day_of_year = (153 * ((month + 9) % 12) + 2) // 5 + day - 1
@@ -53,7 +56,7 @@ def days_from_civil(year: int, month: int, day: int) -> int:
 
 
 def civil_from_days(days: int) -> tuple[int, int, int]:
-    """Year, month and day of the date `days` after 1970-01-01."""
+    """Return the year, month and day of the date that is `days` days after 1970-01-01."""
     era, day_of_era = divmod(days + 719468, 146097)
     year_of_era = (
         day_of_era - day_of_era // 1460 + day_of_era // 36524 - day_of_era // 146096
@@ -75,6 +78,6 @@ def is_date(year: int, month: int, day: int) -> bool:
 
 
 def year_text(year: int) -> str:
-    """In four digits; with a sign before and after the years that these can tell."""
+    """Format a year with at least four digits, and with a sign if it is outside 0 to 9999."""
     sign = "" if 0 <= year <= 9999 else "-" if year < 0 else "+"
     return f"{sign}{abs(year):04}"

@@ -1,4 +1,4 @@
-"""Texts of instants, by a pattern."""
+"""Formatting of instants with `strftime`-style patterns."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ _TEXTS: dict[str, Callable[[Moment], str]] = {
 
 
 def write(instant: Instant, pattern: str, zone: Zone | None = None) -> str:
-    """The text of an instant by the clocks of `zone`, or UTC. Raises UnknownCode."""
+    """Format an instant in `zone`, or in UTC if it is None. Raises UnknownCode."""
     moment = Moment(instant) if zone is None else zone.moment(instant)
     text = []
     for piece in pieces(pattern):
@@ -63,7 +63,7 @@ def _without_zeros(year: str) -> str:
 
 
 def _offset_text(offset: int) -> str:
-    """`+0200`; with seconds where there are any, as before the time zones of railways."""
+    """Format an offset in seconds as `+0200`, adding seconds for historical local mean times."""
     minutes, seconds = divmod(abs(offset), 60)
     hours, minutes = divmod(minutes, 60)
     text = f"{'-' if offset < 0 else '+'}{hours:02}{minutes:02}"

@@ -1,4 +1,4 @@
-"""The codes of patterns such as `%d.%m.%Y %H:%M`, which texts are written and read by."""
+"""Tokenizer for date patterns such as `%d.%m.%Y %H:%M`, shared by formatting and parsing."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ NUMBERS = {
     "f": 6,
     "Y": 4,
 }
-"""The codes of numbers, each with its digits."""
+"""The numeric directives, with the number of digits of each."""
 
 CODES = frozenset("aAbBpzZ") | NUMBERS.keys()
 
@@ -20,13 +20,13 @@ MONTHS = (
     *("October", "November", "December"),
 )
 
-# Most programs have a few patterns, all of them literals.
+# The size limit of the pattern cache. Most programs use only a few literal patterns.
 _LIMIT = 256
 _known: dict[str, tuple[Piece, ...]] = {}
 
 
 class Piece:
-    """Text that stands for itself, or a code: `short` is one without leading zeros."""
+    """A token of a pattern: literal `text` or a directive `code`. `short` omits leading zeros."""
 
     __slots__ = ("code", "short", "text")
 
@@ -37,11 +37,11 @@ class Piece:
 
 
 class UnknownCode(ValueError):
-    """A pattern has a code that means nothing; the text is that of the code."""
+    """An unknown directive in a pattern. The message is the directive itself."""
 
 
 def pieces(pattern: str) -> tuple[Piece, ...]:
-    """What a pattern consists of. Raises UnknownCode."""
+    """Return the tokens of a pattern, using a cache. Raises UnknownCode."""
     found = _known.get(pattern)
     if found is None:
         if len(_known) >= _LIMIT:
@@ -58,7 +58,7 @@ def _split(pattern: str) -> list[Piece]:
         part = rest[at]
         at += 1
         if not part and at < len(rest):
-            # Two signs in a row are one, and what follows them is text.
+            # `%%` is a literal percent sign, and literal text follows it.
             found.append(Piece("%" + rest[at]))
             at += 1
             continue

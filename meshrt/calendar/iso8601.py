@@ -98,7 +98,7 @@ def _offset(text: str) -> int | None:
 
 
 def _fields(text: str, separator: str, widths: tuple[int, ...]) -> list[int] | None:
-    """Parse numbers of fixed widths between separators. Return None if `text` differs."""
+    """Parse fixed-width numbers between separators. Return None if `text` does not match."""
     pieces = text.split(separator)
     if [len(piece) for piece in pieces] != list(widths):
         return None

@@ -1,4 +1,4 @@
-"""An instant as calendars and clocks show it somewhere."""
+"""Broken-down local time."""
 
 from __future__ import annotations
 
@@ -12,8 +12,12 @@ __mesh_preemptible__ = True
 
 
 class Moment:
-    """`offset` are the seconds by which the clocks are ahead of UTC, `zone` is the short name of
-    their time."""
+    """The calendar date and time of day of an instant in some time zone.
+
+    Attributes:
+        offset: The offset from UTC in seconds, positive east of Greenwich.
+        zone: The abbreviation of the time zone, such as `CEST`.
+    """
 
     __slots__ = (
         *("day", "days", "hour", "microsecond", "minute", "month", "offset", "second", "year"),
@@ -31,7 +35,7 @@ class Moment:
 
     @property
     def weekday(self) -> int:
-        """Monday is 1, Sunday 7."""
+        """The day of the week, from 1 (Monday) to 7 (Sunday)."""
         return (self.days + 3) % 7 + 1
 
     @property

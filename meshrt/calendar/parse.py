@@ -1,7 +1,7 @@
-"""Instants from texts, by a pattern.
+"""Parsing of instants with `strftime`-style patterns.
 
-Numbers may lack their leading zeros; names may be in capitals or not. What the text does not say is
-that of 1970-01-01T00:00:00.
+Leading zeros are optional, and names are case-insensitive. Missing fields default to those of
+1970-01-01T00:00:00.
 """
 
 from __future__ import annotations
@@ -30,11 +30,11 @@ _NAMES = {
 
 
 class ParseError(ValueError):
-    """The text does not have the form of the pattern, or says what does not exist."""
+    """Input that does not match the pattern, or that denotes a nonexistent date or time."""
 
 
 def read(text: str, pattern: str, zone: Zone | None = None) -> Instant:
-    """Parse an instant. A text without an offset is in `zone`, or in UTC.
+    """Parse an instant. Input without an offset is in `zone`, or in UTC if `zone` is None.
 
     Raises `ParseError` or `UnknownCode`.
     """
@@ -60,8 +60,7 @@ def read(text: str, pattern: str, zone: Zone | None = None) -> Instant:
 
 
 def _read_code(text: str, at: int, code: str, short: bool, found: dict[str, Any]) -> int:
-    """Enter what a code stands for in the text at an index. Where it ends; -1 if it is not
-    there."""
+    """Parse one directive at index `at` into `found`. Return the end index, or -1 on a mismatch."""
     if code in NUMBERS:
         return _read_number(text, at, code, short, found)
     if code in _NAMES:
@@ -83,7 +82,7 @@ def _read_number(text: str, at: int, code: str, short: bool, found: dict[str, An
     if not digits:
         return -1
     if code in "Lf" and not short:
-        # They stand behind a point: `.5` is half a second.
+        # These digits follow a decimal point, so `.5` is half a second.
         found["f"] = int(digits.ljust(6, "0"))
     elif code == "L":
         found["f"] = int(digits) * 1000
@@ -92,9 +91,9 @@ def _read_number(text: str, at: int, code: str, short: bool, found: dict[str, An
     return at + len(digits)
 
 
-def _digits(text: str, at: int, most: int) -> str:
+def _digits(text: str, at: int, max_digits: int) -> str:
     stop = at
-    while stop < min(at + most, len(text)) and text[stop] in _DIGITS:
+    while stop < min(at + max_digits, len(text)) and text[stop] in _DIGITS:
         stop += 1
     return text[at:stop]
 
@@ -126,7 +125,7 @@ def _read_offset(text: str, at: int, found: dict[str, Any]) -> int:
 
 
 def _read_zone(text: str, at: int, found: dict[str, Any]) -> int:
-    """`CEST`, or `-03` where a zone's time has no name."""
+    """Read a zone abbreviation such as `CEST` or `-03`. Return the end, or -1."""
     stop = at
     while (
         stop < len(text) and text[stop].isascii() and (text[stop].isalnum() or text[stop] in "+-")
@@ -137,10 +136,10 @@ def _read_zone(text: str, at: int, found: dict[str, Any]) -> int:
 
 
 def _date(found: dict[str, Any]) -> int:
-    """The days since 1970."""
+    """Return the days since 1970 for the parsed fields."""
     year = found.get("Y")
     if year is None:
-        # As POSIX has it: two digits are a year from 1969 to 2068.
+        # As in POSIX, a two-digit year is between 1969 and 2068.
         short = found.get("y", 70)
         year = short + (1900 if short >= 69 else 2000)
     month = found.get("m", found.get("b", 0) + 1)
@@ -168,7 +167,7 @@ def _time(found: dict[str, Any]) -> int:
     if hour > 23 or minute > 59 or second > 60:
         raise ParseError("no such time")
     if second == 60:
-        # A leap second is taken for the begin of the next minute.
+        # A leap second is treated as the start of the next minute.
         microsecond = 0
     return int(((hour * 60 + minute) * 60 + second) * 1_000_000 + microsecond)
 
@@ -179,9 +178,9 @@ def _instant(local: int, found: dict[str, Any], zone: Zone | None) -> int:
         return int(local - found["z"] * 1000)
     if zone is None:
         if name not in (None, "UTC", "GMT"):
-            raise ParseError(f'"{name}" does not say which zone is meant')
+            raise ParseError(f'"{name}" is an ambiguous time zone abbreviation')
         return local
     instant = zone.instant(local, name)
     if instant is None:
-        raise ParseError(f'"{name}" is not the time of {zone.name} then')
+        raise ParseError(f'"{name}" is not in effect in {zone.name} at that time')
     return instant

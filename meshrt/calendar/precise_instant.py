@@ -8,8 +8,9 @@ from fractions import Fraction
 class PreciseInstant(Fraction):
     """Milliseconds since 1970 with a fraction of 1 to 999 microseconds.
 
-    It compares with the `int` of any other DateTime as a number, and equals none of them. Create
-    it with `civil.from_microseconds`, also after arithmetic, which returns a plain `Fraction`.
+    It compares numerically with the `int` that represents any other DateTime, and never equals such
+    an `int`. Create it with `civil.from_microseconds`. That also applies after arithmetic, which
+    returns an ordinary `Fraction`.
     """
 
     __slots__ = ()
@@ -19,7 +20,7 @@ class PreciseInstant(Fraction):
         whole, fraction = divmod(int(abs(self) * 1000), 1000)
         return f"{'-' if self < 0 else ''}{whole}.{fraction:03}"
 
-    # Where its type is unknown, any other DateTime is encoded as a number too.
+    # When the static type is unknown, a whole-millisecond DateTime is also encoded as a number.
     mesh_to_json = mesh_display
     __str__ = __repr__ = mesh_display
 

@@ -14,8 +14,8 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
-# Python's `datetime` knows the years 1 to 9999. Beyond, the years 400 earlier or later are asked,
-# since the calendar is the same in them.
+# Python's `datetime` supports only the years 1 to 9999. Other years are shifted into that range by
+# multiples of 400 years, after which the calendar repeats.
 _EARLIEST = days_from_civil(2, 1, 1) * DAY
 _LATEST = days_from_civil(9998, 1, 1) * DAY
 _CYCLE = 146_097 * DAY
@@ -24,7 +24,7 @@ _MAX_NAME_LENGTH = 64
 
 
 class Zone:
-    """A time zone by its name, such as `Europe/Berlin`. Raises LookupError if there is none."""
+    """An IANA time zone, such as `Europe/Berlin`. An unknown name raises LookupError."""
 
     __slots__ = ("_info", "name")
 
@@ -39,15 +39,17 @@ class Zone:
             raise LookupError(name) from None
 
     def moment(self, instant: Instant) -> Moment:
-        """What calendars and clocks show there at an instant."""
+        """Return the local date and time of an instant in this zone."""
         there = _python(instant // 1).astimezone(self._info)
         return Moment(instant, _seconds(there), there.tzname() or "")
 
     def instant(self, local: int, time: str | None = None) -> int | None:
-        """The instant at which calendars and clocks there show so many milliseconds since 1970.
-        Where they do so twice, the first, or the one at which their time has the short name `time`:
-        None if it never has. Where clocks are put forward past it, they are taken to go on as
-        before."""
+        """Convert a local time, in milliseconds since 1970, to an instant.
+
+        An ambiguous local time resolves to the earlier instant, or to the one whose zone
+        abbreviation is `time`. Return None if that abbreviation does not apply. A local time that
+        is skipped when the clocks move forward uses the offset from before the transition.
+        """
         naive = _python(local).replace(tzinfo=self._info)
         for fold in (0, 1):
             there = naive.replace(fold=fold)
@@ -57,7 +59,7 @@ class Zone:
 
 
 def names() -> list[str]:
-    """The names of all zones."""
+    """Return the sorted names of all time zones."""
     return sorted(available_timezones())
 
 

@@ -1,4 +1,4 @@
-"""The canonical text of a document."""
+"""Serialization of parsed documents as canonical JSON."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ __mesh_preemptible__ = True
 
 
 def canonical(tree: Any) -> str:
-    """Return the text of a document, without whitespace and with members sorted by key."""
+    """Serialize a document without whitespace and with members sorted by key."""
     cls = tree.__class__
     if cls is str:
         return json_string(tree)

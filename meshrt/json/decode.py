@@ -1,12 +1,12 @@
-"""Values of known types out of JSON documents.
+"""Decoding of parsed JSON documents into typed Mesh values.
 
-The compiler emits, for a type with `deriving(Json)`, a function from a document to a value
-that is made of the functions here; each takes a document and gives a value or raises
-`JsonMismatch`. On its way out the exception collects where in the document it happened, so
-that success costs nothing. What programs see is `decode_json`.
+For a type with `deriving(Json)`, the compiler generates a decoder from the functions here. Each
+takes a document and returns a value or raises `JsonMismatch`. The exception collects its path as it
+propagates, so successful decoding does not pay for tracking it. `decode_json` is the entry point
+for programs.
 
-The text of an error is that of the language specification; where the value at fault is not
-the document itself, the path to it stands before: `$.items[2].price: expected Float`.
+Programs can observe the error messages, so they must stay stable. An error in a nested value is
+prefixed with its path: `$.items[2].price: expected Float`.
 """
 
 from __future__ import annotations
@@ -31,22 +31,24 @@ OUT_OF_RANGE = "number out of range"
 
 
 class JsonMismatch(Exception):
-    """A document is not of the wanted type. `path` leads to the part at fault, innermost
-    step first."""
+    """A document that does not match the expected type.
+
+    `path` lists the steps to the invalid value, innermost first.
+    """
 
     def __init__(self, message: str) -> None:
         super().__init__(message)
         self.path: list[str] = []
 
     def text(self) -> str:
-        """What the program gets to see."""
+        """Return the error message for the program, prefixed with the path."""
         if not self.path:
             return str(self)
         return f"${''.join(reversed(self.path))}: {self}"
 
 
 def decode_json(text: str, decode: Decoder) -> Variant:
-    """`Ok` of the value that `decode` makes of a JSON text, or `Err` of what is wrong."""
+    """Parse `text` and decode it with `decode`. Return `Ok(value)` or `Err(message)`."""
     try:
         return Ok(decode(parse(text)))
     except JsonSyntaxError as error:
@@ -55,7 +57,7 @@ def decode_json(text: str, decode: Decoder) -> Variant:
         return Err(mismatch.text())
 
 
-# ---------------------------------------------------------------- plain values
+# ---------------------------------------------------------------- scalar values
 
 
 def json_to_int(tree: Any) -> int:
@@ -100,8 +102,8 @@ def json_to_json(tree: Any) -> str:
 
 
 def json_to_unknown(_tree: Any) -> Any:
-    """Stands for a decoder where nobody has said what is wanted."""
-    raise Panic("the type that this JSON is to become is not known here")
+    """Panic. This is the placeholder decoder for a target type that could not be inferred."""
+    raise Panic("cannot decode JSON: the target type is unknown; add a type annotation")
 
 
 # ---------------------------------------------------------------- composite values
@@ -136,7 +138,7 @@ def json_to_map(tree: Any, decode: Decoder) -> Map:
 
 
 def json_members(tree: Any) -> dict[str, Any]:
-    """The members of an object."""
+    """Return the members of an object. Raises JsonMismatch for any other value."""
     if tree.__class__ is not dict:
         raise JsonMismatch("expected Object")
     members: dict[str, Any] = tree
@@ -144,7 +146,7 @@ def json_members(tree: Any) -> dict[str, Any]:
 
 
 def json_field(members: dict[str, Any], name: str, decode: Decoder) -> Any:
-    """The value of a member that has to be there."""
+    """Decode a required member of an object."""
     try:
         value = members[name]
     except KeyError:
@@ -157,14 +159,14 @@ def json_field(members: dict[str, Any], name: str, decode: Decoder) -> Any:
 
 
 def json_optional_field(members: dict[str, Any], name: str, decode: Decoder) -> Variant:
-    """The value of a member that may be absent or null."""
+    """Decode an optional member as an Option, which is `None` if the member is absent or null."""
     if members.get(name) is None:
         return NONE
     return Some(json_field(members, name, decode))
 
 
 def json_payload(members: dict[str, Any], index: int, decode: Decoder) -> Any:
-    """The payload at `index` of the variant that an object describes."""
+    """Decode the payload field at `index` of an encoded variant."""
     payload = json_field(members, "fields", _array)
     if index >= len(payload):
         raise JsonMismatch(f"array index {index} out of bounds (length {len(payload)})")
@@ -176,7 +178,7 @@ def json_payload(members: dict[str, Any], index: int, decode: Decoder) -> Any:
 
 
 def json_no_variant(type_name: str) -> JsonMismatch:
-    """The failure for a tag that no variant has."""
+    """Return the error for an unknown variant tag."""
     return JsonMismatch(f"unknown variant for {type_name}")
 
 

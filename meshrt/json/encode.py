@@ -1,10 +1,10 @@
-"""The canonical JSON text of values.
+"""Encoding of Mesh values as canonical JSON.
 
-The compiler knows the types of what a program encodes, and emits the text of structs and
-variants as one f-string over the functions here; `mesh_to_json` of a class is what it made
-of `deriving(Json)`. Where a type is a parameter, `json_value` goes by the value's class.
+For a struct or variant with `deriving(Json)`, the compiler generates the method `mesh_to_json` as a
+single f-string that calls the functions here. In generic code, `json_value` dispatches on the
+value's class instead.
 
-Nothing here recurses through C code, so a value may be nested as deep as calls may be.
+No function here recurses through C code, so only the call depth limits the nesting of a value.
 """
 
 from __future__ import annotations
@@ -20,10 +20,10 @@ if TYPE_CHECKING:
     from typing import Any
 
     def json_string(text: str) -> str:
-        """The text in quotes, escaped."""
+        """Return `text` as a quoted and escaped JSON string."""
 else:
     try:
-        # What the json module of Python is made of; that one would bring `re` along.
+        # Use the C accelerator directly, because the `json` module would import `re`.
         from _json import encode_basestring as json_string
     except ImportError:
         from json.encoder import py_encode_basestring as json_string
@@ -98,9 +98,9 @@ _ENCODERS: dict[type, Callable[[Any], str]] = {
 
 
 def json_value(value: Any) -> str:
-    """The text of a value whose type is not known: a string of any kind is quoted.
+    """Encode a value whose static type is unknown. Every string is quoted, even a `Json` value.
 
-    Raises Panic for what has no JSON form.
+    Raises Panic if the value has no JSON representation.
     """
     cls = value.__class__
     encoder = _ENCODERS.get(cls) or getattr(cls, "mesh_to_json", None)

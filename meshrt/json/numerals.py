@@ -1,7 +1,7 @@
-"""Numerals: JSON numbers that are kept as text, so that no digit is lost.
+"""Numerals: JSON numbers that are stored as text, so that no digit is lost.
 
 The parser turns a number into an `int` if it is written as an integer and fits in 64 bits. Every
-other number stays a numeral until a decoder knows which type the program wants.
+other number stays a numeral until a decoder knows which type the program expects.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ def integer_or_numeral(text: str) -> int | Numeral:
 
 
 def exact_int(numeral: Numeral) -> int | None:
-    """Return the Int that equals `numeral`, or None if there is none."""
+    """Return the Int that equals `numeral`, or None if it is fractional or out of range."""
     digits, exponent = _normalized(numeral.decode())
     if exponent < 0 or len(digits) + exponent > _INT_DIGITS:
         return None
@@ -40,7 +40,7 @@ def exact_int(numeral: Numeral) -> int | None:
 
 
 def canonical_numeral(numeral: Numeral) -> str:
-    """Return the text of the nearest Float if it has the same value, and else `numeral` unchanged.
+    """Return the shortest form of the nearest Float if that is exact, and otherwise `numeral`.
 
     An integer of more than 64 bits is never rewritten.
     """

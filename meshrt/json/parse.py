@@ -1,8 +1,8 @@
-"""The JSON parser, which lets the C scanner of Python's json module do most of the work.
+"""The JSON parser, which lets the `json` module's C scanner do most of the work.
 
 The scanner accepts more than JSON (NaN and lone surrogates), recurses on the C stack and cannot be
-preempted. It therefore gets only short, checked pieces of text. `strict_parser.Reader` parses the
-rest and reports all errors.
+preempted. It therefore gets only short, checked chunks of the input. `strict_parser.Reader` parses
+the rest and reports all errors.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ from __future__ import annotations
 from itertools import accumulate
 
 from meshrt.json.numerals import integer_or_numeral
-from meshrt.json.strict_parser import DEEPEST, Reader
+from meshrt.json.strict_parser import MAX_DEPTH, Reader
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -27,7 +27,7 @@ WHOLE = 1 << 19
 WINDOW = 1 << 16
 """The number of characters of a longer document that are scanned in one call."""
 
-_BLANK = " \t\n\r"
+_WHITESPACE = " \t\n\r"
 # Up to this length, converting each integer in Python is cheaper than checking the text first.
 _SHORT = 200
 _NO_MARKS = bytes(set(range(256)) - set(b'[]{}"'))
@@ -42,7 +42,7 @@ _scanners: dict[Callable[[str], Any], Scanner] = {}
 def parse(text: str) -> Any:
     """Parse a document. Raises JsonSyntaxError."""
     if len(text) <= WHOLE:
-        document = text.strip(_BLANK)
+        document = text.strip(_WHITESPACE)
         if not _is_too_deep(document):
             scanned = _scan(document)
             if scanned is not None and scanned[1] == len(document):
@@ -84,12 +84,12 @@ def _scanner(integer: Callable[[str], Any]) -> Scanner:
 
 
 def _is_too_deep(text: str) -> bool:
-    """Return whether arrays and objects are nested deeper than DEEPEST."""
-    if text.count("[") + text.count("{") <= DEEPEST:
+    """Return whether arrays and objects are nested deeper than MAX_DEPTH."""
+    if text.count("[") + text.count("{") <= MAX_DEPTH:
         return False
     # Most strings contain no brackets, and removing them first makes the split cheap.
     marks = _without_escapes(text).translate(None, _NO_MARKS).replace(b'""', b"")
-    return max(_depths(b"".join(marks.split(b'"')[::2]))) > DEEPEST
+    return max(_depths(b"".join(marks.split(b'"')[::2]))) > MAX_DEPTH
 
 
 def _without_escapes(text: str) -> bytes:
@@ -99,7 +99,7 @@ def _without_escapes(text: str) -> bytes:
 
 
 def _depths(text: bytes) -> list[int]:
-    """Return 0 and the nesting depth after each bracket of a text that has no strings."""
+    """Return 0 followed by the nesting depth after each bracket. `text` must contain no strings."""
     steps = text.translate(_STEPS, _NO_MARKS + b'"')
     return list(accumulate(memoryview(steps).cast("b"), initial=0))
 
@@ -141,7 +141,7 @@ class _WindowReader(Reader):
         # An attempt costs time in proportion to the window, even if it gains nothing.
         self._next_attempt = start + WINDOW // 32
         window = self._text[start : start + WINDOW]
-        length = _whole_elements(window, DEEPEST - depth)
+        length = _whole_elements(window, MAX_DEPTH - depth)
         scanned = _scan(brackets[0] + window[:length] + brackets[1]) if length else None
         if scanned is None or not scanned[0]:
             return None

@@ -1,4 +1,4 @@
-"""What a path leads to in a document: JSON Pointer, RFC 6901."""
+"""JSON Pointer (RFC 6901) lookups."""
 
 from __future__ import annotations
 
@@ -18,15 +18,15 @@ __mesh_preemptible__ = True
 # This exceeds the depth of any document, so the unsplit rest of a longer path is never used.
 _MAX_STEPS = 1000
 
-# The document that was looked into last, and what it is made of: mostly the next look is into the
-# same.
+# Cache of the most recent document and its parsed form. Consecutive lookups usually use the same
+# document.
 _last: tuple[str, Any] = ("null", None)
 
 
 def find_part(document: str, path: str, decode: Decoder) -> Variant:
     """Decode the value at `path`. Return `None` if it is missing, null or of another type."""
     if path and not path.startswith("/"):
-        raise Panic(f"Json.find: a path begins with `/`, unlike {path}")
+        raise Panic(f"Json.find: the path must start with `/`, got {path}")
     tree = _tree_of(document)
     for step in path.split("/", _MAX_STEPS)[1:]:
         if tree.__class__ is dict:
@@ -56,7 +56,7 @@ def _tree_of(document: str) -> Any:
 
 
 def _is_index(step: str) -> bool:
-    """Digits without a zero before them, and not more than a list can need."""
+    """Return whether `step` is an array index: at most 19 digits, without leading zeros."""
     return (
         step.isdecimal() and step.isascii() and len(step) < 20 and (step[0] != "0" or step == "0")
     )

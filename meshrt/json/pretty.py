@@ -1,4 +1,4 @@
-"""JSON texts laid out for people."""
+"""The JSON pretty-printer."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ __mesh_preemptible__ = True
 _TOKENS = re.compile(r'"[^"\\]*+(?:\\.[^"\\]*+)*+"|\{\}|\[\]|[][{},:]|[^][{},:"]+')
 
 
-def laid_out(text: str) -> str:
+def pretty_print(text: str) -> str:
     """Indent canonical JSON by two spaces per level, with one element or member per line."""
     pieces: list[str] = []
     line = "\n"

@@ -1,8 +1,8 @@
-"""The exact reader of JSON documents (RFC 8259), which knows what is wrong with a text.
+"""A strict JSON parser (RFC 8259) in Python that reports exact errors.
 
-`meshrt.json.parse` reads with C code and asks this reader when that refuses a text, or
-would accept what is not JSON. Messages and positions are those of Rust's serde_json: the
-column counts the bytes that have been read on the line.
+`meshrt.json.parse` falls back to this parser when the C scanner rejects the input or might accept
+invalid JSON. Messages and positions match Rust's serde_json, in which the column is the number of
+bytes consumed on the line.
 """
 
 from __future__ import annotations
@@ -15,9 +15,9 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
-DEEPEST = 127
+MAX_DEPTH = 127
 
-_BLANK = " \t\n\r"
+_WHITESPACE = " \t\n\r"
 _DIGITS = "0123456789"
 _ESCAPES = {
     '"': '"',
@@ -33,11 +33,14 @@ _NAMES = {"t": ("true", True), "f": ("false", False), "n": ("null", None)}
 
 
 class JsonSyntaxError(ValueError):
-    """A text that is not JSON; its message tells what and where."""
+    """Invalid JSON. The message describes the error and its position."""
 
 
 class Reader:
-    """Reads one document: `Reader(text).document()`. Raises JsonSyntaxError."""
+    """A recursive-descent parser for one document.
+
+    `Reader(text).document()` returns the document or raises JsonSyntaxError.
+    """
 
     def __init__(self, text: str) -> None:
         self._text = text
@@ -53,7 +56,7 @@ class Reader:
     # -- positions
 
     def _fail(self, message: str, read: int) -> NoReturn:
-        """Report `message` after `read` characters."""
+        """Raise JsonSyntaxError at the position after the first `read` characters."""
         before = self._text[: min(read, len(self._text))]
         line = before.count("\n") + 1
         column = len(before[before.rfind("\n") + 1 :].encode("utf-8", "surrogatepass"))
@@ -63,10 +66,10 @@ class Reader:
         self._fail(f"EOF while parsing {what}", len(self._text))
 
     def _skip(self) -> str:
-        """The next character that is not blank; empty at the end."""
+        """Skip whitespace and return the next character, or `""` at the end of the input."""
         text = self._text
         at = self._at
-        while at < len(text) and text[at] in _BLANK:
+        while at < len(text) and text[at] in _WHITESPACE:
             at += 1
         self._at = at
         return text[at : at + 1]
@@ -79,7 +82,7 @@ class Reader:
             self._at += 1
             return self._string()
         if first == "{" or first == "[":
-            if depth == DEEPEST:
+            if depth == MAX_DEPTH:
                 self._fail("recursion limit exceeded", self._at + 1)
             self._at += 1
             return self._object(depth + 1) if first == "{" else self._array(depth + 1)
@@ -213,7 +216,7 @@ class Reader:
     # -- strings
 
     def _string(self) -> str:
-        """The rest of a string whose opening quote has been read."""
+        """Parse the rest of a string after its opening quote."""
         text = self._text
         parts: list[str] = []
         start = at = self._at
@@ -237,7 +240,7 @@ class Reader:
                 at += 1
 
     def _escape(self) -> str:
-        """What an escape stands for; its backslash has been read."""
+        """Parse an escape sequence after its backslash, and return the character."""
         text = self._text
         if self._at == len(text):
             self._ended("a string")

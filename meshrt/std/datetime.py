@@ -1,8 +1,8 @@
-"""`DateTime`: an instant, in milliseconds since 1970-01-01T00:00:00Z, without leap seconds. That
-number is its representation: an `int`, or a `PreciseInstant` if the instant has microseconds.
+"""`DateTime`: instants in time, with calendar arithmetic, formatting and parsing.
 
-It has no zone: where texts are made or read, a zone can be named. What calendars are and how
-patterns are written and read is in `meshrt.calendar`.
+A DateTime is represented as milliseconds since 1970-01-01T00:00:00Z, without leap seconds: an
+`int`, or a `PreciseInstant` if it has microseconds. It has no time zone. The formatting and parsing
+functions accept one as an argument. `meshrt.calendar` has the implementation.
 """
 
 from __future__ import annotations
@@ -60,8 +60,10 @@ def utc_now() -> int:
 
 @mesh("DateTime.from_iso8601", "(String) -> Result<DateTime, String>")
 def from_iso8601(text: str) -> Variant:
-    """Parse an RFC 3339 timestamp, which must have an offset. A year outside 0 to 9999 has a sign.
-    A DateTime has microsecond resolution, so further digits are dropped.
+    """Parse an RFC 3339 timestamp, which must have an offset.
+
+    A year outside 0 to 9999 has a sign. Digits after the microseconds are dropped. Returns `Err` if
+    the timestamp is invalid.
 
     Example: DateTime.from_iso8601("2024-03-10") == Err("invalid ISO 8601 datetime")
     """
@@ -71,8 +73,9 @@ def from_iso8601(text: str) -> Variant:
 
 @mesh("DateTime.to_iso8601", "(DateTime) -> String")
 def to_iso8601(instant: Instant) -> str:
-    """Format an instant in UTC, with milliseconds: `2024-03-10T06:00:00.999Z`. An instant between
-    two milliseconds has six digits after the point.
+    """Format an instant in UTC, with milliseconds: `2024-03-10T06:00:00.999Z`.
+
+    An instant between two milliseconds has six digits after the point.
 
     Example: DateTime.to_iso8601(DateTime.from_unix_ms(0)?) == "1970-01-01T00:00:00.000Z"
     """
@@ -81,7 +84,9 @@ def to_iso8601(instant: Instant) -> str:
 
 @mesh("DateTime.from_unix_ms", "(Int) -> Result<DateTime, String>")
 def from_unix_ms(milliseconds: int) -> Variant:
-    """The instant so many milliseconds after 1970 began; Err beyond the years -262143 to 262142.
+    """Convert a Unix timestamp in milliseconds.
+
+    Returns `Err` outside the years -262143 to 262142.
 
     Example: DateTime.to_unix_ms(DateTime.from_unix_ms(-1)?) == -1
     """
@@ -90,7 +95,7 @@ def from_unix_ms(milliseconds: int) -> Variant:
 
 @mesh("DateTime.from_unix_secs", "(Int) -> Result<DateTime, String>")
 def from_unix_secs(seconds: int) -> Variant:
-    """The instant so many seconds after 1970 began; Err beyond the years -262143 to 262142.
+    """Convert a Unix timestamp in seconds. Returns `Err` outside the years -262143 to 262142.
 
     Example: DateTime.to_unix_ms(DateTime.from_unix_secs(2)?) == 2000
     """
@@ -99,7 +104,7 @@ def from_unix_secs(seconds: int) -> Variant:
 
 @mesh("DateTime.to_unix_ms", "(DateTime) -> Int")
 def to_unix_ms(instant: Instant) -> int:
-    """Return the milliseconds since 1970, rounded down.
+    """Return the Unix timestamp in milliseconds, rounded down.
 
     Example: DateTime.to_unix_ms(DateTime.from_unix_ms(5)?) == 5
     """
@@ -108,7 +113,7 @@ def to_unix_ms(instant: Instant) -> int:
 
 @mesh("DateTime.to_unix_secs", "(DateTime) -> Int")
 def to_unix_secs(instant: Instant) -> int:
-    """The seconds since 1970 began, cut towards zero.
+    """Return the Unix timestamp in seconds, rounded towards zero.
 
     Example: DateTime.to_unix_secs(DateTime.from_unix_ms(-1)?) == 0
     """
@@ -117,8 +122,10 @@ def to_unix_secs(instant: Instant) -> int:
 
 @mesh("DateTime.add", "(DateTime, Int, Atom) -> DateTime", choices=tuple(UNITS))
 def add(instant: Instant, count: int, unit: Atom) -> Instant:
-    """The instant so many units later, or earlier if negative. Units are `:ms`, `:second`,
-    `:minute`, `:hour`, `:day` and `:week`; panics at others and beyond the years.
+    """Add `count` units to an instant, or subtract them if `count` is negative.
+
+    The units are `:ms`, `:second`, `:minute`, `:hour`, `:day` and `:week`. Panics for any other
+    unit, or if the result is outside the years -262143 to 262142.
 
     Example: DateTime.add(DateTime.from_unix_ms(0)?, 2, :minute).to_unix_ms() == 120000
     """
@@ -127,7 +134,7 @@ def add(instant: Instant, count: int, unit: Atom) -> Instant:
 
 @mesh("DateTime.diff", "(DateTime, DateTime, Atom) -> Float", choices=tuple(UNITS))
 def diff(a: Instant, b: Instant, unit: Atom) -> float:
-    """How much later `a` is than `b`, in a unit of `DateTime.add`.
+    """Return `a` minus `b`, measured in one of the units of `DateTime.add`.
 
     Example: DateTime.diff(DateTime.from_unix_ms(90000)?, DateTime.from_unix_ms(0)?, :minute) == 1.5
     """
@@ -136,7 +143,7 @@ def diff(a: Instant, b: Instant, unit: Atom) -> float:
 
 @mesh("DateTime.is_before", "(DateTime, DateTime) -> Bool")
 def is_before(a: Instant, b: Instant) -> bool:
-    """Whether `a` is earlier than `b`.
+    """Return whether `a` is earlier than `b`.
 
     Example: DateTime.is_before(DateTime.from_unix_ms(1)?, DateTime.from_unix_ms(2)?) == true
     """
@@ -145,7 +152,7 @@ def is_before(a: Instant, b: Instant) -> bool:
 
 @mesh("DateTime.is_after", "(DateTime, DateTime) -> Bool")
 def is_after(a: Instant, b: Instant) -> bool:
-    """Whether `a` is later than `b`.
+    """Return whether `a` is later than `b`.
 
     Example: DateTime.is_after(DateTime.from_unix_ms(1)?, DateTime.from_unix_ms(2)?) == false
     """
@@ -154,7 +161,7 @@ def is_after(a: Instant, b: Instant) -> bool:
 
 @mesh("DateTime.new", "(Int, Int, Int) -> Result<DateTime, String>")
 def new(year: int, month: int, day: int) -> Variant:
-    """The begin of a date in UTC; Err if there is no such date.
+    """Return midnight UTC at the start of a date, or `Err` if the date does not exist.
 
     Example: DateTime.new(2023, 2, 29) == Err("no such date")
     """
@@ -166,8 +173,10 @@ def new(year: int, month: int, day: int) -> Variant:
 
 @mesh("DateTime.add_months", "(DateTime, Int) -> DateTime")
 def add_months(instant: Instant, count: int) -> Instant:
-    """The same day and time so many months later, or earlier if negative: the last day of the month
-    where that has no such day. Panics beyond the years.
+    """Add `count` calendar months, or subtract them if `count` is negative.
+
+    The day and time are preserved, but the day is clamped to the end of a shorter month. Panics if
+    the result is outside the years -262143 to 262142.
 
     Example: DateTime.new(2024, 1, 31)?.add_months(1) == DateTime.new(2024, 2, 29)?
     """
@@ -181,8 +190,9 @@ def add_months(instant: Instant, count: int) -> Instant:
 
 @mesh("DateTime.truncate", "(DateTime, Atom) -> DateTime", choices=tuple(UNITS))
 def truncate(instant: Instant, unit: Atom) -> Instant:
-    """The begin of the second, minute, hour, day or week that the instant lies in, in UTC; weeks
-    begin on Mondays. Units are those of `DateTime.add`.
+    """Round an instant down to the start of a unit of `DateTime.add`, in UTC.
+
+    Weeks start on Monday.
 
     Example: DateTime.new(2024, 3, 10)?.truncate(:week) == DateTime.new(2024, 3, 4)?
     """
@@ -202,7 +212,7 @@ def _checked(microseconds: int, function: str) -> Instant:
 
 @mesh("DateTime.year", "(DateTime) -> Int")
 def year(instant: Instant) -> int:
-    """The year in UTC.
+    """Return the year in UTC.
 
     Example: DateTime.new(2024, 3, 10)?.year() == 2024
     """
@@ -211,7 +221,7 @@ def year(instant: Instant) -> int:
 
 @mesh("DateTime.month", "(DateTime) -> Int")
 def month(instant: Instant) -> int:
-    """The month in UTC, from 1 to 12.
+    """Return the month in UTC, from 1 to 12.
 
     Example: DateTime.new(2024, 3, 10)?.month() == 3
     """
@@ -220,7 +230,7 @@ def month(instant: Instant) -> int:
 
 @mesh("DateTime.day", "(DateTime) -> Int")
 def day(instant: Instant) -> int:
-    """The day of the month in UTC.
+    """Return the day of the month in UTC, from 1 to 31.
 
     Example: DateTime.new(2024, 3, 10)?.day() == 10
     """
@@ -229,7 +239,7 @@ def day(instant: Instant) -> int:
 
 @mesh("DateTime.hour", "(DateTime) -> Int")
 def hour(instant: Instant) -> int:
-    """The hour in UTC, from 0 to 23.
+    """Return the hour in UTC, from 0 to 23.
 
     Example: DateTime.new(2024, 3, 10)?.hour() == 0
     """
@@ -238,7 +248,7 @@ def hour(instant: Instant) -> int:
 
 @mesh("DateTime.minute", "(DateTime) -> Int")
 def minute(instant: Instant) -> int:
-    """The minute of the hour.
+    """Return the minute in UTC, from 0 to 59.
 
     Example: DateTime.from_unix_secs(61)?.minute() == 1
     """
@@ -247,7 +257,7 @@ def minute(instant: Instant) -> int:
 
 @mesh("DateTime.second", "(DateTime) -> Int")
 def second(instant: Instant) -> int:
-    """The second of the minute.
+    """Return the second, from 0 to 59.
 
     Example: DateTime.from_unix_secs(61)?.second() == 1
     """
@@ -256,15 +266,15 @@ def second(instant: Instant) -> int:
 
 @mesh("DateTime.weekday", "(DateTime) -> Int")
 def weekday(instant: Instant) -> int:
-    """The day of the week in UTC: Monday is 1, Sunday 7.
+    """Return the day of the week in UTC, from 1 (Monday) to 7 (Sunday).
 
     Example: DateTime.new(2024, 3, 10)?.weekday() == 7
     """
     return (instant // DAY + 3) % 7 + 1
 
 
-def pattern_mistake(pattern: str) -> tuple[str, Sequence[str]] | None:
-    """What is wrong with a pattern, and what may have been meant."""
+def check_pattern(pattern: str) -> tuple[str, Sequence[str]] | None:
+    """Check a literal pattern at compile time. Return an error message and suggestions, or None."""
     from meshrt.calendar.format_codes import UnknownCode, pieces
 
     try:
@@ -274,8 +284,11 @@ def pattern_mistake(pattern: str) -> tuple[str, Sequence[str]] | None:
     return None
 
 
-def zone_mistake(name: str) -> tuple[str, Sequence[str]] | None:
-    """What is wrong with the name of a time zone, and the names that there are."""
+def check_zone(name: str) -> tuple[str, Sequence[str]] | None:
+    """Check a literal time zone at compile time.
+
+    Return an error message and all valid names, or None.
+    """
     from meshrt.calendar.zones import Zone, names
 
     try:
@@ -285,12 +298,14 @@ def zone_mistake(name: str) -> tuple[str, Sequence[str]] | None:
     return None
 
 
-@mesh("DateTime.format", "(DateTime, String) -> String", literals=(pattern_mistake,))
+@mesh("DateTime.format", "(DateTime, String) -> String", literals=(check_pattern,))
 def format_utc(instant: Instant, pattern: str) -> str:
-    """The text of a pattern, in UTC and English: `%Y %m %d %H %M %S`, `%L` milliseconds, `%f`
-    microseconds, `%y` the year in two digits, `%j` the day of the year, `%I %p` the 12-hour clock,
-    `%a %A` the weekday, `%b %B` the month, `%z %Z` the zone, `%%`. `%-d` leaves the leading zeros
-    out.
+    """Format an instant in UTC with a `strftime`-style pattern.
+
+    The directives are `%Y %m %d` (date), `%H %M %S` (time), `%L` (milliseconds), `%f`
+    (microseconds), `%y` (two-digit year), `%j` (day of the year), `%I %p` (12-hour clock), `%a %A`
+    (weekday), `%b %B` (month name), `%z %Z` (offset and zone) and `%%`. Names are in English. A
+    `-`, as in `%-d`, omits leading zeros. Panics for an unknown directive.
 
     Example: DateTime.new(2024, 2, 9)?.format("%A, %-d %B %Y") == "Friday, 9 February 2024"
     """
@@ -300,10 +315,12 @@ def format_utc(instant: Instant, pattern: str) -> str:
 @mesh(
     "DateTime.format/3",
     "(DateTime, String, String) -> String",
-    literals=(pattern_mistake, zone_mistake),
+    literals=(check_pattern, check_zone),
 )
-def format_there(instant: Instant, pattern: str, zone: str) -> str:
-    """The text of a pattern, by the clocks of a time zone. Panics if there is no such zone.
+def format_in_zone(instant: Instant, pattern: str, zone: str) -> str:
+    """Format an instant like `DateTime.format`, in an IANA time zone.
+
+    Panics if the zone is unknown.
 
     Example: DateTime.new(2024, 7, 1)?.format("%H:%M %z", "Europe/Berlin") == "02:00 +0200"
     """
@@ -319,10 +336,13 @@ def _write(instant: Instant, pattern: str, zone: Zone | None) -> str:
         raise Panic(f"DateTime.format: unknown code {error}") from None
 
 
-@mesh("DateTime.parse", "(String, String) -> Result<DateTime, String>", literals=(pattern_mistake,))
+@mesh("DateTime.parse", "(String, String) -> Result<DateTime, String>", literals=(check_pattern,))
 def parse(text: str, pattern: str) -> Variant:
-    """The instant that a text tells by a pattern of `DateTime.format`, in UTC unless it gives an
-    offset. Leading zeros may be missing. What it does not say is that of the begin of 1970.
+    """Parse a string with a `DateTime.format` pattern.
+
+    The time is in UTC unless the string has an offset. Leading zeros are optional, and missing
+    fields default to those of 1970-01-01T00:00:00. Returns `Err` if the string does not match or
+    the date does not exist. Panics for an unknown directive.
 
     Example: DateTime.parse("9.2.2024", "%d.%m.%Y") == DateTime.new(2024, 2, 9)
     """
@@ -332,11 +352,12 @@ def parse(text: str, pattern: str) -> Variant:
 @mesh(
     "DateTime.parse/3",
     "(String, String, String) -> Result<DateTime, String>",
-    literals=(pattern_mistake, zone_mistake),
+    literals=(check_pattern, check_zone),
 )
-def parse_there(text: str, pattern: str, zone: str) -> Variant:
-    """The instant that a text tells by the clocks of a time zone: the first, if they show that
-    twice. Panics if there is no such zone.
+def parse_in_zone(text: str, pattern: str, zone: str) -> Variant:
+    """Parse a string like `DateTime.parse`, as local time in an IANA time zone.
+
+    An ambiguous local time resolves to the earlier instant. Panics if the zone is unknown.
 
     Example: DateTime.parse("02:00", "%H:%M", "Europe/Berlin")?.hour() == 1
     """
@@ -356,8 +377,9 @@ def _read(text: str, pattern: str, zone: Zone | None) -> Variant:
 
 @mesh("DateTime.offset", "(DateTime, String) -> Option<Int>")
 def offset(instant: Instant, zone: str) -> Variant:
-    """The minutes by which the clocks of a time zone are ahead of UTC at an instant; None if there
-    is no such zone.
+    """Return a time zone's offset from UTC at an instant, in minutes.
+
+    The offset is positive east of Greenwich. Returns `None` if the zone is unknown.
 
     Example: DateTime.new(2024, 7, 1)?.offset("Europe/Berlin") == Some(120)
     """

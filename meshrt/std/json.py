@@ -1,8 +1,8 @@
-"""`Json`, also called `JSON`: texts of values, and what is in a JSON text.
+"""`Json`: JSON encoding, parsing and decoding (`JSON` is an alias of `Json`, except that
+`JSON.encode` accepts only a `Json` value).
 
-The encoders of known types are made by the compiler, which emits them in place of the calls
-of `encode`, `encode_map` and `encode_list`; what stands here serves where a type is a
-parameter, and function values.
+When the type is known, the compiler replaces calls of `encode`, `encode_map` and `encode_list` with
+specialized encoders. The versions here are used in generic code and as function values.
 """
 
 from __future__ import annotations
@@ -28,8 +28,9 @@ __mesh_preemptible__ = True
 @mesh("JSON.parse", "(String) -> Result<Json, String>")
 @mesh("Json.parse", "(String) -> Result<Json, String>")
 def parse(text: str) -> Variant:
-    """Parse a document (RFC 8259) and return it in canonical form. Every number keeps its exact
-    value. `Err` describes the syntax error and its position.
+    """Parse a document (RFC 8259) and return it in canonical form.
+
+    Every number keeps its exact value. `Err` describes the syntax error and its position.
 
     Example: Json.parse(" [1.50, 2] ") == Ok("[1.5,2]")
     """
@@ -41,7 +42,7 @@ def parse(text: str) -> Variant:
 
 @mesh("JSON.encode", "(Json) -> String")
 def encode_json(document: str) -> str:
-    """The text of a `Json` value.
+    """Convert a `Json` value to a String. To encode values of other types, use `Json.encode`.
 
     Example: JSON.encode(json { a: 1 }) == "{\\"a\\":1}"
     """
@@ -50,8 +51,9 @@ def encode_json(document: str) -> str:
 
 @mesh("Json.encode", "(T) -> String where T: ToJson")
 def encode(value: Any) -> str:
-    """Encode a value as JSON, as a `json { … }` literal does. Panics if the value contains NaN or
-    an infinity.
+    """Encode a value as JSON, as a `json { … }` literal does.
+
+    Panics if the value contains NaN or an infinity.
 
     Example: Json.encode([Some(1), None]) == "[1,null]"
     """
@@ -61,22 +63,25 @@ def encode(value: Any) -> str:
 @mesh("JSON.pretty", "(T) -> String where T: ToJson")
 @mesh("Json.pretty", "(T) -> String where T: ToJson")
 def pretty(value: Any, encode: Callable[[Any], str] = json_value) -> str:
-    """As `Json.encode`, for people: a line for each element and member, two blanks further in than
-    what it is in.
+    """Encode a value like `Json.encode`, but pretty-printed.
+
+    Each element and member is on its own line, indented by two spaces per level.
 
     Example: Json.pretty([1, 2]).split("\\n").length() == 4
     """
-    from meshrt.json.pretty import laid_out
+    from meshrt.json.pretty import pretty_print
 
-    return laid_out(encode(value))
+    return pretty_print(encode(value))
 
 
 @mesh("JSON.decode", "(String) -> Result<T, String> where T: FromJson")
 @mesh("Json.decode", "(String) -> Result<T, String> where T: FromJson")
 def decode(text: str, decode: Decoder = json_to_unknown) -> Variant:
     """Decode JSON as the type that the context requires: Int, Float, Decimal, Bool, String,
-    DateTime, Json, a type that derives Json, or a List, Option or Map of these. An Int must be a
-    whole number that fits in 64 bits. `Err` describes the problem and its position.
+    DateTime, Json, a type that derives Json, or a List, Option or Map of these.
+
+    An Int must be a whole number that fits in 64 bits. `Err` describes the problem and its
+    position.
 
     Example: Json.decode("[1, 2]") == Ok([1, 2])
     """
@@ -86,9 +91,12 @@ def decode(text: str, decode: Decoder = json_to_unknown) -> Variant:
 @mesh("JSON.find", "(Json, String) -> Option<T> where T: FromJson")
 @mesh("Json.find", "(Json, String) -> Option<T> where T: FromJson")
 def find(document: str, path: str, decode: Decoder = json_to_unknown) -> Variant:
-    """What a path (RFC 6901) leads to in a document, of the type that is wanted there. `None` if
-    there is nothing, or null, or something of another type. The path is made of names and indexes,
-    each behind a `/`; in a name `~1` stands for `/` and `~0` for `~`.
+    """Look up a JSON Pointer (RFC 6901), and decode the value as the type that the context
+    requires.
+
+    The path consists of keys and indexes, each preceded by `/`. In a key, `~1` means `/` and `~0`
+    means `~`. Returns `None` if the value is missing, null or of another type. Panics if a
+    non-empty path does not start with `/`.
 
     Example: Json.find(json { users: [json { age: 7 }] }, "/users/0/age") == Some(7)
     """
@@ -100,7 +108,7 @@ def find(document: str, path: str, decode: Decoder = json_to_unknown) -> Variant
 @mesh("JSON.encode_string", "(String) -> String")
 @mesh("Json.encode_string", "(String) -> String")
 def encode_string(text: str) -> str:
-    """The text in quotes, escaped.
+    """Encode a String as a quoted and escaped JSON string.
 
     Example: Json.encode_string("a\\tb") == "\\"a\\\\tb\\""
     """
@@ -110,7 +118,7 @@ def encode_string(text: str) -> str:
 @mesh("JSON.encode_int", "(Int) -> String")
 @mesh("Json.encode_int", "(Int) -> String")
 def encode_int(number: int) -> str:
-    """The digits of an Int.
+    """Encode an Int as a JSON number.
 
     Example: Json.encode_int(-3) == "-3"
     """
@@ -120,7 +128,7 @@ def encode_int(number: int) -> str:
 @mesh("JSON.encode_bool", "(Bool) -> String")
 @mesh("Json.encode_bool", "(Bool) -> String")
 def encode_bool(value: bool) -> str:
-    """`true` or `false`.
+    """Encode a Bool as `true` or `false`.
 
     Example: Json.encode_bool(true) == "true"
     """
@@ -130,7 +138,7 @@ def encode_bool(value: bool) -> str:
 @mesh("JSON.encode_map", "(Map<String, V>) -> String where V: ToJson")
 @mesh("Json.encode_map", "(Map<String, V>) -> String where V: ToJson")
 def encode_map(entries: Map) -> str:
-    """An object of the entries, sorted by key.
+    """Encode a map as a JSON object, sorted by key.
 
     Example: Json.encode_map(%{"z" => "1", "a" => "2"}) == "{\\"a\\":\\"2\\",\\"z\\":\\"1\\"}"
     """
@@ -140,7 +148,7 @@ def encode_map(entries: Map) -> str:
 @mesh("JSON.encode_list", "(List<T>) -> String where T: ToJson")
 @mesh("Json.encode_list", "(List<T>) -> String where T: ToJson")
 def encode_list(items: List) -> str:
-    """An array of the elements.
+    """Encode a list as a JSON array.
 
     Example: Json.encode_list(["a", "b"]) == "[\\"a\\",\\"b\\"]"
     """
@@ -150,8 +158,10 @@ def encode_list(items: List) -> str:
 @mesh("JSON.get", "(String, String) -> String")
 @mesh("Json.get", "(String, String) -> String")
 def get(text: str, key: str) -> str:
-    """A member of the object in the text: a string as it is, anything else as JSON; empty
-    where there is no such member, or it is null.
+    """Parse a JSON object and return the value of `key` as a String.
+
+    A string value is returned without quotes, and any other value as JSON. Returns `""` if the key
+    is missing, the value is null or the JSON is invalid.
 
     Example: Json.get("{\\"n\\":1.50}", "n") == "1.5"
     """
@@ -161,7 +171,7 @@ def get(text: str, key: str) -> str:
 @mesh("JSON.get_nested", "(String, String, String) -> String")
 @mesh("Json.get_nested", "(String, String, String) -> String")
 def get_nested(text: str, outer: str, inner: str) -> str:
-    """A member of a member of the object in the text, like `Json.get`.
+    """Return the value of the key `inner` in the object under `outer`, like `Json.get`.
 
     Example: Json.get_nested("{\\"a\\":{\\"b\\":\\"x\\"}}", "a", "b") == "x"
     """

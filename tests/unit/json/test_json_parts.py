@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from meshrt.json.canonical import canonical
 from meshrt.json.decode import json_to_int, json_to_json
 from meshrt.json.pointer import find_part
-from meshrt.json.pretty import laid_out
+from meshrt.json.pretty import pretty_print
 from meshrt.values import NONE, Panic, Some
 
 NAMES = st.text(st.sampled_from('a/~01"\\{,: '), max_size=3)
@@ -45,7 +45,7 @@ def test_every_part_is_found(tree: Any) -> None:
 
 @given(TREES)
 def test_the_layout_is_that_of_others(tree: Any) -> None:
-    text = laid_out(canonical(tree))
+    text = pretty_print(canonical(tree))
     assert text == json.dumps(tree, indent=2, ensure_ascii=False, sort_keys=True)
 
 
@@ -57,5 +57,5 @@ def test_what_is_no_index(path: str) -> None:
 
 
 def test_a_path_that_is_none() -> None:
-    with pytest.raises(Panic, match=r"^Json.find: a path begins with `/`, unlike users/0$"):
+    with pytest.raises(Panic, match=r"^Json.find: the path must start with `/`, got users/0$"):
         find_part("{}", "users/0", json_to_int)

@@ -68,7 +68,7 @@ def test_unknown_codes(pattern: str) -> None:
         dates.format_utc(0, pattern)
     with pytest.raises(Panic, match=r"^DateTime\.parse: unknown code %"):
         dates.parse("", pattern)
-    assert dates.pattern_mistake(pattern) is not None
+    assert dates.check_pattern(pattern) is not None
 
 
 @given(st.datetimes(datetime(1000, 1, 1), datetime(9998, 1, 1), timezones=st.just(UTC)))
@@ -93,14 +93,14 @@ def test_what_is_written_is_read(instant: int, pattern: str) -> None:
 @given(INSTANTS, ZONES)
 def test_local_times_are_read(instant: int, zone: str) -> None:
     pattern = "%Y-%m-%d %H:%M:%S.%L %Z"
-    text = dates.format_there(instant, pattern, zone)
-    assert dates.parse_there(text, pattern, zone) == Ok(instant)
+    text = dates.format_in_zone(instant, pattern, zone)
+    assert dates.parse_in_zone(text, pattern, zone) == Ok(instant)
 
 
 @given(st.integers(at("1900-01-01T00:00:00Z"), at("2200-01-01T00:00:00Z")), ZONES)
 def test_zones_are_those_of_python(instant: int, zone: str) -> None:
     there = python(instant).astimezone(ZoneInfo(zone))
-    assert dates.format_there(instant, "%H:%M:%S %z %Z", zone) == there.strftime("%H:%M:%S %z %Z")
+    assert dates.format_in_zone(instant, "%H:%M:%S %z %Z", zone) == there.strftime("%H:%M:%S %z %Z")
     offset = there.utcoffset()
     assert offset is not None
     assert dates.offset(instant, zone) == Some(int(offset.total_seconds() / 60))
@@ -158,7 +158,7 @@ def test_parse(text: str, pattern: str, expected: str | None) -> None:
         ("+2", "%z", '"+2" is not of the form "%z"'),
         ("+0260", "%z", '"+0260" is not of the form "%z"'),
         ("", "%z", '"" is not of the form "%z"'),
-        ("CET", "%Z", '"CET" does not say which zone is meant'),
+        ("CET", "%Z", '"CET" is an ambiguous time zone abbreviation'),
     ],
 )
 def test_what_cannot_be_read(text: str, pattern: str, reason: str) -> None:
@@ -167,35 +167,38 @@ def test_what_cannot_be_read(text: str, pattern: str, reason: str) -> None:
 
 @given(st.text("0123 +-:.Z", max_size=12), st.text("%YmdHMSLfzZjIp:. ", max_size=8))
 def test_any_text_is_read_or_refused(text: str, pattern: str) -> None:
-    if dates.pattern_mistake(pattern) is None:
+    if dates.check_pattern(pattern) is None:
         assert dates.parse(text, pattern).__class__ in (Ok, Err)
 
 
 def test_clocks_that_are_put_back_and_forward() -> None:
     def there(text: str, pattern: str = "%Y-%m-%d %H:%M") -> str:
-        found = dates.parse_there(text, pattern, "Europe/Berlin")
+        found = dates.parse_in_zone(text, pattern, "Europe/Berlin")
         return dates.to_iso8601(found._0)[:16] if found.__class__ is Ok else str(found._0)
 
     assert there("2024-10-27 02:30") == "2024-10-27T00:30"
     assert there("2024-10-27 02:30 CET", "%Y-%m-%d %H:%M %Z") == "2024-10-27T01:30"
     assert there("2024-03-31 02:30") == "2024-03-31T01:30"
     assert there("2024-07-01 02:30 +0000", "%Y-%m-%d %H:%M %z") == "2024-07-01T02:30"
-    assert there("2024-07-01 CET", "%Y-%m-%d %Z") == '"CET" is not the time of Europe/Berlin then'
+    assert (
+        there("2024-07-01 CET", "%Y-%m-%d %Z")
+        == '"CET" is not in effect in Europe/Berlin at that time'
+    )
 
 
 @pytest.mark.parametrize("zone", ["", "Berlin", "../etc/passwd", "Europe", "Europe/Berlin\0", "é"])
 def test_unknown_zones(zone: str) -> None:
     assert dates.offset(0, zone) == NONE
     with pytest.raises(Panic, match=r"^DateTime\.format: unknown time zone"):
-        dates.format_there(0, "%H", zone)
+        dates.format_in_zone(0, "%H", zone)
     with pytest.raises(Panic, match=r"^DateTime\.parse: unknown time zone"):
-        dates.parse_there("1", "%H", zone)
-    assert dates.zone_mistake(zone) is not None
+        dates.parse_in_zone("1", "%H", zone)
+    assert dates.check_zone(zone) is not None
 
 
 def test_all_zones_are_there() -> None:
     assert {"Europe/Berlin", "Asia/Tokyo", "UTC"} <= set(names())
-    assert dates.zone_mistake("Asia/Tokyo") is None
+    assert dates.check_zone("Asia/Tokyo") is None
 
 
 def test_new() -> None:
