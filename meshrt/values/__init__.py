@@ -1,4 +1,4 @@
-"""The values of a running Mesh program; docs/internals/overview.md, "Values", is the contract."""
+"""The run-time representation of Mesh values. See the overview in `docs/internals`."""
 
 from meshrt.values.adt import TYPES, Struct, Variant, implement, update
 from meshrt.values.atom import Atom
@@ -33,8 +33,8 @@ from meshrt.values.panic import Panic
 from meshrt.values.structural import equal, less, order
 from meshrt.values.to_string import display, float_text, inspect
 
-# Many programs do without these, so their modules are loaded when they are first asked for.
-_LATER = {
+# Many programs do not use these names, so their modules are imported on first access.
+_LAZY_MODULES = {
     "hash_value": "hashing",
     "Map": "collections.map",
     "Queue": "collections.queue",
@@ -52,9 +52,9 @@ if TYPE_CHECKING:
 else:
 
     def __getattr__(name):
-        if name not in _LATER:
+        if name not in _LAZY_MODULES:
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-        module = __import__(f"{__name__}.{_LATER[name]}", fromlist=[name])
+        module = __import__(f"{__name__}.{_LAZY_MODULES[name]}", fromlist=[name])
         found = globals()[name] = getattr(module, name)
         return found
 

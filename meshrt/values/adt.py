@@ -1,6 +1,6 @@
 """The base classes of structs and of the variants of sum types.
 
-Emitted code subclasses them:
+Generated code subclasses them:
 
     class Rgb(Struct):
         __slots__ = ("red", "green", "blue")
@@ -17,13 +17,12 @@ Emitted code subclasses them:
         mesh_derives = frozenset({"Debug", "Eq", "Ord"})
         mesh_tag = 0
         mesh_arity = 0
-
     Eof = EofVariant()
 
-`mesh_shape` is a digest of the types of the parts, if there are any. Making the class prepares its
-`mesh_parts` (see `meshrt.values.structural`) and enters it in `TYPES`. Values are never changed
-after `__init__`, except that emitted code updates a value in place if it is the only owner. Such a
-store uses the slot's alias (`meshrt.values.slots`).
+`mesh_shape` is a digest of the field types, if the class has fields. Defining a subclass creates
+its `mesh_parts` accessor (see `meshrt.values.structural`) and registers it in `TYPES`. Values are
+immutable after `__init__`, except that generated code updates a value in place if it is the only
+owner. Such a store uses the slot's alias (`meshrt.values.slots`).
 """
 
 from __future__ import annotations
@@ -44,14 +43,17 @@ if TYPE_CHECKING:
 __mesh_preemptible__ = True
 
 
-# For a struct its class, also under its wire name; for a sum type the classes of its variants by
-# their wire names. A wire name ends with the shape: `Main.Rgb#x0Zq-a`.
+# The registry of types. It maps a struct's name and wire name to its class, and a sum type's name
+# to its variant classes by wire name. A wire name ends with the shape: `Main.Rgb#x0Zq-a`.
 TYPES: dict[str, type[Struct] | dict[str, type[Variant]]] = {}
 
 
 def wire_name(name: str, shape: str) -> str:
-    """What a struct or a variant is called between nodes, whose builds may differ in what they
-    mean by a name. Types of the runtime have no shape."""
+    """Return the name that identifies a struct or variant between nodes.
+
+    It includes the shape, because two builds may define the same name differently. Built-in types
+    have no shape.
+    """
     return f"{name}#{shape}" if shape else name
 
 
@@ -71,7 +73,7 @@ def _parts_getter(slots: tuple[str, ...]) -> Callable[[Any], Sequence[Any]]:
     return lambda value: (get(value),)
 
 
-# How a class is written: the texts between its parts, with None where a part belongs.
+# A template for displaying a value: literal strings, with None in the position of each field.
 Layout = tuple[str | None, ...]
 
 
@@ -91,10 +93,12 @@ def _debug_layout(name: str, fields: tuple[str, ...]) -> Layout:
 
 
 class _Composite:
-    """What structs and variants share. `mesh_display`, `mesh_inspect`, `mesh_order`,
-    `mesh_hash`, `mesh_iter` and `mesh_next` stay None unless a user's `impl` provides them
-    (`implement`). `mesh_plain`: C code hashes and compares all parts as Mesh does, in all values of
-    the type."""
+    """The common base class of structs and variants.
+
+    `mesh_display`, `mesh_inspect`, `mesh_order`, `mesh_hash`, `mesh_iter` and `mesh_next` are None
+    unless a user's `impl` provides them (see `implement`). `mesh_plain` is true if Python's native
+    hashing and equality agree with Mesh's for all fields of all values of the type.
+    """
 
     __slots__ = ()
 
@@ -116,7 +120,7 @@ class _Composite:
 
     def mesh_pairs(self, other: Any) -> Any:
         parts_of = self.__class__.mesh_parts
-        return zip(parts_of(self), parts_of(other))  # noqa: B905 - of one class
+        return zip(parts_of(self), parts_of(other))  # noqa: B905 - same class
 
     def mesh_tokens(self) -> list[Any]:
         cls = self.__class__
@@ -127,7 +131,7 @@ class _Composite:
         return self.mesh_lay_out(cls.mesh_debug_layout)
 
     def mesh_lay_out(self, layout: Layout) -> list[Any]:
-        """The tokens of `layout` with the parts filled in."""
+        """Return the tokens of `layout` with the field values filled in."""
         tokens: list[Any] = list(layout)
         if len(tokens) > 1:
             tokens[1::2] = self.__class__.mesh_parts(self)
@@ -138,7 +142,7 @@ class _Composite:
         if cls is not other.__class__:
             return False
         parts_of = cls.mesh_parts
-        for x, y in zip(parts_of(self), parts_of(other)):  # noqa: B905 - of one class
+        for x, y in zip(parts_of(self), parts_of(other)):  # noqa: B905 - same class
             if x.__class__ in LEAVES:
                 if x != y:
                     return False
@@ -159,8 +163,11 @@ class _Composite:
 
 
 class Struct(_Composite):
-    """Base of every struct. `mesh_fields` are the Mesh names of the slots; a slot whose
-    name means something to Python or to this class is changed a little."""
+    """The base class of all structs.
+
+    `mesh_fields` holds the Mesh field names. A slot's name differs from its field's if that name is
+    reserved by Python or by this class.
+    """
 
     __slots__ = ()
 
@@ -186,8 +193,11 @@ class Struct(_Composite):
 
 
 class Variant(_Composite):
-    """Base of every variant of a sum type. `mesh_tag` is its place in the declaration. A
-    variant without payload has a single instance: calling its class returns it."""
+    """The base class of all variants of sum types.
+
+    `mesh_tag` is the variant's index in the declaration. A variant without a payload is a
+    singleton, which calling its class returns.
+    """
 
     __slots__ = ()
 
@@ -221,7 +231,7 @@ class Variant(_Composite):
 
 
 def _has_equal_payload(self: Any, other: Any) -> bool:
-    """`==` of a variant with one part, as most have."""
+    """Implement `==` for the common case of a variant with one field."""
     if self.__class__ is not other.__class__:
         return False
     part = self._0
@@ -241,10 +251,13 @@ def update(value: T, **changes: Any) -> T:
 
 
 def implement(mesh_type: str, trait: str, methods: dict[str, Callable[..., Any]]) -> None:
-    """Make a user's `impl` of a trait the compiler knows (`Display`, `Debug`, `Eq`, `Ord`,
-    `Hash`, `Iterable`, `Iterator`) hold wherever the library meets a value of that type, also
-    inside collections. `methods` are plain functions by their Mesh names. Other traits have no
-    effect here."""
+    """Install a user's `impl` of a built-in trait on the classes of a type.
+
+    The standard library then uses it for every value of that type, including values inside
+    collections. The built-in traits are `Display`, `Debug`, `Eq`, `Ord`, `Hash`, `Iterable`,
+    `Iterator` and the arithmetic operators. Other traits are ignored. `methods` maps Mesh method
+    names to functions with the ordinary Python calling convention.
+    """
     entry = TYPES[mesh_type]
     for cls in entry.values() if isinstance(entry, dict) else (entry,):
         target: Any = cls
@@ -254,8 +267,8 @@ def implement(mesh_type: str, trait: str, methods: dict[str, Callable[..., Any]]
             target.mesh_inspect = staticmethod(methods["inspect"])
         elif trait == "Hash":
             target.mesh_hash = staticmethod(methods["hash"])
-            # A plain variant gets an impl only in the REPL, when code and dicts count on the hash
-            # that it has.
+            # A class in `PLAIN` can get an impl only in the REPL, where existing code and dicts
+            # already rely on its current hash.
             if cls not in PLAIN:
                 target.__hash__ = structural_hash
                 OWN_EQUALITY.add(cls)
@@ -292,7 +305,7 @@ def _as_method(operation: Callable[..., Any]) -> Callable[..., Any]:
 
 
 def _items(value: Any) -> Iterator[Any]:
-    """Python's iteration over a value of a type with an `impl` of Iterable or Iterator."""
+    """Return a Python iterator for a value whose type implements Iterable or Iterator."""
     iterator = value
     cls = value.__class__
     if cls.mesh_iter is not None:

@@ -1,8 +1,8 @@
 """Atoms: interned symbols, compared by identity.
 
-An atom lives as long as the program, as on the BEAM; whatever makes atoms from a peer's
-bytes has to bound their number. `__new__` must not be interrupted by another actor between
-its look-up and its store, so this module does not allow pre-emption.
+As on the BEAM, an atom is never freed, so code that creates atoms from a peer's data must limit
+their number. This module is not preemptible, because no other process may run between the lookup
+and the store in `__new__`.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ class Atom:
     __slots__ = ("name",)
 
     name: str
-    _known: dict[str, Atom] = {}  # noqa: RUF012 - the intern table, of the class
+    _known: dict[str, Atom] = {}  # noqa: RUF012 - the shared intern table
 
     def __new__(cls, name: str) -> Atom:
         known = cls._known.get(name)
@@ -30,14 +30,14 @@ class Atom:
 
     @classmethod
     def find(cls, name: str) -> Atom | None:
-        """The atom of that name, if there is one already."""
+        """Return the existing atom with this name, or None, without creating it."""
         return cls._known.get(name)
 
     def __setattr__(self, name: str, value: object) -> None:
-        raise AttributeError("an atom cannot change")
+        raise AttributeError("atoms are immutable")
 
     def __delattr__(self, name: str) -> None:
-        raise AttributeError("an atom cannot change")
+        raise AttributeError("atoms are immutable")
 
     def __repr__(self) -> str:
         return f":{self.name}"

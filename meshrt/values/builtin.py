@@ -1,4 +1,4 @@
-"""The sum types that every program has: Option, Result and Ordering."""
+"""The built-in sum types: Option, Result and Ordering."""
 
 from __future__ import annotations
 
@@ -93,17 +93,17 @@ GREATER = GreaterVariant()
 
 
 def as_option(outcome: Any) -> Variant:
-    """The Option for what a function gives that returns a value as it is, or `NONE`."""
+    """Box the result of a function that returns either a bare value or `NONE`."""
     return NONE if outcome is NONE else Some(outcome)
 
 
 def as_result(outcome: Any) -> Variant:
-    """The Result for what a function gives that returns a value as it is, or an `Err`."""
+    """Box the result of a function that returns either a bare value or an `Err`."""
     return outcome if outcome.__class__ is Err else Ok(outcome)
 
 
 def compare(a: Any, b: Any) -> Variant:
-    """`LESS`, `EQUAL` or `GREATER`."""
+    """Compare two values and return `LESS`, `EQUAL` or `GREATER`."""
     result = order(a, b)
     if result < 0:
         return LESS

@@ -1,8 +1,8 @@
-"""`Decimal`: numbers in decimal digits, as many as there are. Nothing is rounded unless it is asked
-for.
+"""`Decimal`: arbitrary-precision decimal numbers that are rounded only on request.
 
-Python's `decimal` rounds what its operators give to the digits of a context that all code shares,
-hence a class with operators of its own. It takes 10 ms to import: the first number does that.
+The `decimal` module's operators round to the precision of a shared context, so this wrapper uses
+a private, exact context. Importing `decimal` takes 10 ms, and is deferred until the first number is
+created.
 """
 
 from __future__ import annotations
@@ -17,8 +17,8 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
-# More decimal places than this no memory holds.
-_MOST_PLACES = 10**17
+# A number with more decimal places would not fit in memory.
+_MAX_PLACES = 10**17
 
 MAX_PARSED_LENGTH = 150_000
 """The length of the longest number that is parsed, in characters. Arithmetic cannot be preempted,
@@ -26,7 +26,7 @@ and a division of such numbers takes about 100 ms. Every PostgreSQL `numeric` fi
 
 
 class _Exact:
-    """What is needed of `decimal`."""
+    """The lazily imported `decimal.Decimal` class and a context that does not round."""
 
     __slots__ = ("context", "number")
 
@@ -53,7 +53,7 @@ def _loaded() -> _Exact:
 
 
 def decimal_of(digits: str | int) -> Decimal:
-    """The number that is written in plain digits, perhaps with a sign and a point."""
+    """Create a Decimal from an int, or from digits with an optional sign and decimal point."""
     return Decimal((_exact or _loaded()).number(digits))
 
 
@@ -66,21 +66,26 @@ def parsed_decimal(text: str) -> Decimal | None:
 
 
 def is_decimal(text: str) -> bool:
-    """Whether a text is a number in plain digits, with a digit before or behind its point."""
+    """Return whether `text` is an optional sign and ASCII digits, with at most one decimal
+    point.
+    """
     unsigned = text[1:] if text[:1] in ("+", "-") else text
     whole, _, fraction = unsigned.partition(".")
     digits = whole + fraction
     return digits.isascii() and digits.isdigit()
 
 
-def _possible(places: int, magnitude: int) -> int:
-    """`places` as far as `decimal` can count: what is rounded beyond its first digit, which stands
-    for that power of ten, is 0 anyway."""
-    return min(max(places, min(-magnitude - 2, 0)), _MOST_PLACES)
+def _clamp_places(places: int, magnitude: int) -> int:
+    """Clamp `places` to the range that `decimal` supports.
+
+    `magnitude` is the exponent of the leading digit. Rounding to the left of that digit yields 0 in
+    any case.
+    """
+    return min(max(places, min(-magnitude - 2, 0)), _MAX_PLACES)
 
 
-def _whole_at_least(number: decimal.Decimal, places: int) -> Decimal:
-    """A number that has so many decimal places, with zeros in place of an exponent."""
+def _without_exponent(number: decimal.Decimal, places: int) -> Decimal:
+    """Wrap a rounded number. If `places` is negative, expand its exponent to trailing zeros."""
     if places < 0:
         exact = _loaded()
         number = exact.context.quantize(number, exact.number(1))
@@ -88,7 +93,7 @@ def _whole_at_least(number: decimal.Decimal, places: int) -> Decimal:
 
 
 class Decimal:
-    """A number; it remembers how many decimal places it was given, which only its text shows."""
+    """A Mesh Decimal. It records its number of decimal places, which affects only its display."""
 
     __slots__ = ("number",)
 
@@ -113,26 +118,30 @@ class Decimal:
         return Decimal(self.number.copy_abs())
 
     def divided(self, other: Decimal, places: int) -> Decimal:
-        """The quotient with so many decimal places, halves away from zero. Raises
-        ZeroDivisionError."""
+        """Divide and round to `places` decimal places, half away from zero.
+
+        Raises ZeroDivisionError.
+        """
         if not other.number:
             raise ZeroDivisionError
         context = _loaded().context
-        places = _possible(places, self.number.adjusted() - other.number.adjusted())
+        places = _clamp_places(places, self.number.adjusted() - other.number.adjusted())
         scaled = context.scaleb(self.number, places)
         quotient, rest = context.divmod(scaled, other.number)
         if context.add(rest, rest).copy_abs() >= other.number.copy_abs():
             away = -1 if self.number.is_signed() != other.number.is_signed() else 1
             quotient = context.add(quotient, away)
-        return _whole_at_least(context.scaleb(quotient, -places), places)
+        return _without_exponent(context.scaleb(quotient, -places), places)
 
     def rounded(self, places: int) -> Decimal:
-        """With so many decimal places, halves away from zero; negative places are tens, hundreds
-        and so on."""
+        """Round to `places` decimal places, half away from zero.
+
+        A negative `places` rounds to tens, hundreds and so on.
+        """
         exact = _loaded()
-        places = _possible(places, self.number.adjusted())
+        places = _clamp_places(places, self.number.adjusted())
         unit = exact.number((0, (1,), -places))
-        return _whole_at_least(exact.context.quantize(self.number, unit), places)
+        return _without_exponent(exact.context.quantize(self.number, unit), places)
 
     # ------------------------------------------------------------------ comparison
 
@@ -154,10 +163,10 @@ class Decimal:
     def __ge__(self, other: Decimal) -> bool:
         return self.number >= other.number
 
-    # ------------------------------------------------------------------ text
+    # ------------------------------------------------------------------ formatting
 
     def text(self, separator: str = "") -> str:
-        """In plain digits, with a separator between thousands. Nothing is `-0`."""
+        """Format with a thousands separator and without an exponent. Zero never has a sign."""
         number = self.number or self.number.copy_abs()
         return f"{number:,f}".replace(",", separator) if separator else f"{number:f}"
 

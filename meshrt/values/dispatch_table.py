@@ -1,4 +1,4 @@
-"""Tables of the functions that a method means, by the class of the receiver."""
+"""Method dispatch tables, keyed by the class of the receiver."""
 
 from __future__ import annotations
 
@@ -9,9 +9,9 @@ if TYPE_CHECKING:
 
 
 class ByClass(dict[type, "Callable[..., Any]"]):
-    """A table some of whose classes have subclasses, which share their entry.
+    """A dispatch table in which subclasses inherit the entry of their base class.
 
-    Subclasses are entered when they are first met, so that later uses are plain lookups.
+    A subclass is cached on its first lookup, so that later lookups are ordinary dict hits.
     """
 
     def __missing__(self, cls: type) -> Callable[..., Any]:

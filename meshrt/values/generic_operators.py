@@ -1,9 +1,9 @@
-"""The operators where the type of the operands is a parameter.
+"""Operators and method dispatch for operands of a generic type.
 
-In `fn add(a, b) = a + b` the operands are Ints in one call and Floats in another; emitted
-code then leaves the choice to these functions, which look at the value. Types with an impl of
-Add and the like have it as Python's own operator (`meshrt.values.implement`). Where the type
-is known emitted code uses Python's operators and `meshrt.values.number`.
+In `fn add(a, b) = a + b`, the operands may be Ints in one call and Floats in another. Generated
+code then calls these functions, which dispatch on the value's class. An `impl` of Add or a similar
+trait is installed as a Python operator (`meshrt.values.implement`). When the type is known,
+generated code uses Python's operators and `meshrt.values.number` directly.
 """
 
 from __future__ import annotations
@@ -30,12 +30,15 @@ __mesh_preemptible__ = True
 
 
 class MethodTable(dict[type, "Callable[..., Any]"]):
-    """The functions that have one name, by the class of the receiver: first that in a struct's
-    field of the name, then those of impls, then the library's.
+    """The dispatch table for one method name, keyed by the class of the receiver.
 
-    `methods` gives the tables of the traits that have the method, each with a function that calls
-    what it finds there; they are complete when all modules have been imported. `otherwise` is for
-    all other classes."""
+    A function in a struct field of that name takes precedence over an impl, and an impl over the
+    standard library.
+
+    `methods` returns a pair for each trait that has the method: the trait's dispatch table, and a
+    function that calls through it. Those tables are complete only after all modules are imported.
+    `otherwise` is the fallback for all other classes.
+    """
 
     def __init__(
         self,
@@ -72,57 +75,57 @@ class MethodTable(dict[type, "Callable[..., Any]"]):
 
 
 def generic_add(a: Any, b: Any) -> Any:
-    """`a + b`."""
+    """Return `a + b`, wrapping Ints to 64 bits."""
     result = a + b
     return result if a.__class__ is not int or INT_MIN <= result <= INT_MAX else wrap(result)
 
 
 def generic_subtract(a: Any, b: Any) -> Any:
-    """`a - b`."""
+    """Return `a - b`, wrapping Ints to 64 bits."""
     result = a - b
     return result if a.__class__ is not int or INT_MIN <= result <= INT_MAX else wrap(result)
 
 
 def generic_multiply(a: Any, b: Any) -> Any:
-    """`a * b`."""
+    """Return `a * b`, wrapping Ints to 64 bits."""
     result = a * b
     return result if a.__class__ is not int or INT_MIN <= result <= INT_MAX else wrap(result)
 
 
 def generic_quotient(a: Any, b: Any) -> Any:
-    """`a / b`. Raises ZeroDivisionError for Ints."""
+    """Return `a / b`. Raises ZeroDivisionError for an Int divisor of 0."""
     if a.__class__ is int:
         return divide(a, b)
     return float_divide(a, b) if a.__class__ is float else a / b
 
 
 def generic_modulo(a: Any, b: Any) -> Any:
-    """`a % b`. Raises ZeroDivisionError for Ints."""
+    """Return `a % b`. Raises ZeroDivisionError for an Int divisor of 0."""
     if a.__class__ is int:
         return remainder(a, b)
     return float_remainder(a, b) if a.__class__ is float else a % b
 
 
 def generic_negate(a: Any) -> Any:
-    """`-a`."""
+    """Return `-a`, wrapping an Int to 64 bits."""
     return -a if a.__class__ is not int else wrap(-a)
 
 
 def generic_concatenate(a: Any, b: Any) -> Any:
-    """`a <> b`, of strings or lists."""
+    """Return `a <> b` for strings or lists."""
     return a + b if a.__class__ is str else a.concat(b)
 
 
 def generic_not_equal(a: Any, b: Any) -> bool:
-    """`a != b`: of Floats, "ordered and different"."""
+    """Return `a != b`, which is false if either operand is NaN."""
     return not_equal_float(a, b) if a.__class__ is float else not equal(a, b)
 
 
 def generic_at_most(a: Any, b: Any) -> bool:
-    """`a <= b`: false with a NaN, otherwise "not greater"."""
+    """Return `a <= b`, which is false if either operand is NaN."""
     return bool(a <= b) if a.__class__ is float else not less(b, a)
 
 
 def generic_at_least(a: Any, b: Any) -> bool:
-    """`a >= b`: false with a NaN, otherwise "not less"."""
+    """Return `a >= b`, which is false if either operand is NaN."""
     return bool(a >= b) if a.__class__ is float else not less(a, b)

@@ -1,10 +1,9 @@
-"""`hash_value`: the hash that programs see, 64-bit FNV-1a (Fowler, Noll, Vo; RFC 9923).
+"""The `hash()` method of Mesh values: 64-bit FNV-1a (Fowler, Noll, Vo; RFC 9923).
 
-It is fixed by the language, unlike the hash under which Python's dicts keep keys
-(`structural_hash`). A composite is the hash of its first part, combined with that of each
-further part: FNV-1a goes on over the eight bytes of the part's hash. A variant begins with
-the hash of its tag. Maps and Sets, whose order does not count for equality, add up the
-hashes of their entries. Parts are hashed with a stack of our own, for any depth.
+The language defines these values, unlike the hash that dicts use (`structural_hash`). A composite
+value starts with the hash of its first part, or of its tag for a variant. FNV-1a then continues
+over the eight bytes of each further part's hash. Maps and sets sum the hashes of their entries,
+because their equality ignores order. The traversal uses an explicit stack, so it handles any depth.
 """
 
 from __future__ import annotations
@@ -45,7 +44,7 @@ def _leaf(value: Any) -> int:
     elif cls is str:
         data = value.encode("utf-8", "surrogatepass")
     elif cls is float:
-        import struct  # Not at the top: most programs hash no Floats.
+        import struct  # Imported late: most programs hash no Floats.
 
         data = struct.pack("<d", value)
     elif cls is bool:
@@ -62,7 +61,10 @@ def _leaf(value: Any) -> int:
 
 
 def _parts(value: Any) -> tuple[int | None, Any] | None:
-    """The state to begin with (None: the first part's hash) and the parts; None of a leaf."""
+    """Return the initial state and the parts of a composite value, or None for a leaf.
+
+    A state of None means that the hash of the first part is the initial state.
+    """
     cls = value.__class__
     if cls is tuple:
         return None, value
@@ -80,9 +82,11 @@ def _parts(value: Any) -> tuple[int | None, Any] | None:
 
 
 def hash_value(value: Any) -> int:
-    """The result of `value.hash()`, a signed 64-bit Int. Values that are equal have one
-    hash, Maps and Sets in whatever order they are."""
-    # One entry for each composite that is being hashed: its state so far, its parts to come.
+    """Return `value.hash()` as a signed 64-bit Int.
+
+    Equal values have equal hashes, including maps and sets in different orders.
+    """
+    # For each composite value in progress, the hash so far and the remaining parts.
     states: list[int | None] = []
     pending: list[Iterator[Any]] = []
     result: int | None = None

@@ -1,6 +1,8 @@
-"""Values that C code hashes, compares and orders as the language does: Ints, Strings, Bools, and
-tuples of such. All others may be NaN somewhere, or have an order or equality of the program's
-own."""
+"""Detection of native values, which Python hashes, compares and orders exactly as Mesh does.
+
+These are Ints, Strings, Bools and tuples of native values. Any other value may contain NaN or have
+a user-defined order or equality.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +17,7 @@ _LEAVES = frozenset({int, str, bool})
 
 
 def is_plain(value: Any) -> bool:
-    """Whether it is such a value."""
+    """Return whether `value` is native."""
     if value.__class__ is not tuple:
         return value.__class__ in _LEAVES
     for part in value:  # noqa: SIM110 - a generator takes twice as long
@@ -25,5 +27,5 @@ def is_plain(value: Any) -> bool:
 
 
 def are_plain(values: Sequence[Any]) -> bool:
-    """Whether the values, which are of one static type, are such; not if there are none."""
+    """Return whether `values`, all of the same static type, are native. False if it is empty."""
     return bool(values) and (values[0].__class__ in _LEAVES or is_plain(values[0]))

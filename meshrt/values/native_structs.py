@@ -1,5 +1,8 @@
-"""Structs whose fields C code hashes and compares. They are keys of a table's dict as they are,
-which is in use while this code runs: so this module does not allow pre-emption."""
+"""Fast equality and hashing for structs whose fields are all native.
+
+Such structs are used directly as keys of a `PersistentDict`. These methods run in the middle of
+operations on the shared dict, so this module is not preemptible.
+"""
 
 from __future__ import annotations
 
@@ -11,14 +14,14 @@ if TYPE_CHECKING:
 
 
 def compare_plainly(cls: Any, slots: tuple[str, ...]) -> None:
-    """Let the values of a class be equal, and hashed, by what is in some slots."""
+    """Install `__eq__` and `__hash__` methods on `cls` that use the fields in `slots`."""
     if len(slots) not in (2, 3):
         fields = attrgetter(*slots)
         cls.__eq__ = lambda self, other: other.__class__ is cls and fields(self) == fields(other)
         cls.__hash__ = lambda self: hash(fields(self))
         return
-    # Most such keys are places. To name the slots takes half the time of `attrgetter`; and to
-    # rename them in code that is there, a hundredth of the time of compiling.
+    # Most such keys are coordinates. Direct attribute access is twice as fast as `attrgetter`, and
+    # renaming the attributes in a template's code is 100 times faster than compiling new code.
     names = dict(zip("abc", slots, strict=False))
     cls.__eq__, cls.__hash__ = methods = _of_two(cls) if len(slots) == 2 else _of_three(cls)
     for method in methods:

@@ -1,8 +1,8 @@
 """Arithmetic and number parsing, where Mesh and Python differ.
 
-An Int is a Python int within 64 bits, two's complement: results outside are wrapped. A
-Float is a Python float whose operations never fail. Emitted code calls these only where
-it cannot prove that Python's operator gives the same result.
+An Int is a Python int that wraps around to 64-bit two's complement. A Float is a Python float whose
+operations never raise. Generated code calls these functions only where the compiler cannot prove
+that Python's operator has the same result.
 """
 
 from __future__ import annotations
@@ -28,15 +28,17 @@ _SHORT_NUMBERS: dict[str, int] = {}
 
 
 def wrap(number: int) -> int:
-    """`number` modulo 2^64, as a signed 64-bit value."""
+    """Return `number` modulo 2^64, as a signed 64-bit value."""
     if INT_MIN <= number <= INT_MAX:
         return number
     return ((number + _TWO_63) & _MASK_64) - _TWO_63
 
 
 def divide(a: int, b: int) -> int:
-    """Int `a / b`, truncated towards zero. The least Int divided by -1 wraps to itself.
-    Raises ZeroDivisionError."""
+    """Return the Int quotient `a / b`, truncated towards zero.
+
+    `INT_MIN / -1` wraps to `INT_MIN`. Raises ZeroDivisionError.
+    """
     if (a ^ b) < 0:
         return -(-a // b)
     quotient = a // b
@@ -44,7 +46,7 @@ def divide(a: int, b: int) -> int:
 
 
 def remainder(a: int, b: int) -> int:
-    """Int `a % b`, with the sign of `a`. Raises ZeroDivisionError."""
+    """Return the Int remainder `a % b`, with the sign of `a`. Raises ZeroDivisionError."""
     rest = a % b
     if rest and (a ^ b) < 0:
         return rest - b
@@ -52,7 +54,7 @@ def remainder(a: int, b: int) -> int:
 
 
 def float_divide(a: float, b: float) -> float:
-    """Float `a / b`: an infinity or NaN where `b` is zero."""
+    """Return the Float quotient `a / b`, which is an infinity or NaN if `b` is zero."""
     if b:
         return a / b
     if a != a or not a:
@@ -61,8 +63,10 @@ def float_divide(a: float, b: float) -> float:
 
 
 class ZeroDivisor:
-    """Stands for a Float that is zero, by which Python does not divide:
-    `a / (b or ZeroDivisor(b))`."""
+    """A stand-in for a Float divisor of zero, for which Python would raise.
+
+    Generated code computes `a / (b or ZeroDivisor(b))`.
+    """
 
     __slots__ = ("_zero",)
 
@@ -74,7 +78,7 @@ class ZeroDivisor:
 
 
 def float_remainder(a: float, b: float) -> float:
-    """Float `a % b`, C's fmod: NaN for an infinite `a` or a zero `b`."""
+    """Return the Float remainder `a % b` like C's `fmod`: NaN if `a` is infinite or `b` is zero."""
     try:
         return math.fmod(a, b)
     except ValueError:
@@ -82,7 +86,7 @@ def float_remainder(a: float, b: float) -> float:
 
 
 def not_equal_float(a: float, b: float) -> bool:
-    """Float `a != b`: "ordered and different", hence false with a NaN."""
+    """Return `a != b` for Floats. The comparison is ordered, so it is false for NaN."""
     return a < b or a > b
 
 
@@ -102,7 +106,7 @@ def parsed_int(text: str) -> int | None:
             return _SHORT_NUMBERS.setdefault(text, int(text))
     elif len(text) < 19 and text.isascii() and text.isdigit():
         return int(text)
-    # Most texts that are no numbers begin with a letter.
+    # Fast path: most non-numeric strings start with a letter.
     return None if ":" <= text < "\x85" else parse_int(stripped(text, WHITE_SPACE))
 
 
@@ -124,7 +128,8 @@ def parse_int(text: str) -> int | None:
 
 def parsed_float(text: str) -> float | None:
     """Parse a Float, ignoring surrounding whitespace. Return None if invalid or too large."""
-    # `float` takes more than Mesh: foreign digits, underscores, and control characters as blanks.
+    # Unlike Mesh, `float` accepts non-ASCII digits, underscores, and control characters as
+    # whitespace.
     if not (text.isascii() and text.isprintable()):
         text = stripped(text, WHITE_SPACE)
         if not (text.isascii() and text.isprintable()):

@@ -1,10 +1,13 @@
-"""The failure of a Mesh program."""
+"""The exceptions for panics and startup failures."""
 
 from __future__ import annotations
 
 
 class Panic(Exception):
-    """Ends the running process; `message` is the text after `Mesh panic at FILE:LINE: `."""
+    """A panic, which crashes the running process.
+
+    `message` is the text after `Mesh panic at FILE:LINE: `.
+    """
 
     def __init__(self, message: str) -> None:
         super().__init__(message)

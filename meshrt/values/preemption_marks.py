@@ -1,21 +1,22 @@
-"""Functions of the library through which a process may be interrupted, though not in them.
+"""Decorators that mark where runtime functions may be preempted.
 
-A process that computes is pre-empted where the program's own code runs, and the stack below may
-be of emitted code and of the library (`meshrt.process.scheduling.preemption`). The program's
-`impl Eq`, `Hash` and the like, and its callbacks, may run for ever, or wait, so nothing that calls
-one may hold up the other processes. A module none of whose changes another process can see says
-`__mesh_preemptible__ = True`. In the others, a function that calls the program's code is
-`preemptible_in_callback` if
+A CPU-bound process is preempted while it runs user code, and the stack below may contain both
+generated code and runtime functions (`meshrt.process.scheduling.preemption`). Callbacks and impls
+of traits such as `Eq` and `Hash` may block or run forever, so their callers must not prevent other
+processes from running.
 
-* it has changed nothing by then, or only what nobody else has: another process may use the same
-  values meanwhile, and the call may end with an exit signal;
-* what it has read of shared state it still knows to be true afterwards, or reads it again.
+A module that never exposes intermediate state to other processes sets `__mesh_preemptible__ =
+True`. In any other module, a function that calls user code is `preemptible_in_callback` if it meets
+two conditions:
 
-Where such a function works for long itself, and both holds at every step of it, it is
-`preemptible`.
+* At the call, it has not modified any shared state. Another process may use the same values during
+  the call, and an exit signal may abort the call.
+* After the call, any shared state that it has read is still valid or is read again.
 
-A function that calls the program's code through such a function only is
-`preemptible_passthrough`: it may be interrupted there, but not where it does its own work.
+A long-running function that meets both conditions at every step is `preemptible`.
+
+A function that reaches user code only through such functions is `preemptible_passthrough`. It may
+be preempted inside those calls, but not in its own code.
 """
 
 from __future__ import annotations
@@ -34,35 +35,38 @@ PREEMPTIBLE: Final[set[CodeType]] = set()
 
 
 def preemptible_in_callback(function: F) -> F:
-    """Mark a function as one that may be interrupted while it calls the program's code."""
+    """Mark a function as preemptible while it calls user code."""
     PREEMPTIBLE_IN_CALLBACK.add(function.__code__)
     return function
 
 
 def preemptible(function: F) -> F:
-    """Mark a function as one that may be interrupted anywhere."""
+    """Mark a function as preemptible at any point."""
     PREEMPTIBLE.add(function.__code__)
     return preemptible_in_callback(function)
 
 
 FOREIGN: Final[set[CodeType]] = set()
-"""The functions that the compiler has made of declarations of Python code. They have no line of
-their own in reports, and a process is not left in the middle of the Python code that
-they call."""
+"""The code of the wrappers that the compiler generates for declarations of Python functions.
+
+Stack traces omit them, and a process is not preempted inside the Python code that they call.
+"""
 
 
 CALLS_IN_PLACE: Final[list[None]] = []
-"""An item for each function of the program that Python code is calling in place."""
+"""One item for each active, direct call from Python code to a Mesh function."""
 
 
 def foreign(function: F) -> F:
-    """Mark the function that stands for a declaration of Python code."""
+    """Mark the generated wrapper for a declared Python function."""
     FOREIGN.add(function.__code__)
     return function
 
 
 def preemptible_passthrough(function: F) -> F:
-    """Mark a function as one that may be interrupted while it calls a function that is
-    `preemptible_in_callback` or `preemptible_passthrough`."""
+    """Mark a function as preemptible only inside its calls of other marked functions.
+
+    Those are the functions that are `preemptible_in_callback` or `preemptible_passthrough`.
+    """
     PREEMPTIBLE_PASSTHROUGH.add(function.__code__)
     return function

@@ -11,7 +11,7 @@ if TYPE_CHECKING:
     from types import FrameType
     from typing import Any
 
-# The library modules that use values as keys of Python dicts and sets.
+# The runtime modules that use values as keys of Python dicts and sets.
 _HASHING = ("meshrt.values.", *(f"meshrt.std.{name}" for name in ("iter", "list", "map", "set")))
 
 # The number of values that `_holds_object` examines.
@@ -19,10 +19,12 @@ _SEARCH_LIMIT = 10_000
 
 
 def object_panic(operation: str, value: object, failure: Exception) -> Exception:
-    """Return the exception to raise when `operation` on the Python object `value` raised `failure`.
+    """Return the exception to raise when `operation` on the Python object `value` raised
+    `failure`.
 
-    As a panic, it cannot pass for a failure of Mesh itself, and a `StopIteration` cannot end a loop
-    of the library."""
+    Converting it to a panic ensures that it is not reported as an internal error, and that a
+    `StopIteration` does not silently terminate a loop in the runtime.
+    """
     if isinstance(failure, Panic | RecursionError | MemoryError):
         return failure
     cause = f"{type(failure).__name__}: {failure}"
@@ -36,15 +38,16 @@ def object_text(value: object) -> str:
     try:
         return str(value)
     except Exception as failure:
-        raise object_panic("printing", value, failure)  # noqa: B904 - it has its cause
+        raise object_panic("printing", value, failure)  # noqa: B904 - the cause is already set
 
 
 def is_from_key(failure: BaseException, frames: list[FrameType]) -> bool:
-    """Return whether `failure` comes from a Python object that the library used as a key.
+    """Return whether `failure` comes from a Python object that the runtime used as a key.
 
-    `frames` are those below the innermost emitted frame. A dict calls `__hash__` and `__eq__` in
-    too many places to guard each, and methods written in C leave no frame. So this function looks
-    for such an object among the variables of the library."""
+    `frames` are those below the innermost frame of generated code. Dicts call `__hash__` and
+    `__eq__` too often to guard each call, and methods written in C leave no frame. This function
+    therefore searches the local variables of the runtime's frames for such an object.
+    """
     if "meshrt.python" not in sys.modules:
         return False
     library = [f for f in frames if str(f.f_globals.get("__name__")).startswith(_HASHING)]

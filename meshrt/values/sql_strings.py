@@ -1,15 +1,15 @@
-"""The Strings that stand for SQL's NULL, empty text and binary data.
+"""Special Strings that represent SQL's NULL, empty text and binary data.
 
 Rows are `Map<String, String>` and parameters are `List<String>`, so these values have to be
-Strings. They behave as their text everywhere, except that the database drivers and `deriving(Row)`
-recognize them. A String that is computed from one of them is plain text.
+Strings. They behave like ordinary Strings, except that the database drivers and `deriving(Row)`
+recognize them. A String that is computed from one of them loses the special meaning.
 """
 
 from __future__ import annotations
 
 
 class SqlString(str):
-    """A String that means more than its text to a database."""
+    """A String with a special meaning for the database drivers."""
 
     __slots__ = ()
 
@@ -36,8 +36,11 @@ class _Empty(SqlString):
 
 
 EMPTY = _Empty()
-"""An empty text that a database returned. `deriving(Row)` reads it as `Some("")`, whereas a plain
-`""`, such as a blank cell of a CSV file, is `None`."""
+"""An empty string that a database returned.
+
+`deriving(Row)` reads it as `Some("")`, whereas an ordinary `""`, such as an empty cell of a CSV
+file, becomes `None`.
+"""
 
 
 class Blob(SqlString):

@@ -1,19 +1,17 @@
-"""Equality, order and hashing by structure, for values of any depth.
+"""Structural equality, ordering and hashing for values of any depth.
 
-Every composite value is taken apart through two attributes of its class:
+The class of every composite value provides two methods:
 
 `mesh_parts(value)`
-    the values it consists of, in order: fields, payload, elements.
+    Return the value's fields, payload or elements, in order.
 `mesh_pairs(a, b)`
-    for two values of that class, the pairs of parts that have to be equal for `a` and `b`
-    to be equal, or None when they differ whatever the parts are. A user's `impl Eq`
-    replaces it.
+    Return the pairs of parts that must be equal for `a` and `b` to be equal, or None if the values
+    differ regardless of their parts. A user's `impl Eq` replaces this method.
 
-The walks below keep their own stack, so that a list of 100,000 nested nodes needs no more
-of Python's stack (nor of C's) than a pair. Classes without these attributes, such as
-process identifiers, are compared with Python's own operators.
+The traversals use explicit stacks, so 100,000 nested nodes need no more Python or C stack than a
+pair. Classes without these methods, such as pids, are compared with Python's operators.
 
-NaN is equal to nothing, not even to itself; hence there is no shortcut by identity.
+NaN is not equal to itself, so identical objects cannot be assumed to be equal.
 """
 
 from __future__ import annotations
@@ -30,21 +28,24 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
-# Classes of the program with an `impl` of Eq or Hash. Where there are none, nothing that hashes or
-# compares by structure calls the program's code.
+# The user classes with an `impl` of Eq or Hash. While this set is empty, structural hashing and
+# equality never call user code.
 OWN_EQUALITY: set[type] = set()
 
-# Classes whose values are hashed and compared without code of the program: built-in ones, those of
-# the program that emitted code has for plain keys, and those from elsewhere that `is_computed` has
-# met. Floats are such too, but NaN needs care.
+# The classes whose hashing and equality never call user code: built-in classes, user classes marked
+# `mesh_plain`, and external classes that `is_computed` has seen. `float` is omitted because NaN
+# needs special handling.
 PLAIN: set[type] = {int, str, bool, bytes, NoneType, Atom}
 
 LEAVES = frozenset({int, str, float, bool, bytes, NoneType, Atom})
 
 
 def is_computed(value: Any) -> bool:
-    """Whether to hash the value or to compare it may take code of the program, for all that can be
-    told without looking at every part; in a program that has such code."""
+    """Return whether hashing or comparing `value` may call user code.
+
+    The check is conservative and does not inspect every part. It assumes that `OWN_EQUALITY` is not
+    empty.
+    """
     cls = value.__class__
     if cls is tuple:
         for part in value:  # noqa: SIM110 - a generator takes twice as long
@@ -54,14 +55,16 @@ def is_computed(value: Any) -> bool:
     if hasattr(cls, "mesh_pairs"):
         return True
     if cls is not float:
-        # Its own hash and equality are code that is not pre-empted, and short.
+        # This class's own hashing and equality are short and are never preempted.
         PLAIN.add(cls)
     return False
 
 
 def distinct(key: Any) -> Any:
-    """The key as Python's dict may have it: of every NaN a copy of its own, because a dict
-    takes identical keys as equal."""
+    """Return `key`, or a new NaN object if it is NaN.
+
+    A dict treats identical objects as equal, so each NaN key must be a distinct object.
+    """
     return float("nan") if key.__class__ is float and key != key else key
 
 
@@ -89,7 +92,7 @@ def equal(a: Any, b: Any) -> bool:
                     if a == b:
                         continue
                 except Exception as failure:
-                    raise object_panic("comparing", a, failure)  # noqa: B904 - it has its cause
+                    raise object_panic("comparing", a, failure)  # noqa: B904 - the cause is already set
                 return False
             pairs = pairs_of(a, b)
             if pairs is None:
@@ -106,8 +109,10 @@ def equal(a: Any, b: Any) -> bool:
 
 
 def structural_hash(value: Any) -> int:
-    """A hash for Python's dict that agrees with `equal`: of the flattened parts, with the
-    classes and sizes between them."""
+    """Return a hash for Python's dict that is consistent with `equal`.
+
+    It hashes the flattened parts, interleaved with the class and size of each composite.
+    """
     flat: list[Any] = []
     stack = [value]
     while stack:
@@ -129,7 +134,7 @@ def structural_hash(value: Any) -> int:
         flat.append(len(parts))
         for index, part in enumerate(parts):
             if part.__class__ not in LEAVES:
-                # the parts that follow wait on the stack, below this one
+                # Push this part and the remaining ones in reverse, so that they pop in order.
                 stack.extend(parts[: index - len(parts) - 1 : -1] if index else parts[::-1])
                 break
             flat.append(part)
@@ -137,9 +142,12 @@ def structural_hash(value: Any) -> int:
 
 
 def order(a: Any, b: Any) -> int:
-    """-1, 0 or 1. Structs, tuples and lists are lexicographic (a proper prefix is
-    smaller), variants go by declaration, then payload. A NaN on either side gives 1:
-    it is neither less nor equal."""
+    """Compare two values and return -1, 0 or 1.
+
+    Structs, tuples and lists are ordered lexicographically, with a proper prefix first. Variants
+    are ordered by declaration and then by payload. A NaN on either side returns 1, because it is
+    neither less nor equal.
+    """
     stack: list[tuple[Any, Any]] = [(a, b)]
     while stack:
         a, b = stack.pop()
@@ -168,7 +176,7 @@ def order(a: Any, b: Any) -> int:
             if cls is not b.__class__:
                 return -1 if a.mesh_tag < b.mesh_tag else 1
             left, right = parts_of(a), parts_of(b)
-        # Leading parts that decide at once spare us the stack.
+        # Compare leading leaves directly, which often decides without using the stack.
         pending = min(len(left), len(right))
         if len(left) != len(right):
             stack.append((len(left), len(right)))
@@ -192,10 +200,13 @@ def _foreign_order(a: Any, b: Any) -> int:
             return 0
         return -1 if a < b else 1
     except Exception as failure:
-        raise object_panic("ordering", a, failure)  # noqa: B904 - it has its cause
+        raise object_panic("ordering", a, failure)  # noqa: B904 - the cause is already set
 
 
 def less(a: Any, b: Any) -> bool:
-    """Mesh `a < b`. The other comparisons are `less(b, a)`, `not less(b, a)` and
-    `not less(a, b)`; Floats compare with Python's operators, where NaN is concerned."""
+    """Return Mesh's `a < b`.
+
+    The operators `>`, `<=` and `>=` are `less(b, a)`, `not less(b, a)` and `not less(a, b)`. Floats
+    use Python's operators instead, because of NaN.
+    """
     return order(a, b) < 0

@@ -1,11 +1,11 @@
-"""The text forms of values: `display` for interpolation, `inspect` for Debug.
+"""Conversion of values to strings: `display` for interpolation, and `inspect` for Debug.
 
-A composite value is laid out as a flat list of values to be displayed one after another:
-since a string displays as itself, the punctuation is strings. `mesh_tokens(value)` of its
-class gives that list. The walk keeps its own stack, so depth is no matter.
+The method `mesh_tokens(value)` expands a composite value into a flat list of values to display in
+order. Punctuation is represented by strings, which display as themselves. The traversal uses an
+explicit stack, so it handles any depth.
 
-`mesh_display(value)` of a class comes first: a user's `impl Display`, or the text form of
-a class that this package does not know, such as a process identifier.
+A class's `mesh_display(value)` takes precedence. It comes from a user's `impl Display`, or from a
+class outside this package, such as a pid.
 """
 
 from __future__ import annotations
@@ -31,8 +31,10 @@ WHITE_SPACE = (
 
 
 def float_text(number: float) -> str:
-    """The shortest decimal that reads back as `number`, without exponent and without a
-    trailing `.0`; `NaN`, `inf`, `-inf`, `-0`."""
+    """Return the shortest decimal string that parses back to `number`.
+
+    It has no exponent and no trailing `.0`. The special values are `NaN`, `inf`, `-inf` and `-0`.
+    """
     text = repr(number)
     if text[-2:] == ".0":
         return text[:-2]
@@ -75,7 +77,7 @@ _LEAF_TEXT: dict[type, Callable[[Any], str]] = {
 
 
 def display(value: Any) -> str:
-    """The text of `value` inside an interpolation."""
+    """Convert a value to a string, as string interpolation does."""
     cls = value.__class__
     if cls is str:
         text: str = value
@@ -87,7 +89,7 @@ def display(value: Any) -> str:
 
 
 def inspect(value: Any) -> str:
-    """The Debug text: a string in quotes, a struct with the names of its fields."""
+    """Return the Debug representation, which quotes a string and names a struct's fields."""
     cls = value.__class__
     if cls is str:
         return f'"{value}"'
@@ -132,12 +134,12 @@ def _opaque_text(value: Any) -> str:
     name = getattr(value, "__name__", "<lambda>" if is_ours else None) if callable(value) else None
     if name is not None:
         return f"#Function<{'closure' if name == '<lambda>' else name}>"
-    # An object of Python's has its own text.
+    # A Python object uses its own `str`.
     return f"#{value.__class__.__name__}" if is_ours else object_text(value)
 
 
 def separated(opening: str, values: Any, closing: str) -> list[Any]:
-    """Tokens of `values` between commas."""
+    """Return the tokens for comma-separated `values` between `opening` and `closing`."""
     tokens: list[Any] = [", "] * (2 * len(values) + 1)
     tokens[1::2] = values
     tokens[0] = opening

@@ -1,7 +1,7 @@
-"""Long calls into C code, cut into pieces between which other processes can go on.
+"""Bulk operations that run in chunks, so that the process can be preempted in between.
 
-The interpreter is held up while C code works on a list, a second for sorting two million Ints. What
-is shorter than two pieces is done at once.
+No other process can run during a call into C code, and sorting two million Ints takes a second. An
+input of up to two chunks is processed in a single call.
 """
 
 from __future__ import annotations
@@ -16,13 +16,13 @@ if TYPE_CHECKING:
 __mesh_preemptible__ = True
 
 PIECE = 1 << 15
-"""Elements in a piece: a few milliseconds."""
+"""The number of elements in a chunk, which takes a few milliseconds to process."""
 
 _STEP = 1 << 8
 
 
 def listed(items: Iterable[Any], length: int) -> list[Any]:
-    """`list(items)`; there are about `length` of them."""
+    """Return `list(items)`. `length` is the approximate number of items."""
     if length <= 2 * PIECE:
         return list(items)
     result: list[Any] = []
@@ -33,14 +33,14 @@ def listed(items: Iterable[Any], length: int) -> list[Any]:
 
 
 def mapped(pairs: Iterable[tuple[Any, Any]], length: int) -> dict[Any, Any]:
-    """`dict(pairs)`; there are `length` of them."""
+    """Return `dict(pairs)`. `length` is the number of pairs."""
     return dict(pairs) if length <= 2 * PIECE else updated({}, pairs, length)
 
 
 def updated(
     result: dict[Any, Any], pairs: Iterable[tuple[Any, Any]], length: int
 ) -> dict[Any, Any]:
-    """`result` after `result.update(pairs)`; there are `length` of them."""
+    """Call `result.update(pairs)` and return `result`. `length` is the number of pairs."""
     left = iter(pairs)
     for _ in range(0, length, PIECE):
         result.update(islice(left, PIECE))
@@ -48,7 +48,7 @@ def updated(
 
 
 def keyed(keys: Sequence[Any]) -> dict[Any, None]:
-    """`dict.fromkeys(keys)`."""
+    """Return `dict.fromkeys(keys)`."""
     if len(keys) <= 2 * PIECE:
         return dict.fromkeys(keys)
     result: dict[Any, None] = {}
@@ -116,27 +116,27 @@ def stripped(text: str, characters: str) -> str:
 
 
 def sorted_in_pieces(values: Sequence[Any], key: Callable[[Any], Any] | None = None) -> list[Any]:
-    """`sorted(values, key=key)`, for keys that C code compares.
+    """Return `sorted(values, key=key)`, for keys that Python compares natively.
 
-    A long list is sorted like a large pile of cards: in handfuls; then bounds are chosen that cut
-    the whole into parts of about that size, and what lies between two of them is taken from all
-    handfuls and sorted together, which is quick, since each has it in order already.
+    A long list uses a sample sort. Each chunk is sorted separately. Pivots sampled from the sorted
+    chunks then divide the values into buckets of about one chunk each. Sorting a bucket is fast,
+    because it consists of runs that are already sorted.
     """
     if len(values) <= 2 * PIECE:
         return sorted(values, key=key)
-    from bisect import bisect_left  # Not at the top: most programs have no such lists.
+    from bisect import bisect_left  # Imported late: most programs have no such lists.
 
-    handfuls = [sorted(values[at : at + PIECE], key=key) for at in range(0, len(values), PIECE)]
-    sample = [value for handful in handfuls for value in handful[::_STEP]]
+    runs = [sorted(values[at : at + PIECE], key=key) for at in range(0, len(values), PIECE)]
+    sample = [value for run in runs for value in run[::_STEP]]
     keys = sorted(sample if key is None else map(key, sample))
-    begins = [0] * len(handfuls)
+    begins = [0] * len(runs)
     result: list[Any] = []
     for bound in [*keys[PIECE // _STEP :: PIECE // _STEP], None]:
         part: list[Any] = []
-        for number, handful in enumerate(handfuls):
+        for number, run in enumerate(runs):
             begin = begins[number]
-            end = len(handful) if bound is None else bisect_left(handful, bound, begin, key=key)
-            part += handful[begin:end]
+            end = len(run) if bound is None else bisect_left(run, bound, begin, key=key)
+            part += run[begin:end]
             begins[number] = end
         part.sort(key=key)
         result += part

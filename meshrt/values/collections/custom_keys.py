@@ -1,14 +1,14 @@
-"""What stands in a table's dict for keys that are *computed*
-(`meshrt.values.collections.persistent_dict`): to hash them and to compare them may take code of the
-program, which may run for long, or wait.
+"""Handles for map keys with user-defined hashing or equality.
 
-A token is equal to itself alone, so changes and moves of the dict call nothing. To find a computed
-key in a version is a matter of three steps: the key is hashed; the tokens with that hash in the
-version are written down; their keys are compared with the key. What comes of it is true for good,
-because no version ever changes, so others may use the dict, and take it over, during the first step
-and the last.
+Hashing or comparing such a *computed* key may call user code, which can run for a long time or
+block. The dict in a `PersistentDict` therefore stores a `KeyHandle` (a token) instead of the key. A
+token equals only itself, so dict operations never call user code.
 
-Most programs have no such keys, so the table imports this module when it meets the first.
+A lookup has three steps: hash the key, collect this version's tokens with that hash, and compare
+their keys with the key. Versions are immutable, so the result stays valid even if other processes
+use or reroot the dict during the first or last step.
+
+Most programs have no computed keys, so this module is imported on first use.
 """
 
 from __future__ import annotations
@@ -18,11 +18,11 @@ if TYPE_CHECKING:
     from typing import Any, TypeAlias
 
     Tokens: TypeAlias = dict[int, list["KeyHandle"]]
-    """By the hash of the key, all that have been in a dict since it was made."""
+    """All tokens that a dict has ever contained, by the hash of their keys."""
 
 
 class KeyHandle:
-    """A computed key that is, or was, in a table."""
+    """The token that represents a computed key in a dict."""
 
     __slots__ = ("key",)
 

@@ -1,12 +1,11 @@
-"""`Iter`: a lazy, single-pass iterator; a mutable cursor over what is still to come.
+"""`Iter`: a lazy, single-pass, mutable iterator.
 
-A cursor is a Python iterator. An adapter pulls from the cursor of its source, so whoever
-uses the source afterwards goes on where the adapter left off, and nothing runs before the
-first pull.
+An `Iter` wraps a Python iterator, its *cursor*. An adapter reads from the cursor of its source, so
+a later use of the source resumes where the adapter stopped. Nothing runs until the first element is
+requested.
 
-Everything that has items can be gone through with Python's `iter`, a program's own types
-too: `implement(…, "Iterable", …)` and `implement(…, "Iterator", …)` see to that. A map is the
-exception, for it has keys, values and pairs: `cursor_of` gives its pairs.
+Python's `iter` works on every Mesh iterable, including user types, for which `implement` installs
+`__iter__`. Maps are the exception: `iter` yields their keys, whereas `cursor_of` yields pairs.
 """
 
 from __future__ import annotations
@@ -20,12 +19,14 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
-# A pull goes through every adapter on the interpreter's C stack (on Python 3.11).
-_DEEPEST = 5000
+# On Python 3.11, reading an element recurses through every adapter on the C stack.
+_MAX_DEPTH = 5000
 
 CURSORS: dict[type, Callable[[Any], Iterator[Any]]] = {}
-"""What gives the cursor where `iter` does not. Maps and sets enter theirs, so that only those load
-them who have one."""
+"""Cursor constructors for the classes that do not use `iter`.
+
+Maps and sets register themselves here, so that this module does not have to import them.
+"""
 
 
 class Iter:
@@ -38,8 +39,8 @@ class Iter:
     def __init__(self, cursor: Iterator[Any], depth: int = 0) -> None:
         self.cursor = cursor
         self.depth = depth
-        if depth > _DEEPEST:
-            raise Panic(f"Iter: more than {_DEEPEST} adapters one upon another")
+        if depth > _MAX_DEPTH:
+            raise Panic(f"Iter: more than {_MAX_DEPTH} nested adapters")
 
     def __iter__(self) -> Iterator[Any]:
         return self.cursor
@@ -49,7 +50,7 @@ class Iter:
 
 
 def cursor_of(value: Any) -> Iterator[Any]:
-    """The cursor of an iterator; of a collection, a new one at its start."""
+    """Return the cursor of an iterator, or a new cursor over a collection."""
     cls = value.__class__
     if cls is Iter:
         cursor: Iterator[Any] = value.cursor
@@ -59,5 +60,5 @@ def cursor_of(value: Any) -> Iterator[Any]:
 
 
 def depth_of(value: Any) -> int:
-    """The number of adapters that a pull from `value` goes through."""
+    """Return the number of adapters between `value` and its original source."""
     return value.depth if value.__class__ is Iter else 0

@@ -45,14 +45,17 @@ if TYPE_CHECKING:
 _SHORT: Final = 128
 FEW: Final = 32
 
-# Elements of these classes agree under Python's list comparison, which takes an object as
-# equal to itself: true of all but NaN.
+# Python's list comparison is correct for elements of these classes. It treats identical objects as
+# equal, which is wrong only for NaN.
 _COMPARED_BY_C = LEAVES - {float}
 
 
 class List:
-    """An immutable Mesh list. Make one with `List.of`, `List.from_iterable` or
-    `List.adopt`. It has no `__init__`, whose call would take as long as all the rest."""
+    """An immutable Mesh list.
+
+    Create it with `List.of`, `List.from_iterable` or `List.adopt`. It has no `__init__`, because
+    calling that would double the cost of construction.
+    """
 
     __slots__ = ("items", "start", "stop")
 
@@ -64,7 +67,7 @@ class List:
 
     @staticmethod
     def of(*items: Any) -> List:
-        """The list of the arguments."""
+        """Return a list of the arguments."""
         return List.adopt(list(items))
 
     @staticmethod
@@ -73,7 +76,7 @@ class List:
 
     @staticmethod
     def adopt(buffer: list[Any]) -> List:
-        """A list over `buffer`, which the caller gives up."""
+        """Return a list that takes ownership of `buffer`. The caller must not use it again."""
         made = List()
         made.items = buffer
         made.start = 0
@@ -120,11 +123,11 @@ class List:
                 return _with_gap([item], items[start:stop])
             items = patched(items, start - 1, item)
         elif not start:
-            return self._behind([item])
+            return self._with_prefix([item])
         elif (slot := items[start - 1]) is GAP:
             items[start - 1] = item
         elif slot is item:
-            pass  # The caller puts back the item that it took off.
+            pass  # The caller is pushing back the item that it just popped.
         elif stop - start <= _SHORT and start > 2:
             # Three more slots are copied, for the item and a small gap.
             items = items[start - 3 : stop]
@@ -133,7 +136,7 @@ class List:
             start = 3
             stop = len(items)
         else:
-            return self._behind([item])
+            return self._with_prefix([item])
         made = List()
         made.items = items
         made.start = start - 1
@@ -166,7 +169,7 @@ class List:
         if size == 1:
             return other.prepend(items[start])
         if 4 * size < count:
-            return other._behind(items[start:stop])
+            return other._with_prefix(items[start:stop])
         added = other.items[other.start : other.stop]
         if items.__class__ is not list or stop != len(items) or start > 64 + 2 * size:
             if size > _SHORT and size > 4 * count and not _may_copy(items, count, size, stop):
@@ -177,18 +180,20 @@ class List:
         return view(items, start, len(items))
 
     def extended(self, added: list[Any]) -> List:
-        """This list with the items of `added` behind it, which the caller gives up."""
+        """Return this list followed by the items of `added`, taking ownership of `added`."""
         return self.concat(List.adopt(added)) if added else self
 
     def prepended(self, added: list[Any]) -> List:
-        """This list with the items of `added` before it, the last one first: as one
-        after the other is put there. The caller gives `added` up."""
+        """Prepend each item of `added` in turn, so that its last item becomes the head.
+
+        This method takes ownership of `added`.
+        """
         if not added:
             return self
         added.reverse()
-        return List.adopt(added) if self.start == self.stop else self._behind(added)
+        return List.adopt(added) if self.start == self.stop else self._with_prefix(added)
 
-    def _behind(self, first: list[Any]) -> List:
+    def _with_prefix(self, first: list[Any]) -> List:
         """Return `first ++ self`, where this list is not empty."""
         items = self.items
         start = self.start
@@ -207,7 +212,7 @@ class List:
                 return view(patched_range(items, start - count, first), start - count, stop)
         return _with_gap(first, items[start:stop])
 
-    # ------------------------------------------------------------------ by the only owner
+    # ------------------------------------------------------------------ in-place updates
     # The compiler has proved that no other code uses this version or its buffer again. An empty
     # list may still be shared. The buffer is a Python list that ends at `stop`, and each method
     # must return such a list. A method therefore calls a persistent operation only to panic or
@@ -267,7 +272,7 @@ class List:
     def concat_in_place(self, other: List) -> List:
         return self.extended_in_place(other.items[other.start : other.stop])
 
-    # `a <> b` where the checker left open whether they are lists or strings.
+    # Implements `a <> b` in generic code, where the operands may be lists or strings.
     __add__ = concat
 
     # ------------------------------------------------------------------ reading
@@ -278,7 +283,7 @@ class List:
     def __bool__(self) -> bool:
         return self.start != self.stop
 
-    @preemptible  # What lies between start and stop does not change.
+    @preemptible  # The slots between `start` and `stop` never change.
     def __iter__(self) -> Iterator[Any]:
         start, stop = self.start, self.stop
         if stop - start <= _SHORT:
@@ -301,8 +306,10 @@ class List:
         return False
 
     def __getitem__(self, index: Any) -> Any:
-        """For Python code: the item at `index`, which may count from the end, or a slice as a
-        Python list. Raises IndexError if there is no such item."""
+        """Return the item at `index`, or a slice as a Python list, for Python callers.
+
+        A negative index counts from the end. Raises IndexError if the index is out of bounds.
+        """
         if index.__class__ is slice:
             return self.to_python()[index]
         at = (self.start if index >= 0 else self.stop) + index
@@ -311,7 +318,7 @@ class List:
         return self.items[at]
 
     def tail(self) -> List:
-        """All but the first item; a panic if there is none."""
+        """Return the list without its first item. Panics if the list is empty."""
         start = self.start
         if start == self.stop:
             raise Panic("List.tail: empty list")
@@ -322,14 +329,16 @@ class List:
         return rest
 
     def take(self, count: int) -> List:
-        """The first `count` items, or fewer where there are not so many. A `FEW` are copied in any
-        case."""
+        """Return at most the first `count` items.
+
+        The result is always a copy if `count` is at most `FEW`.
+        """
         if count >= self.stop - self.start:
             return self if count > FEW else List.adopt(self.items[self.start : self.stop])
         return List.adopt(self.items[self.start : self.start + count]) if count > 0 else EMPTY_LIST
 
     def drop(self, count: int) -> List:
-        """All but the first `count` items."""
+        """Return the list without its first `count` items."""
         if count <= 0:
             return self
         start = self.start + count
@@ -342,7 +351,7 @@ class List:
         return rest
 
     def between(self, first: int, last: int) -> List:
-        """The items from `first` up to, not including, `last`, as far as there are such."""
+        """Return the items from `first` up to, but not including, `last`, clamped to the bounds."""
         start = self.start
         if start + last >= self.stop:
             return self.drop(first)
@@ -353,16 +362,16 @@ class List:
         return List.adopt(self.items[start + first : start + last])
 
     def to_python(self) -> list[Any]:
-        """The items as a new Python list."""
+        """Return the items as a new Python list."""
         items: list[Any] = self.items[self.start : self.stop]
         return items
 
-    # ------------------------------------------------------------------ as a value
+    # ------------------------------------------------------------------ equality, hashing, display
 
     @preemptible_in_callback
     def __eq__(self, other: object) -> bool:
         if other.__class__ is not List:
-            # Python code compares it with its own.
+            # Python code may compare a Mesh list with a Python list.
             return other.__class__ is list and self.to_python() == other
         return equal(self, other)
 
@@ -394,7 +403,7 @@ class List:
                 return () if mine == others else None
             if cls is float:
                 return () if all(map(eq, mine, others)) else None
-        return zip(mine, others)  # noqa: B905 - of one length
+        return zip(mine, others)  # noqa: B905 - same length
 
     @preemptible_in_callback
     def mesh_tokens(self) -> list[Any]:
@@ -406,12 +415,12 @@ class List:
         return separated("[", parts, "]")
 
 
-# CPython finds a function of a class faster than a static method.
+# Unwrap the static method, because CPython looks up an ordinary function faster.
 List.adopt = List.adopt  # type: ignore[method-assign]
 
 
 def view(items: Any, start: int, stop: int) -> List:
-    """The list `items[start:stop]`, which shares the buffer."""
+    """Return the list `items[start:stop]` without copying the buffer."""
     made = List()
     made.items = items
     made.start = start
@@ -432,8 +441,9 @@ def _may_copy(items: Any, added: int, size: int, stop: int) -> bool:
     """Return whether a list that grows by `added` items may move to a new buffer.
 
     The list has `size` items and ends at slot `stop` of `items`. The cost of creating a Python list
-    pays for one copy, which goes to a version that reaches its end. A `GAP` at the end records that
-    copy: no version reaches the end afterwards."""
+    pays for one copy, which only a version that reaches the end of the buffer can claim. Appending
+    a `GAP` records the claim, because no version reaches the end afterwards.
+    """
     if items.__class__ is not list:
         return items.earns_copy(added, size)  # type: ignore[no-any-return]
     if stop != len(items):

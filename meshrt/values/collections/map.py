@@ -1,4 +1,4 @@
-"""`Map`: an immutable map that keeps the order in which keys were put."""
+"""`Map`: an immutable map that preserves insertion order."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 
 class KeyNotFound(Panic, KeyError):
-    """There is nothing under a key."""
+    """The panic for a missing key, which Python code can also catch as a KeyError."""
 
     @staticmethod
     @preemptible_in_callback
@@ -29,37 +29,39 @@ class KeyNotFound(Panic, KeyError):
 
 
 class Map(PersistentDict):
-    """An immutable Mesh map. `Map()` is empty; fill it with `put` or `from_pairs`. `Map(entries)`
-    takes a dict over, whose keys are plain and no Floats."""
+    """An immutable Mesh map.
+
+    `Map()` is empty; build others with `put` or `from_pairs`. `Map(entries)` takes ownership of a
+    dict, which must not have Floats or computed keys as keys.
+    """
 
     __slots__ = ()
 
     mesh_hash: ClassVar[None] = None
 
     @staticmethod
-    @preemptible  # Nobody else has the maps before they are complete.
+    @preemptible  # The maps are not shared until they are complete.
     def alike(keys: Sequence[str], rows: Iterable[Iterable[Any]]) -> list[Map]:
-        """A map for each list of values, all under the same Strings, which differ."""
+        """Return one map for each row of values, all with the same distinct String keys."""
         return [Map(dict(zip(keys, values, strict=True))) for values in rows]
 
     @staticmethod
-    @preemptible  # As above.
+    @preemptible  # The map is not shared until it is complete.
     def of_list(pairs: list[tuple[Any, Any]]) -> Map:
-        """As `from_pairs`, of pairs that are of one static type."""
+        """Create a map like `from_pairs`, but faster, from pairs of the same static type."""
         if not pairs or pairs[0][0].__class__ is str or is_plain(pairs[0][0]):
             return Map(dict(pairs) if len(pairs) <= PIECE else mapped(pairs, len(pairs)))
         return Map.from_pairs(pairs)
 
     @preemptible_in_callback
     def __getitem__(self, key: Any) -> Any:
-        """The value under `key`; a panic if there is none, which Python code may take for its
-        KeyError."""
+        """Return the value for `key`. Raises KeyNotFound if the key is missing."""
         if key.__class__ is str or key.__class__ is int:
-            # Most maps, without another call.
+            # Fast path for the most common key types.
             try:
                 return self.entries[key]  # type: ignore[index]
             except (KeyError, TypeError):
-                # It is not there, or this is an older version.
+                # The key is missing, or this version does not own the dict.
                 pass
         value = self.get(key, ABSENT)
         if value is ABSENT:
@@ -67,11 +69,11 @@ class Map(PersistentDict):
         return value
 
     def with_values(self, values: list[Any]) -> Map:
-        """This map with other values under its keys, in their order."""
+        """Return a map with the same keys and new `values`, which are in key order."""
         return self._fresh(dict(zip(self.ordered(), values, strict=True)))
 
     def __iter__(self) -> Iterator[Any]:
-        """The keys, for Python code. Mesh goes through pairs."""
+        """Iterate over the keys, as Python code expects. Mesh code iterates over pairs."""
         return self.iterate_keys()
 
     def __reduce__(self) -> tuple[Any, ...]:
@@ -80,12 +82,12 @@ class Map(PersistentDict):
     def to_list(self) -> List:
         return List.adopt(self.pairs())
 
-    # ------------------------------------------------------------------ as a value
+    # ------------------------------------------------------------------ equality, hashing, display
 
     @preemptible_in_callback
     def __eq__(self, other: object) -> bool:
         if other.__class__ is not Map:
-            # Python code compares it with its own.
+            # Python code may compare a Mesh map with a dict.
             return other.__class__ is dict and dict(self.pairs()) == other
         return equal(self, other)
 
@@ -95,7 +97,7 @@ class Map(PersistentDict):
 
     @preemptible_in_callback
     def __hash__(self) -> int:
-        """Of the keys only, in any order."""
+        """Hash only the keys, ignoring their order."""
         return hash(frozenset(self.keys()))
 
     def __repr__(self) -> str:
@@ -106,7 +108,7 @@ class Map(PersistentDict):
         if len(self) != len(other):
             return None
         if len(self) <= PIECE and self.is_plain() and are_plain(self.values()):
-            # A copy: to look into the other version may take the dict away from this one.
+            # Copy first, because reading the other version may reroot the shared dict.
             return [] if self.copied() == other.own_entries() else None
         matched = []
         for key, value in self.pairs():

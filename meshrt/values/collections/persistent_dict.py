@@ -1,33 +1,33 @@
-"""`PersistentDict`: an immutable dict that keeps its order, as a version of a shared mutable one.
-`Map` and `Set` are tables.
+"""`PersistentDict`: an ordered, immutable dict whose versions share one mutable dict.
 
-This is Baker's trick ("Shallow binding makes functional arrays fast", 1991) on Python's dict. The
-newest version has the dict; every older version knows the one change that leads back to it from the
-version after it. So `put`, `delete` and `get` on the newest version cost one operation on a
-dict, where a hash trie in Python costs ten, and programs use almost nothing but newest versions. A
-version that is read and does not have the dict takes it over:
+It is the base class of `Map` and `Set`, and an instance is also called a *table*.
 
-* by undoing the changes on the way, each one turned round so that the versions left behind stay
-  reachable;
-* or, when the way is long, or the dict has been moved about for as long as a copy takes, on a copy.
-  Two versions that are used by turns are thereby separated after O(size) work.
+The technique is Baker's rerooting ("Shallow binding makes functional arrays fast", 1991). The
+newest version owns the dict. Every older version stores the one change that restores it from its
+successor. `put`, `delete` and `get` on the newest version therefore cost one dict operation, where
+a hash trie in Python would cost ten, and programs rarely use older versions. When an older version
+is read, it obtains the dict in one of two ways:
 
-A dict is also copied after a number of changes proportional to its size, so that an old version
-that stays alive holds no more than O(size) changes; a small one with every change, which is
-cheaper. Amortised, every operation on a newest version is O(1).
+* It *reroots*: it undoes the changes along the path, and records their inverses so that the other
+  versions stay reachable.
+* If the path is long, or rerooting has already cost as much as a copy, it applies the changes to a
+  copy. Two versions that are used alternately are thus separated after O(size) work.
 
-Undoing a deletion puts the key at the dict's end. Therefore keys are numbered from the first
-deletion on (`UndoLog.places`), and who asks for the order has them sorted first.
+The dict is also copied after a number of changes proportional to its size, so that a surviving old
+version retains at most O(size) changes. A small dict is copied on every change, which is cheaper.
+Every operation on the newest version takes amortized O(1).
 
-Nothing here must be interrupted by another actor that shares the dict, so this module does not
-allow pre-emption. But to hash and to compare keys may take the program's own code (`impl Hash`,
-`impl Eq`), which may run for long, or wait. Such keys are *computed*: the dict has a token for each
-(`meshrt.values.collections.custom_keys`).
+Undoing a deletion puts the key at the end of the dict. From the first deletion on, keys therefore
+get sequence numbers (`UndoLog.places`), and the dict is sorted before it is read in order.
 
-Keys are compared as Mesh compares them; NaN is never equal to a key. A NaN inside a key is found by
-identity, as Python's dict does it: under `(nan, 1)` a map finds what was put there with that same
-tuple, or another one of that same NaN, though `==` says that it is equal to nothing. To look for it
-in every key found makes `get` take 2.2 times as long with tuples.
+This module is not preemptible, because another process may share the dict. However, hashing and
+comparing some keys calls user code (`impl Hash`, `impl Eq`), which can run for a long time or
+block. Such keys are *computed*, and the dict stores a token for each
+(`meshrt.values.collections.custom_keys`). All other keys are *native*.
+
+Keys use Mesh equality, so NaN never matches a key. A NaN nested inside a key matches by identity,
+as in Python's dict: a lookup of `(nan, 1)` finds an entry with the same NaN object, although `==`
+is false. Checking every match for NaN would make `get` 2.2 times slower for tuple keys.
 """
 
 from __future__ import annotations
@@ -53,14 +53,14 @@ if TYPE_CHECKING:
     from meshrt.values.collections.custom_keys import KeyHandle
     from meshrt.values.collections.undo_log import Change
 
-# Up to so many entries are copied with every change: as quick as a change that can be undone.
+# Up to this size, copying the dict on every change is as fast as logging the change.
 _SMALL = 12
 
-# Up to so many are copied for a loop that changes them.
+# Up to this size, the dict is copied immediately for a loop that updates it.
 _SHORT = 128
 
-# How many entries are copied at a time for those who go through a table, at first and at least
-# later.
+# Iteration copies entries in chunks that double from the first size to the second, and then grow in
+# proportion to the number of entries read.
 _FIRST_CHUNK = 64
 _LARGE_CHUNK = 1 << 16
 
@@ -68,16 +68,22 @@ _new = object.__new__
 
 
 class PersistentDict:
-    """An immutable table. The constructor takes over a dict whose keys are plain and no NaN."""
+    """One version of an ordered, immutable dict.
+
+    The constructor takes ownership of a dict whose keys are native and not NaN.
+    """
 
     __slots__ = ("_change", "_next", "_undo_log", "entries")
 
     entries: dict[Any, Any] | None
-    """None in an older version. Emitted code looks plain keys up in it, with no call in between:
-    another process might take the dict away meanwhile. It changes it where it is the only owner of
-    a table that never had other versions."""
+    """The dict, or None if another version owns it.
+
+    Generated code looks up native keys in it directly. No call may occur between reading the
+    attribute and the lookup, because another process could reroot the dict. Generated code also
+    mutates it if it is the only owner of a table that never had other versions.
+    """
     _undo_log: UndoLog | None
-    _next: Any  # Of the same class.
+    _next: Any  # The next version towards the owner of the dict.
     _change: Change
 
     def __init__(self, entries: dict[Any, Any] | None = None) -> None:
@@ -85,9 +91,9 @@ class PersistentDict:
         self._undo_log = None
 
     @classmethod
-    @preemptible  # Nobody else has the table before it is complete.
+    @preemptible  # The table is not shared until it is complete.
     def from_pairs(cls, pairs: Iterable[tuple[Any, Any]]) -> Self:
-        """Later duplicates win, in the place of the first."""
+        """Create a table. A duplicate key gets its last value and its first position."""
         entries: dict[Any, Any] = {}
         left = iter(pairs)
         for key, value in left:
@@ -102,7 +108,7 @@ class PersistentDict:
 
     @preemptible_in_callback
     def _fill(self, pairs: Iterable[tuple[Any, Any]]) -> Self:
-        """This table, which nobody else has yet, changed to have computed keys too."""
+        """Add pairs, which may have computed keys, in place. The table must not be shared yet."""
         entries = self.entries or self.own_entries()
         for key, value in pairs:
             if key.__class__ in PLAIN or not is_computed(key):
@@ -116,7 +122,7 @@ class PersistentDict:
 
     @preemptible_in_callback
     def _find(self, key: Any) -> tuple[int, KeyHandle | None]:
-        """The hash of a computed key, and what stands for it in `entries` if it is there."""
+        """Return the hash of a computed key and its token in `entries`, or None if it is absent."""
         number = hash(key)
         undo_log = self._undo_log
         if undo_log is None or undo_log.tokens is None:
@@ -124,19 +130,21 @@ class PersistentDict:
         bucket = undo_log.tokens.get(number)
         if bucket is not None:
             entries = self.entries or self.own_entries()
-            # What has been found there is true for good, whatever happens to the dict meanwhile.
+            # This snapshot of the tokens stays valid even if the dict is rerooted during a
+            # comparison.
             for token in [token for token in bucket if token in entries]:
                 if token.key is key or token.key == key:
                     return number, token
         return number, None
 
     def _find_among_plain(self, key: Any) -> Any:
-        # A constant that was made before the module with the first such impl was imported.
+        # The table may be a constant that was created before the first Eq or Hash impl was
+        # imported.
         return key if key in self.own_entries() else None
 
     def _token(self, key: Any, number: int) -> KeyHandle:
-        """A new token for a computed key."""
-        # Not at the top, because most programs have no computed keys.
+        """Create and register a token for a computed key whose hash is `number`."""
+        # Imported late, because most programs have no computed keys.
         from meshrt.values.collections.custom_keys import KeyHandle
 
         token = KeyHandle(key)
@@ -173,11 +181,14 @@ class PersistentDict:
     # ------------------------------------------------------------------ versions
 
     def own_entries(self) -> dict[Any, Any]:
-        """The dict of this version, taken over if need be. Computed keys are tokens in it.
-        `entries or own_entries()` is quicker."""
-        return self._taken_over() if self.entries is None else self.entries
+        """Return this version's dict, rerooting it if necessary.
 
-    def _taken_over(self) -> dict[Any, Any]:
+        Computed keys appear as tokens. `entries or own_entries()` is faster than calling this
+        directly.
+        """
+        return self._reroot() if self.entries is None else self.entries
+
+    def _reroot(self) -> dict[Any, Any]:
         path: list[Any] = [self]
         version = self._next
         while version.entries is None:
@@ -200,14 +211,17 @@ class PersistentDict:
             version._next = older
             version.entries = None
             older.entries = entries
-            older._undo_log = undo_log  # Not what it was, if the dict has been copied since.
+            older._undo_log = undo_log  # It differs if the dict has been copied since.
             del older._next, older._change
             version = older
         return entries
 
     def _fresh(self, entries: dict[Any, Any]) -> Self:
-        """The table of a copy of the entries, which may have been changed. It shares nothing, and
-        has no places and no tokens that it does not need."""
+        """Return an independent table for `entries`, a possibly modified copy of this table's
+        dict.
+
+        It has no sequence numbers and only the tokens that it needs.
+        """
         undo_log = self._undo_log
         table = self.__class__(entries)
         if undo_log is not None and undo_log.tokens is not None:
@@ -216,8 +230,10 @@ class PersistentDict:
         return table
 
     def _successor(self, key: Any, value: Any) -> Self:
-        """The version after the change, which it makes: it has the entries from now on. A computed
-        key is given by its token; `value` is ABSENT to delete the key, which is there."""
+        """Apply one change and return the new version, which becomes the owner of the dict.
+
+        Pass a computed key as its token. A `value` of ABSENT deletes the key, which must exist.
+        """
         entries = self.entries or self.own_entries()
         newer = _new(self.__class__)
         undo_log = self._undo_log
@@ -234,14 +250,14 @@ class PersistentDict:
         if value is ABSENT:
             undo_log.number(entries)
         made = undo_log.changes - undo_log.left + 1
-        most = 64 + 2 * len(entries)
-        if made > most:
+        limit = 64 + 2 * len(entries)
+        if made > limit:
             entries = self.copied()
             UndoLog().apply(entries, (key, value, None))
             undo_log.changes = undo_log.left = 0
             return self._fresh(entries)
-        undo_log.changes = most
-        undo_log.left = most - made
+        undo_log.changes = limit
+        undo_log.left = limit - made
         newer.entries = entries
         newer._undo_log = undo_log
         if undo_log.places is None:
@@ -253,12 +269,13 @@ class PersistentDict:
         self.entries = None
         return newer
 
-    # ------------------------------------------------------------------ in a loop
+    # ------------------------------------------------------------------ transient updates in loops
 
     def open(self) -> dict[Any, Any] | TransientMap:
-        """Return a mutable mapping of the entries for a loop. The keys must be plain.
+        """Return a mutable mapping of the entries for a loop. The keys must be native.
 
-        This version stays unchanged. `closed` converts the mapping back to a table."""
+        This version stays unchanged. `closed` converts the mapping back to a table.
+        """
         return self.copied() if len(self) <= _SHORT else TransientMap(self)
 
     @classmethod
@@ -268,14 +285,14 @@ class PersistentDict:
         return entries.table if entries.own is None else cls(entries.own)  # type: ignore[return-value]
 
     def copied(self) -> dict[Any, Any]:
-        """A new dict of the entries. Computed keys are tokens."""
+        """Return an ordered copy of the dict. Computed keys appear as tokens."""
         return self.ordered().copy()
 
-    # ------------------------------------------------------------------ changing
+    # ------------------------------------------------------------------ updates
 
     @preemptible_passthrough
     def put(self, key: Any, value: Any) -> Self:
-        """This table with `value` under `key`, which keeps its place if it is there."""
+        """Return this table with `key` set to `value`. An existing key retains its position."""
         if key.__class__ is float:
             key = distinct(key)
         elif OWN_EQUALITY and key.__class__ not in PLAIN and is_computed(key):
@@ -284,7 +301,7 @@ class PersistentDict:
         entries = self.entries
         if entries is None or undo_log is None or undo_log.places is not None or not undo_log.left:
             return self._successor(key, value)
-        # What that does, without the call and the questions.
+        # The common case of `_successor`, inlined.
         undo_log.left -= 1
         newer = _new(self.__class__)
         newer.entries = entries
@@ -298,7 +315,7 @@ class PersistentDict:
 
     @preemptible_passthrough
     def delete(self, key: Any) -> Self:
-        """This table without `key`."""
+        """Return this table without `key`."""
         if OWN_EQUALITY and key.__class__ not in PLAIN and is_computed(key):
             _, key = self._find(key)
             if key is None:
@@ -311,7 +328,11 @@ class PersistentDict:
 
     @preemptible_in_callback
     def put_in_place(self, key: Any, value: Any = None) -> Self:
-        """`put`, by the only owner of a table whose plain keys never had other versions."""
+        """Apply `put` in place.
+
+        The caller must be the only owner, and a table with native keys must never have had other
+        versions.
+        """
         if OWN_EQUALITY and key.__class__ not in PLAIN and is_computed(key):
             return self._put_computed_in_place(key, value)
         self.entries[distinct(key) if key.__class__ is float else key] = value  # type: ignore[index]
@@ -319,17 +340,19 @@ class PersistentDict:
 
     @preemptible_passthrough
     def delete_in_place(self, key: Any) -> Self:
-        """`delete`, likewise."""
+        """Apply `delete` in place, with the same requirements as `put_in_place`."""
         if OWN_EQUALITY and key.__class__ not in PLAIN and is_computed(key):
             return self.delete(key)
         if key.__class__ is not float or key == key:
             self.entries.pop(key, None)  # type: ignore[union-attr]
         return self
 
-    @preemptible  # What it has read of a table is a copy.
+    @preemptible  # It reads only copies of shared dicts.
     def merge(self, other: Self) -> Self:
-        """Both; `other` wins, its new keys come behind. O(len(other)), and faster where that is
-        most of it."""
+        """Return this table updated with the entries of `other`, with new keys at the end.
+
+        This takes O(len(other)), and uses a faster bulk copy if `other` is relatively large.
+        """
         size = len(self)
         if not size:
             return other
@@ -344,9 +367,9 @@ class PersistentDict:
             merged = merged.put(key, value)
         return merged
 
-    @preemptible  # As above, and nobody else has this one.
+    @preemptible  # It reads only copies of `other`, and this table is not shared.
     def merge_in_place(self, other: Self) -> Self:
-        """`merge`, by the only owner of a table whose plain keys never had other versions."""
+        """Apply `merge` in place, with the same requirements as `put_in_place`."""
         if len(other) <= PIECE and self.is_plain() and other.is_plain():
             self.own_entries().update(other.copied())
         else:
@@ -355,7 +378,7 @@ class PersistentDict:
         return self
 
     def is_plain(self) -> bool:
-        """Whether C code finds the keys, and there are neither Floats nor tokens among them."""
+        """Return whether the keys are Ints, Strings, Bools or tuples of these, and never tokens."""
         entries = self.entries or self.own_entries()
         for key in entries:
             return are_plain((key,)) and (self._undo_log is None or self._undo_log.tokens is None)
@@ -364,21 +387,22 @@ class PersistentDict:
     # ------------------------------------------------------------------ reading
 
     def ordered(self) -> dict[Any, Any]:
-        """The entries, in order of insertion; not to be changed. Computed keys are tokens."""
+        """Return the dict in insertion order, for reading only. Computed keys appear as tokens."""
         entries = self.entries
         if entries is None:
-            entries = self._taken_over()
+            entries = self._reroot()
         undo_log = self._undo_log
         if undo_log is not None and not undo_log.sorted:
             undo_log.sort(entries)
         elif entries.__sizeof__() >> 10 > len(entries):
-            # Nearly all is gone, and to go through a dict takes as long as it has ever been.
+            # Compact a nearly empty dict, because iteration takes time proportional to its peak
+            # size.
             refill(entries, entries.copy())
         return entries
 
     @preemptible_passthrough
     def get(self, key: Any, default: Any = None) -> Any:
-        """The value under `key`, else `default`."""
+        """Return the value for `key`, or `default` if the key is missing."""
         if key.__class__ is float:
             if key != key:
                 return default
@@ -398,12 +422,12 @@ class PersistentDict:
         return len(self.entries or self.own_entries())
 
     def keys(self) -> list[Any]:
-        """The keys in order, as a new Python list."""
+        """Return the keys in order, as a new Python list."""
         keys = list(self.ordered())
-        return keys if self._undo_log is None else self._uncovered(keys)
+        return keys if self._undo_log is None else self._unwrap_tokens(keys)
 
-    def _uncovered(self, keys: list[Any]) -> list[Any]:
-        """The keys themselves in place of their tokens."""
+    def _unwrap_tokens(self, keys: list[Any]) -> list[Any]:
+        """Return `keys` with each token replaced by its key."""
         if self._undo_log is None or self._undo_log.tokens is None:
             return keys
         from meshrt.values.collections.custom_keys import KeyHandle
@@ -411,39 +435,46 @@ class PersistentDict:
         return [key.key if key.__class__ is KeyHandle else key for key in keys]
 
     def chosen(self, other: Self, *, there: bool) -> list[Any]:
-        """The keys that are in the other table, or are not, where both are plain."""
-        # Copied first: to look into one version may take the dict away from the other.
+        """Return the keys that are in `other` if `there`, and otherwise those that are not.
+
+        Both tables must satisfy `is_plain`.
+        """
+        # Copy first, because reading the other version may reroot the shared dict.
         keys = self.keys()
         found = other.own_entries().__contains__
         return list(filter(found, keys) if there else filterfalse(found, keys))
 
     def values(self) -> list[Any]:
-        """The values in order, as a new Python list."""
+        """Return the values in order, as a new Python list."""
         return list(self.ordered().values())
 
     def pairs(self) -> list[tuple[Any, Any]]:
-        """Keys with values in order, as a new Python list."""
+        """Return the key-value pairs in order, as a new Python list."""
         if self._undo_log is None or self._undo_log.tokens is None:
             return list(self.ordered().items())
         return list(zip(self.keys(), self.values(), strict=True))
 
     def items(self) -> Iterator[tuple[Any, Any]]:
-        """Keys with values in order, each pair made when it is asked for: who stops early has
-        copied no more than a little beyond that."""
+        """Iterate lazily over the key-value pairs in order.
+
+        A caller that stops early pays for copying only slightly more than it has read.
+        """
         return chain.from_iterable(self._chunks(True))
 
     def iterate_keys(self) -> Iterator[Any]:
-        """The keys in order, copied as `items` does."""
+        """Iterate lazily over the keys in order, like `items`."""
         return chain.from_iterable(self._chunks(False))
 
     def _chunks(self, pairs: bool) -> Iterator[Iterable[Any]]:
-        """The keys, or the pairs, of more and more entries at a time. The order of a version stays
-        what it is, whatever happens to the dict between two chunks."""
+        """Yield the keys or the pairs in chunks of growing size.
+
+        A version's order is stable even if the dict is rerooted between two chunks.
+        """
         start, count = 0, _FIRST_CHUNK
         while True:
             entries = self.ordered()
             stop = start + count
-            keys = self._uncovered(list(islice(entries, start, stop)))
+            keys = self._unwrap_tokens(list(islice(entries, start, stop)))
             if not keys:
                 return
             if pairs:

@@ -1,4 +1,4 @@
-"""`Queue`: a persistent first-in first-out queue; a `List` whose front is given up."""
+"""`Queue`: a persistent first-in, first-out queue, implemented as a `List`."""
 
 from __future__ import annotations
 
@@ -26,29 +26,29 @@ class Queue:
         self.items = items
 
     def push(self, item: Any) -> Queue:
-        """This queue with `item` at the back."""
+        """Return this queue with `item` at the back."""
         longer = _new(Queue)
         longer.items = self.items.append(item)
         return longer
 
     def front(self) -> Any:
-        """The front of a queue that is not empty."""
+        """Return the front item. The queue must not be empty."""
         items = self.items
         return items.items[items.start]
 
     def rest(self) -> Queue:
-        """All but the front of a queue that is not empty."""
+        """Return the queue without its front item. The queue must not be empty."""
         rest = _new(Queue)
         rest.items = self.items.tail()
         return rest
 
     def push_in_place(self, item: Any) -> Queue:
-        """`push`, by the only owner."""
+        """Apply `push` in place. The caller must be the only owner."""
         self.items = self.items.append_in_place(item)
         return self
 
     def rest_in_place(self) -> Queue:
-        """`rest`, by the only owner."""
+        """Apply `rest` in place. The caller must be the only owner."""
         self.items.start += 1
         return self
 

@@ -13,7 +13,7 @@ __mesh_preemptible__ = True
 
 
 class Range:
-    """`start..stop`; empty when `stop <= start`. Takes no memory however long it is."""
+    """The range `start..stop`, which is empty if `stop <= start`. It uses constant memory."""
 
     __slots__ = ("start", "stop")
 
@@ -24,7 +24,7 @@ class Range:
         self.stop = stop
 
     def size(self) -> int:
-        """How many; as an int of any size, where `len` is bounded."""
+        """Return the number of elements. Unlike `len`, this works beyond `sys.maxsize`."""
         return max(0, self.stop - self.start)
 
     def __len__(self) -> int:

@@ -1,7 +1,6 @@
-"""`Set`: an immutable set that keeps the order in which elements were added.
+"""`Set`: an immutable set that preserves insertion order.
 
-What is shared with other actors is the table's, which sees to its own safety, so this module may be
-interrupted.
+This module is preemptible, because all shared state belongs to `PersistentDict`, which protects it.
 """
 
 from __future__ import annotations
@@ -24,8 +23,11 @@ _put = PersistentDict.put
 
 
 class Set(PersistentDict):
-    """An immutable Mesh set: a table whose values are None. `Set()` is empty; fill it with `add` or
-    `from_iterable`. `Set(entries)` takes a dict over, whose keys are plain and no Floats."""
+    """An immutable Mesh set, stored as a `PersistentDict` whose values are None.
+
+    `Set()` is empty; build others with `add` or `from_iterable`. `Set(entries)` takes ownership of
+    a dict, which must not have Floats or computed keys as keys.
+    """
 
     __slots__ = ()
 
@@ -37,44 +39,44 @@ class Set(PersistentDict):
 
     @staticmethod
     def of_list(items: list[Any]) -> Set:
-        """The set of elements that are of one static type."""
+        """Create a set from items that all have the same static type."""
         return Set(keyed(items)) if are_plain(items) else Set.from_iterable(items)
 
     def put(self, item: Any, value: None = None) -> Set:
-        """This set with `item`, which keeps its place if it is there."""
+        """Return this set with `item` added. An existing item retains its position."""
         return self if self.__contains__(item) else _put(self, item, None)
 
     add = put
 
     def union(self, other: Set) -> Set:
-        """The elements of this set, then the new ones of `other`."""
+        """Return the elements of this set, followed by the new ones of `other`."""
         return self.merge(other)
 
     def intersection(self, other: Set) -> Set:
-        """What is in both, in this set's order."""
+        """Return the elements that are in both sets, in this set's order."""
         if self._compares_quickly(other):
             return Set(dict.fromkeys(self.chosen(other, there=True)))
         return Set.from_iterable([item for item in self if item in other])
 
     def difference(self, other: Set) -> Set:
-        """What is not in `other`, in this set's order."""
+        """Return the elements that are not in `other`, in this set's order."""
         if self._compares_quickly(other):
             return Set(dict.fromkeys(self.chosen(other, there=False)))
         return Set.from_iterable([item for item in self if item not in other])
 
     def _compares_quickly(self, other: Set) -> bool:
-        """Whether C code can look for the elements of this set in the other one, in a moment."""
+        """Return whether one short call into C code can look up all elements in `other`."""
         return len(self) <= PIECE and self.is_plain() and other.is_plain()
 
     def __iter__(self) -> Iterator[Any]:
         return iter(self.keys())
 
     def cursor(self) -> Iterator[Any]:
-        """The elements in order, for those who may stop early."""
+        """Iterate lazily over the elements in order, for a caller that may stop early."""
         return self.iterate_keys()
 
     def to_python(self) -> list[Any]:
-        """The elements in order, as a new Python list."""
+        """Return the elements in order, as a new Python list."""
         return self.keys()
 
     def to_list(self) -> List:
@@ -82,7 +84,7 @@ class Set(PersistentDict):
 
     def __eq__(self, other: object) -> bool:
         if other.__class__ is not Set:
-            # Python code compares it with its own.
+            # Python code may compare a Mesh set with a Python set.
             return isinstance(other, set | frozenset) and frozenset(self.keys()) == other
         return self.mesh_pairs(other) is not None
 
@@ -90,7 +92,7 @@ class Set(PersistentDict):
         return not self == other
 
     def __hash__(self) -> int:
-        """Of the elements, in any order."""
+        """Hash the elements, ignoring their order."""
         return hash(frozenset(self.keys()))
 
     def __reduce__(self) -> tuple[Any, ...]:

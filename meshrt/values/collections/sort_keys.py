@@ -1,8 +1,8 @@
-"""Keys by which C code orders composite values as the language does.
+"""Sort keys that let Python's native comparison order composite values as Mesh does.
 
-To compare two structs by `order` takes a microsecond, and to sort a list takes many comparisons. So
-each value is turned into a Python list once, where that is possible: a struct or a tuple into its
-parts, a variant into the number of its declaration and its payload.
+Comparing two structs with `order` takes a microsecond, and a sort needs many comparisons. Where
+possible, each value is therefore converted to a key once. A struct or tuple becomes the sequence of
+its fields, and a variant becomes its tag followed by its payload.
 """
 
 from __future__ import annotations
@@ -25,21 +25,24 @@ _LEAVES = frozenset({int, str, bool})
 
 _ARITY, _TAG = attrgetter("mesh_arity"), attrgetter("mesh_tag")
 
-# How deep values may be: those of recursive types are larger than what `order` looks at.
+# The maximum nesting depth of a key. For a recursive type, building whole keys would cost more than
+# `order`, which usually reads only a prefix.
 _DEPTH: Final = 4
 
 
 class _NoKey(Exception):
-    """Only `order` can tell."""
+    """A signal that the values have no native sort keys and must be compared with `order`."""
 
 
 def in_c_order(values: list[Any]) -> list[Any] | None:
-    """What C code orders as `order` does the values, which are of one static type: they themselves,
-    or a key for each. None if there is no such thing."""
+    """Return natively comparable keys for values of the same static type, or None if impossible.
+
+    The result is `values` itself if Python already orders them as `order` does.
+    """
     if not values:
         return values
     first = values[0]
-    # Where there is a NaN, the sum is one.
+    # If any value is NaN, the sum is NaN.
     if first.__class__ is float:
         return None if isnan(sum(values)) and any(map(isnan, values)) else values
     if first.__class__ is not tuple:
@@ -55,8 +58,10 @@ def in_c_order(values: list[Any]) -> list[Any] | None:
 
 
 def keys_for(values: list[Any]) -> list[Any] | None:
-    """Keys for values of one static type. None if there is a NaN, an order of the program's own, or
-    much that would have to be looked at."""
+    """Build sort keys for values of the same static type.
+
+    Return None if a value contains NaN, has a user-defined order, or is nested too deeply.
+    """
     try:
         return _keys(values, _DEPTH)
     except _NoKey:
@@ -64,7 +69,7 @@ def keys_for(values: list[Any]) -> list[Any] | None:
 
 
 def _keys(values: list[Any], depth: int) -> list[Any]:
-    """Tuples and structs are taken column by column: most columns are keys as they are."""
+    """Build keys for tuples and structs column by column, since most columns need no conversion."""
     first = values[0]
     cls = first.__class__
     if cls in _LEAVES or (cls is float and not isnan(sum(values))):

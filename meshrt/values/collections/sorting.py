@@ -1,4 +1,4 @@
-"""Lists of one static type in the order of the language."""
+"""Sorting, minimum and maximum in Mesh's order, for values of the same static type."""
 
 from __future__ import annotations
 
@@ -18,14 +18,14 @@ __mesh_preemptible__ = True
 
 
 def ascending(values: list[Any]) -> list[Any]:
-    """The values in a new list, the smallest first."""
+    """Return a new list of the values in ascending order."""
     if len(values) <= 2 * PIECE and values and values[0].__class__ is str:
         return sorted(values)
     return by_keys(values, values)
 
 
 def by_keys(values: list[Any], keys: list[Any]) -> list[Any]:
-    """The values in the order of their keys; those with equal keys stay as they are."""
+    """Return the values, stably sorted by the corresponding elements of `keys`."""
     plain = in_c_order(keys)
     if plain is values:
         return sorted_in_pieces(values)
@@ -35,20 +35,22 @@ def by_keys(values: list[Any], keys: list[Any]) -> list[Any]:
 
 
 def by_plain_keys(values: list[Any], keys: list[Any]) -> list[Any]:
-    """As `by_keys`, for keys that C code compares."""
+    """Sort like `by_keys`, with keys that Python compares natively."""
     if len(values) < 2:
         return values[:]
     if len(values) <= 2 * PIECE:
-        # Python asks for the keys once each, in order.
+        # `sorted` calls the key function once for each value, in order.
         return sorted(values, key=partial(next, iter(keys)))
     return [values[at] for at in sorted_in_pieces(range(len(keys)), keys.__getitem__)]
 
 
 def place_of(choose: Callable[[Any], Any], values: list[Any]) -> int:
-    """Where the first of the least values is if `choose` is `min`, of the greatest if it is `max`.
-    There are values; NaN is passed over."""
+    """Return the index of the first minimum or maximum, as `choose` is `min` or `max`.
+
+    `values` must not be empty. NaN is ignored.
+    """
     if values[0].__class__ is float:
-        # Python passes over a NaN too, unless that comes first.
+        # Python also ignores a NaN, unless it is the first value.
         numbers = values if values[0] == values[0] else [n for n in values if n == n]
         return values.index(choose(numbers)) if numbers else 0
     keys = in_c_order(values)

@@ -1,5 +1,7 @@
-"""What a loop that changes a table has in its place (`PersistentDict.open`): a dict, or this, where
-others have the table too and a copy may cost more than the loop."""
+"""A mutable view of a shared map or set, for use in a loop (`PersistentDict.open`).
+
+Copying a large table up front could cost more than the loop itself.
+"""
 
 from __future__ import annotations
 
@@ -13,8 +15,11 @@ __mesh_preemptible__ = True
 
 
 class TransientMap:
-    """Used like a dict whose keys are plain. The first changes make versions of the table; when
-    there have been so many that a copy costs no more than they did, there is one: `own`."""
+    """A dict-like wrapper for a table with native keys.
+
+    Writes create persistent versions at first. Once they have cost as much as a copy, the entries
+    are copied to `own` and updated in place.
+    """
 
     __slots__ = ("_left", "own", "table")
 
@@ -49,7 +54,7 @@ class TransientMap:
             own.pop(key, default)
 
     def _copy(self) -> dict[Any, Any] | None:
-        """The entries, from now on this loop's own, if there have been enough changes."""
+        """Count a write, and return the private copy, or None if it is too early to create it."""
         self._left -= 1
         if self.own is None and self._left < 0:
             self.own = self.table.copied()

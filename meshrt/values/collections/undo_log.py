@@ -1,5 +1,4 @@
-"""Changes of a dict that versions of a table share, which can be undone
-(`meshrt.values.collections.persistent_dict`)."""
+"""Reversible changes to the dict that the versions of a `PersistentDict` share."""
 
 from __future__ import annotations
 
@@ -10,19 +9,23 @@ if TYPE_CHECKING:
     from meshrt.values.collections.custom_keys import Tokens
 
     Change: TypeAlias = tuple[Any, Any, Any]
-    """This key gets this value, `ABSENT` for none; its place, if it had one."""
+    """A key, its new value or `ABSENT` to delete it, and its former entry in `places` or None."""
 
 ABSENT: Final = type("Absent", (), {"__slots__": ()})()
 
 
 class UndoLog:
-    """What the versions that share a dict have in common.
+    """The bookkeeping that all versions of one dict share.
 
-    `changes` counts them since the dict was made, with those that are `left` before somebody has to
-    ask whether they are too many. `moves` counts the steps between versions. `places` has for each
-    key a number that grows in order of insertion, and the key itself; None while the dict's order
-    is that. `sorted` says whether it still is. `tokens` are those of computed keys, if there are
-    any.
+    Attributes:
+        changes: The number of changes since the dict was created, plus `left`.
+        left: The number of changes that may be applied before the limit is checked again.
+        moves: The number of rerooting steps since the last copy.
+        places: Maps each key to its insertion sequence number and the original key object. None
+            until the first deletion, while the dict's own order is sufficient.
+        next: The next sequence number.
+        sorted: Whether the dict is currently in insertion order.
+        tokens: The tokens of computed keys, or None if the dict has no such keys.
     """
 
     __slots__ = ("changes", "left", "moves", "next", "places", "sorted", "tokens")
@@ -37,7 +40,7 @@ class UndoLog:
         self.tokens = tokens
 
     def number(self, entries: dict[Any, Any]) -> None:
-        """Give the keys their places, if they have none yet."""
+        """Assign sequence numbers to the keys, unless they already have them."""
         if self.places is None:
             self.places = dict(zip(entries, enumerate(entries), strict=True))
             self.next = len(entries)
@@ -62,10 +65,11 @@ class UndoLog:
         return entries.copy(), own
 
     def apply(self, entries: dict[Any, Any], change: Change) -> Change:
-        """Make the change and return its inverse.
+        """Apply a change and return its inverse.
 
         The dict changes in the last step, so a stack overflow or Ctrl-C leaves it as it was. For
-        that reason a deleted key stays in `places` until the dict is next copied."""
+        that reason a deleted key stays in `places` until the dict is next copied.
+        """
         key, value, place = change
         places = self.places
         before = entries.get(key, ABSENT)

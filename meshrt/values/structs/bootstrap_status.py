@@ -1,4 +1,4 @@
-"""`BootstrapStatus`: what `Node.start_from_env` has made of the environment."""
+"""`BootstrapStatus`: the result of `Node.start_from_env`."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from meshrt.values.adt import Struct
 
 
 class BootstrapStatus(Struct):
-    """`mode` is `standalone` (nothing was started) or `cluster`."""
+    """The configuration of this node. `mode` is `cluster`, or `standalone` if no node started."""
 
     __slots__ = ("mode", "node_name", "discovery_seed", "cluster_port")  # noqa: RUF023 - in order
 

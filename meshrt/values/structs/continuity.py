@@ -1,4 +1,4 @@
-"""What `Continuity` tells of clustered work."""
+"""The structs that the `Continuity` functions return."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ _DERIVES = frozenset({"Eq", "Hash", "Display", "Debug"})
 
 
 class ContinuityRecord(Struct):
-    """A piece of work as a node knows it."""
+    """One node's view of the state of a cluster task."""
 
     __slots__ = (
         *("request_key", "payload_hash", "attempt_id", "phase", "result", "ingress_node"),
@@ -28,7 +28,7 @@ class ContinuityRecord(Struct):
 
 
 class ContinuityAuthorityStatus(Struct):
-    """How a node takes part in clustered work."""
+    """The role and replication status of a node."""
 
     __slots__ = ("cluster_role", "promotion_epoch", "replication_health")
 
@@ -43,7 +43,7 @@ class ContinuityAuthorityStatus(Struct):
 
 
 class ContinuitySubmitDecision(Struct):
-    """What has become of a submission."""
+    """The outcome of submitting a task, with the task's record."""
 
     __slots__ = ("outcome", "record")
 

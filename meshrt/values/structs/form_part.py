@@ -6,7 +6,7 @@ from meshrt.values.adt import Struct, Variant
 
 
 class FormPart(Struct):
-    """`filename` is an `Option<String>`, which is `None` for a field that is not a file."""
+    """A part of a form. `filename` is an `Option<String>`, which is `None` unless it is a file."""
 
     __slots__ = ("name", "filename", "content_type", "body")  # noqa: RUF023 - in order
 

@@ -10,7 +10,7 @@ if TYPE_CHECKING:
 
 
 class HttpResponse(Struct):
-    """`headers` is a Map from names in lower case to values."""
+    """A response with a String body. `headers` maps lower-case names to values."""
 
     __slots__ = ("status", "body", "headers")  # noqa: RUF023 - in order
 
