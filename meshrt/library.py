@@ -1,41 +1,23 @@
-"""The one place of a library function: its Python implementation with its Mesh signature.
+"""The registry of standard library functions.
+
+The `mesh` decorator pairs a Python implementation with its Mesh name and signature:
 
     @mesh("String.split", "(String, String) -> List<String>")
     def split(text: str, separator: str) -> List:
-        '''The pieces of `text` between the occurrences of `separator`.'''
+        '''Split a string at every occurrence of `separator`.'''
 
-The checker, the documentation, the language server and lowering all read `LIBRARY`.
-The decorator hands back the function itself, so a call costs nothing extra.
+The type checker, lowering, the language server and `meshc doc` all read `LIBRARY`. The decorator
+returns the function itself, so it adds no call overhead. The docstring is the user's API reference.
+It is displayed as a single paragraph, and its first sentence is the summary.
 
-Signatures are Mesh types; single upper-case letters are type variables; `where T: Eq`
-may follow (`Number` stands for Int or Float). A second arity of a name is registered as
-`Module.function/arity`, as in `List.sort/1`. A function that may suspend is a generator function
-whose first parameter is the running process, and says `suspends=True`. One that needs the scheduler
-(but does not suspend) says `process=True`: a program that uses neither runs without Trio.
+A signature is a Mesh type in which single upper-case letters are type variables. Bounds such as
+`where T: Eq` may follow (`Number` covers Int, Float and Decimal). An overload with a different
+arity is registered as `Module.function/arity`, as in `List.sort/1`.
 
-A function that suspends only so that other processes can go on, such as one that asks a
-database, names the plain function that does the same with `alone=`. A program that uses no
-processes otherwise calls that, and needs no Trio for it.
+Python parameters with a default value follow the parameters of the Mesh signature. The compiler
+fills them in from the bounds: `encode` for `T: ToJson` and `decode` for `T: FromJson`.
 
-A plain function that may have to wait for the world outside, and parks the running process with
-its whole stack then (`meshrt.process.scheduling.parking`), says `parks=True`. It calls no code of
-the program.
-
-One of those that only looks at the world outside, or only takes its time, says `reads=True`
-besides: a guard may call it.
-
-The compiler does not inline a function with `parks=True` unless it also says `total=True`. Such a
-function must return a value for all arguments and have no side effects. Inlining removes its stack
-frame, so the code that it calls must be marked with `parks` too. `total` has no effect on a
-function that does not park.
-
-Parameters with a default are behind those that programs write. The compiler passes what bounds of
-the types ask for: `encode` for `T: ToJson`, `decode` for `T: FromJson` (docs/internals/overview.md,
-"JSON").
-
-`choices` are the names that the last Atom argument may have: the compiler knows them too.
-`literals` are functions for the last arguments, in their order: each is given a text that is
-written out in the program, and says what is wrong with it and what may have been meant, or None.
+See `mesh` for the options.
 """
 
 from __future__ import annotations
@@ -51,12 +33,18 @@ if TYPE_CHECKING:
 
 
 class LibraryFunction:
-    """`name` is `Module.function`, or a bare name for the prelude. `value` is True for
-    constants such as `Math.pi`. `function` is the Python object (`__module__` and
-    `__name__` tell lowering what to import). `alone` is what a program without processes
-    calls instead of one that `suspends`."""
+    """A function or constant of the standard library.
 
-    # Written by hand: importing dataclasses would cost every program 8 ms at its start.
+    Attributes:
+        name: `Module.function`, or a bare name in the prelude.
+        function: The Python implementation, or None for a constant.
+        value: Whether this is a constant, such as `Math.pi`.
+        python_module, python_name: The object that generated code imports.
+
+    The other attributes are the arguments of `mesh`.
+    """
+
+    # Not a dataclass, because importing `dataclasses` would add 8 ms to every program's startup.
     __slots__ = (
         "_documentation",
         "alone",
@@ -114,8 +102,10 @@ class LibraryFunction:
 
     @property
     def heading(self) -> str:
-        """The name with parameters and result: `String.split(text :: String, separator ::
-        String) -> List<String>`."""
+        """The signature with parameter names, as the documentation shows it.
+
+        For example: `String.split(text :: String, separator :: String) -> List<String>`.
+        """
         name = self.name.partition("/")[0]
         code = getattr(self.function, "__code__", None)
         if code is None:
@@ -130,7 +120,7 @@ class LibraryFunction:
 
     @property
     def doc(self) -> str:
-        """All of the documentation, lines joined to paragraphs, without the example."""
+        """The documentation as a single paragraph, without the example."""
         text, _, _ = self._documentation.partition("Example: ")
         return " ".join(text.split())
 
@@ -142,13 +132,13 @@ class LibraryFunction:
 
     @property
     def example(self) -> str:
-        """A Mesh expression of type Bool that is true; empty if there is none."""
+        """A Mesh expression that evaluates to `true`, or `""` if the function has no example."""
         _, _, text = self._documentation.partition("Example: ")
         return " ".join(text.split())
 
 
 def _parameters(signature: str) -> tuple[list[str], str]:
-    """The parameter types of a signature, and what follows their parentheses."""
+    """Split a signature into its parameter types and the text after the parameter list."""
     types: list[str] = []
     depth = 0
     start = 1
@@ -168,12 +158,11 @@ def _parameters(signature: str) -> tuple[list[str], str]:
 LIBRARY: dict[str, LibraryFunction] = {}
 
 PARKS: Final[set[CodeType]] = set()
-"""The code of the functions that say `parks=True`."""
+"""The code objects of the functions that may park the running process."""
 
 
 def parks(function: F) -> F:
-    """Mark a function that Mesh does not know by name, such as the code of an iterator, as one that
-    may park the running process."""
+    """Mark an unregistered function, such as an iterator's body, as able to park the process."""
     PARKS.add(function.__code__)
     return function
 
@@ -191,7 +180,31 @@ def mesh(
     reads: bool = False,
     total: bool = False,
 ) -> Callable[[F], F]:
-    """Register a function of the Mesh library under `name` with its Mesh `signature`."""
+    """Return a decorator that registers a standard library function.
+
+    Args:
+        name: The Mesh name, with `/arity` for an overload.
+        signature: The Mesh type.
+        suspends: The function may suspend. It is a generator whose first parameter is the running
+            process.
+        process: The function needs the scheduler but does not suspend. A program that uses neither
+            kind of function runs without Trio.
+        alone: A blocking equivalent of a function that suspends only to let other processes run,
+            such as a database query. A program that has no other use for processes calls it
+            instead, and does not need Trio.
+        choices: The allowed names of the last Atom argument, which the compiler checks.
+        parks: The function is not a generator, but may park the running process with its whole
+            stack while it waits for I/O (`meshrt.process.scheduling.parking`). It must not call
+            user code.
+        literals: Compile-time checks for the last arguments, in order. Each receives a string
+            literal, and returns an error message with suggestions, or None.
+        reads: The function may wait or read external state, but changes nothing, so a guard may
+            call it.
+        total: The function returns a value for all arguments and has no side effects. The compiler
+            inlines a function with `parks` only if it is also `total`. Inlining removes its stack
+            frame, so the code that it calls must be marked with `parks` too. The option has no
+            effect without `parks`.
+    """
 
     def register(function: F) -> F:
         LIBRARY[name] = LibraryFunction(
@@ -221,7 +234,7 @@ def mesh(
 def mesh_value(
     name: str, signature: str, python_module: str, python_name: str, documentation: str
 ) -> None:
-    """Register a constant of the library."""
+    """Register a constant of the standard library."""
     LIBRARY[name] = LibraryFunction(
         name, signature, None, False, False, True, python_module, python_name, None, documentation
     )

@@ -1,9 +1,9 @@
-"""The one place of a type of the library: its name, its Python classes, what it can do.
+"""The registry of standard library types, with their Python classes and traits.
 
-The checker, the analyses behind it, lowering and `meshc doc` all read `LIBRARY_TYPES`; so a new
-type is an entry here, and its functions in `meshrt.std`. What can be taken apart (structs, sum
-types) is described in `meshc.types.environment.declarations` besides. Running programs do not
-import this.
+The type checker, later analyses, lowering and `meshc doc` all read `LIBRARY_TYPES`. To add a type,
+add an entry here and put its functions in `meshrt.std`. Structs and sum types, which programs can
+destructure, are also declared in `meshc.types.environment.declarations`. Compiled programs do not
+import this module.
 """
 
 from __future__ import annotations
@@ -16,33 +16,34 @@ _ARITHMETIC = _SUMS | {"Div", "Mod"}
 _CURSOR = frozenset({"Iterable", "Iterator"})
 
 SIGNATURE_TRAITS = frozenset({"Number", "Comparison", "Concat", "Data", "JsonKey"})
-"""What only the library asks for: a comparison function gives a `Comparison`, `<>` joins what has
-`Concat`, functions of bytes take `Data`, and a `JsonKey` can be a name in a JSON object."""
+"""Traits that appear only in standard library signatures.
+
+`Comparison` is the result of a comparison function, `Concat` is an operand of `<>`, `Data` is an
+argument that is treated as bytes, and `JsonKey` is a key of a JSON object.
+"""
 
 
 class LibraryType:
-    """A type that no program defines.
+    """A built-in type.
 
-    `classes` are the full names of the Python classes of its values, none where these can be of any
-    class; with `has_subclasses`, also of classes below them. `parameters` are the names of its type
-    parameters, as an `impl` finds them.
-
-    `traits` are those that it has if its parameters have them, those in `SIGNATURE_TRAITS`
-    included; `fixed` are those of them that the language specification names: no `impl` of a
-    program may replace them.
-
-    `is_scalar`: its values have no parts. So Python's operators compare them as Mesh does, and no
-    code of the program has a say in their text or hash.
-
-    `is_receiver`: `x.f()` may mean a function of this type where the type of `x` is a parameter;
-    the running program goes by the class. To make a type one changes what `f` means in programs
-    that there are.
-
-    `unsendable` is what a value is, with its article, if it belongs to its program: it cannot go to
-    another node.
+    Attributes:
+        classes: The qualified names of the Python classes of its values. Empty if a value can have
+            any class.
+        has_subclasses: Whether values can also be instances of subclasses of `classes`.
+        parameters: The names of the type parameters, as an `impl` refers to them.
+        traits: The traits that the type implements if its type arguments do, including those in
+            `SIGNATURE_TRAITS`.
+        fixed: The traits that a user's `impl` must not override.
+        is_scalar: Whether values have no components. Python's operators then compare them as Mesh
+            does, and user code cannot affect their display or hash.
+        is_receiver: Whether `x.f()` can resolve to this type's function when `x` has a generic
+            type. The call then dispatches on the class at run time. Enabling this for another type
+            can change the meaning of existing programs.
+        unsendable: For a type that cannot be sent to another node, the noun phrase for error
+            messages, such as "a router".
     """
 
-    # Written by hand: what dataclasses and typing would make of it takes milliseconds.
+    # Not a dataclass, because `dataclasses` and `typing` would add milliseconds to startup.
     __slots__ = (
         *("classes", "fixed", "has_subclasses", "is_receiver", "is_scalar", "name", "parameters"),
         *("traits", "unsendable"),
@@ -168,7 +169,7 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
             traits=_ORDERED,
             is_receiver=True,
         ),
-        # An iterator is no datum: it changes when it is used.
+        # An iterator lacks the basic traits, because reading it changes it.
         LibraryType(
             "Iter",
             ("meshrt.values.collections.iter.Iter",),
@@ -228,7 +229,7 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
         ),
         LibraryType(
             "SqliteConn",
-            # The second is that of programs without processes.
+            # Programs without processes use the second class.
             ("meshrt.sql.handle.Handle", "meshrt.sql.sqlite.database.Database"),
             unsendable="a database connection",
         ),
@@ -250,20 +251,21 @@ LIBRARY_TYPES: dict[str, LibraryType] = {
                 *("ContinuityRecord", "ContinuityAuthorityStatus", "ContinuitySubmitDecision"),
             )
         ),
-        # An iterator, a query, an SQL expression or a changeset, whichever is wanted.
+        # An untyped handle that is compatible with Iter, Query, Expr and Changeset.
         LibraryType("Ptr", traits=_CURSOR, unsendable="a pointer"),
-        # A column of a loaded row.
+        # A column value of a row from `Repo.preload`.
         LibraryType("Any", traits=_BASIC | {"ToJson"}),
-        # Any object of Python's.
+        # An arbitrary Python object.
         LibraryType("Python", unsendable="a Python object"),
-        # What code gives that never gives anything.
+        # The type of an expression that never returns.
         LibraryType("Never"),
     )
 }
 
 
 def traits_of(name: str) -> list[str]:
-    """What a program can ask of values of the type of that name, for readers; nothing if there is
-    none, only a module."""
+    """Return the user-visible traits of a type for documentation, or `[]` if `name` is not a
+    type.
+    """
     type_ = LIBRARY_TYPES.get(name)
     return sorted(type_.traits - SIGNATURE_TRAITS) if type_ is not None else []

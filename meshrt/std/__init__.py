@@ -1,16 +1,17 @@
 """The Mesh standard library, one file per Mesh module (`string.py` is `String`).
 
-If a module has several files, the docstring of the first one by name describes it.
+`meshc doc` shows the first sentence of a file's docstring as the description of its Mesh module.
+Large modules span several files.
 
-Importing one of the files registers its functions in `meshrt.library.LIBRARY`. An emitted
-program imports only the files it uses; the compiler calls `load()` to register them all.
+Importing a file registers its functions in `meshrt.library.LIBRARY`. A compiled program imports
+only the files that it uses. The compiler calls `load()` to register them all.
 """
 
 from __future__ import annotations
 
 
 def load() -> None:
-    """Import every module of the library."""
+    """Import every module of the standard library."""
     from importlib import import_module
     from pkgutil import iter_modules
 

@@ -1,5 +1,7 @@
-"""`Base64`: RFC 4648, two alphabets. Texts stand for their UTF-8 bytes, so bytes that are not UTF-8
-cannot be decoded here: `Bytes.from_base64` gives them."""
+"""`Base64`: Base64 encoding (RFC 4648) with the standard or the URL-safe alphabet.
+
+Strings are encoded as UTF-8. To decode binary data, use `Bytes.from_base64`.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +23,7 @@ _TO_URL = str.maketrans("+/", "-_")
 
 @mesh("Base64.encode", "(D) -> String where D: Data")
 def encode(data: Data) -> str:
-    """The bytes of a text, or Bytes, in the standard alphabet, padded.
+    """Encode a String or Bytes with the standard alphabet and padding.
 
     Example: Base64.encode("hi?>") == "aGk/Pg=="
     """
@@ -30,7 +32,7 @@ def encode(data: Data) -> str:
 
 @mesh("Base64.encode_url", "(D) -> String where D: Data")
 def encode_url(data: Data) -> str:
-    """The bytes of a text, or Bytes, in the alphabet for URLs, without padding.
+    """Encode a String or Bytes with the URL-safe alphabet and no padding.
 
     Example: Base64.encode_url("hi?>") == "aGk_Pg"
     """
@@ -39,7 +41,9 @@ def encode_url(data: Data) -> str:
 
 @mesh("Base64.decode", "(String) -> Result<String, String>")
 def decode(text: str) -> Variant:
-    """What was encoded in the standard alphabet, padded or not.
+    """Decode standard Base64, with or without padding.
+
+    Returns `Err` if the input is invalid or the result is not UTF-8.
 
     Example: Base64.decode("aGk") == Ok("hi")
     """
@@ -50,7 +54,9 @@ def decode(text: str) -> Variant:
 
 @mesh("Base64.decode_url", "(String) -> Result<String, String>")
 def decode_url(text: str) -> Variant:
-    """What was encoded in the alphabet for URLs, without padding.
+    """Decode URL-safe Base64 without padding.
+
+    Returns `Err` if the input is invalid or padded, or if the result is not UTF-8.
 
     Example: Base64.decode_url("aGk=") == Err("invalid base64")
     """

@@ -1,4 +1,4 @@
-"""Calls that wait for the system: only the calling process does, and failures are values."""
+"""Blocking system calls that park only the calling process and return errors as values."""
 
 from __future__ import annotations
 
@@ -15,8 +15,10 @@ __mesh_preemptible__ = True
 
 
 def attempt(action: Callable[..., Any], *arguments: Any) -> Variant:
-    """`Ok` of what `action(*arguments)` gives, or `Err` with the words of the system. To be called
-    by functions of the library that say `parks=True`."""
+    """Return `Ok(action(*arguments))`, or `Err` with the operating system's message.
+
+    The caller must be a library function that is declared with `parks=True`.
+    """
     try:
         return Ok(OFFLOAD.wait(action, *arguments))
     except (OSError, ValueError) as error:

@@ -1,4 +1,4 @@
-"""`Bytes`: what need not be text. Its text form tells its length: `Bytes(3)`."""
+"""`Bytes`: immutable binary data. A value is displayed with its length only: `Bytes(3)`."""
 
 from __future__ import annotations
 
@@ -15,10 +15,10 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
-# What takes longer than a moment is done aside: zlib writes about 20 MB a second, and reads at most
-# a thousand times as much as it is given.
-_QUICKLY_PACKED = 50_000
-_QUICKLY_UNPACKED = 1000
+# Larger inputs are processed in a thread. zlib compresses about 20 MB per second, and decompression
+# expands its input by a factor of at most 1,000.
+_INLINE_COMPRESS_LIMIT = 50_000
+_INLINE_DECOMPRESS_LIMIT = 1000
 
 _GZIP = 31
 _INVALID_GZIP = "invalid gzip data"
@@ -26,26 +26,27 @@ _INVALID_GZIP = "invalid gzip data"
 # The default limit for decompressed data. Without one, 16 MiB of input can expand to 16 GiB.
 _MAX_UNPACKED = 256 << 20
 
-# zlib copies the input that follows a member, so large pieces would make many members quadratic.
-_INPUT_PIECE = 1 << 14
+# zlib copies the input that follows a gzip member. With large chunks, a file of many members would
+# take quadratic time.
+_INPUT_CHUNK = 1 << 14
 
-# What is in the standard alphabet of Base64 and not in the one for URLs is made invalid.
+# Maps the URL-safe Base64 alphabet to the standard one, and makes a mix of the two invalid.
 _FROM_URL = str.maketrans("-_+/", "+/--")
 
 
 def bytes_of(data: Data) -> bytes:
-    """The bytes of an argument that may be a text."""
+    """Return `data` as bytes, encoding a string as UTF-8."""
     return data if isinstance(data, bytes) else data.encode("utf-8", "surrogatepass")
 
 
 def text_of(decoded: Variant) -> Variant:
-    """The text in a `Result` of bytes."""
+    """Decode the bytes in an `Ok` as UTF-8. An `Err` is returned unchanged."""
     return to_string(decoded._0) if isinstance(decoded, Ok) else decoded
 
 
 @mesh("Bytes.to_string", "(Bytes) -> Result<String, String>")
 def to_string(data: bytes) -> Variant:
-    """The text that the bytes are in UTF-8.
+    """Decode the bytes as UTF-8. Returns `Err` if they are not valid UTF-8.
 
     Example: Bytes.to_string(Bytes.from_list([195, 169])) == Ok("é")
     """
@@ -57,7 +58,7 @@ def to_string(data: bytes) -> Variant:
 
 @mesh("Bytes.length", "(Bytes) -> Int")
 def length(data: bytes) -> int:
-    """The number of bytes.
+    """Return the number of bytes.
 
     Example: String.to_bytes("é").length() == 2
     """
@@ -66,7 +67,7 @@ def length(data: bytes) -> int:
 
 @mesh("Bytes.at", "(Bytes, Int) -> Option<Int>")
 def at(data: bytes, index: int) -> Variant:
-    """The byte at a place, counted from 0, as a number below 256; `None` where there is none.
+    """Return the byte (0 to 255) at a zero-based index, or `None` if the index is out of bounds.
 
     Example: String.to_bytes("ab").at(1) == Some(98)
     """
@@ -75,7 +76,9 @@ def at(data: bytes, index: int) -> Variant:
 
 @mesh("Bytes.slice", "(Bytes, Int, Int) -> Bytes")
 def slice_bytes(data: bytes, start: int, stop: int) -> bytes:
-    """From `start` up to, not including, `stop`; both are clamped to what is there.
+    """Return the bytes from `start` up to, but not including, `stop`.
+
+    Both indexes are clamped to the bounds of the data.
 
     Example: String.to_bytes("abcd").slice(1, 3) == String.to_bytes("bc")
     """
@@ -84,7 +87,7 @@ def slice_bytes(data: bytes, start: int, stop: int) -> bytes:
 
 @mesh("Bytes.concat", "(Bytes, Bytes) -> Bytes")
 def concat(data: bytes, other: bytes) -> bytes:
-    """The one behind the other.
+    """Return `data` followed by `other`.
 
     Example: String.to_bytes("a").concat(String.to_bytes("b")) == String.to_bytes("ab")
     """
@@ -93,7 +96,7 @@ def concat(data: bytes, other: bytes) -> bytes:
 
 @mesh("Bytes.to_list", "(Bytes) -> List<Int>")
 def to_list(data: bytes) -> List:
-    """The bytes as numbers below 256.
+    """Return the bytes as a list of Ints from 0 to 255.
 
     Example: String.to_bytes("ab").to_list() == [97, 98]
     """
@@ -102,7 +105,7 @@ def to_list(data: bytes) -> List:
 
 @mesh("Bytes.from_list", "(List<Int>) -> Bytes")
 def from_list(numbers: List) -> bytes:
-    """The bytes of these numbers; a panic if one is not from 0 to 255.
+    """Create Bytes from a list of Ints. Panics if a number is outside the range 0 to 255.
 
     Example: Bytes.from_list([104, 105]) == String.to_bytes("hi")
     """
@@ -110,13 +113,14 @@ def from_list(numbers: List) -> bytes:
         return bytes(numbers.to_python())
     except ValueError:
         wrong = next(number for number in numbers if not 0 <= number < 256)
-        raise Panic(f"Bytes.from_list: {wrong} is no byte") from None
+        raise Panic(f"Bytes.from_list: {wrong} is not a byte (0 to 255)") from None
 
 
 @mesh("Bytes.from_base64", "(String) -> Result<Bytes, String>")
 def from_base64(text: str) -> Variant:
-    """What is encoded in the standard alphabet or in that for URLs, padded or not. Python's decoder
-    skips what it does not know; here the text has to be exactly what an encoder writes.
+    """Decode standard or URL-safe Base64, with or without padding.
+
+    Returns `Err` for any input that an encoder would not produce, including input with whitespace.
 
     Example: Bytes.from_base64("/wA=") == Ok(Bytes.from_list([255, 0]))
     """
@@ -130,7 +134,8 @@ def from_base64(text: str) -> Variant:
     padded = digits + "=" * (-len(digits) % 4)
     try:
         data = a2b_base64(padded)
-        # The way back tells whether anything was skipped, and whether unused bits were zero.
+        # Python's decoder skips unknown characters. Re-encoding detects that, and also unused bits
+        # that are not zero.
         if "=" not in digits and b2a_base64(data, newline=False) == padded.encode("ascii"):
             return Ok(data)
     except (Error, ValueError):
@@ -140,7 +145,7 @@ def from_base64(text: str) -> Variant:
 
 @mesh("Bytes.from_hex", "(String) -> Result<Bytes, String>")
 def from_hex(digits: str) -> Variant:
-    """The bytes that hexadecimal digits stand for, in either case.
+    """Decode hexadecimal digits in upper or lower case. Returns `Err` if the input is invalid.
 
     Example: Bytes.from_hex("FF00") == Ok(Bytes.from_list([255, 0]))
     """
@@ -152,11 +157,11 @@ def from_hex(digits: str) -> Variant:
 
 @mesh("Bytes.gzip", "(Bytes) -> Bytes", parks=True, reads=True)
 def gzip(data: bytes) -> bytes:
-    """The bytes, compressed as a gzip file (RFC 1952).
+    """Compress the bytes in gzip format (RFC 1952).
 
     Example: Bytes.gunzip(Bytes.gzip(String.to_bytes("mesh"))) == Ok(String.to_bytes("mesh"))
     """
-    packed: bytes = _pack(data) if len(data) < _QUICKLY_PACKED else OFFLOAD.call(_pack, data)
+    packed: bytes = _pack(data) if len(data) < _INLINE_COMPRESS_LIMIT else OFFLOAD.call(_pack, data)
     return packed
 
 
@@ -178,12 +183,14 @@ def gunzip(data: bytes) -> Variant:
 
 @mesh("Bytes.gunzip/2", "(Bytes, Int) -> Result<Bytes, String>", parks=True, reads=True)
 def gunzip_at_most(data: bytes, limit: int) -> Variant:
-    """Decompress a gzip file. Return `Err` if it is invalid or expands to more than `limit` bytes.
+    """Decompress a gzip file.
+
+    Return `Err` if it is invalid or expands to more than `limit` bytes.
 
     Example: Bytes.gunzip(Bytes.gzip(String.to_bytes("mesh")), 3)
         == Err("gzip data expands to more than 3 bytes")
     """
-    quick = len(data) < _QUICKLY_UNPACKED
+    quick = len(data) < _INLINE_DECOMPRESS_LIMIT
     result: Variant = _unpack(data, limit) if quick else OFFLOAD.call(_unpack, data, limit)
     return result
 
@@ -195,8 +202,8 @@ def _unpack(data: bytes, limit: int) -> Variant:
     pieces: list[bytes] = []
     size = 0
     unpacker = decompressobj(_GZIP)
-    for at in range(0, len(data), _INPUT_PIECE):
-        rest = data[at : at + _INPUT_PIECE]
+    for at in range(0, len(data), _INPUT_CHUNK):
+        rest = data[at : at + _INPUT_CHUNK]
         # Tape archives are padded with zeros after a member.
         while rest := rest.lstrip(b"\0") if unpacker.eof else rest:
             if unpacker.eof:

@@ -1,5 +1,8 @@
-"""`Changeset`: input that is checked before it goes into a table. Each check gives the changeset
-with the errors that it found; the first error of a field stays."""
+"""`Changeset`: validation of input before it is written to a database table.
+
+Each validation returns the changeset with any new errors. Only the first error of each field is
+recorded.
+"""
 
 from __future__ import annotations
 
@@ -12,14 +15,15 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from meshrt.values import Atom, List, Map
 
-# Stands for no bound.
+# The argument that disables a bound.
 _NONE = -1
 
 
 @mesh("Changeset.cast", "(Map<String, String>, Map<String, String>, List<Atom>) -> Changeset")
 def cast(data: Map, params: Map, allowed: List) -> Changeset:
-    """The changes among `params`: only allowed fields count. `data` is what the row has so far, an
-    empty map for a new one.
+    """Create a changeset from the fields of `params` that are listed in `allowed`.
+
+    `data` holds the current values of the row, and is an empty map for a new row.
 
     Example: Changeset.changes(Changeset.cast(%{}, %{"a" => "1", "b" => "2"}, [:b]))
         == %{"b" => "2"}
@@ -32,11 +36,12 @@ def cast(data: Map, params: Map, allowed: List) -> Changeset:
     "(Map<String, String>, Map<String, String>, List<Atom>, List<String>) -> Changeset",
 )
 def cast_with_types(data: Map, params: Map, allowed: List, types: List) -> Changeset:
-    """`Changeset.cast` that also checks types. Each entry of `types` is `field:SQLTYPE`, as in
-    a struct's `__column_types__()`. An input of the wrong type gets the error `is invalid`. A
-    blank input for an optional field becomes NULL, except that a `String?` keeps `""`; pass
-    `Sql.null()` to clear it. `__field_types__()` reports every type but Int, Float and Bool as
-    TEXT, which is not checked.
+    """Create a changeset like `Changeset.cast`, and check the types of the values.
+
+    Each entry of `types` is `field:SQLTYPE`, as in a struct's `__column_types__()`. An input of the
+    wrong type gets the error `is invalid`. An empty input for an optional field becomes NULL,
+    except that a `String?` stays `""`; pass `Sql.null()` to clear it. `__field_types__()` reports
+    every type but Int, Float and Bool as TEXT, which is not checked.
 
     Example: Changeset.get_change( \
         Changeset.cast_with_types(%{}, %{"n" => " 07 "}, [:n], ["n:BIGINT"]), :n) == "7"
@@ -44,12 +49,14 @@ def cast_with_types(data: Map, params: Map, allowed: List, types: List) -> Chang
     return changeset.cast(data, params, (field.name for field in allowed), types)
 
 
-# ---------------------------------------------------------------- checks
+# ---------------------------------------------------------------- validations
 
 
 @mesh("Changeset.validate_required", "(Changeset, List<Atom>) -> Changeset")
 def validate_required(changes: Changeset, fields: List) -> Changeset:
-    """Each of the fields must have a value, new or old: `can't be blank`.
+    """Require a non-empty value, new or existing, in each of the fields.
+
+    The error is `can't be blank`.
 
     Example: Changeset.errors(Changeset.cast(%{}, %{}, []) |> Changeset.validate_required([:a])) \
         == %{"a" => "can't be blank"}
@@ -63,7 +70,9 @@ def validate_required(changes: Changeset, fields: List) -> Changeset:
 
 @mesh("Changeset.validate_length", "(Changeset, Atom, Int, Int) -> Changeset")
 def validate_length(changes: Changeset, field: Atom, min: int, max: int) -> Changeset:
-    """The new value must have so many characters; -1 is no bound.
+    """Require the new value of a field to have from `min` to `max` characters.
+
+    Pass -1 to disable a bound.
 
     Example: Changeset.errors(Changeset.cast(%{}, %{"a" => "x"}, [:a]) \
         |> Changeset.validate_length(:a, 2, -1)) \
@@ -81,7 +90,9 @@ def validate_length(changes: Changeset, field: Atom, min: int, max: int) -> Chan
 
 @mesh("Changeset.validate_format", "(Changeset, Atom, String) -> Changeset")
 def validate_format(changes: Changeset, field: Atom, part: str) -> Changeset:
-    """The new value must contain the text: `has invalid format`.
+    """Require the new value of a field to contain the substring `part`.
+
+    The error is `has invalid format`.
 
     Example: Changeset.errors(Changeset.cast(%{}, %{"a" => "x"}, [:a]) \
         |> Changeset.validate_format(:a, "@")) \
@@ -95,7 +106,7 @@ def validate_format(changes: Changeset, field: Atom, part: str) -> Changeset:
 
 @mesh("Changeset.validate_inclusion", "(Changeset, Atom, List<String>) -> Changeset")
 def validate_inclusion(changes: Changeset, field: Atom, values: List) -> Changeset:
-    """The new value must be one of the list: `is invalid`.
+    """Require the new value of a field to be in `values`. The error is `is invalid`.
 
     Example: Changeset.errors(Changeset.cast(%{}, %{"a" => "x"}, [:a]) \
         |> Changeset.validate_inclusion(:a, ["y"])) \
@@ -111,8 +122,10 @@ def validate_inclusion(changes: Changeset, field: Atom, values: List) -> Changes
 def validate_number(
     changes: Changeset, field: Atom, gt: int, lt: int, gte: int, lte: int
 ) -> Changeset:
-    """The new value must be an integer greater than `gt`, less than `lt`, at least `gte` and at
-    most `lte`; -1 is no bound.
+    """Require the new value of a field to be an integer within bounds.
+
+    It must be greater than `gt`, less than `lt`, at least `gte` and at most `lte`. Pass -1 to
+    disable a bound.
 
     Example: Changeset.errors(Changeset.cast(%{}, %{"a" => "3"}, [:a]) \
         |> Changeset.validate_number(:a, 3, -1, -1, -1)) \
@@ -135,12 +148,12 @@ def validate_number(
     return changes
 
 
-# ---------------------------------------------------------------- what is in it
+# ---------------------------------------------------------------- accessors
 
 
 @mesh("Changeset.valid", "(Changeset) -> Bool")
 def valid(changes: Changeset) -> bool:
-    """Whether there are no errors.
+    """Return whether the changeset has no errors.
 
     Example: Changeset.valid(Changeset.cast(%{}, %{}, []))
     """
@@ -149,7 +162,7 @@ def valid(changes: Changeset) -> bool:
 
 @mesh("Changeset.errors", "(Changeset) -> Map<String, String>")
 def errors(changes: Changeset) -> Map:
-    """The error of each field that has one, in the order in which they were found.
+    """Return the error message of each invalid field, in the order of detection.
 
     Example: Changeset.errors(Changeset.cast(%{}, %{}, []) |> Changeset.validate_required([:a])) \
         == %{"a" => "can't be blank"}
@@ -159,7 +172,7 @@ def errors(changes: Changeset) -> Map:
 
 @mesh("Changeset.changes", "(Changeset) -> Map<String, String>")
 def changes(changes: Changeset) -> Map:
-    """The new values.
+    """Return the new values, by field name.
 
     Example: Changeset.changes(Changeset.cast(%{}, %{"a" => "1"}, [:a])) == %{"a" => "1"}
     """
@@ -168,7 +181,7 @@ def changes(changes: Changeset) -> Map:
 
 @mesh("Changeset.get_error", "(Changeset, Atom) -> String")
 def get_error(changes: Changeset, field: Atom) -> str:
-    """The error of a field, or `""`.
+    """Return the error message of a field, or `""` if the field is valid.
 
     Example: Changeset.get_error(Changeset.cast(%{}, %{}, []), :a) == ""
     """
@@ -178,7 +191,7 @@ def get_error(changes: Changeset, field: Atom) -> str:
 
 @mesh("Changeset.get_change", "(Changeset, Atom) -> String")
 def get_change(changes: Changeset, field: Atom) -> str:
-    """The new value of a field, or `""`.
+    """Return the new value of a field, or `""` if the field has no change.
 
     Example: Changeset.get_change(Changeset.cast(%{}, %{"a" => "1"}, [:a]), :a) == "1"
     """

@@ -1,4 +1,4 @@
-"""`Command`: other programs."""
+"""`Command`: running external programs."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
-# Seconds that a program has to end by itself when the process that waits for it has been killed.
-_PATIENCE = 2
+# Seconds between SIGTERM and SIGKILL when the process that waits for a program is killed.
+_KILL_DELAY = 2
 
 
 def run_now(program: str, arguments: List) -> Variant:
-    """`Command.run`, while all processes wait."""
+    """Run `Command.run` in a program without processes."""
     return run_with_input_now(program, arguments, "")
 
 
@@ -33,12 +33,12 @@ def run_now(program: str, arguments: List) -> Variant:
     alone=run_now,
 )
 def run(me: Any, program: str, arguments: List) -> Generator[Any, Any, Variant]:
-    """Runs a program, waits for it to exit, and returns `Ok((status, output, errors))`. No shell
-    reads the arguments, so they need no quoting. The status after a signal is 128 plus the signal's
-    number. If the calling process exits, the program is terminated.
+    """Run a program, wait for it to exit, and return `Ok((status, stdout, stderr))`.
 
-    Returns an `Err` if the program cannot start, or if its output is not UTF-8. Use
-    `Command.run_bytes` for such output.
+    The arguments are not passed through a shell, so they need no quoting. The status after a signal
+    is 128 plus the signal's number. If the calling process exits, the program is terminated.
+    Returns `Err` if the program cannot start, or if its output is not UTF-8. Use
+    `Command.run_bytes` for binary output.
 
     Example: Command.run("echo", ["a  b"]) == Ok((0, "a  b\\n", ""))
     """
@@ -59,7 +59,7 @@ def run_with_input_now(program: str, arguments: List, text: str) -> Variant:
 def run_with_input(
     me: Any, program: str, arguments: List, text: str
 ) -> Generator[Any, Any, Variant]:
-    """Like `Command.run`, with a string for the program's standard input.
+    """Run a program like `Command.run`, and write `text` to its standard input.
 
     Example: Command.run("sort", [], "b\\na\\n") == Ok((0, "a\\nb\\n", ""))
     """
@@ -72,7 +72,7 @@ def run_bytes_now(program: str, arguments: List, data: bytes | str) -> Variant:
 
     try:
         done = subprocess.run(
-            _words(program, arguments), input=_data(data), capture_output=True, check=False
+            _argv(program, arguments), input=_data(data), capture_output=True, check=False
         )
     except (OSError, ValueError) as error:
         return Err(system_text(error))
@@ -88,13 +88,13 @@ def run_bytes_now(program: str, arguments: List, data: bytes | str) -> Variant:
 def run_bytes(
     me: Any, program: str, arguments: List, data: bytes | str
 ) -> Generator[Any, Any, Variant]:
-    """Like `Command.run`, for a program whose input or output is binary.
+    """Run a program like `Command.run`, with binary standard input, output and error.
 
     Example: Command.run_bytes("cat", [], Bytes.from_list([255]))
         == Ok((0, Bytes.from_list([255]), Bytes.from_list([])))
     """
     try:
-        done = yield from me.trio(_run, _words(program, arguments), _data(data))
+        done = yield from me.trio(_run, _argv(program, arguments), _data(data))
     except (OSError, ValueError) as error:
         return Err(system_text(error))
     return Ok(_outcome(done))
@@ -109,19 +109,19 @@ async def _run(words: list[str], data: bytes) -> CompletedProcess[bytes]:
         capture_stdout=True,
         capture_stderr=True,
         check=False,
-        deliver_cancel=_end,
+        deliver_cancel=_terminate,
     )
 
 
-async def _end(process: Process) -> None:
+async def _terminate(process: Process) -> None:
     from trio import sleep
 
     process.terminate()
-    await sleep(_PATIENCE)
+    await sleep(_KILL_DELAY)
     process.kill()
 
 
-def _words(program: str, arguments: List) -> list[str]:
+def _argv(program: str, arguments: List) -> list[str]:
     return [to_os(word) for word in (program, *arguments)]
 
 

@@ -1,4 +1,4 @@
-"""`Continuity`: work that the cluster does once, and goes on with when a node is lost."""
+"""`Continuity`: cluster-wide tasks that are deduplicated by key and survive the loss of a node."""
 
 from __future__ import annotations
 
@@ -18,10 +18,13 @@ if TYPE_CHECKING:
     suspends=True,
 )
 def submit(me: Process, request_key: str, payload_hash: str) -> Generator[Any, Any, Any]:
-    """Asks whether this program shall do the work of that key. The `outcome` is `accepted` for the
-    first one in the cluster, which then does it and calls `Continuity.mark_completed`; `duplicate`
-    if somebody has it, or had; `conflict` if it was submitted with another hash. When the node is
-    lost before it has finished, the key can be submitted again.
+    """Claim the task with the idempotency key `request_key` for this node.
+
+    The `outcome` is `accepted` for the first submission in the cluster. The caller must then do the
+    work and call `Continuity.mark_completed`. The outcome is `duplicate` if the key is already
+    claimed or completed, and `conflict` if it was submitted with a different `payload_hash`. If the
+    owner is lost before it finishes, the key can be submitted again. Returns `Err` if this program
+    is not a node.
 
     Example: Continuity.submit("order 7", "") == Err("this program is no node")
     """
@@ -38,9 +41,11 @@ def submit(me: Process, request_key: str, payload_hash: str) -> Generator[Any, A
 def submit_declared_work(
     me: Process, name: str, request_key: str, payload: str
 ) -> Generator[Any, Any, Any]:
-    """Lets the cluster do work once for a key: `name` is that of an `@cluster` function with a
-    parameter for the payload, or none (`Jobs.resize`; a function of the entry module by its bare
-    name). It does not wait for the end. Outcomes are those of `Continuity.submit`.
+    """Ask the cluster to run an `@cluster` function once for `request_key`.
+
+    `name` is the function's qualified name, such as `Jobs.resize`, or its bare name if it is in the
+    entry module. The function takes the payload or no argument. This call does not wait for the
+    task to finish. The outcomes are the same as for `Continuity.submit`.
 
     Example: Continuity.submit_declared_work("resize", "photo 7", "{}")
         == Err("this program is no node")
@@ -52,8 +57,9 @@ def submit_declared_work(
 
 @mesh("Continuity.status", "(String) -> Result<ContinuityRecord, String>", suspends=True)
 def status(me: Process, request_key: str) -> Generator[Any, Any, Any]:
-    """What the cluster knows of the work of a key. Its `phase` is `submitted`, `completed` or
-    `rejected`.
+    """Return the cluster's record of the task with this key.
+
+    Its `phase` is `submitted`, `completed` or `rejected`.
 
     Example: Continuity.status("order 7") == Err("this program is no node")
     """
@@ -68,8 +74,10 @@ def status(me: Process, request_key: str) -> Generator[Any, Any, Any]:
     process=True,
 )
 def authority_status() -> Any:
-    """How this node takes part: `promotion_epoch` counts the works that it has taken over from lost
-    nodes, and `replication_health` is `local_only` while it is alone.
+    """Return this node's role and replication status.
+
+    `promotion_epoch` counts the tasks that it has adopted from lost nodes. `replication_health` is
+    `local_only` while the node has no peers.
 
     Example: Continuity.authority_status() == Err("this program is no node")
     """
@@ -84,8 +92,10 @@ def authority_status() -> Any:
     suspends=True,
 )
 def mark_completed(me: Process, request_key: str, attempt_id: str) -> Generator[Any, Any, Any]:
-    """Says that the work of `Continuity.submit` is done. `Err("stale attempt")` if that was not the
-    latest attempt: somebody else has the work by now.
+    """Mark a task that was claimed with `Continuity.submit` as completed.
+
+    Returns `Err("stale attempt")` if `attempt_id` is not the latest attempt, because the task has
+    been claimed again.
 
     Example: Continuity.mark_completed("order 7", "") == Err("this program is no node")
     """
@@ -100,8 +110,10 @@ def mark_completed(me: Process, request_key: str, attempt_id: str) -> Generator[
     suspends=True,
 )
 def acknowledge_replica(me: Process, request_key: str, attempt_id: str) -> Generator[Any, Any, Any]:
-    """The record, if that attempt is the latest and another node has a copy, so that the work
-    outlives the loss of a node. Copies are made without being asked for.
+    """Confirm that a task is replicated, so that it survives the loss of a node.
+
+    Returns the record if `attempt_id` is the latest attempt and another node has a replica.
+    Replication itself is automatic.
 
     Example: Continuity.acknowledge_replica("order 7", "") == Err("this program is no node")
     """

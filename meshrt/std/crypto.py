@@ -1,5 +1,7 @@
-"""`Crypto`: digests, message authentication, password hashing and random identifiers. An input is
-Bytes or a String, which stands for its UTF-8 bytes. Digests are lower-case hexadecimal."""
+"""`Crypto`: digests, message authentication, password hashing and random identifiers.
+
+An input is Bytes or a String, which is encoded as UTF-8. Digests are lower-case hexadecimal.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +21,7 @@ __mesh_preemptible__ = True
 _MEMORY_KIB = 64 << 10
 _PASSES = 3
 
-# A hash chooses the cost of its own verification, and may come from an attacker.
+# A hash specifies the cost of its own verification, and may come from an attacker.
 _MAX_MEMORY_KIB = 256 << 10
 _MAX_PASSES = 16
 _MAX_LANES = 16
@@ -34,7 +36,7 @@ _NOT_A_HASH = "Crypto.verify_password: the second argument is not a valid Argon2
 
 @mesh("Crypto.sha256", "(D) -> String where D: Data")
 def sha256(data: Data) -> str:
-    """The SHA-256 digest, 64 digits.
+    """Return the SHA-256 digest as 64 hexadecimal digits.
 
     Example: Crypto.sha256("mesh").slice(0, 8) == "d30ca7a7"
     """
@@ -45,7 +47,7 @@ def sha256(data: Data) -> str:
 
 @mesh("Crypto.sha512", "(D) -> String where D: Data")
 def sha512(data: Data) -> str:
-    """The SHA-512 digest, 128 digits.
+    """Return the SHA-512 digest as 128 hexadecimal digits.
 
     Example: Crypto.sha512("mesh").length() == 128
     """
@@ -56,7 +58,7 @@ def sha512(data: Data) -> str:
 
 @mesh("Crypto.hmac_sha256", "(K, M) -> String where K: Data, M: Data")
 def hmac_sha256(key: Data, message: Data) -> str:
-    """The authentication code of a message under a key (RFC 2104), with SHA-256.
+    """Return the HMAC-SHA-256 (RFC 2104) of a message, in hexadecimal.
 
     Example: Crypto.hmac_sha256("k", "mesh").slice(0, 8) == "7ecb67d3"
     """
@@ -67,7 +69,7 @@ def hmac_sha256(key: Data, message: Data) -> str:
 
 @mesh("Crypto.hmac_sha512", "(K, M) -> String where K: Data, M: Data")
 def hmac_sha512(key: Data, message: Data) -> str:
-    """The authentication code of a message under a key (RFC 2104), with SHA-512.
+    """Return the HMAC-SHA-512 (RFC 2104) of a message, in hexadecimal.
 
     Example: Crypto.hmac_sha512("k", "mesh").length() == 128
     """
@@ -78,8 +80,9 @@ def hmac_sha512(key: Data, message: Data) -> str:
 
 @mesh("Crypto.secure_compare", "(A, B) -> Bool where A: Data, B: Data")
 def secure_compare(a: Data, b: Data) -> bool:
-    """Whether the bytes of two texts or Bytes are equal, in a time that does not depend on where
-    they differ.
+    """Compare two Strings or Bytes for equality in constant time.
+
+    The time does not depend on where they differ, which prevents timing attacks.
 
     Example: Crypto.secure_compare("secret", "secret") == true
     """
@@ -90,7 +93,7 @@ def secure_compare(a: Data, b: Data) -> bool:
 
 @mesh("Crypto.uuid4", "() -> String")
 def uuid4() -> str:
-    """A random identifier (RFC 9562, version 4) of 36 characters.
+    """Return a random UUID (RFC 9562, version 4) as a string of 36 characters.
 
     Example: Crypto.uuid4().length() == 36
     """
@@ -105,7 +108,9 @@ def uuid4() -> str:
 
 @mesh("Crypto.random_hex", "(Int) -> String")
 def random_hex(count: int) -> str:
-    """Return `count` random bytes in hexadecimal, for tokens and keys. Panics if it is negative.
+    """Return `count` secure random bytes in hexadecimal, for tokens and keys.
+
+    Panics if `count` is negative.
 
     Example: Crypto.random_hex(16).length() == 32
     """
@@ -118,9 +123,10 @@ def random_hex(count: int) -> str:
 
 @mesh("Crypto.hash_password", "(D) -> String where D: Data", parks=True)
 def hash_password(password: Data) -> str:
-    """Hash a password for storage, with Argon2id (RFC 9106) and a random salt. The result is a PHC
-    string, which contains the parameters. It takes 64 MiB and about 0.2 seconds in a thread, while
-    other processes continue.
+    """Hash a password for storage, with Argon2id (RFC 9106) and a random salt.
+
+    The result is a PHC string, which contains the parameters. It takes 64 MiB and about 0.2 seconds
+    in a thread, while other processes continue.
 
     Example: Crypto.hash_password("secret").starts_with("$argon2id$v=19$m=65536,t=3,p=1$")
     """
@@ -134,8 +140,10 @@ def hash_password(password: Data) -> str:
 
 @mesh("Crypto.verify_password", "(D, String) -> Bool where D: Data", parks=True)
 def verify_password(password: Data, hash: str) -> bool:
-    """Return whether `password` matches an Argon2id hash in PHC format, comparing in constant time.
-    Panics if `hash` is not such a hash, or asks for more than 256 MiB, 16 passes or 16 lanes.
+    """Return whether `password` matches an Argon2id hash in PHC format.
+
+    The comparison takes constant time. Panics if `hash` is malformed, or requires more than 256
+    MiB, 16 passes or 16 lanes.
 
     Example: Crypto.verify_password("secret", Crypto.hash_password("secret"))
     """
@@ -147,7 +155,7 @@ def verify_password(password: Data, hash: str) -> bool:
     memory, passes, lanes = map(int, match.groups()[:3])
     if memory > _MAX_MEMORY_KIB or passes > _MAX_PASSES or lanes > _MAX_LANES:
         raise Panic(
-            f"Crypto.verify_password: the hash asks for m={memory},t={passes},p={lanes}, but the "
+            f"Crypto.verify_password: the hash requires m={memory},t={passes},p={lanes}, but the "
             f"limits are m={_MAX_MEMORY_KIB},t={_MAX_PASSES},p={_MAX_LANES}"
         )
     salt, digest = from_base64(match[4]), from_base64(match[5])

@@ -1,5 +1,7 @@
-"""`Csv`: tables as texts (RFC 4180), lines of fields with a separator between them. A field with a
-separator, a quote or a line end in it stands in quotes."""
+"""`Csv`: parsing and encoding of CSV (RFC 4180).
+
+A field that contains a separator, a quote or a newline is enclosed in quotes.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +22,7 @@ if TYPE_CHECKING:
 __mesh_preemptible__ = True
 
 # `_csv` rejects fields of more than 131,072 characters. The limit belongs to the module object, so
-# a private instance leaves the limit of Python code as it is.
+# raising it in a private instance does not affect other Python code.
 _csv = module_from_spec(_spec)
 _spec.loader.exec_module(_csv)  # type: ignore[union-attr]
 _csv.field_size_limit((1 << 31) - 1)
@@ -30,7 +32,9 @@ if not TYPE_CHECKING:
 
 @mesh("Csv.parse", "(String) -> Result<List<List<String>>, String>")
 def parse(text: str) -> Variant:
-    """The fields of each line; empty lines do not count. `Err` tells the line that is wrong.
+    """Parse CSV into a list of rows, each a list of fields.
+
+    Empty lines are skipped. Returns `Err` with the line number if the input is malformed.
 
     Example: Csv.parse("a,\\"b, c\\"\\n1,\\n") == Ok([["a", "b, c"], ["1", ""]])
     """
@@ -39,7 +43,9 @@ def parse(text: str) -> Variant:
 
 @mesh("Csv.parse/2", "(String, String) -> Result<List<List<String>>, String>")
 def parse_separated(text: str, separator: str) -> Variant:
-    """As `Csv.parse`, with another separator than a comma.
+    """Parse CSV like `Csv.parse`, with a custom separator.
+
+    Panics unless the separator is a single character other than a quote or a line break.
 
     Example: Csv.parse("a;b", ";") == Ok([["a", "b"]])
     """
@@ -47,13 +53,14 @@ def parse_separated(text: str, separator: str) -> Variant:
     try:
         return Ok(List.adopt([List.adopt(row) for row in lines if row]))
     except Error as error:
-        return Err(_what_is_wrong(error, text, separator))
+        return Err(_error_message(error, text, separator))
 
 
 @mesh("Csv.rows", "(String) -> Result<List<Map<String, String>>, String>")
 def rows(text: str) -> Variant:
-    """Parse CSV whose first line names the columns, and return a map for each other line. A short
-    line lacks the last keys. Return `Err` if a line has more fields than there are columns, or
+    """Parse CSV with a header line, and return each row as a map from column names to fields.
+
+    A short row lacks the last keys. Returns `Err` if a row has more fields than the header, or
     different values in two columns of the same name.
 
     Example: Csv.rows("id,name\\n7,Ann\\n") == Ok([%{"id" => "7", "name" => "Ann"}])
@@ -63,7 +70,9 @@ def rows(text: str) -> Variant:
 
 @mesh("Csv.rows/2", "(String, String) -> Result<List<Map<String, String>>, String>")
 def rows_separated(text: str, separator: str) -> Variant:
-    """As `Csv.rows`, with another separator than a comma.
+    """Parse CSV like `Csv.rows`, with a custom separator.
+
+    Panics unless the separator is a single character other than a quote or a line break.
 
     Example: Csv.rows("id;name\\n7", ";") == Ok([%{"id" => "7"}])
     """
@@ -87,15 +96,15 @@ def rows_separated(text: str, separator: str) -> Variant:
                         return Err(f"line {lines.line_num}: two columns are named `{name}`")
             found.append(Map(entries))
     except Error as error:
-        return Err(_what_is_wrong(error, text, separator))
+        return Err(_error_message(error, text, separator))
     return Ok(List.adopt(found))
 
 
 def _reader(text: str, separator: str, function: str) -> Reader | _LongReader:
     """Return an iterator over the rows of `text`, which raises Error for invalid CSV."""
     if len(separator) != 1 or separator in '"\r\n':
-        raise Panic(f"{function}: `{separator}` cannot be the separator")
-    # What office programs put before a text is no part of its first field.
+        raise Panic(f"{function}: invalid separator `{separator}`")
+    # Spreadsheet programs write a byte order mark, which is not part of the first field.
     text = text.removeprefix("\ufeff")
     if len(text) > LONG:
         return _LongReader(text, separator)
@@ -103,10 +112,10 @@ def _reader(text: str, separator: str, function: str) -> Reader | _LongReader:
 
 
 class _LongReader:
-    """A reader that passes a long line to C code in pieces, between which other processes can run.
+    """A reader that passes long lines to C code in chunks, so that other processes can run.
 
     A line is cut before a separator. Inside quotes, the C reader continues the field with the next
-    piece. Outside, it ends the row, and the next row starts with an extra empty field.
+    chunk. Outside, it finishes the row, and the next row starts with an extra empty field.
     """
 
     def __init__(self, text: str, separator: str) -> None:
@@ -132,7 +141,7 @@ class _LongReader:
             end = text.find("\n", start) + 1 or len(text)
             while end - start > PART:
                 cut = text.find(separator, start + PART, end)
-                # A carriage return at the end of a piece would count as a line break.
+                # A carriage return at the end of a chunk would count as a line break.
                 while cut >= 0 and text[cut - 1] == "\r":
                     cut = text.find(separator, cut + 1, end)
                 if cut < 0:
@@ -145,9 +154,12 @@ class _LongReader:
             start = end
 
 
-def _what_is_wrong(error: Error, text: str, separator: str) -> str:
-    """The message for a text that raises an error, with the line. A quote that is not closed takes
-    all lines to the end: the first one of the row is told."""
+def _error_message(error: Error, text: str, separator: str) -> str:
+    """Return the message for a parse error, with its line number.
+
+    An unclosed quote consumes the rest of the input, so it is reported at the first line of its
+    row.
+    """
     lines = _reader(text, separator, "")
     begin = 1
     try:
@@ -157,9 +169,9 @@ def _what_is_wrong(error: Error, text: str, separator: str) -> str:
         pass
     message = str(error)
     if "end of data" in message:
-        return f"line {begin}: a quote is not closed"
+        return f"line {begin}: unclosed quote"
     if "new-line" in message:
-        return f"line {lines.line_num}: a carriage return outside of quotes"
+        return f"line {lines.line_num}: carriage return outside quotes"
     return f"line {lines.line_num}: {message}"
 
 
@@ -174,7 +186,8 @@ def encode(rows: List) -> str:
     Example: Csv.encode([["a", "b, c"], ["1", ""]]) == "a,\\"b, c\\"\\n1,\\n"
     """
     lines = _Lines()
-    # Only what can end a line is quoted, and that is both of these for others.
+    # The writer quotes only the line breaks in its terminator, and other parsers treat both
+    # characters as line breaks.
     write = writer(lines, lineterminator="\r\n").writerow
     for row in rows:
         write(row.to_python())

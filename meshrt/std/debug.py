@@ -1,4 +1,4 @@
-"""`Debug`: stopping a program to look around."""
+"""`Debug`: breakpoints."""
 
 from __future__ import annotations
 
@@ -10,9 +10,10 @@ from meshrt.library import mesh
 
 @mesh("Debug.break", "() -> ()", parks=True)
 def break_() -> None:
-    """Stops here, in the debugger that is connected, or else in Python's pdb on the terminal. The
-    other actors go on meanwhile, and no call takes too long. With `PYTHONBREAKPOINT=0` in the
-    environment nothing happens.
+    """Stop at a breakpoint in the attached debugger, or otherwise in Python's pdb.
+
+    Other actors continue to run, and calls do not time out during the pause. Does nothing if the
+    environment variable `PYTHONBREAKPOINT` is `0`.
 
     Example: (if 1 > 2 do Debug.break() else () end) == ()
     """

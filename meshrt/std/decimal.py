@@ -1,5 +1,7 @@
-"""`Decimal`: exact numbers for money, and whole numbers of any size. `+`, `-`, `*` and comparisons
-are exact; a division says how many decimal places it is to have."""
+"""`Decimal`: arbitrary-precision decimal numbers, for money and large integers.
+
+`+`, `-`, `*` and comparisons are exact. Division takes the number of decimal places as an argument.
+"""
 
 from __future__ import annotations
 
@@ -9,14 +11,15 @@ from meshrt.values.decimal import Decimal, decimal_of, parsed_decimal
 
 __mesh_preemptible__ = True
 
-# The power of ten that the largest Int is below.
+# The number of digits of the largest Int.
 _INT_DIGITS = 19
 
 
 @mesh("String.to_decimal", "(String) -> Option<Decimal>")
 def from_text(text: str) -> Variant:
-    """Parse a decimal number, which may have a sign, a point and surrounding whitespace. Return
-    None for anything else, including an exponent or more than 150,000 characters.
+    """Parse a decimal number, which may have a sign, a point and surrounding whitespace.
+
+    Returns `None` for anything else, including an exponent or more than 150,000 characters.
 
     Example: String.to_decimal("0.10").map(fn d -> "${d}" end) == Some("0.10")
     """
@@ -26,7 +29,7 @@ def from_text(text: str) -> Variant:
 
 @mesh("Decimal.from", "(Int) -> Decimal")
 def from_int(number: int) -> Decimal:
-    """The same number.
+    """Convert an Int to a Decimal.
 
     Example: Decimal.from(2) + Decimal.from(3) == Decimal.from(5)
     """
@@ -35,8 +38,9 @@ def from_int(number: int) -> Decimal:
 
 @mesh("Decimal.div", "(Decimal, Decimal, Int) -> Decimal")
 def divide(a: Decimal, b: Decimal, places: int) -> Decimal:
-    """`a` divided by `b`, rounded to so many decimal places, halves away from zero. Panics if `b`
-    is 0.
+    """Divide `a` by `b` and round to `places` decimal places, half away from zero.
+
+    Panics if `b` is 0.
 
     Example: Decimal.div(Decimal.from(2), Decimal.from(3), 4)
         == String.to_decimal("0.6667").unwrap()
@@ -46,8 +50,9 @@ def divide(a: Decimal, b: Decimal, places: int) -> Decimal:
 
 @mesh("Decimal.round", "(Decimal, Int) -> Decimal")
 def round_number(number: Decimal, places: int) -> Decimal:
-    """With so many decimal places, halves rounded away from zero. Negative places are tens,
-    hundreds, and so on.
+    """Round to `places` decimal places, half away from zero.
+
+    A negative `places` rounds to tens, hundreds and so on.
 
     Example: Decimal.round(Decimal.from(1250), -2) == Decimal.from(1300)
     """
@@ -56,8 +61,9 @@ def round_number(number: Decimal, places: int) -> Decimal:
 
 @mesh("Decimal.format", "(Decimal, Int, String) -> String")
 def format_in_groups(number: Decimal, places: int, separator: str) -> str:
-    """With so many decimal places, halves rounded away from zero, and a separator between
-    thousands.
+    """Format a number with `places` decimal places and a thousands separator.
+
+    Rounds half away from zero.
 
     Example: Decimal.format(Decimal.from(1234), 2, ",") == "1,234.00"
     """
@@ -66,7 +72,7 @@ def format_in_groups(number: Decimal, places: int, separator: str) -> str:
 
 @mesh("Decimal.format/2", "(Decimal, Int) -> String")
 def format_number(number: Decimal, places: int) -> str:
-    """With so many decimal places, halves rounded away from zero.
+    """Format a number with `places` decimal places, rounding half away from zero.
 
     Example: Decimal.format(Decimal.from(1234), 2) == "1234.00"
     """
@@ -75,7 +81,7 @@ def format_number(number: Decimal, places: int) -> str:
 
 @mesh("Decimal.to_float", "(Decimal) -> Float")
 def to_float(number: Decimal) -> float:
-    """The nearest Float.
+    """Convert a Decimal to the nearest Float.
 
     Example: Decimal.to_float(Decimal.from(3)) == 3.0
     """
@@ -84,7 +90,7 @@ def to_float(number: Decimal) -> float:
 
 @mesh("Decimal.to_int", "(Decimal) -> Option<Int>")
 def to_int(number: Decimal) -> Variant:
-    """The Int that is left without the decimal places; None if it has more than 64 bits.
+    """Truncate a Decimal to an Int. Returns `None` if the result does not fit in 64 bits.
 
     Example: Decimal.to_int(Decimal.from(3)) == Some(3)
     """

@@ -1,7 +1,7 @@
-"""`Env`: the environment and the arguments of the program.
+"""`Env`: environment variables and command-line arguments.
 
-The arguments are `sys.argv` without its first element: the code that starts a program sets
-that. Bytes that are not valid UTF-8 are preserved in the same way as in the names of `File`.
+The arguments are `sys.argv[1:]`, which the launcher sets. Bytes that are not valid UTF-8 are
+preserved in the same way as in file names (see `File`).
 """
 
 from __future__ import annotations
@@ -19,8 +19,9 @@ __mesh_preemptible__ = True
 
 @mesh("Env.get", "(String, String) -> String")
 def get(name: str, default: str) -> str:
-    """Returns the value of an environment variable, which may be empty, or the default if the
-    variable is not set.
+    """Return the value of an environment variable, or `default` if it is not set.
+
+    An empty value counts as set.
 
     Example: Env.get("MESH_NO_SUCH_VARIABLE", "none") == "none"
     """
@@ -30,8 +31,9 @@ def get(name: str, default: str) -> str:
 
 @mesh("Env.get_int", "(String, Int) -> Int")
 def get_int(name: str, default: int) -> int:
-    """Return an environment variable as an Int, or `default` if it is unset or empty. Any other
-    value that is not an Int also returns `default`, and logs a warning.
+    """Return an environment variable as an Int, or `default` if it is unset or empty.
+
+    Any other value that is not an Int also returns `default`, and logs a warning.
 
     Example: Env.get_int("MESH_NO_SUCH_VARIABLE", 7) == 7
     """
@@ -47,7 +49,7 @@ def get_int(name: str, default: int) -> int:
 
 @mesh("Env.find", "(String) -> Option<String>")
 def find(name: str) -> Variant:
-    """Returns the value of an environment variable, or `None` if it is not set.
+    """Return the value of an environment variable, or `None` if it is not set.
 
     Example: Env.find("MESH_NO_SUCH_VARIABLE") == None
     """
@@ -57,7 +59,7 @@ def find(name: str) -> Variant:
 
 @mesh("Env.args", "() -> List<String>")
 def args() -> List:
-    """The arguments of the program, without its name.
+    """Return the command-line arguments, without the program name.
 
     Example: List.length(Env.args()) >= 0
     """
@@ -69,10 +71,13 @@ def args() -> List:
     "(List<String>, List<String>) -> Result<(Map<String, String>, List<String>), String>",
 )
 def options(arguments: List, known: List) -> Variant:
-    """The options among the arguments of a program, and what else there is. `known` are their
-    names, with `=` behind those that have a value: `--port 80`, `--port=80`, and for names of one
-    letter also `-p 80`, `-p80`, and `-vx` for `-v -x`. The value of others is `"true"`, and the
-    last of several counts. What follows `--` is no option.
+    """Parse command-line arguments into a map of options and a list of positional arguments.
+
+    `known` lists the option names, with a trailing `=` for an option that takes a value. The
+    accepted forms are `--port 80` and `--port=80`, and for one-letter names also `-p 80`, `-p80`,
+    and `-vx` for `-v -x`. A flag has the value `"true"`. If an option is repeated, the last value
+    wins. Everything after `--` is positional. Returns `Err` for an unknown option, or a missing or
+    unexpected value.
 
     Example: Env.options(["--port", "80", "-v", "a"], ["port=", "v"])
         == Ok((%{"port" => "80", "v" => "true"}, ["a"]))
@@ -110,7 +115,7 @@ def options(arguments: List, known: List) -> Variant:
             value = left.pop()
         found[name] = value
     from meshrt.values.collections.map import (
-        Map,  # Few programs that read their arguments have options.
+        Map,  # Imported late because few programs parse options.
     )
 
     return Ok((Map.from_pairs(found.items()), List.adopt(others)))
@@ -118,8 +123,9 @@ def options(arguments: List, known: List) -> Variant:
 
 @mesh("Env.folder", "() -> String")
 def folder() -> str:
-    """The folder that the program is in, for files that belong to it. Other paths begin where the
-    program was started.
+    """Return the directory that contains the program, for locating its data files.
+
+    Relative paths are resolved against the working directory, which may be different.
 
     Example: File.exists(Env.folder())
     """

@@ -1,5 +1,7 @@
-"""`Expr`: SQL expressions. They are parts of queries and statements, and keep their values apart
-from the text, as parameters."""
+"""`Expr`: SQL expressions for queries and statements.
+
+Values are sent as bound parameters, separately from the SQL text.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +17,7 @@ if TYPE_CHECKING:
 
 @mesh("Expr.column", "(String) -> Expr")
 def column(path: str) -> Expression:
-    """A column: `name`, `table.name`, or `*`.
+    """Refer to a column, written as `name`, `table.name` or `*`.
 
     Example: "${Expr.column("t.a")}" == "\\"t\\".\\"a\\""
     """
@@ -24,7 +26,7 @@ def column(path: str) -> Expression:
 
 @mesh("Expr.value", "(String) -> Expr")
 def value(text: str) -> Expression:
-    """A value, which becomes a parameter. The database finds its type from what is around.
+    """Create a bound parameter. The database infers its type from the context.
 
     Example: "${Expr.value("x")}" == "$1 -- [\\"x\\"]"
     """
@@ -33,7 +35,7 @@ def value(text: str) -> Expression:
 
 @mesh("Expr.null", "() -> Expr")
 def null() -> Expression:
-    """NULL.
+    """Build the SQL literal `NULL`.
 
     Example: "${Expr.null()}" == "NULL"
     """
@@ -42,7 +44,7 @@ def null() -> Expression:
 
 @mesh("Expr.fn_call", "(String, List<Expr>) -> Expr")
 def fn_call(name: str, arguments: List) -> Expression:
-    """Calls a function of the database. Panics unless `name` is `function` or `schema.function`.
+    """Build a call of an SQL function. Panics unless `name` is `function` or `schema.function`.
 
     Example: "${Expr.fn_call("lower", [Expr.column("a")])}" == "lower(\\"a\\")"
     """
@@ -51,7 +53,7 @@ def fn_call(name: str, arguments: List) -> Expression:
 
 @mesh("Expr.call", "(String, List<Expr>) -> Expr")
 def call(name: str, arguments: List) -> Expression:
-    """`Expr.fn_call`.
+    """Build a call of an SQL function. Alias of `Expr.fn_call`.
 
     Example: "${Expr.call("now", [])}" == "now()"
     """
@@ -60,7 +62,7 @@ def call(name: str, arguments: List) -> Expression:
 
 @mesh("Expr.add", "(Expr, Expr) -> Expr")
 def add(left: Expression, right: Expression) -> Expression:
-    """The sum.
+    """Build `left + right`.
 
     Example: "${Expr.add(Expr.column("a"), Expr.column("b"))}" == "(\\"a\\" + \\"b\\")"
     """
@@ -69,7 +71,7 @@ def add(left: Expression, right: Expression) -> Expression:
 
 @mesh("Expr.sub", "(Expr, Expr) -> Expr")
 def sub(left: Expression, right: Expression) -> Expression:
-    """The difference.
+    """Build `left - right`.
 
     Example: "${Expr.sub(Expr.column("a"), Expr.column("b"))}" == "(\\"a\\" - \\"b\\")"
     """
@@ -78,7 +80,7 @@ def sub(left: Expression, right: Expression) -> Expression:
 
 @mesh("Expr.mul", "(Expr, Expr) -> Expr")
 def mul(left: Expression, right: Expression) -> Expression:
-    """The product.
+    """Build `left * right`.
 
     Example: "${Expr.mul(Expr.column("a"), Expr.column("b"))}" == "(\\"a\\" * \\"b\\")"
     """
@@ -87,7 +89,7 @@ def mul(left: Expression, right: Expression) -> Expression:
 
 @mesh("Expr.div", "(Expr, Expr) -> Expr")
 def div(left: Expression, right: Expression) -> Expression:
-    """The quotient.
+    """Build `left / right`.
 
     Example: "${Expr.div(Expr.column("a"), Expr.column("b"))}" == "(\\"a\\" / \\"b\\")"
     """
@@ -96,7 +98,7 @@ def div(left: Expression, right: Expression) -> Expression:
 
 @mesh("Expr.eq", "(Expr, Expr) -> Expr")
 def eq(left: Expression, right: Expression) -> Expression:
-    """Whether two expressions are equal.
+    """Build the comparison `left = right`.
 
     Example: "${Expr.eq(Expr.column("a"), Expr.column("b"))}" == "(\\"a\\" = \\"b\\")"
     """
@@ -105,7 +107,7 @@ def eq(left: Expression, right: Expression) -> Expression:
 
 @mesh("Expr.neq", "(Expr, Expr) -> Expr")
 def neq(left: Expression, right: Expression) -> Expression:
-    """Whether two expressions differ.
+    """Build the comparison `left != right`.
 
     Example: "${Expr.neq(Expr.column("a"), Expr.column("b"))}" == "(\\"a\\" != \\"b\\")"
     """
@@ -114,7 +116,7 @@ def neq(left: Expression, right: Expression) -> Expression:
 
 @mesh("Expr.lt", "(Expr, Expr) -> Expr")
 def lt(left: Expression, right: Expression) -> Expression:
-    """Whether the first is less.
+    """Build the comparison `left < right`.
 
     Example: "${Expr.lt(Expr.column("a"), Expr.column("b"))}" == "(\\"a\\" < \\"b\\")"
     """
@@ -123,7 +125,7 @@ def lt(left: Expression, right: Expression) -> Expression:
 
 @mesh("Expr.lte", "(Expr, Expr) -> Expr")
 def lte(left: Expression, right: Expression) -> Expression:
-    """Whether the first is not greater.
+    """Build the comparison `left <= right`.
 
     Example: "${Expr.lte(Expr.column("a"), Expr.column("b"))}" == "(\\"a\\" <= \\"b\\")"
     """
@@ -132,7 +134,7 @@ def lte(left: Expression, right: Expression) -> Expression:
 
 @mesh("Expr.gt", "(Expr, Expr) -> Expr")
 def gt(left: Expression, right: Expression) -> Expression:
-    """Whether the first is greater.
+    """Build the comparison `left > right`.
 
     Example: "${Expr.gt(Expr.column("a"), Expr.column("b"))}" == "(\\"a\\" > \\"b\\")"
     """
@@ -141,7 +143,7 @@ def gt(left: Expression, right: Expression) -> Expression:
 
 @mesh("Expr.gte", "(Expr, Expr) -> Expr")
 def gte(left: Expression, right: Expression) -> Expression:
-    """Whether the first is not less.
+    """Build the comparison `left >= right`.
 
     Example: "${Expr.gte(Expr.column("a"), Expr.column("b"))}" == "(\\"a\\" >= \\"b\\")"
     """
@@ -150,7 +152,10 @@ def gte(left: Expression, right: Expression) -> Expression:
 
 @mesh("Expr.case_when", "(List<Expr>, List<Expr>, Expr) -> Expr")
 def case_when(conditions: List, values: List, otherwise: Expression) -> Expression:
-    """The value that goes with the first condition that holds, or the last argument.
+    """Build a `CASE` expression.
+
+    Its result is the element of `values` that corresponds to the first true condition, or
+    `otherwise` if no condition is true.
 
     Example: "${Expr.case_when([Expr.column("a")], [Expr.column("b")], Expr.null())}" \
         == "CASE WHEN \\"a\\" THEN \\"b\\" ELSE NULL END"
@@ -160,7 +165,7 @@ def case_when(conditions: List, values: List, otherwise: Expression) -> Expressi
 
 @mesh("Expr.case", "(List<Expr>, List<Expr>, Expr) -> Expr")
 def case(conditions: List, values: List, otherwise: Expression) -> Expression:
-    """`Expr.case_when`.
+    """Build a `CASE` expression. Alias of `Expr.case_when`.
 
     Example: "${Expr.case([Expr.column("a")], [Expr.column("b")], Expr.null())}" \
         == "CASE WHEN \\"a\\" THEN \\"b\\" ELSE NULL END"
@@ -170,7 +175,7 @@ def case(conditions: List, values: List, otherwise: Expression) -> Expression:
 
 @mesh("Expr.coalesce", "(List<Expr>) -> Expr")
 def coalesce(items: List) -> Expression:
-    """The first that is not NULL.
+    """Build a `COALESCE` expression, whose result is the first item that is not NULL.
 
     Example: "${Expr.coalesce([Expr.column("a"), Expr.column("b")])}" \
         == "COALESCE(\\"a\\", \\"b\\")"
@@ -180,7 +185,7 @@ def coalesce(items: List) -> Expression:
 
 @mesh("Expr.excluded", "(String) -> Expr")
 def excluded(name: str) -> Expression:
-    """In `Repo.insert_or_update_expr`: the value that was to be inserted.
+    """Refer to a column of the row proposed for insertion in `Repo.insert_or_update_expr`.
 
     Example: "${Expr.excluded("a")}" == "EXCLUDED.\\"a\\""
     """
@@ -189,7 +194,7 @@ def excluded(name: str) -> Expression:
 
 @mesh("Expr.label", "(Expr, String) -> Expr")
 def label(labelled: Expression, name: str) -> Expression:
-    """The expression as a column with a name.
+    """Name a result column with `AS`.
 
     Example: "${Expr.label(Expr.column("a"), "b")}" == "\\"a\\" AS \\"b\\""
     """
@@ -198,7 +203,7 @@ def label(labelled: Expression, name: str) -> Expression:
 
 @mesh("Expr.alias", "(Expr, String) -> Expr")
 def alias(labelled: Expression, name: str) -> Expression:
-    """`Expr.label`.
+    """Name a result column with `AS`. Alias of `Expr.label`.
 
     Example: "${Expr.alias(Expr.column("a"), "b")}" == "\\"a\\" AS \\"b\\""
     """

@@ -19,17 +19,17 @@ from meshrt.values.collections.iter import Iter
 
 __mesh_preemptible__ = True
 
-# A file of more bytes is decoded in so many parts.
+# A file of more than `_LARGE` bytes is decoded in `_PARTS` chunks.
 _LARGE = 1 << 22
 _PARTS = 64
 
 
-# ---------------------------------------------------------------- what is in files
+# ---------------------------------------------------------------- reading and writing
 
 
 @mesh("File.read", "(String) -> Result<String, String>", parks=True, reads=True)
 def read(path: str) -> Variant:
-    """The whole text of a file; Err if it cannot be read or is not UTF-8.
+    """Read a whole file as a string. Returns `Err` if it cannot be read or is not UTF-8.
 
     Example: File.read("/nonexistent") == Err("No such file or directory (os error 2)")
     """
@@ -38,7 +38,9 @@ def read(path: str) -> Variant:
 
 @mesh("File.read/2", "(String, String) -> Result<String, String>", parks=True, reads=True)
 def read_encoded(path: str, encoding: str) -> Variant:
-    """The whole text of a file in another encoding, such as `"latin-1"` or `"utf-16"`.
+    """Read a whole file in the given encoding, such as `"latin-1"` or `"utf-16"`.
+
+    Returns `Err` if the encoding is unknown, or if the file cannot be read or decoded.
 
     Example: File.read("/nonexistent", "morse") == Err("unknown encoding morse")
     """
@@ -54,7 +56,7 @@ def _read(path: str, encoding: str) -> str:
         if encoding == "utf-8":
             return _read_utf8(path)
         text = _read_bytes(path).decode(encoding)
-        # Some encodings have forms for what is no scalar value.
+        # Some encodings can represent surrogates, which are not Unicode scalar values.
         text.encode()
     except UnicodeError:
         raise ValueError(f"stream did not contain valid {encoding.upper()}") from None
@@ -62,9 +64,11 @@ def _read(path: str, encoding: str) -> str:
 
 
 def _read_utf8(path: str) -> str:
-    """The bytes of a large file are never all there beside its text, which CPython extends in
-    place. Where it does not, as under a debugger, the text is copied for each part, and so there
-    are not many."""
+    """Read a UTF-8 file without holding all of its bytes in memory next to the string.
+
+    CPython extends the string in place. Under a debugger it copies the string for each chunk
+    instead, so the number of chunks is small.
+    """
     with open(to_os(path), "rb") as file:
         size = os.fstat(file.fileno()).st_size
         if size <= _LARGE:
@@ -79,8 +83,10 @@ def _read_utf8(path: str) -> str:
 
 @mesh("File.lines", "(String) -> Result<Iter<String>, String>", parks=True)
 def lines(path: str) -> Variant:
-    """Returns the lines of a file, without `\\n` or `\\r\\n`. It reads lazily, so the file may be
-    larger than memory. The iterator panics at a line that is not UTF-8.
+    """Return an iterator over the lines of a file, without `\\n` or `\\r\\n`.
+
+    It reads lazily, so the file may be larger than memory. Returns `Err` if the file cannot be
+    opened. The iterator panics at a line that is not UTF-8.
 
     Example: File.lines("/dev/null")?.count() == 0
     """
@@ -96,7 +102,7 @@ def _open(path: str) -> Iter:
 
 @mesh("File.write", "(String, String) -> Result<(), String>", parks=True)
 def write(path: str, text: str) -> Variant:
-    """Makes a file of the text, in place of one that is there.
+    """Write a string to a file as UTF-8, creating the file or replacing its contents.
 
     Example: File.write("/nonexistent/a", "") == Err("No such file or directory (os error 2)")
     """
@@ -105,7 +111,7 @@ def write(path: str, text: str) -> Variant:
 
 @mesh("File.append", "(String, String) -> Result<(), String>", parks=True)
 def append(path: str, text: str) -> Variant:
-    """Writes the text at the end of a file, which is made if it is missing.
+    """Append a string to a file, creating the file if necessary.
 
     Example: File.append("/", "") == Err("Is a directory (os error 21)")
     """
@@ -121,7 +127,7 @@ def _put(path: str, content: str | bytes, mode: str) -> None:
 
 @mesh("File.read_bytes", "(String) -> Result<Bytes, String>", parks=True, reads=True)
 def read_bytes(path: str) -> Variant:
-    """All of a file that need not be text.
+    """Read a whole file as Bytes.
 
     Example: File.read_bytes("/dev/null") == Ok(Bytes.from_list([]))
     """
@@ -135,19 +141,19 @@ def _read_bytes(path: str) -> bytes:
 
 @mesh("File.write_bytes", "(String, Bytes) -> Result<(), String>", parks=True)
 def write_bytes(path: str, data: bytes) -> Variant:
-    """Makes a file of bytes, in place of one that is there.
+    """Write Bytes to a file, creating the file or replacing its contents.
 
     Example: File.write_bytes("/dev/null", Bytes.from_list([0, 255])) == Ok(())
     """
     return attempt(_put, path, data, "wb")
 
 
-# ---------------------------------------------------------------- what is where
+# ---------------------------------------------------------------- metadata and listings
 
 
 @mesh("File.exists", "(String) -> Bool", parks=True, reads=True)
 def exists(path: str) -> bool:
-    """Whether there is a file or directory; a link counts if what it leads to is there.
+    """Return whether a file or directory exists. Symbolic links are followed.
 
     Example: File.exists("/nonexistent") == false
     """
@@ -156,7 +162,7 @@ def exists(path: str) -> bool:
 
 @mesh("File.is_dir", "(String) -> Bool", parks=True, reads=True)
 def is_directory(path: str) -> bool:
-    """Whether there is a directory, or a link to one.
+    """Return whether the path is a directory or a symbolic link to a directory.
 
     Example: File.is_dir("/") and not File.is_dir("/dev/null")
     """
@@ -170,7 +176,7 @@ def _stat(path: str) -> os.stat_result:
 
 @mesh("File.size", "(String) -> Result<Int, String>", parks=True, reads=True)
 def size(path: str) -> Variant:
-    """The number of bytes in a file.
+    """Return the size of a file in bytes.
 
     Example: File.size("/nonexistent") == Err("No such file or directory (os error 2)")
     """
@@ -179,7 +185,9 @@ def size(path: str) -> Variant:
 
 @mesh("File.modified", "(String) -> Result<DateTime, String>", parks=True, reads=True)
 def modified(path: str) -> Variant:
-    """When a file was last written to, or a name in a directory changed.
+    """Return the last modification time of a file or directory.
+
+    A directory is modified when its entries change.
 
     Example: File.modified("/")?.is_before(DateTime.utc_now().add(1, :day))
     """
@@ -192,7 +200,7 @@ def _modified(path: str) -> int:
 
 @mesh("File.list", "(String) -> Result<List<String>, String>", parks=True, reads=True)
 def list_names(path: str) -> Variant:
-    """The names of all that is in a directory, hidden ones too, sorted.
+    """Return the sorted names of the entries of a directory, including hidden ones.
 
     Example: File.list("/")?.contains("dev")
     """
@@ -205,9 +213,11 @@ def _names(path: str) -> List:
 
 @mesh("File.glob", "(String) -> List<String>", parks=True, reads=True)
 def glob(pattern: str) -> List:
-    """The paths that match a pattern, sorted. `*` stands for any text in a name, `?` for a
-    character, `[ab]` for one of these, and `**` for any directories, as in `"src/**/*.mpl"`. A
-    hidden name matches only where the pattern has its dot.
+    """Return the sorted paths that match a glob pattern.
+
+    `*` matches any part of a name, `?` one character, `[ab]` one of the listed characters, and `**`
+    any number of directories, as in `"src/**/*.mpl"`. A hidden name matches only if the pattern
+    includes its leading dot.
 
     Example: File.glob("/de[uv]/nul?") == ["/dev/null"]
     """
@@ -220,16 +230,16 @@ def _matching(pattern: str) -> List:
     try:
         return List.adopt(sorted({*map(from_os, iglob(to_os(pattern), recursive=True))}))
     except ValueError:
-        # A NUL in it: no name has one.
+        # The pattern contains a NUL, which cannot occur in a name.
         return List.of()
 
 
-# ---------------------------------------------------------------- changes
+# ---------------------------------------------------------------- file management
 
 
 @mesh("File.delete", "(String) -> Result<(), String>", parks=True)
 def delete(path: str) -> Variant:
-    """Deletes a file or a link, but no directory.
+    """Delete a file or a symbolic link. Returns `Err` for a directory or a missing path.
 
     Example: File.delete("/nonexistent") == Err("No such file or directory (os error 2)")
     """
@@ -238,7 +248,7 @@ def delete(path: str) -> Variant:
 
 @mesh("File.delete_all", "(String) -> Result<(), String>", parks=True)
 def delete_all(path: str) -> Variant:
-    """Deletes a directory with all that is in it, or a file. It is no error if there is none.
+    """Delete a file, or a directory with all its contents. A missing path is not an error.
 
     Example: File.delete_all("/nonexistent") == Ok(())
     """
@@ -260,7 +270,7 @@ def _delete_all(path: str) -> None:
 
 @mesh("File.rename", "(String, String) -> Result<(), String>", parks=True)
 def rename(path: str, target: str) -> Variant:
-    """Gives a file or directory another name, or moves it; a file that has that name is replaced.
+    """Rename or move a file or directory, replacing any existing file at `target`.
 
     Example: File.rename("/nonexistent", "/tmp/x") == Err("No such file or directory (os error 2)")
     """
@@ -274,7 +284,7 @@ def _rename(path: str, target: str) -> None:
     except OSError as error:
         if error.errno != EXDEV:
             raise
-        # On another disk, where a name alone does not lead.
+        # The target is on another file system, so the data must be copied.
         from shutil import move
 
         move(path, target)
@@ -282,7 +292,7 @@ def _rename(path: str, target: str) -> None:
 
 @mesh("File.copy", "(String, String) -> Result<(), String>", parks=True)
 def copy(path: str, target: str) -> Variant:
-    """Makes a file with the same text and permissions, in place of one that is there.
+    """Copy the contents and permissions of a file, replacing any existing file at `target`.
 
     Example: File.copy("/nonexistent", "/tmp/x") == Err("No such file or directory (os error 2)")
     """
@@ -299,7 +309,7 @@ def _copy(path: str, target: str) -> None:
 
 @mesh("File.make_dir", "(String) -> Result<(), String>", parks=True)
 def make_directory(path: str) -> Variant:
-    """Makes a directory, and those it is in if they are missing. It is no error if it is there.
+    """Create a directory and any missing parents. An existing directory is not an error.
 
     Example: File.make_dir("/dev/null") == Err("File exists (os error 17)")
     """
@@ -312,8 +322,7 @@ def _make_directory(path: str) -> None:
 
 @mesh("File.temp_dir", "() -> Result<String, String>", parks=True)
 def temporary_directory() -> Variant:
-    """Makes a directory of a new name, where the system has files that are soon done with: its
-    path. `File.delete_all` deletes it.
+    """Create a unique temporary directory and return its path. Remove it with `File.delete_all`.
 
     Example: File.delete_all(File.temp_dir()?) == Ok(())
     """

@@ -1,7 +1,7 @@
-"""`Float`: IEEE 754 binary64.
+"""`Float`: IEEE 754 double-precision numbers.
 
-What is rounded to decimal places are the digits that the text form shows, not the number that is
-nearest to them in binary: 2.675 is a little less than that, and yet gives 2.68.
+Rounding applies to the decimal digits that are displayed, not to the exact binary value. For
+example, 2.675 rounds to 2.68, although its binary value is slightly less than 2.675.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ __mesh_preemptible__ = True
 
 @mesh("Float.to_int", "(Float) -> Int")
 def to_int(number: float) -> int:
-    """Round towards zero. Panics for NaN and outside the range of Int.
+    """Convert to an Int, rounding towards zero. Panics for NaN and outside the range of Int.
 
     Example: Float.to_int(-7.9) == -7
     """
@@ -25,7 +25,7 @@ def to_int(number: float) -> int:
 
 @mesh("Float.from", "(Int) -> Float")
 def from_int(number: int) -> float:
-    """The nearest Float.
+    """Convert an Int to the nearest Float.
 
     Example: Float.from(3) == 3.0
     """
@@ -34,26 +34,28 @@ def from_int(number: int) -> float:
 
 @mesh("Float.to_string", "(Float) -> String")
 def to_string(number: float) -> str:
-    """The shortest digits that read back as the number, without exponent.
+    """Return the shortest decimal string that parses back to the number, without an exponent.
 
     Example: Float.to_string(5.0) == "5"
     """
     return float_text(number)
 
 
-# To put these together takes as long as to format a number.
+# Precomputed because building a format specifier takes as long as formatting the number.
 _PLACES = [f".{places}f" for places in range(6)]
 
 
 @mesh("Float.format", "(Float, Int) -> String")
 def format_number(number: float, places: int) -> str:
-    """With so many decimal places, halves rounded away from zero. There is no `-0.00`.
+    """Format a number with `places` decimal places, rounding half away from zero.
+
+    The result is never a negative zero such as `-0.00`.
 
     Example: Float.format(2.675, 2) == "2.68"
     """
     if 0.0 < number < 1e9 and 0 < places < 5:
-        # Python rounds what the number is in binary. That comes to the same, unless the digits that
-        # the text form shows end with a 5 right behind the last place.
+        # Python rounds the exact binary value. The result is the same unless the displayed digits
+        # end in a 5 directly after the last requested digit.
         text = format(number, _PLACES[places + 1])
         if text[-1] < "5":
             return text[:-1]
@@ -64,8 +66,9 @@ def format_number(number: float, places: int) -> str:
 
 @mesh("Float.format/3", "(Float, Int, String) -> String")
 def format_in_groups(number: float, places: int, separator: str) -> str:
-    """With so many decimal places, halves rounded away from zero, and a separator between
-    thousands.
+    """Format a number with `places` decimal places and a thousands separator.
+
+    Rounds half away from zero.
 
     Example: Float.format(1234.5, 2, ",") == "1,234.50"
     """
@@ -81,8 +84,9 @@ def format_in_groups(number: float, places: int, separator: str) -> str:
 
 @mesh("Float.round", "(Float, Int) -> Float")
 def round_number(number: float, places: int) -> float:
-    """The nearest number with so many decimal places, halves away from zero. Negative places are
-    tens, hundreds, and so on.
+    """Round to `places` decimal places, half away from zero.
+
+    A negative `places` rounds to tens, hundreds and so on.
 
     Example: Float.round(1234.5678, -2) == 1200.0
     """
@@ -94,8 +98,10 @@ def round_number(number: float, places: int) -> float:
 
 
 def _rounded(number: float, places: int) -> tuple[str, str]:
-    """The digits before and behind the point, without sign, of a number rounded to `places`, of
-    which the last may be missing where they are 0."""
+    """Round the magnitude of `number`, and return the digits before and after the point.
+
+    The fraction may lack trailing zeros.
+    """
     whole, _, fraction = float_text(abs(number)).partition(".")
     if places >= len(fraction):
         return whole, fraction

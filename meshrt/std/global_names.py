@@ -1,4 +1,4 @@
-"""`Global`: names of processes that the whole cluster knows."""
+"""`Global`: the cluster-wide registry of process names."""
 
 from __future__ import annotations
 
@@ -14,9 +14,11 @@ if TYPE_CHECKING:
 
 @mesh("Global.register", "(String, Pid) -> Int", suspends=True)
 def register(me: Process, name: str, pid: Pid) -> Generator[Any, Any, int]:
-    """Gives a process a name on all connected nodes: 0 when every one of them knows it; 1 if the
-    name is taken or empty, or the process has ended; 2 if nobody can tell, because most nodes do
-    not answer.
+    """Register a name for a process on all connected nodes.
+
+    Returns 0 once every node knows the name. Returns 1 if the name is empty or taken, or if the
+    process has exited. Returns 2 if the outcome is unknown because a majority of the nodes did not
+    reply.
 
     Example: Global.register("", Process.self()) == 1
     """
@@ -27,9 +29,11 @@ def register(me: Process, name: str, pid: Pid) -> Generator[Any, Any, int]:
 
 @mesh("Global.whereis", "(String) -> Pid", process=True, reads=True)
 def whereis(name: str) -> Pid:
-    """The process of that global name, or the null pid; no network is involved.
+    """Return the process with this global name, or the null pid.
 
-    Example: Process.alive(Global.whereis("nobody")) == false
+    The lookup is local and does not use the network.
+
+    Example: Process.alive(Global.whereis("unknown")) == false
     """
     from meshrt.node import api
 
@@ -38,10 +42,12 @@ def whereis(name: str) -> Pid:
 
 @mesh("Global.unregister", "(String) -> Int", suspends=True)
 def unregister(me: Process, name: str) -> Generator[Any, Any, int]:
-    """Takes a global name away from its process, whichever node that is on: 0 when no connected
-    node knows it any more; 1 if nobody has it; 2 if that node does not answer.
+    """Remove a global name, whichever node its process runs on.
 
-    Example: Global.unregister("nobody") == 1
+    Returns 0 once all connected nodes have removed it, 1 if the name is not registered, and 2 if
+    the process's node does not reply.
+
+    Example: Global.unregister("unknown") == 1
     """
     from meshrt.node import api
 

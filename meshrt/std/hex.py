@@ -1,4 +1,4 @@
-"""`Hex`: hexadecimal digits of the UTF-8 bytes of a text. `Bytes.from_hex` takes any bytes."""
+"""`Hex`: hexadecimal encoding. To decode binary data, use `Bytes.from_hex`."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ __mesh_preemptible__ = True
 
 @mesh("Hex.encode", "(D) -> String where D: Data")
 def encode(data: Data) -> str:
-    """The bytes of a text, or Bytes, in lower-case digits.
+    """Encode Bytes, or the UTF-8 bytes of a String, as lower-case hexadecimal digits.
 
     Example: Hex.encode("é") == "c3a9"
     """
@@ -24,7 +24,9 @@ def encode(data: Data) -> str:
 
 @mesh("Hex.decode", "(String) -> Result<String, String>")
 def decode(digits: str) -> Variant:
-    """The text of digits in either case.
+    """Decode hexadecimal digits in upper or lower case.
+
+    Returns `Err` if the input is invalid or the result is not UTF-8.
 
     Example: Hex.decode("C3a9") == Ok("é")
     """

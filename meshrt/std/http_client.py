@@ -1,7 +1,7 @@
-"""`Http`: the HTTP client. A request is put together step by step, and then sent.
+"""`Http`: the HTTP client (the server is `HTTP`).
 
-`let request = Http.build(:get, url)` gives a handle; each further call changes that request and
-gives the same handle, so that calls may stand in a row or follow one another.
+`Http.build(:get, url)` returns a request handle. Each builder function modifies that request and
+returns the same handle, so calls can be chained or written as separate statements.
 """
 
 from __future__ import annotations
@@ -19,8 +19,10 @@ if TYPE_CHECKING:
 
 @mesh("Http.build", "(Atom, String) -> Int")
 def build(method: Atom, url: str) -> int:
-    """Creates a request, and returns its handle for the other functions. The method, such as
-    `:get`, `:post` or `:propfind`, is sent in upper case. Sending `:connect` returns `Err`.
+    """Create a request, and returns its handle for the other functions.
+
+    The method, such as `:get`, `:post` or `:propfind`, is sent in upper case. Sending `:connect`
+    returns `Err`.
 
     Example: Http.build(:get, "http://localhost") != Http.build(:get, "http://localhost")
     """
@@ -31,7 +33,7 @@ def build(method: Atom, url: str) -> int:
 
 @mesh("Http.header", "(Int, String, String) -> Int")
 def header(request: int, name: str, value: str) -> int:
-    """Adds a header to a request. One that is added twice is sent twice.
+    """Add a header to a request. A header that is added twice is sent twice.
 
     Example: Http.header(7, "Accept", "text/plain") == 7
     """
@@ -45,7 +47,7 @@ def header(request: int, name: str, value: str) -> int:
 
 @mesh("Http.body", "(Int, String) -> Int")
 def body(request: int, text: str) -> int:
-    """Gives a request a body, in place of the one it has.
+    """Set the request body, replacing any previous body.
 
     Example: Http.body(7, "text") == 7
     """
@@ -59,7 +61,7 @@ def body(request: int, text: str) -> int:
 
 @mesh("Http.body_bytes", "(Int, Bytes) -> Int")
 def body_bytes(request: int, data: bytes) -> int:
-    """Sets a binary request body, replacing any previous body.
+    """Set a binary request body, replacing any previous body.
 
     Example: Http.body_bytes(7, Bytes.from_list([137, 80])) == 7
     """
@@ -73,8 +75,7 @@ def body_bytes(request: int, data: bytes) -> int:
 
 @mesh("Http.json", "(Int, String) -> Int")
 def json(request: int, text: str) -> int:
-    """Gives a request a body that is JSON, such as a `json { … }` value, and says so in its
-    `Content-Type`.
+    """Set a JSON request body, such as a `json { … }` value, and the matching `Content-Type`.
 
     Example: Http.json(7, json { id: 1 }) == 7
     """
@@ -88,7 +89,7 @@ def json(request: int, text: str) -> int:
 
 @mesh("Http.query", "(Int, String, String) -> Int")
 def query(request: int, name: str, value: str) -> int:
-    """Adds `name=value` to the query of a request's URL, both escaped as they have to be.
+    """Add `name=value` to the query string of the request's URL, percent-encoding both.
 
     Example: Http.query(7, "q", "tea & cake") == 7
     """
@@ -102,9 +103,11 @@ def query(request: int, name: str, value: str) -> int:
 
 @mesh("Http.timeout", "(Int, Int) -> Int")
 def timeout(request: int, ms: int) -> int:
-    """How many milliseconds the whole exchange may take, redirects and body included: 30000 unless
-    this is called; none if negative. For `Http.stream` and `Http.download` the limit is over when
-    the body begins.
+    """Set the timeout of a request in milliseconds.
+
+    It covers the whole exchange, including redirects and the body. The default is 30000, and a
+    negative value disables the timeout. For `Http.stream` and `Http.download`, it applies only
+    until the body starts.
 
     Example: Http.send(Http.timeout(Http.build(:get, "http://localhost"), 0))
         == Err("TIMEOUT: no answer within 0 ms")
@@ -119,8 +122,9 @@ def timeout(request: int, ms: int) -> int:
 
 @mesh("Http.follow_redirects", "(Int, Bool) -> Int")
 def follow_redirects(request: int, follow: bool) -> int:
-    """Sets whether the request follows redirects, which it does by default. With `false`, the
-    caller gets the redirect response and its `location` header.
+    """Set whether the request follows redirects, which it does by default.
+
+    With `false`, the caller gets the redirect response and its `location` header.
 
     Example: Http.follow_redirects(7, false) == 7
     """
@@ -134,10 +138,12 @@ def follow_redirects(request: int, follow: bool) -> int:
 
 @mesh("Http.send", "(Int) -> Result<HttpResponse, String>", suspends=True)
 def send(me: Process, request: int) -> Generator[Any, Any, Variant]:
-    """Sends a request and returns the response, which has the fields `status`, `body` and
-    `headers`. Any status is `Ok`. A body that is invalid in its charset or larger than 64 MiB is an
-    `Err`. A network error may start with `TIMEOUT: `, `DNS_FAILURE: ` or `TLS_ERROR: `. The
-    client follows up to 10 redirects, and honours `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY`.
+    """Send a request and returns the response, which has the fields `status`, `body` and
+    `headers`.
+
+    Any status is `Ok`. A body that is invalid in its charset or larger than 64 MiB is an `Err`. A
+    network error may start with `TIMEOUT: `, `DNS_FAILURE: ` or `TLS_ERROR: `. The client follows
+    up to 10 redirects, and honours `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY`.
 
     Example: Http.send(7) == Err("invalid request handle")
     """
@@ -146,8 +152,9 @@ def send(me: Process, request: int) -> Generator[Any, Any, Variant]:
 
 @mesh("Http.send_bytes", "(Int) -> Result<HttpBytesResponse, String>", suspends=True)
 def send_bytes(me: Process, request: int) -> Generator[Any, Any, Variant]:
-    """Sends a request like `Http.send`, but the `body` of the response is `Bytes`. The body is
-    decompressed and otherwise unchanged.
+    """Send a request like `Http.send`, but the `body` of the response is `Bytes`.
+
+    The body is decompressed and otherwise unchanged.
 
     Example: Http.send_bytes(7) == Err("invalid request handle")
     """
@@ -177,8 +184,9 @@ def _send(
 
 @mesh("Http.client", "() -> Int")
 def client() -> int:
-    """A handle for `Http.send_with`, by which connections stay open for further requests. Any
-    number of processes may use it at once.
+    """Create a client with a pool of keep-alive connections, for `Http.send_with`.
+
+    Any number of processes may use it concurrently.
 
     Example: Http.send_with(Http.client(), 7) == Err("invalid request handle")
     """
@@ -189,7 +197,7 @@ def client() -> int:
 
 @mesh("Http.send_with", "(Int, Int) -> Result<HttpResponse, String>", suspends=True)
 def send_with(me: Process, client: int, request: int) -> Generator[Any, Any, Variant]:
-    """Sends a request like `Http.send`, reusing an open connection of the client if there is one.
+    """Send a request like `Http.send`, reusing an open connection of the client if possible.
 
     Example: Http.send_with(7, Http.build(:get, "http://localhost")) == Err("invalid client handle")
     """
@@ -198,7 +206,7 @@ def send_with(me: Process, client: int, request: int) -> Generator[Any, Any, Var
 
 @mesh("Http.send_bytes_with", "(Int, Int) -> Result<HttpBytesResponse, String>", suspends=True)
 def send_bytes_with(me: Process, client: int, request: int) -> Generator[Any, Any, Variant]:
-    """Sends a request like `Http.send_with`, but the `body` of the response is `Bytes`.
+    """Send a request like `Http.send_with`, but the `body` of the response is `Bytes`.
 
     Example: Http.send_bytes_with(Http.client(), 7) == Err("invalid request handle")
     """
@@ -207,7 +215,7 @@ def send_bytes_with(me: Process, client: int, request: int) -> Generator[Any, An
 
 @mesh("Http.client_close", "(Int) -> ()", suspends=True)
 def client_close(me: Process, client: int) -> Generator[Any, Any, None]:
-    """Closes the connections of a client. Requests that are under way fail.
+    """Close the connections of a client. Requests that are in flight fail.
 
     Example: Http.client_close(Http.client()) == ()
     """
@@ -221,11 +229,13 @@ def client_close(me: Process, client: int) -> Generator[Any, Any, None]:
 
 @mesh("Http.stream", "(Int, (String) -> String) -> Int", suspends=True)
 def stream(me: Process, request: int, function: Callable[..., Any]) -> Generator[Any, Any, int]:
-    """Sends a request, and passes the body to the function in pieces of at most 8192 bytes until
-    the function returns "stop". The function runs in a new process, which keeps the program alive.
-    Returns a handle for `Http.cancel`, or 0 if no response arrived. If the body is truncated or
-    invalid in its charset, the stream stops and reports the error on standard error. To handle the
-    error in the program, pass a third argument.
+    """Send a request, and stream the response body to `function` in chunks.
+
+    A chunk has at most 8192 bytes. Streaming continues until the function returns `"stop"`. The
+    function runs in a new process, which keeps the program alive. Returns a handle for
+    `Http.cancel`, or 0 if no response arrived. If the body is truncated or invalid in its charset,
+    the stream stops and reports the error on standard error. To handle the error in the program,
+    pass a third argument.
 
     Example: Http.stream(7, fn _ -> "ok" end) == 0
     """
@@ -238,9 +248,10 @@ def stream(me: Process, request: int, function: Callable[..., Any]) -> Generator
 def stream_then(
     me: Process, request: int, function: Callable[..., Any], on_done: Callable[..., Any]
 ) -> Generator[Any, Any, int]:
-    """Streams a body like `Http.stream`, and then calls the last function once. It receives
-    `Ok(status)` if the whole body arrived, whatever the status, and otherwise `Err(reason)`. The
-    reason is "cancelled" after "stop" or `Http.cancel`.
+    """Stream a body like `Http.stream`, and then call `on_done` once.
+
+    It receives `Ok(status)` if the whole body arrived, whatever the status, and otherwise
+    `Err(reason)`. The reason is `"cancelled"` after `"stop"` or `Http.cancel`.
 
     Example: Http.stream(7, fn _ -> "ok" end, fn _ -> () end) == 0
     """
@@ -251,8 +262,10 @@ def stream_then(
 def stream_bytes(
     me: Process, request: int, function: Callable[..., Any]
 ) -> Generator[Any, Any, int]:
-    """Streams a body like `Http.stream`, but passes the pieces as `Bytes`. For compatibility, a
-    function that uses its argument as a string receives text, as from `Http.stream`.
+    """Stream a body like `Http.stream`, but pass the chunks as `Bytes`.
+
+    For compatibility, a function that uses its argument as a string receives strings, as from
+    `Http.stream`.
 
     Example: Http.stream_bytes(7, fn _ -> "ok" end) == 0
     """
@@ -267,7 +280,7 @@ def stream_bytes(
 def stream_bytes_then(
     me: Process, request: int, function: Callable[..., Any], on_done: Callable[..., Any]
 ) -> Generator[Any, Any, int]:
-    """Streams a body as `Bytes`, and then calls the last function as `Http.stream` does.
+    """Stream a body as `Bytes`, and then call `on_done` as `Http.stream` does.
 
     Example: Http.stream_bytes(7, fn _ -> "ok" end, fn _ -> () end) == 0
     """
@@ -290,7 +303,7 @@ def _stream(
 
 @mesh("Http.cancel", "(Int) -> ()", process=True)
 def cancel(stream: int) -> None:
-    """Stops a stream before the next piece. Nothing happens if it has ended.
+    """Cancel a stream before its next chunk. Does nothing if the stream has finished.
 
     Example: Http.cancel(0) == ()
     """
@@ -301,8 +314,10 @@ def cancel(stream: int) -> None:
 
 @mesh("Http.download", "(Int, String) -> Result<Int, String>", suspends=True)
 def download(me: Process, request: int, path: str) -> Generator[Any, Any, Variant]:
-    """Sends a request and writes the body to a file, whatever its size: the number of bytes. The
-    file is there when it is whole. A status of 400 or more is an error, as for `HTTP.get`.
+    """Send a request, write the response body to a file, and return its size in bytes.
+
+    The size is not limited. The file appears only when the download is complete. A status of 400 or
+    above is an `Err`, as for `HTTP.get`.
 
     Example: Http.download(7, "page.html") == Err("invalid request handle")
     """

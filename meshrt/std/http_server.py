@@ -1,4 +1,4 @@
-"""`HTTP`: servers, their routes and responses."""
+"""`HTTP`: the HTTP server, with routing, middleware and responses (the client is `Http`)."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 @mesh("HTTP.router", "() -> Router", process=True)
 def router() -> Router:
-    """A router without routes.
+    """Create an empty router.
 
     Example: HTTP.dispatch(HTTP.router(), "GET", "/", "").status == 404
     """
@@ -30,8 +30,10 @@ def router() -> Router:
 
 @mesh("HTTP.route", "(Router, String, (Request) -> Response) -> Router", process=True)
 def route(router: Router, pattern: str, handler: Callable[..., Any]) -> Router:
-    """The router with a handler for a path, whatever the method. In the pattern `:name` stands for
-    any segment, and `/*` at its end for all that may follow.
+    """Add a route that matches a path pattern with any method, and return the new router.
+
+    In the pattern, `:name` matches one path segment (see `Request.param`), and a trailing `/*`
+    matches the rest of the path.
 
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/a/*",
         fn r -> HTTP.response(200, "any") end), "PUT", "/a/b", "").body == "any"
@@ -41,7 +43,7 @@ def route(router: Router, pattern: str, handler: Callable[..., Any]) -> Router:
 
 @mesh("HTTP.on_get", "(Router, String, (Request) -> Response) -> Router", process=True)
 def on_get(router: Router, pattern: str, handler: Callable[..., Any]) -> Router:
-    """As `HTTP.route`, for GET requests.
+    """Add a route for GET requests. See `HTTP.route` for the pattern syntax.
 
     Example: HTTP.dispatch(HTTP.on_get(HTTP.router(), "/u/:id",
         fn r -> HTTP.response(200, "a user") end), "GET", "/u/7", "").body == "a user"
@@ -51,17 +53,17 @@ def on_get(router: Router, pattern: str, handler: Callable[..., Any]) -> Router:
 
 @mesh("HTTP.on_post", "(Router, String, (Request) -> Response) -> Router", process=True)
 def on_post(router: Router, pattern: str, handler: Callable[..., Any]) -> Router:
-    """As `HTTP.route`, for POST requests.
+    """Add a route for POST requests. See `HTTP.route` for the pattern syntax.
 
     Example: HTTP.dispatch(HTTP.on_post(HTTP.router(), "/u",
-        fn r -> HTTP.response(201, "made") end), "POST", "/u", "{}").status == 201
+        fn r -> HTTP.response(201, "created") end), "POST", "/u", "{}").status == 201
     """
     return router.with_route("POST", pattern, handler)
 
 
 @mesh("HTTP.on_put", "(Router, String, (Request) -> Response) -> Router", process=True)
 def on_put(router: Router, pattern: str, handler: Callable[..., Any]) -> Router:
-    """As `HTTP.route`, for PUT requests.
+    """Add a route for PUT requests. See `HTTP.route` for the pattern syntax.
 
     Example: HTTP.dispatch(HTTP.on_put(HTTP.router(), "/u",
         fn r -> HTTP.response(200, "changed") end), "PUT", "/u", "{}").body == "changed"
@@ -71,17 +73,17 @@ def on_put(router: Router, pattern: str, handler: Callable[..., Any]) -> Router:
 
 @mesh("HTTP.on_patch", "(Router, String, (Request) -> Response) -> Router", process=True)
 def on_patch(router: Router, pattern: str, handler: Callable[..., Any]) -> Router:
-    """As `HTTP.route`, for PATCH requests.
+    """Add a route for PATCH requests. See `HTTP.route` for the pattern syntax.
 
     Example: HTTP.dispatch(HTTP.on_patch(HTTP.router(), "/u",
-        fn r -> HTTP.response(200, "mended") end), "PATCH", "/u", "{}").body == "mended"
+        fn r -> HTTP.response(200, "patched") end), "PATCH", "/u", "{}").body == "patched"
     """
     return router.with_route("PATCH", pattern, handler)
 
 
 @mesh("HTTP.on_delete", "(Router, String, (Request) -> Response) -> Router", process=True)
 def on_delete(router: Router, pattern: str, handler: Callable[..., Any]) -> Router:
-    """As `HTTP.route`, for DELETE requests.
+    """Add a route for DELETE requests. See `HTTP.route` for the pattern syntax.
 
     Example: HTTP.dispatch(HTTP.on_delete(HTTP.router(), "/u",
         fn r -> HTTP.response(204, "") end), "DELETE", "/u", "").status == 204
@@ -102,8 +104,9 @@ def ws_route(
     on_message: Callable[..., Any],
     on_close: Callable[..., Any],
 ) -> Router:
-    """The router with WebSocket connections for a path: the callbacks are those of `Ws.serve`, and
-    the port is that of the server. Middleware sees the request that they begin with.
+    """Add a route that accepts WebSocket connections on the HTTP server's port.
+
+    The callbacks are the same as for `Ws.serve`. Middleware runs on the upgrade request.
 
     Example: HTTP.dispatch(HTTP.ws_route(HTTP.router(), "/live", fn conn -> 1 end,
         fn conn, text -> Ws.send(conn, text) end, fn conn -> 1 end), "GET", "/live", "").status
@@ -128,7 +131,7 @@ def ws_route_with(
     on_close: Callable[..., Any],
     options: Options,
 ) -> Router:
-    """Adds a WebSocket route like `HTTP.ws_route`, with options from `Ws.options`.
+    """Add a WebSocket route like `HTTP.ws_route`, with options from `Ws.options`.
 
     Example: HTTP.dispatch(HTTP.ws_route(HTTP.router(), "/live", fn conn -> 1 end,
         fn conn, text -> 1 end, fn conn -> 1 end, Ws.options()), "GET", "/live", "").status == 400
@@ -142,8 +145,10 @@ def ws_route_with(
 
 @mesh("HTTP.static", "(Router, String, String) -> Router", process=True)
 def static(router: Router, prefix: str, folder: str) -> Router:
-    """The router with the files of a folder below a path, `index.html` for folders in it. They have
-    their types, and clients may ask for parts of them, or whether they have changed.
+    """Add a route that serves the static files in `folder` under the path `prefix`.
+
+    A request for a directory serves its `index.html`. The route sets `Content-Type`, and supports
+    range requests and conditional requests.
 
     Example: HTTP.dispatch(HTTP.static(HTTP.router(), "/files", "no such folder"), "GET",
         "/files/a.css", "").status == 404
@@ -158,7 +163,7 @@ def static(router: Router, prefix: str, folder: str) -> Router:
 
 @mesh("HTTP.file", "(String) -> Response", process=True)
 def file(path: str) -> Response:
-    """An answer that is a file; status 404 if there is none.
+    """Create a response that sends a file. The status is 404 if the file does not exist.
 
     Example: HTTP.dispatch(HTTP.on_get(HTTP.router(), "/a",
         fn r -> HTTP.file("no such file") end), "GET", "/a", "").status == 404
@@ -174,9 +179,11 @@ def file(path: str) -> Response:
     process=True,
 )
 def stream(status: int, headers: Map, function: Callable[..., Any]) -> Response:
-    """An answer that is written piece by piece, such as server-sent events. The function is given
-    one that sends a text, waits if the client is slow, and tells whether it is still there. When
-    the client is gone the process ends, also while it waits for a message.
+    """Create a streaming response, for example for server-sent events.
+
+    `function` receives a write function, which sends a string, blocks while the client is slow, and
+    returns whether the client is still connected. If the client disconnects, the process exits,
+    even if it is waiting for a message.
 
     Example: HTTP.dispatch(HTTP.on_get(HTTP.router(), "/a", fn r -> HTTP.stream(200, %{},
         fn write do write("a") && write("b") end) end), "GET", "/a", "").body == "ab"
@@ -192,8 +199,9 @@ def stream(status: int, headers: Map, function: Callable[..., Any]) -> Response:
     process=True,
 )
 def stream_bytes(status: int, headers: Map, function: Callable[..., Any]) -> Response:
-    """Like `HTTP.stream`, but the function writes bytes. The default `Content-Type` is
-    `application/octet-stream`.
+    """Create a streaming response like `HTTP.stream`, with a function that writes Bytes.
+
+    The default `Content-Type` is `application/octet-stream`.
 
     Example: HTTP.dispatch(HTTP.on_get(HTTP.router(), "/a", fn r -> HTTP.stream_bytes(200, %{},
         fn write do write(Bytes.from_list([97])) end) end), "GET", "/a", "").body == "a"
@@ -204,10 +212,11 @@ def stream_bytes(status: int, headers: Map, function: Callable[..., Any]) -> Res
 
 
 @mesh("HTTP.on_upload", "(Router, String, Int, (Request) -> Response) -> Router", process=True)
-def on_upload(router: Router, pattern: str, most: int, handler: Callable[..., Any]) -> Router:
-    """As `HTTP.route`, for bodies of so many bytes at most, which need no memory: they go into a
-    file, which `Request.file` names. It is removed when the handler has returned, unless it was
-    moved.
+def on_upload(router: Router, pattern: str, max_bytes: int, handler: Callable[..., Any]) -> Router:
+    """Add a route like `HTTP.route` that streams the request body to a temporary file.
+
+    The body may have at most `max_bytes` bytes and is not held in memory. `Request.file` returns
+    the path. The file is deleted when the handler returns, unless the handler has moved it.
 
     Example: HTTP.dispatch(HTTP.on_upload(HTTP.router(), "/a", 1000, fn r -> HTTP.response(200,
         "${File.read(Request.file(r))}") end), "PUT", "/a", "abc").body == "Ok(abc)"
@@ -215,13 +224,14 @@ def on_upload(router: Router, pattern: str, most: int, handler: Callable[..., An
     from meshrt.process import Suspending
     from meshrt.web.http.uploads import Upload
 
-    return router.with_route(None, pattern, Suspending(Upload(handler).answer), max(most, 1))
+    return router.with_route(None, pattern, Suspending(Upload(handler).answer), max(max_bytes, 1))
 
 
 @mesh("HTTP.compress", "(Router) -> Router", process=True)
 def compress(router: Router) -> Router:
-    """The router with answers that are compressed if they are text, not short, and the client likes
-    that; files too, but no streams.
+    """Add middleware that compresses responses if the client accepts compression.
+
+    It applies to text responses and files, except short ones, and not to streams.
 
     Example: HTTP.dispatch(HTTP.compress(HTTP.router()), "GET", "/", "").status == 404
     """
@@ -233,8 +243,10 @@ def compress(router: Router) -> Router:
 
 @mesh("HTTP.log", "(Router) -> Router", process=True)
 def log(router: Router) -> Router:
-    """The router with a line on standard error for each request, as `Log.info` writes it: the
-    method, the path, the client's address, the time in milliseconds and the status.
+    """Add middleware that writes an access log to standard error with `Log.info`.
+
+    Each line has the method, the path, the client's address, the duration in milliseconds and the
+    status.
 
     Example: HTTP.dispatch(HTTP.log(HTTP.router()), "GET", "/", "").status == 404
     """
@@ -246,7 +258,7 @@ def log(router: Router) -> Router:
 
 @mesh("HTTP.with_header", "(Response, String, String) -> Response", process=True)
 def with_header(response: Response, name: str, value: str) -> Response:
-    """The answer with one more header.
+    """Return the response with an additional header.
 
     Example: Map.get(HTTP.dispatch(HTTP.route(HTTP.router(), "/",
         fn r -> HTTP.with_header(HTTP.response(200, ""), "X-Own", "a") end), "GET", "/",
@@ -257,10 +269,11 @@ def with_header(response: Response, name: str, value: str) -> Response:
 
 @mesh("HTTP.set_cookie", "(Response, String, String, Int) -> Response", process=True)
 def set_cookie(response: Response, name: str, value: str, seconds: int) -> Response:
-    """Returns the response with a cookie that has `Path=/`, `HttpOnly` and `SameSite=Lax`, and
-    `Secure` if the server uses TLS. The client keeps it for `seconds`: 0 removes it, and a negative
-    number keeps it until the browser closes. Panics if the name is invalid, or if the encoded
-    cookie exceeds the 4096 bytes that browsers store.
+    """Return the response with a cookie that expires after `seconds`.
+
+    A value of 0 deletes the cookie, and a negative value creates a session cookie. The cookie has
+    `Path=/`, `HttpOnly` and `SameSite=Lax`, and `Secure` if the server uses TLS. Panics if the name
+    is invalid, or if the encoded cookie exceeds the 4096 bytes that browsers store.
 
     Example: Map.get(HTTP.dispatch(HTTP.route(HTTP.router(), "/",
         fn r -> HTTP.set_cookie(HTTP.response(200, ""), "id", "a b", 60) end), "GET", "/",
@@ -279,9 +292,11 @@ def set_cookie(response: Response, name: str, value: str, seconds: int) -> Respo
 def set_cookie_with_attributes(
     response: Response, name: str, value: str, seconds: int, attributes: Map
 ) -> Response:
-    """Like `HTTP.set_cookie`, with attributes (RFC 6265) that replace the defaults: `Path`,
-    `Domain`, `Max-Age`, `Expires` (ISO 8601), `SameSite` (`Strict`, `Lax` or `None`), and
-    `HttpOnly`, `Secure` and `Partitioned` (`true` or `false`). Panics if an attribute is invalid.
+    """Set a cookie like `HTTP.set_cookie`, with attributes (RFC 6265) that replace the defaults.
+
+    The attributes are `Path`, `Domain`, `Max-Age`, `Expires` (ISO 8601), `SameSite` (`Strict`,
+    `Lax` or `None`), and `HttpOnly`, `Secure` and `Partitioned` (`true` or `false`). Panics if an
+    attribute is invalid.
 
     Example: Response.header(HTTP.set_cookie(HTTP.response(200, ""), "id", "7", -1,
         %{"Path" => "/app", "HttpOnly" => "false", "Secure" => "true"}), "Set-Cookie")
@@ -298,8 +313,10 @@ def set_cookie_with_attributes(
     process=True,
 )
 def use(router: Router, middleware: Callable[..., Any]) -> Router:
-    """The router with middleware around all its handlers: it is given the request and what
-    follows, and answers with the result of that or without it. The first one is outermost.
+    """Add middleware that wraps all handlers of the router.
+
+    The middleware receives the request and a `next` function. It can call `next` to run the
+    handler, or return its own response. The middleware that is added first runs outermost.
 
     Example: HTTP.dispatch(HTTP.use(HTTP.router(),
         fn r, next -> HTTP.response(403, "no") end), "GET", "/", "").body == "no"
@@ -309,15 +326,16 @@ def use(router: Router, middleware: Callable[..., Any]) -> Router:
 
 @mesh("HTTP.clustered", "((Request) -> Response) -> (Request) -> Response", process=True)
 def clustered(name: str, count: int, handler: Callable[..., Any]) -> Callable[..., Any]:
-    """Stands where a route takes its handler, and lets any node of the cluster answer:
-    `HTTP.clustered(handler)`, or `HTTP.clustered(count, handler)` with the number of nodes that are
-    asked at most, one after another, when nodes are lost; 2 without it. The handler is a public
-    function. A program that is no node calls it itself.
+    """Wrap a route handler so that any node of the cluster can run it.
+
+    Write `HTTP.clustered(handler)` or `HTTP.clustered(count, handler)` directly in the route. If a
+    node is lost, the request fails over to another one, up to `count` nodes in total (2 by
+    default). The handler must be a public function. A program that is not a node runs it locally.
 
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/", HTTP.clustered(hello)), "GET", "/",
         "").body == "hello"
     """
-    # Emitted code passes the name under which other nodes know the handler.
+    # Generated code passes the name under which other nodes look up the handler.
     from meshrt.continuity.routes import clustered
 
     return clustered(name, count, handler)
@@ -327,8 +345,10 @@ def clustered(name: str, count: int, handler: Callable[..., Any]) -> Callable[..
 def dispatch(
     me: Process, router: Router, method: str, target: str, body: str
 ) -> Generator[Any, Any, HttpResponse]:
-    """Returns the router's response to a request, without a network, for tests. The response has no
-    `Date`. Panics if the handler panics, or if the body of the response is not UTF-8.
+    """Return the router's response to a request, without a network, for tests.
+
+    The response has no `Date`. Panics if the handler panics, or if the body of the response is not
+    UTF-8.
 
     Example: HTTP.dispatch(HTTP.router(), "GET", "/", "").body == "Not Found"
     """
@@ -345,7 +365,7 @@ def dispatch(
 def dispatch_with_headers(
     me: Process, router: Router, method: str, target: str, body: str, headers: Map
 ) -> Generator[Any, Any, HttpResponse]:
-    """As `HTTP.dispatch`, with headers.
+    """Dispatch a request like `HTTP.dispatch`, with request headers.
 
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/", fn r -> HTTP.response(200,
         "${Request.header(r, "X-Own")}") end), "GET", "/", "", %{"X-Own" => "a"}).body == "Some(a)"
@@ -363,7 +383,7 @@ def dispatch_with_headers(
 def dispatch_bytes(
     me: Process, router: Router, method: str, target: str, body: bytes
 ) -> Generator[Any, Any, HttpBytesResponse]:
-    """Like `HTTP.dispatch`, but the bodies of the request and the response are bytes.
+    """Dispatch a request like `HTTP.dispatch`, with binary request and response bodies.
 
     Example: HTTP.dispatch_bytes(HTTP.route(HTTP.router(), "/", fn r -> HTTP.response(200,
         Request.body(r)) end), "PUT", "/", Bytes.from_list([255])).status == 400
@@ -381,7 +401,7 @@ def dispatch_bytes(
 def dispatch_bytes_with_headers(
     me: Process, router: Router, method: str, target: str, body: bytes, headers: Map
 ) -> Generator[Any, Any, HttpBytesResponse]:
-    """Like `HTTP.dispatch_bytes`, with request headers.
+    """Dispatch a request like `HTTP.dispatch_bytes`, with request headers.
 
     Example: HTTP.dispatch_bytes(HTTP.router(), "PUT", "/", Bytes.from_list([255]),
         %{"Content-Type" => "image/png"}).status == 404
@@ -393,9 +413,10 @@ def dispatch_bytes_with_headers(
 
 @mesh("HTTP.serve", "(Router, Int) -> ()", suspends=True)
 def serve(me: Process, router: Router, port: int) -> Generator[Any, Any, None]:
-    """Listens on a port and serves each connection in its own process. Does not return. Port 0
-    picks a free port, which is reported on standard error. If the port cannot be opened, the
-    program exits with status 1.
+    """Listen on a port and serves each connection in its own process.
+
+    Does not return. Port 0 picks a free port, which is reported on standard error. If the port
+    cannot be opened, the program exits with status 1.
 
     Example: (if Env.args() == ["serve"] do HTTP.serve(HTTP.router(), 8080) end) == ()
     """
@@ -406,8 +427,9 @@ def serve(me: Process, router: Router, port: int) -> Generator[Any, Any, None]:
 
 @mesh("HTTP.serve/3", "(Router, Int, String) -> ()", suspends=True)
 def serve_on(me: Process, router: Router, port: int, address: str) -> Generator[Any, Any, None]:
-    """Like `HTTP.serve`, but listens on one address. With `127.0.0.1`, only programs on this
-    machine can connect.
+    """Serve like `HTTP.serve`, but listen on one address only.
+
+    With `127.0.0.1`, only programs on this machine can connect.
 
     Example: (if Env.args() == ["serve"] do HTTP.serve(HTTP.router(), 8080, "127.0.0.1") end) == ()
     """
@@ -420,9 +442,11 @@ def serve_on(me: Process, router: Router, port: int, address: str) -> Generator[
 def serve_tls(
     me: Process, router: Router, port: int, certificate: str, key: str
 ) -> Generator[Any, Any, None]:
-    """Like `HTTP.serve`, with TLS. `certificate` and `key` are the paths of the certificate chain
-    and the private key, in PEM. If they cannot be loaded, the program exits with status 1. Every
-    cookie gets the attribute `Secure`.
+    """Serve HTTPS, like `HTTP.serve` with TLS.
+
+    `certificate` and `key` are the paths of the certificate chain and the private key, in PEM. If
+    they cannot be loaded, the program exits with status 1. Every cookie gets the attribute
+    `Secure`.
 
     Example: (if Env.args() == ["serve"] do
         HTTP.serve_tls(HTTP.router(), 443, "chain.pem", "key.pem") end) == ()
@@ -435,7 +459,9 @@ def serve_tls(
 
 @mesh("HTTP.response", "(Int, String) -> Response", process=True)
 def response(status: int, body: str) -> Response:
-    """An answer: its status and its body, which is JSON unless a header says otherwise.
+    """Create a response with a status code and a body.
+
+    Its `Content-Type` is JSON unless `HTTP.with_header` sets another one.
 
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/",
         fn r -> HTTP.response(418, "tea") end), "GET", "/", "").status == 418
@@ -445,8 +471,9 @@ def response(status: int, body: str) -> Response:
 
 @mesh("HTTP.response_bytes", "(Int, Bytes) -> Response", process=True)
 def response_bytes(status: int, body: bytes) -> Response:
-    """Returns a response with a binary body. Its `Content-Type` is `application/octet-stream`
-    unless `HTTP.with_header` sets another one.
+    """Return a response with a binary body.
+
+    Its `Content-Type` is `application/octet-stream` unless `HTTP.with_header` sets another one.
 
     Example: Response.header(HTTP.response_bytes(200, Bytes.from_list([255])), "Content-Type")
         == Some("application/octet-stream")
@@ -456,8 +483,7 @@ def response_bytes(status: int, body: bytes) -> Response:
 
 @mesh("HTTP.response_with_headers", "(Int, String, Map<String, String>) -> Response", process=True)
 def response_with_headers(status: int, body: str, headers: Map) -> Response:
-    """An answer with headers of its own; one of the same name replaces what would be sent
-    otherwise.
+    """Create a response with custom headers, which replace default headers of the same name.
 
     Example: Map.get(HTTP.dispatch(HTTP.route(HTTP.router(), "/",
         fn r -> HTTP.response_with_headers(200, "", %{"X-Own" => "a"}) end), "GET", "/",

@@ -1,4 +1,4 @@
-"""`HTTP`: two calls that fetch a text outright. `Http` does the same with all details."""
+"""`HTTP`: the client shortcuts `HTTP.get` and `HTTP.post`. The full client is `Http`."""
 
 from __future__ import annotations
 
@@ -16,8 +16,10 @@ if TYPE_CHECKING:
 
 @mesh("HTTP.get", "(String) -> Result<String, String>", suspends=True)
 def get(me: Process, url: str) -> Generator[Any, Any, Variant]:
-    """The body of a page. A status of 400 or more is an error: `Err("http status: 404")`. The
-    whole exchange may take 30 seconds.
+    """Send a GET request and return the response body.
+
+    A status of 400 or above is an error, such as `Err("http status: 404")`. The request times out
+    after 30 seconds. For more control, use the `Http` module.
 
     Example: HTTP.get("file.txt") == Err("invalid URL: file.txt")
     """
@@ -28,7 +30,9 @@ def get(me: Process, url: str) -> Generator[Any, Any, Variant]:
 
 @mesh("HTTP.post", "(String, String) -> Result<String, String>", suspends=True)
 def post(me: Process, url: str, body: str) -> Generator[Any, Any, Variant]:
-    """Sends a JSON text, and gives the body of the answer, as `HTTP.get` does.
+    """Send a POST request with a JSON body and return the response body.
+
+    Errors and the timeout are the same as for `HTTP.get`.
 
     Example: HTTP.post("http://", json { id: 1 }) == Err("invalid URL: http://")
     """

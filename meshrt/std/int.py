@@ -17,7 +17,7 @@ _BITS = 64
 
 @mesh("Int.to_string", "(Int) -> String")
 def to_string(number: int) -> str:
-    """In decimal digits.
+    """Format an Int in decimal.
 
     Example: Int.to_string(-5) == "-5"
     """
@@ -26,7 +26,7 @@ def to_string(number: int) -> str:
 
 @mesh("Int.to_float", "(Int) -> Float")
 def to_float(number: int) -> float:
-    """The nearest Float.
+    """Convert an Int to the nearest Float.
 
     Example: Int.to_float(3) == 3.0
     """
@@ -35,8 +35,10 @@ def to_float(number: int) -> float:
 
 @mesh("Int.pow", "(Int, Int) -> Int")
 def power(base: int, exponent: int) -> int:
-    """`base` to the power of `exponent`, modulo 2^64 as all arithmetic of Ints. Panics if the
-    exponent is negative.
+    """Raise `base` to the power of `exponent`.
+
+    The result wraps around on overflow, like all Int arithmetic. Panics if the exponent is
+    negative.
 
     Example: Int.pow(2, 10) == 1024
     """
@@ -47,7 +49,7 @@ def power(base: int, exponent: int) -> int:
 
 @mesh("Int.format", "(Int, String) -> String")
 def format_number(number: int, separator: str) -> str:
-    """In decimal digits, with a separator between groups of three.
+    """Format an Int in decimal with a thousands separator.
 
     Example: Int.format(-1234567, " ") == "-1 234 567"
     """
@@ -56,8 +58,9 @@ def format_number(number: int, separator: str) -> str:
 
 @mesh("Int.modulo", "(Int, Int) -> Int")
 def modulo(a: int, b: int) -> int:
-    """The remainder of a division that rounds down: it has the sign of `b`, where `%` has that of
-    `a`. Panics if `b` is 0.
+    """Return the remainder of floored division, which has the sign of `b`.
+
+    In contrast, `a % b` has the sign of `a`. Panics if `b` is 0.
 
     Example: Int.modulo(-7, 3) == 2
     """
@@ -66,8 +69,9 @@ def modulo(a: int, b: int) -> int:
 
 @mesh("Int.to_base", "(Int, Int) -> String")
 def to_base(number: int, base: int) -> str:
-    """In the digits of a base from 2 to 36, those above 9 as small letters. Panics at any other
-    base.
+    """Format an Int in a base from 2 to 36, using lower-case letters for digits above 9.
+
+    Panics for any other base.
 
     Example: Int.to_base(-255, 16) == "-ff"
     """
@@ -95,8 +99,10 @@ def _in_base(number: int, base: int) -> str:
 
 @mesh("Int.from_base", "(String, Int) -> Option<Int>")
 def from_base(text: str, base: int) -> Variant:
-    """The Int written in the digits of a base from 2 to 36, letters of either case, perhaps with a
-    sign, and with white space around it allowed; otherwise None. Panics at any other base.
+    """Parse an Int in a base from 2 to 36.
+
+    A sign, surrounding whitespace and letters of either case are allowed. Returns `None` if the
+    string is invalid or the number does not fit in 64 bits. Panics for any other base.
 
     Example: Int.from_base("1011", 2) == Some(11)
     """
@@ -115,7 +121,7 @@ def parsed_in_base(text: str, base: int) -> int | None:
     if len(digits) > 64 or not (digits.isascii() and digits.isalnum()):
         return None
     try:
-        # With two zeros before it, `int` takes nothing for a prefix such as `0x`.
+        # The leading zeros prevent `int` from accepting a prefix such as `0x`.
         number = int("00" + digits, base)
     except ValueError:
         return None
@@ -131,7 +137,7 @@ def _check_base(base: int, function: str) -> None:
 
 @mesh("Int.bit_and", "(Int, Int) -> Int")
 def bit_and(a: int, b: int) -> int:
-    """The bits that both have, in two's complement.
+    """Return the bitwise AND, in two's complement.
 
     Example: Int.bit_and(12, 10) == 8
     """
@@ -140,7 +146,7 @@ def bit_and(a: int, b: int) -> int:
 
 @mesh("Int.bit_or", "(Int, Int) -> Int")
 def bit_or(a: int, b: int) -> int:
-    """The bits that either has, in two's complement.
+    """Return the bitwise OR, in two's complement.
 
     Example: Int.bit_or(12, 10) == 14
     """
@@ -149,7 +155,7 @@ def bit_or(a: int, b: int) -> int:
 
 @mesh("Int.bit_xor", "(Int, Int) -> Int")
 def bit_xor(a: int, b: int) -> int:
-    """The bits that one of the two has, in two's complement.
+    """Return the bitwise XOR, in two's complement.
 
     Example: Int.bit_xor(12, 10) == 6
     """
@@ -158,7 +164,7 @@ def bit_xor(a: int, b: int) -> int:
 
 @mesh("Int.bit_not", "(Int) -> Int")
 def bit_not(number: int) -> int:
-    """The bits that the number does not have, in two's complement.
+    """Return the bitwise NOT, in two's complement.
 
     Example: Int.bit_not(0) == -1
     """
@@ -167,8 +173,9 @@ def bit_not(number: int) -> int:
 
 @mesh("Int.shift_left", "(Int, Int) -> Int")
 def shift_left(number: int, count: int) -> int:
-    """The bits moved `count` places to the left; those that leave the 64 are lost. Panics if
-    `count` is negative.
+    """Shift left by `count` bits, discarding bits beyond the 64th.
+
+    Panics if `count` is negative.
 
     Example: Int.shift_left(3, 4) == 48
     """
@@ -177,7 +184,7 @@ def shift_left(number: int, count: int) -> int:
 
 @mesh("Int.shift_right", "(Int, Int) -> Int")
 def shift_right(number: int, count: int) -> int:
-    """The bits moved `count` places to the right; the sign stays. Panics if `count` is negative.
+    """Shift right by `count` bits, preserving the sign. Panics if `count` is negative.
 
     Example: Int.shift_right(-48, 4) == -3
     """

@@ -19,8 +19,10 @@ if TYPE_CHECKING:
 
 @mesh("IO.read_line", "() -> Result<String, String>", parks=True)
 def read_line() -> Variant:
-    """The next line of standard input without its end. At the end of input it is `Ok("")`, as for
-    an empty line: `IO.next_line` tells them apart.
+    """Read the next line of standard input, without its line ending.
+
+    Returns `Ok("")` both for an empty line and at the end of input; use `IO.next_line` to
+    distinguish them. Returns `Err` if reading fails or the line is not UTF-8.
 
     Example: IO.read_line() == Ok("")
     """
@@ -35,8 +37,10 @@ def read_line() -> Variant:
 
 @mesh("IO.next_line", "() -> Option<String>", parks=True)
 def next_line() -> Variant:
-    """Returns the next line of standard input without its line ending, or `None` at the end of
-    input. Panics if the line is not UTF-8, for which `IO.read_line` returns an `Err`.
+    """Return the next line of standard input without its line ending, or `None` at the end of
+    input.
+
+    Panics if the line is not UTF-8, for which `IO.read_line` returns an `Err`.
 
     Example: IO.next_line() == None
     """
@@ -49,8 +53,9 @@ def next_line() -> Variant:
 
 @mesh("IO.lines", "() -> Iter<String>")
 def lines() -> Iter:
-    """Returns the remaining lines of standard input as they arrive, without line endings. The
-    iterator panics at a line that is not UTF-8.
+    """Return the remaining lines of standard input as they arrive, without line endings.
+
+    The iterator panics at a line that is not UTF-8.
 
     Example: IO.lines().count() == 0
     """
@@ -59,7 +64,9 @@ def lines() -> Iter:
 
 @mesh("IO.read_all", "() -> Result<String, String>", parks=True)
 def read_all() -> Variant:
-    """What is left of standard input, as it is; at its end `Ok("")`.
+    """Read the rest of standard input as a string, which is empty at the end of input.
+
+    Returns `Err` if reading fails or the input is not UTF-8.
 
     Example: IO.read_all() == Ok("")
     """
@@ -68,7 +75,7 @@ def read_all() -> Variant:
 
 @mesh("IO.read_bytes", "() -> Result<Bytes, String>", parks=True)
 def read_bytes() -> Variant:
-    """Returns the rest of standard input, which need not be text.
+    """Read the rest of standard input as Bytes.
 
     Example: IO.read_bytes() == Ok(Bytes.from_list([]))
     """
@@ -78,8 +85,9 @@ def read_bytes() -> Variant:
 @mesh("IO.inspect", "(T) -> T where T: Debug", parks=True)
 @preemptible_in_callback
 def inspect_value(value: Any) -> Any:
-    """Writes the debug text of a value to standard error, with control characters escaped. Returns
-    the value, so it fits in the middle of a pipe.
+    """Write the debug representation of a value to standard error, and return the value.
+
+    This is useful in the middle of a pipeline. Control characters are escaped.
 
     Example: IO.inspect(["a"]).length() == 1
     """
@@ -90,7 +98,7 @@ def inspect_value(value: Any) -> Any:
 @mesh("IO.inspect/2", "(T, String) -> T where T: Debug", parks=True)
 @preemptible_in_callback
 def inspect_labelled(value: Any, label: str) -> Any:
-    """As `IO.inspect`, with a label before the text.
+    """Write a value like `IO.inspect`, prefixed with a label.
 
     Example: IO.inspect(["a"], "letters").length() == 1
     """
@@ -100,7 +108,7 @@ def inspect_labelled(value: Any, label: str) -> Any:
 
 @mesh("IO.eprintln", "(String) -> ()", parks=True)
 def eprintln(text: str) -> None:
-    """Writes the text and a newline to standard error.
+    """Write a string and a newline to standard error.
 
     Example: IO.eprintln("careful") == ()
     """
@@ -109,7 +117,7 @@ def eprintln(text: str) -> None:
 
 @mesh("IO.puts", "(String) -> ()", parks=True)
 def puts(text: str) -> None:
-    """`println`.
+    """Write a string and a newline to standard output. Alias of `println`.
 
     Example: IO.puts("hi") == ()
     """

@@ -1,9 +1,10 @@
-"""`Iter`: lazy pipelines. Every function takes iterators and, for them, anything that can be
-gone through: lists, maps (their pairs), sets, ranges, queues and a program's own Iterables
-and Iterators.
+"""`Iter`: lazy iterators.
 
-An element goes through all stages before the next one is pulled, and a stage that has
-enough pulls no more.
+Every function also accepts any iterable: a list, a map (as key-value pairs), a set, a range, a
+queue, or a type that implements Iterable or Iterator.
+
+Each element passes through all stages before the next one is read. A stage stops reading as soon as
+it has enough elements.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ __mesh_preemptible__ = True
 
 @mesh("Iter.from", "(C) -> Iter<T> where C: Iterable<T>")
 def from_items(source: Any) -> Iter:
-    """An iterator at the start of a collection; of a map, over its pairs.
+    """Create an iterator over a collection. A map yields its key-value pairs.
 
     Cost: O(1), then amortized O(1) for each element.
 
@@ -34,7 +35,7 @@ def from_items(source: Any) -> Iter:
 
 @mesh("Iterable.iter", "(C) -> Iter<T> where C: Iterable<T>")
 def iter_of(source: Any) -> Iter:
-    """An iterator at the start of a collection.
+    """Create an iterator over a collection.
 
     Cost: O(1), then amortized O(1) for each element.
 
@@ -45,7 +46,7 @@ def iter_of(source: Any) -> Iter:
 
 @mesh("Iterator.next", "(C) -> Option<T> where C: Iterable<T>")
 def next_of(source: Any) -> Variant:
-    """The next element of an iterator; `None` when there are no more.
+    """Advance an iterator and return its next element, or `None` if it is exhausted.
 
     Cost: O(1), plus the work of the adapters for one element.
 
@@ -62,7 +63,7 @@ def next_of(source: Any) -> Variant:
 
 @mesh("Iter.map", "(C, (T) -> U) -> Iter<U> where C: Iterable<T>")
 def map_items(source: Any, function: Callable[[Any], Any]) -> Iter:
-    """What the function gives for each element.
+    """Lazily apply `function` to each element.
 
     Cost: O(1), then O(1) for each element that it reads.
 
@@ -78,7 +79,7 @@ def _mapped(cursor: Iterator[Any], function: Callable[[Any], Any]) -> Iterator[A
 
 @mesh("Iter.filter", "(C, (T) -> Bool) -> Iter<T> where C: Iterable<T>")
 def filter_items(source: Any, predicate: Callable[[Any], bool]) -> Iter:
-    """The elements for which the predicate holds.
+    """Lazily select the elements that satisfy `predicate`.
 
     Cost: O(1), then O(1) for each element that it reads.
 
@@ -95,7 +96,7 @@ def _filtered(cursor: Iterator[Any], predicate: Callable[[Any], bool]) -> Iterat
 
 @mesh("Iter.take", "(C, Int) -> Iter<T> where C: Iterable<T>")
 def take(source: Any, count: int) -> Iter:
-    """The first `count` elements, or as many as there are; more are not pulled.
+    """Yield at most the first `count` elements, without reading any further.
 
     Cost: O(1), then O(1) for each element that it reads.
 
@@ -116,7 +117,7 @@ def _taken(cursor: Iterator[Any], count: int) -> Iterator[Any]:
 
 @mesh("Iter.skip", "(C, Int) -> Iter<T> where C: Iterable<T>")
 def skip(source: Any, count: int) -> Iter:
-    """All but the first `count` elements, which are dropped at the first pull.
+    """Skip the first `count` elements. They are consumed when the first element is requested.
 
     Cost: O(1), then O(1) for each element that it reads.
 
@@ -135,7 +136,7 @@ def _skipped(cursor: Iterator[Any], count: int) -> Iterator[Any]:
 
 @mesh("Iter.enumerate", "(C) -> Iter<(Int, T)> where C: Iterable<T>")
 def enumerate_items(source: Any) -> Iter:
-    """Every element behind its number, counted from 0.
+    """Yield `(index, element)` pairs, counting from 0.
 
     Cost: O(1), then O(1) for each element that it reads.
 
@@ -146,7 +147,7 @@ def enumerate_items(source: Any) -> Iter:
 
 @mesh("Iter.zip", "(C, D) -> Iter<(T, U)> where C: Iterable<T>, D: Iterable<U>")
 def zip_items(source: Any, other: Any) -> Iter:
-    """Pairs of the elements of both, until one of them ends.
+    """Yield pairs of corresponding elements until either iterator is exhausted.
 
     Cost: O(1), then O(1) for each element that it reads.
 
@@ -167,7 +168,7 @@ def _zipped(cursor: Iterator[Any], other: Iterator[Any]) -> Iterator[Any]:
 
 @mesh("Iter.count", "(C) -> Int where C: Iterable<T>")
 def count(source: Any) -> int:
-    """The number of elements that are left.
+    """Consume the iterator and return the number of elements.
 
     Cost: O(n).
 
@@ -181,7 +182,7 @@ def count(source: Any) -> int:
 
 @mesh("Iter.sum", "(C) -> T where C: Iterable<T>, T: Number")
 def total(source: Any) -> Any:
-    """The sum of the elements that are left, Ints, Floats or Decimals; 0 if there are none.
+    """Consume an iterator of Ints, Floats or Decimals and return their sum, or 0 if it is empty.
 
     Cost: O(n).
 
@@ -191,12 +192,12 @@ def total(source: Any) -> Any:
 
 
 def total_float(source: Any) -> Any:
-    """`Iter.sum` where the elements are known to be Floats: 0.0 if there are none."""
+    """Implement `Iter.sum` for elements that are known to be Floats. The empty sum is 0.0."""
     return float_sum(source.to_python()) if source.__class__ is List else _sum(source, 0.0)
 
 
 def total_of(source: Any, zero: Any) -> Any:
-    """`Iter.sum` in a function that is told the zero of the element type, or None."""
+    """Implement `Iter.sum` in generic code, which passes the element type's zero or None."""
     return _sum(source, 0 if zero is None else zero)
 
 
@@ -209,7 +210,7 @@ def _sum(source: Any, start: Any) -> Any:
 
 @mesh("Iter.any", "(C, (T) -> Bool) -> Bool where C: Iterable<T>")
 def any_item(source: Any, predicate: Callable[[Any], bool]) -> bool:
-    """Whether the predicate holds for some element; it is not asked further.
+    """Return whether any element satisfies `predicate`, stopping at the first that does.
 
     Cost: O(n).
 
@@ -223,7 +224,7 @@ def any_item(source: Any, predicate: Callable[[Any], bool]) -> bool:
 
 @mesh("Iter.all", "(C, (T) -> Bool) -> Bool where C: Iterable<T>")
 def all_items(source: Any, predicate: Callable[[Any], bool]) -> bool:
-    """Whether the predicate holds for every element; it is not asked further.
+    """Return whether all elements satisfy `predicate`, stopping at the first that does not.
 
     Cost: O(n).
 
@@ -237,7 +238,9 @@ def all_items(source: Any, predicate: Callable[[Any], bool]) -> bool:
 
 @mesh("Iter.find", "(C, (T) -> Bool) -> Option<T> where C: Iterable<T>")
 def find(source: Any, predicate: Callable[[Any], bool]) -> Variant:
-    """The first element for which the predicate holds; no more are pulled.
+    """Return the first element that satisfies `predicate`, or `None`.
+
+    Later elements are not consumed.
 
     Cost: O(n).
 
@@ -251,7 +254,9 @@ def find(source: Any, predicate: Callable[[Any], bool]) -> Variant:
 
 @mesh("Iter.reduce", "(C, U, (U, T) -> U) -> U where C: Iterable<T>")
 def reduce(source: Any, initial: Any, function: Callable[[Any, Any], Any]) -> Any:
-    """The function applied from left to right, to what it gave before and an element.
+    """Fold the elements from left to right, starting with `initial`.
+
+    `function` receives the accumulator and an element, and returns the new accumulator.
 
     Cost: O(n).
 
@@ -265,7 +270,7 @@ def reduce(source: Any, initial: Any, function: Callable[[Any, Any], Any]) -> An
 
 @mesh("Iter.collect", "(C) -> List<T> where C: Iterable<T>")
 def collect(source: Any) -> List:
-    """`List.collect`.
+    """Collect the remaining elements into a list. Alias of `List.collect`.
 
     Cost: O(n).
 
@@ -276,7 +281,7 @@ def collect(source: Any) -> List:
 
 @mesh("Iter.flat_map", "(C, (T) -> D) -> Iter<U> where C: Iterable<T>, D: Iterable<U>")
 def flat_map(source: Any, function: Callable[[Any], Any]) -> Iter:
-    """The elements of what the function gives for each element, one after another.
+    """Lazily map each element to an iterable, and yield the elements of each result in order.
 
     Cost: O(1), then O(1) for each element that it reads or yields.
 
@@ -292,8 +297,9 @@ def _flattened(cursor: Iterator[Any], function: Callable[[Any], Any]) -> Iterato
 
 @mesh("Iter.take_while", "(C, (T) -> Bool) -> Iter<T> where C: Iterable<T>")
 def take_while(source: Any, predicate: Callable[[Any], bool]) -> Iter:
-    """The elements before the first for which the predicate does not hold. That one has been
-    pulled.
+    """Yield elements as long as they satisfy `predicate`.
+
+    The first element that fails is consumed and discarded.
 
     Cost: O(1), then O(1) for each element that it reads.
 
@@ -311,7 +317,9 @@ def _taken_while(cursor: Iterator[Any], predicate: Callable[[Any], bool]) -> Ite
 
 @mesh("Iter.chunk", "(C, Int) -> Iter<List<T>> where C: Iterable<T>")
 def chunk(source: Any, size: int) -> Iter:
-    """Lists of `size` elements; the last one may be shorter. Panics if `size` is less than 1.
+    """Yield lists of `size` elements, of which the last may be shorter.
+
+    Panics if `size` is less than 1.
 
     Cost: O(1), then O(1) for each element that it reads.
 
@@ -335,7 +343,7 @@ def _chunks(cursor: Iterator[Any], size: int) -> Iterator[List]:
 
 @mesh("Iter.iterate", "(T, (T) -> T) -> Iter<T>")
 def iterate(first: Any, function: Callable[[Any], Any]) -> Iter:
-    """The value, what the function gives for it, for that, and so on without end.
+    """Yield the infinite sequence `first`, `function(first)`, `function(function(first))`, …
 
     Cost: O(1), then O(1) for each element.
 

@@ -1,4 +1,4 @@
-"""`Job`: functions in processes of their own, and their results."""
+"""`Job`: concurrent function calls, each in its own process, whose results can be awaited."""
 
 from __future__ import annotations
 
@@ -16,8 +16,9 @@ if TYPE_CHECKING:
 
 @mesh("Job.async", "(() -> T) -> Pid<T>", process=True)
 def async_(function: Callable[..., Any]) -> Pid:
-    """Starts a job that calls a function: its pid, for `Job.await`. If the calling process
-    ends, the job is killed.
+    """Call a function in a new process, and return the job's pid for `Job.await`.
+
+    The job is killed if the calling process exits.
 
     Example: Job.await(Job.async(fn -> 2 + 3 end)) == Ok(5)
     """
@@ -29,9 +30,10 @@ def async_(function: Callable[..., Any]) -> Pid:
 
 @mesh("Job.await", "(Pid<T>) -> Result<T, String>", suspends=True)
 def await_(me: Process, job: Pid) -> Generator[Any, Any, Any]:
-    """Waits for the result of a job that the calling process has started: `Ok(value)`, or
-    `Err(reason)` if it failed. It can be had once; then, and for what is no job, it is
-    `Err("noproc")`.
+    """Wait for a job that the calling process started, and return its result.
+
+    Returns `Ok(value)`, or `Err(reason)` if the job crashed. A result can be retrieved only once. A
+    second call, or a pid that is not a job, returns `Err("noproc")`.
 
     Example: Job.await(Job.async(fn -> List.sort([2, 1]) end)) == Ok([1, 2])
     """
@@ -42,8 +44,9 @@ def await_(me: Process, job: Pid) -> Generator[Any, Any, Any]:
 
 @mesh("Job.await_timeout", "(Pid<T>, Int) -> Result<T, String>", suspends=True)
 def await_timeout(me: Process, job: Pid, ms: int) -> Generator[Any, Any, Any]:
-    """As `Job.await`, for at most so many milliseconds: `Err("timeout")` when they are over.
-    The job goes on, and may be awaited again.
+    """Wait for a job like `Job.await`, with a timeout in milliseconds.
+
+    On timeout it returns `Err("timeout")`. The job continues to run and can be awaited again.
 
     Example: Job.await_timeout(Job.async(fn -> Timer.sleep(60000) end), 1) == Err("timeout")
     """
@@ -54,8 +57,9 @@ def await_timeout(me: Process, job: Pid, ms: int) -> Generator[Any, Any, Any]:
 
 @mesh("Job.map", "(List<A>, (A) -> B) -> List<Result<B, String>>", suspends=True)
 def map_(me: Process, items: List, function: Callable[..., Any]) -> Generator[Any, Any, List]:
-    """One job for each item, a thousand at a time: their results, in order of the list. Functions
-    that only compute are called on all cores when that is faster.
+    """Call `function` on each item in its own job, and return the results in list order.
+
+    At most 1,000 jobs run at a time. Pure functions run on all CPU cores when that is faster.
 
     Example: Job.map([1, 2], fn n -> n * n end) == [Ok(1), Ok(4)]
     """
@@ -68,9 +72,10 @@ def map_(me: Process, items: List, function: Callable[..., Any]) -> Generator[An
 def map_chunks(
     me: Process, items: List, function: Callable[..., Any]
 ) -> Generator[Any, Any, Variant]:
-    """Cuts a list into 64 chunks of the same length, fewer if it is short, and has one job for
-    each: what the function gives for them, as one list, in order; or the first `Err`. For what is
-    too little work to have a job for each item, or needs a preparation.
+    """Split a list into up to 64 equal chunks, and call `function` on each in its own job.
+
+    Returns the concatenated results in order, or the first `Err`. Use it when each item is too
+    little work for a job, or when several items can share setup work.
 
     Example: Job.map_chunks([3, 4], fn part -> List.map(part, fn n -> n * n end) end) == Ok([9, 16])
     """

@@ -1,9 +1,10 @@
-"""`List`: sequences. Callbacks run at once, in the calling process, in the order of the elements.
+"""`List`: immutable sequences. Callbacks run eagerly, in the calling process and in list order.
 
-They are called from Python loops, never from C (`map`, `filter`), so that recursion through
-a callback uses Python's stack, which has a limit, and not C's. `sort` cannot avoid it.
+Callbacks are called from Python loops, never from C functions such as `map` and `filter`. Recursion
+through a callback therefore uses Python's stack, which has a checked limit, and not the C stack.
+`sort` is the unavoidable exception.
 
-Loops that always come to the end take `to_python()`: to go through the list itself is slower.
+Loops that never exit early iterate over `to_python()`, which is faster than the list's iterator.
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ __mesh_preemptible__ = True
 
 @mesh("List.new", "() -> List<T>")
 def new() -> List:
-    """The empty list.
+    """Return an empty list.
 
     Cost: O(1).
 
@@ -38,7 +39,7 @@ def new() -> List:
 
 @mesh("List.length", "(List<T>) -> Int")
 def length(items: List) -> int:
-    """The number of elements.
+    """Return the number of elements.
 
     Cost: O(1).
 
@@ -49,7 +50,7 @@ def length(items: List) -> int:
 
 @mesh("List.append", "(List<T>, T) -> List<T>")
 def append(items: List, item: Any) -> List:
-    """The list with the element at its end.
+    """Return the list with `item` added at the end.
 
     Cost: amortized O(1) on a list that only grows, amortized O(log n) otherwise, O(n) in the worst
     case.
@@ -61,7 +62,7 @@ def append(items: List, item: Any) -> List:
 
 @mesh("List.concat", "(List<T>, List<T>) -> List<T>")
 def concat(items: List, more: List) -> List:
-    """The elements of both, like `++`.
+    """Concatenate two lists, like `++`.
 
     Cost: amortized O(min(n, m)) for lists of n and m elements, O(n + m) in the worst case.
 
@@ -72,7 +73,7 @@ def concat(items: List, more: List) -> List:
 
 @mesh("List.head", "(List<T>) -> T")
 def head(items: List) -> Any:
-    """The first element; panics on an empty list.
+    """Return the first element. Panics if the list is empty.
 
     Cost: O(1), or O(log n) after an update of a shared list.
 
@@ -85,7 +86,7 @@ def head(items: List) -> Any:
 
 @mesh("List.tail", "(List<T>) -> List<T>")
 def tail(items: List) -> List:
-    """All but the first element; panics on an empty list.
+    """Return the list without its first element. Panics if the list is empty.
 
     Cost: O(1).
 
@@ -96,7 +97,7 @@ def tail(items: List) -> List:
 
 @mesh("List.last", "(List<T>) -> T")
 def last(items: List) -> Any:
-    """The last element; panics on an empty list.
+    """Return the last element. Panics if the list is empty.
 
     Cost: O(1), or O(log n) after an update of a shared list.
 
@@ -109,7 +110,9 @@ def last(items: List) -> Any:
 
 @mesh("List.get", "(List<T>, Int) -> T")
 def get(items: List, index: int) -> Any:
-    """The element at `index`, counted from 0; panics when there is none.
+    """Return the element at a zero-based index.
+
+    Panics if the index is out of bounds; `List.at` returns an Option instead.
 
     Cost: O(1), or O(log n) after an update of a shared list.
 
@@ -123,7 +126,7 @@ def get(items: List, index: int) -> Any:
 
 @mesh("List.nth", "(List<T>, Int) -> T")
 def nth(items: List, index: int) -> Any:
-    """`List.get`.
+    """Return the element at a zero-based index, or panic. Alias of `List.get`.
 
     Cost: O(1), or O(log n) after an update of a shared list.
 
@@ -137,7 +140,7 @@ def nth(items: List, index: int) -> Any:
 
 @mesh("List.reverse", "(List<T>) -> List<T>")
 def reverse(items: List) -> List:
-    """The elements in reverse order.
+    """Return the elements in reverse order.
 
     Cost: O(n).
 
@@ -148,7 +151,7 @@ def reverse(items: List) -> List:
 
 @mesh("List.map", "(List<T>, (T) -> U) -> List<U>")
 def map_items(items: List, function: Callable[[Any], Any]) -> List:
-    """What the function gives for each element.
+    """Apply `function` to each element and return the list of results.
 
     Cost: O(n).
 
@@ -159,7 +162,7 @@ def map_items(items: List, function: Callable[[Any], Any]) -> List:
 
 @mesh("List.filter", "(List<T>, (T) -> Bool) -> List<T>")
 def filter_items(items: List, predicate: Callable[[Any], bool]) -> List:
-    """The elements for which the predicate holds.
+    """Return the elements that satisfy `predicate`.
 
     Cost: O(n).
 
@@ -170,7 +173,9 @@ def filter_items(items: List, predicate: Callable[[Any], bool]) -> List:
 
 @mesh("List.reduce", "(List<T>, U, (U, T) -> U) -> U")
 def reduce(items: List, initial: Any, function: Callable[[Any, Any], Any]) -> Any:
-    """The function applied from left to right, to what it gave before and an element.
+    """Fold the elements from left to right, starting with `initial`.
+
+    `function` receives the accumulator and an element, and returns the new accumulator.
 
     Cost: O(n).
 
@@ -184,8 +189,10 @@ def reduce(items: List, initial: Any, function: Callable[[Any, Any], Any]) -> An
 
 @mesh("List.sort", "(List<T>, (T, T) -> C) -> List<T> where C: Comparison")
 def sort(items: List, comparison: Callable[[Any, Any], Any]) -> List:
-    """Sorted by a comparison that gives a negative Int, 0 or a positive one (or an
-    Ordering). Elements that compare equal keep their order.
+    """Sort a list with a comparison function.
+
+    The function returns an Ordering, or an Int that is negative, zero or positive. The sort is
+    stable.
 
     Cost: O(n log n).
 
@@ -202,7 +209,7 @@ def sort(items: List, comparison: Callable[[Any, Any], Any]) -> List:
 
 @mesh("List.sort/1", "(List<T>) -> List<T> where T: Ord")
 def sort_ascending(items: List) -> List:
-    """Sorted, the smallest element first.
+    """Sort a list in ascending order.
 
     Cost: O(n log n).
 
@@ -213,7 +220,9 @@ def sort_ascending(items: List) -> List:
 
 @mesh("List.sort_by", "(List<T>, (T) -> U) -> List<T> where U: Ord")
 def sort_by(items: List, key: Callable[[Any], Any]) -> List:
-    """Sorted by what the function gives for each element, which it is asked once.
+    """Sort a list in ascending order of `key`, which is called once for each element.
+
+    The sort is stable.
 
     Cost: O(n log n).
 
@@ -225,7 +234,9 @@ def sort_by(items: List, key: Callable[[Any], Any]) -> List:
 
 @mesh("List.find", "(List<T>, (T) -> Bool) -> Option<T>")
 def find(items: List, predicate: Callable[[Any], bool]) -> Variant:
-    """The first element for which the predicate holds; it is not asked further.
+    """Return the first element that satisfies `predicate`, or `None`.
+
+    Later elements are not tested.
 
     Cost: O(n).
 
@@ -239,13 +250,13 @@ def find(items: List, predicate: Callable[[Any], bool]) -> Variant:
 
 @mesh("List.any", "(List<T>, (T) -> Bool) -> Bool")
 def any_item(items: List, predicate: Callable[[Any], bool]) -> bool:
-    """Whether the predicate holds for some element.
+    """Return whether any element satisfies `predicate`.
 
     Cost: O(n).
 
     Example: List.any([1, 2], fn n -> n > 1 end) == true
     """
-    for item in items:  # noqa: SIM110 - see the module
+    for item in items:  # noqa: SIM110 - see the module docstring
         if predicate(item):
             return True
     return False
@@ -253,13 +264,13 @@ def any_item(items: List, predicate: Callable[[Any], bool]) -> bool:
 
 @mesh("List.all", "(List<T>, (T) -> Bool) -> Bool")
 def all_items(items: List, predicate: Callable[[Any], bool]) -> bool:
-    """Whether the predicate holds for every element.
+    """Return whether all elements satisfy `predicate`, which is true for an empty list.
 
     Cost: O(n).
 
     Example: List.all([], fn n -> n > 0 end) == true
     """
-    for item in items:  # noqa: SIM110 - see the module
+    for item in items:  # noqa: SIM110 - see the module docstring
         if not predicate(item):
             return False
     return True
@@ -267,7 +278,7 @@ def all_items(items: List, predicate: Callable[[Any], bool]) -> bool:
 
 @mesh("List.contains", "(List<T>, T) -> Bool where T: Eq")
 def contains(items: List, item: Any) -> bool:
-    """Whether some element equals the value.
+    """Return whether any element equals `item`.
 
     Cost: O(n).
 
@@ -278,18 +289,18 @@ def contains(items: List, item: Any) -> bool:
 
 @mesh("List.zip", "(List<T>, List<U>) -> List<(T, U)>")
 def zip_items(items: List, others: List) -> List:
-    """Pairs of the elements of both, as many as the shorter one has.
+    """Pair up the corresponding elements of two lists, stopping at the end of the shorter one.
 
     Cost: O(min(n, m)) for lists of n and m elements.
 
     Example: List.zip([1, 2, 3], ["a", "b"]) == [(1, "a"), (2, "b")]
     """
-    return List.adopt(listed(zip(items, others), len(items)))  # noqa: B905 - the shorter one decides
+    return List.adopt(listed(zip(items, others), len(items)))  # noqa: B905 - stops at the shorter
 
 
 @mesh("List.enumerate", "(List<T>) -> List<(Int, T)>")
 def enumerate_items(items: List) -> List:
-    """Every element behind its index.
+    """Return `(index, element)` pairs, counting from 0.
 
     Cost: O(n).
 
@@ -300,7 +311,7 @@ def enumerate_items(items: List) -> List:
 
 @mesh("List.flat_map", "(List<T>, (T) -> List<U>) -> List<U>")
 def flat_map(items: List, function: Callable[[Any], List]) -> List:
-    """The lists that the function gives for each element, one after another.
+    """Map each element to a list, and concatenate the results.
 
     Cost: O(n + k) for a result of k elements.
 
@@ -314,7 +325,7 @@ def flat_map(items: List, function: Callable[[Any], List]) -> List:
 
 @mesh("List.flatten", "(List<List<T>>) -> List<T>")
 def flatten(lists: List) -> List:
-    """The elements of the lists, one after another.
+    """Concatenate a list of lists.
 
     Cost: O(n + k) for a result of k elements.
 
@@ -328,7 +339,7 @@ def flatten(lists: List) -> List:
 
 @mesh("List.take", "(List<T>, Int) -> List<T>")
 def take(items: List, count: int) -> List:
-    """The first `count` elements, or as many as there are.
+    """Return the first `count` elements, or the whole list if it is shorter.
 
     Cost: O(k) for a result of k elements.
 
@@ -339,7 +350,7 @@ def take(items: List, count: int) -> List:
 
 @mesh("List.drop", "(List<T>, Int) -> List<T>")
 def drop(items: List, count: int) -> List:
-    """All but the first `count` elements.
+    """Return the list without its first `count` elements.
 
     Cost: O(1).
 
@@ -350,7 +361,7 @@ def drop(items: List, count: int) -> List:
 
 @mesh("List.collect", "(C) -> List<T> where C: Iterable<T>")
 def collect(source: Any) -> List:
-    """The elements that an iterator still has.
+    """Collect the remaining elements of an iterator into a list.
 
     Cost: O(n).
 
@@ -361,7 +372,7 @@ def collect(source: Any) -> List:
 
 @mesh("List.join", "(List<String>, String) -> String")
 def join(pieces: List, separator: str) -> str:
-    """`String.join`.
+    """Join strings with `separator` between them. Alias of `String.join`.
 
     Cost: O(n + k) for a result of k characters.
 

@@ -1,4 +1,4 @@
-"""`List`: functions that sort elements out: into groups, pieces, and without repetitions."""
+"""`List`: grouping, chunking and deduplication."""
 
 from __future__ import annotations
 
@@ -19,13 +19,13 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
-# Of so many pairs `zip` is quicker than to begin two loops.
+# Up to this many pairs, `zip` is faster than starting two loops.
 _FEW = 8
 
 
 @mesh("List.frequencies", "(List<T>) -> Map<T, Int>")
 def frequencies(items: List) -> Map:
-    """How often each element occurs, in the order of their first occurrence.
+    """Count the occurrences of each element. The keys are in order of first occurrence.
 
     Cost: O(n).
 
@@ -41,7 +41,7 @@ def frequencies(items: List) -> Map:
 
 
 def frequencies_of(values: Iterable[Any]) -> dict[Any, int]:
-    """How often each of some plain keys occurs."""
+    """Count the occurrences of each value. The values must be native keys (`is_plain`)."""
     counts: dict[Any, int] = {}
     if values.__class__ is list and len(values) <= PIECE:
         _count_elements(counts, values)
@@ -54,7 +54,7 @@ def frequencies_of(values: Iterable[Any]) -> dict[Any, int]:
 
 @mesh("List.group_by", "(List<T>, (T) -> K) -> Map<K, List<T>>")
 def group_by(items: List, key: Callable[[Any], Any]) -> Map:
-    """The elements under what the function gives for them, each group in their order.
+    """Group the elements by the result of `key`, preserving their order within each group.
 
     Cost: O(n).
 
@@ -65,7 +65,7 @@ def group_by(items: List, key: Callable[[Any], Any]) -> Map:
 
 
 def grouped(values: list[Any], keys: list[Any]) -> Map:
-    """The lists of the values that have equal keys, under these."""
+    """Group `values` by the corresponding elements of `keys`."""
     if are_plain(keys):
         return Map({own: List.adopt(group) for own, group in groups_of(values, keys).items()})
     found = Map()
@@ -80,7 +80,7 @@ def grouped(values: list[Any], keys: list[Any]) -> Map:
 
 @mesh("List.uniq", "(List<T>) -> List<T>")
 def uniq(items: List) -> List:
-    """The elements without repetitions; of equal ones the first stays.
+    """Remove duplicates, retaining the first occurrence of each element.
 
     Cost: O(n).
 
@@ -90,7 +90,7 @@ def uniq(items: List) -> List:
 
 
 def unique(values: list[Any]) -> list[Any]:
-    """The values, of one static type, without repetitions."""
+    """Remove duplicates from values that all have the same static type."""
     if len(values) < 2:
         return values
     return list(keyed(values)) if are_plain(values) else Set.of_list(values).to_list().to_python()
@@ -98,7 +98,7 @@ def unique(values: list[Any]) -> list[Any]:
 
 @mesh("List.uniq_by", "(List<T>, (T) -> K) -> List<T>")
 def uniq_by(items: List, key: Callable[[Any], Any]) -> List:
-    """The elements for which the function gives what it has not given before.
+    """Remove elements with duplicate keys, retaining the first element for each result of `key`.
 
     Cost: O(n).
 
@@ -124,7 +124,7 @@ def uniq_by(items: List, key: Callable[[Any], Any]) -> List:
 
 @mesh("List.dedup", "(List<T>) -> List<T> where T: Eq")
 def dedup(items: List) -> List:
-    """The elements without repetitions in a row.
+    """Remove consecutive duplicates.
 
     Cost: O(n).
 
@@ -142,7 +142,7 @@ def dedup(items: List) -> List:
 
 @mesh("List.partition", "(List<T>, (T) -> Bool) -> (List<T>, List<T>)")
 def partition(items: List, predicate: Callable[[Any], bool]) -> tuple[List, List]:
-    """The elements for which the predicate holds, and the others.
+    """Split a list into the elements that satisfy `predicate` and those that do not.
 
     Cost: O(n).
 
@@ -157,7 +157,9 @@ def partition(items: List, predicate: Callable[[Any], bool]) -> tuple[List, List
 
 @mesh("List.chunk", "(List<T>, Int) -> List<List<T>>")
 def chunk(items: List, size: int) -> List:
-    """Pieces of `size` elements; the last one may be shorter. Panics if `size` is less than 1.
+    """Split a list into chunks of `size` elements, of which the last may be shorter.
+
+    Panics if `size` is less than 1.
 
     Cost: O(n).
 
@@ -169,7 +171,9 @@ def chunk(items: List, size: int) -> List:
 
 @mesh("List.windows", "(List<T>, Int) -> List<List<T>>")
 def windows(items: List, size: int) -> List:
-    """Every `size` neighbours; none if there are fewer elements. Panics if `size` is less than 1.
+    """Return all sliding windows of `size` consecutive elements.
+
+    The result is empty if the list is shorter than `size`. Panics if `size` is less than 1.
 
     Cost: O(n).
 
@@ -177,13 +181,13 @@ def windows(items: List, size: int) -> List:
     """
     _check("List.windows", size)
     values = items.to_python()
-    # They share the elements.
+    # The windows share one buffer.
     return List.adopt([view(values, at, at + size) for at in range(len(values) - size + 1)])
 
 
 @mesh("List.unzip", "(List<(A, B)>) -> (List<A>, List<B>)")
 def unzip(pairs: List) -> tuple[List, List]:
-    """Two lists: of what comes first in the pairs, and second.
+    """Split a list of pairs into a list of first elements and a list of second elements.
 
     Cost: O(n).
 

@@ -1,4 +1,4 @@
-"""`List`: functions that look for elements, choose and count them."""
+"""`List`: searching, slicing and aggregation."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ __mesh_preemptible__ = True
 
 @mesh("List.is_empty", "(List<T>) -> Bool")
 def is_empty(items: List) -> bool:
-    """Whether there are no elements.
+    """Return whether the list is empty.
 
     Cost: O(1).
 
@@ -28,7 +28,7 @@ def is_empty(items: List) -> bool:
 
 @mesh("List.at", "(List<T>, Int) -> Option<T>")
 def at(items: List, index: int) -> Variant:
-    """The element at `index`, counted from 0; `None` if there is none.
+    """Return the element at a zero-based index, or `None` if the index is out of bounds.
 
     Cost: O(1), or O(log n) after an update of a shared list.
 
@@ -39,7 +39,7 @@ def at(items: List, index: int) -> Variant:
 
 @mesh("List.prepend", "(List<T>, T) -> List<T>")
 def prepend(items: List, item: Any) -> List:
-    """`item :: items`.
+    """Return the list with `item` added at the front, like `item :: items`.
 
     Cost: amortized O(1) on a list that only grows, amortized O(log n) otherwise, O(n) in the worst
     case.
@@ -51,7 +51,9 @@ def prepend(items: List, item: Any) -> List:
 
 @mesh("List.slice", "(List<T>, Int, Int) -> List<T>")
 def slice_items(items: List, start: int, stop: int) -> List:
-    """The elements from index `start` up to, not including, `stop`, as far as there are such.
+    """Return the elements from `start` up to, but not including, `stop`.
+
+    Both indexes are clamped to the bounds of the list.
 
     Cost: O(k) for a result of k elements, or O(1) if it extends to the end of the list.
 
@@ -62,7 +64,9 @@ def slice_items(items: List, start: int, stop: int) -> List:
 
 @mesh("List.set", "(List<T>, Int, T) -> List<T>")
 def set_item(items: List, index: int, item: Any) -> List:
-    """The list with another element at `index`; panics when there is none.
+    """Return the list with the element at `index` replaced by `item`.
+
+    Panics if the index is out of bounds.
 
     Cost: O(log n).
 
@@ -73,7 +77,7 @@ def set_item(items: List, index: int, item: Any) -> List:
 
 @mesh("List.repeat", "(T, Int) -> List<T>")
 def repeat(item: Any, count: int) -> List:
-    """The value `count` times.
+    """Return a list that contains `item` `count` times.
 
     Cost: O(k) for a result of k elements.
 
@@ -84,7 +88,7 @@ def repeat(item: Any, count: int) -> List:
 
 @mesh("List.count", "(List<T>, (T) -> Bool) -> Int")
 def count(items: List, predicate: Callable[[Any], bool]) -> int:
-    """For how many elements the predicate holds.
+    """Count the elements that satisfy `predicate`.
 
     Cost: O(n).
 
@@ -99,7 +103,7 @@ def count(items: List, predicate: Callable[[Any], bool]) -> int:
 
 @mesh("List.index_of", "(List<T>, T) -> Option<Int> where T: Eq")
 def index_of(items: List, item: Any) -> Variant:
-    """Where the first element is that equals the value.
+    """Return the index of the first element that equals `item`, or `None`.
 
     Cost: O(n).
 
@@ -109,7 +113,7 @@ def index_of(items: List, item: Any) -> Variant:
 
 
 def place_in(items: Any, item: Any) -> int:
-    """`List.index_of`, also of Python's list; -1 if there is no such element."""
+    """Return the index of `item` in a Mesh list or a Python list, or -1 if it is absent."""
     if item.__class__ is str or is_plain(item):
         try:
             if items.__class__ is list:
@@ -126,7 +130,9 @@ def place_in(items: Any, item: Any) -> int:
 
 @mesh("List.find_index", "(List<T>, (T) -> Bool) -> Option<Int>")
 def find_index(items: List, predicate: Callable[[Any], bool]) -> Variant:
-    """Where the first element is for which the predicate holds; it is not asked further.
+    """Return the index of the first element that satisfies `predicate`, or `None`.
+
+    Later elements are not tested.
 
     Cost: O(n).
 
@@ -140,7 +146,7 @@ def find_index(items: List, predicate: Callable[[Any], bool]) -> Variant:
 
 @mesh("List.filter_map", "(List<T>, (T) -> Option<U>) -> List<U>")
 def filter_map(items: List, function: Callable[[Any], Any]) -> List:
-    """The values that the function gives, where it gives one.
+    """Apply `function` to each element, and return the values of the `Some` results.
 
     Cost: O(n).
 
@@ -152,7 +158,9 @@ def filter_map(items: List, function: Callable[[Any], Any]) -> List:
 
 @mesh("List.find_map", "(List<T>, (T) -> Option<U>) -> Option<U>")
 def find_map(items: List, function: Callable[[Any], Variant]) -> Variant:
-    """The first value that the function gives; it is not asked further.
+    """Apply `function` to each element until it returns `Some`, and return that result.
+
+    Returns `None` if no call does.
 
     Cost: O(n).
 
@@ -167,7 +175,7 @@ def find_map(items: List, function: Callable[[Any], Variant]) -> Variant:
 
 @mesh("List.take_while", "(List<T>, (T) -> Bool) -> List<T>")
 def take_while(items: List, predicate: Callable[[Any], bool]) -> List:
-    """The elements before the first for which the predicate does not hold.
+    """Return the longest prefix whose elements all satisfy `predicate`.
 
     Cost: O(k) for a result of k elements.
 
@@ -178,7 +186,7 @@ def take_while(items: List, predicate: Callable[[Any], bool]) -> List:
 
 @mesh("List.drop_while", "(List<T>, (T) -> Bool) -> List<T>")
 def drop_while(items: List, predicate: Callable[[Any], bool]) -> List:
-    """The elements from the first on for which the predicate does not hold.
+    """Remove the longest prefix whose elements all satisfy `predicate`.
 
     Cost: O(k) for k dropped elements.
 
@@ -194,19 +202,21 @@ def _first_without(items: List, predicate: Callable[[Any], bool]) -> int:
     return len(items)
 
 
-# ---------------------------------------------------------------- numbers and order
+# ---------------------------------------------------------------- sum, minimum and maximum
 
 
 @mesh("List.sum", "(List<T>) -> T where T: Number")
 def total(items: List) -> Any:
-    """The sum of the elements, which are Ints, Floats or Decimals; 0 if there are none. Ints wrap.
+    """Return the sum of a list of Ints, Floats or Decimals, or 0 if it is empty.
+
+    Ints wrap around on overflow.
 
     Cost: O(n).
 
     Example: List.sum([1, 2, 3]) == 6
     """
-    # Of Floats that are known to be such it is that of `Iter.sum`: Python adds them otherwise, with
-    # a correction, from version 3.12 on.
+    # Floats are added in order, as in `Iter.sum`. Since Python 3.12, `sum` uses compensated
+    # summation, which can produce a different result.
     values = items.to_python()
     if values and values[0].__class__ is float:
         result = 0.0
@@ -218,7 +228,9 @@ def total(items: List) -> Any:
 
 @mesh("List.min", "(List<T>) -> Option<T> where T: Ord")
 def least(items: List) -> Variant:
-    """The least element; `None` of an empty list. NaN only if there is nothing else.
+    """Return the smallest element, or `None` if the list is empty.
+
+    NaN is ignored unless all elements are NaN.
 
     Cost: O(n).
 
@@ -230,7 +242,9 @@ def least(items: List) -> Variant:
 
 @mesh("List.max", "(List<T>) -> Option<T> where T: Ord")
 def greatest(items: List) -> Variant:
-    """The greatest element; `None` of an empty list. NaN only if there is nothing else.
+    """Return the largest element, or `None` if the list is empty.
+
+    NaN is ignored unless all elements are NaN.
 
     Cost: O(n).
 
@@ -242,7 +256,7 @@ def greatest(items: List) -> Variant:
 
 @mesh("List.min_by", "(List<T>, (T) -> U) -> Option<T> where U: Ord")
 def least_by(items: List, key: Callable[[Any], Any]) -> Variant:
-    """The element for which the function gives the least; the first of several.
+    """Return the first element with the smallest `key`, or `None` if the list is empty.
 
     Cost: O(n).
 
@@ -253,7 +267,7 @@ def least_by(items: List, key: Callable[[Any], Any]) -> Variant:
 
 @mesh("List.max_by", "(List<T>, (T) -> U) -> Option<T> where U: Ord")
 def greatest_by(items: List, key: Callable[[Any], Any]) -> Variant:
-    """The element for which the function gives the greatest; the first of several.
+    """Return the first element with the largest `key`, or `None` if the list is empty.
 
     Cost: O(n).
 

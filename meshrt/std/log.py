@@ -1,4 +1,4 @@
-"""`Log`: lines on standard error for those who run a program."""
+"""`Log`: logging to standard error, with levels and structured fields."""
 
 from __future__ import annotations
 
@@ -13,7 +13,9 @@ __mesh_preemptible__ = True
 
 @mesh("Log.debug", "(String) -> ()")
 def debug(text: str) -> None:
-    """As `Log.info`, for what helps to find mistakes. It is shown if `MESH_LOG` is `debug`.
+    """Log a message at level `debug`, in the format of `Log.info`.
+
+    It is hidden unless the level is lowered with `MESH_LOG=debug` or `Log.set_level`.
 
     Example: Log.debug("a detail") == ()
     """
@@ -24,7 +26,7 @@ def debug(text: str) -> None:
 
 @mesh("Log.debug/2", "(String, Json) -> ()")
 def debug_fields(text: str, fields: str) -> None:
-    """As `Log.debug`, with the members of a JSON object behind the text.
+    """Log a message at level `debug`, followed by the fields of a JSON object.
 
     Example: Log.debug("a detail", json { id: 7 }) == ()
     """
@@ -35,9 +37,10 @@ def debug_fields(text: str, fields: str) -> None:
 
 @mesh("Log.info", "(String) -> ()")
 def info(text: str) -> None:
-    """Writes a line on standard error, with the time before it:
-    `2024-03-10T06:00:00.999Z [info] saved`. With `MESH_LOG_FORMAT=json` in the environment it is a
-    JSON object.
+    """Log a message at level `info` to standard error.
+
+    The line looks like `2024-03-10T06:00:00.999Z [info] saved`. With the environment variable
+    `MESH_LOG_FORMAT=json`, each line is a JSON object.
 
     Example: Log.info("saved") == ()
     """
@@ -48,7 +51,9 @@ def info(text: str) -> None:
 
 @mesh("Log.info/2", "(String, Json) -> ()")
 def info_fields(text: str, fields: str) -> None:
-    """As `Log.info`, with the members of a JSON object behind the text: `saved id=7 by="ann b"`.
+    """Log a message at level `info`, followed by the fields of a JSON object.
+
+    The fields look like `saved id=7 by="ann b"`.
 
     Example: Log.info("saved", json { id: 7, by: "ann b" }) == ()
     """
@@ -59,7 +64,7 @@ def info_fields(text: str, fields: str) -> None:
 
 @mesh("Log.warning", "(String) -> ()")
 def warning(text: str) -> None:
-    """As `Log.info`, for what may become a problem.
+    """Log a message at level `warning`, in the format of `Log.info`.
 
     Example: Log.warning("the disk is nearly full") == ()
     """
@@ -70,7 +75,7 @@ def warning(text: str) -> None:
 
 @mesh("Log.warning/2", "(String, Json) -> ()")
 def warning_fields(text: str, fields: str) -> None:
-    """As `Log.warning`, with the members of a JSON object behind the text.
+    """Log a message at level `warning`, followed by the fields of a JSON object.
 
     Example: Log.warning("the disk is nearly full", json { free: "2 %" }) == ()
     """
@@ -81,7 +86,7 @@ def warning_fields(text: str, fields: str) -> None:
 
 @mesh("Log.error", "(String) -> ()")
 def error(text: str) -> None:
-    """As `Log.info`, for what has failed.
+    """Log a message at level `error`, in the format of `Log.info`.
 
     Example: Log.error("not saved") == ()
     """
@@ -92,7 +97,7 @@ def error(text: str) -> None:
 
 @mesh("Log.error/2", "(String, Json) -> ()")
 def error_fields(text: str, fields: str) -> None:
-    """As `Log.error`, with the members of a JSON object behind the text.
+    """Log a message at level `error`, followed by the fields of a JSON object.
 
     Example: Log.error("not saved", json { id: 7 }) == ()
     """
@@ -103,8 +108,9 @@ def error_fields(text: str, fields: str) -> None:
 
 @mesh("Log.set_level", "(Atom) -> ()", choices=("debug", "info", "warning", "error", "none"))
 def set_level(level: Atom) -> None:
-    """Shows lines of this level and above from now on. At first it is what `MESH_LOG` says, or
-    `:info`.
+    """Set the minimum level to log: `:debug`, `:info`, `:warning`, `:error` or `:none`.
+
+    The initial level comes from the environment variable `MESH_LOG`, and defaults to `:info`.
 
     Example: Log.set_level(:info) == ()
     """

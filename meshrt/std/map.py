@@ -1,7 +1,10 @@
-"""`Map`: keys with values, in order of insertion.
+"""`Map`: immutable key-value maps that preserve insertion order.
 
-A key that is NaN is never found. One that has a NaN inside, such as `(nan, 1)`, is found with the
-same NaN, though the two are not equal.
+Each update creates a new version of the map. Operations are fastest on the version that was used
+last.
+
+A NaN key is never found. A key that contains a NaN, such as `(nan, 1)`, is found by a lookup with
+the same NaN object, although the two keys do not compare equal.
 """
 
 from __future__ import annotations
@@ -22,7 +25,7 @@ __mesh_preemptible__ = True
 
 @mesh("Map.new", "() -> Map<K, V>")
 def new() -> Map:
-    """The empty map.
+    """Return an empty map.
 
     Cost: O(1).
 
@@ -33,7 +36,7 @@ def new() -> Map:
 
 @mesh("Map.put", "(Map<K, V>, K, V) -> Map<K, V>")
 def put(entries: Map, key: Any, value: Any) -> Map:
-    """The map with the value under the key. A key that is there keeps its place.
+    """Return the map with `key` set to `value`. An existing key retains its position.
 
     Cost: amortized O(1) on the version used last, O(n) in the worst case.
 
@@ -44,8 +47,10 @@ def put(entries: Map, key: Any, value: Any) -> Map:
 
 @mesh("Map.get", "(Map<K, V>, K) -> V")
 def get(entries: Map, key: Any) -> Any:
-    """The value under the key. Where it is absent: 0, 0.0 or false if the values are Ints,
-    Floats or Bools (the compiler then calls `Map.get_or`), otherwise a panic.
+    """Return the value for `key`.
+
+    For a missing key, it returns `0`, `0.0` or `false` if the values are Ints, Floats or Bools, and
+    otherwise panics. `Map.find` and `Map.get_or` handle missing keys explicitly.
 
     Cost: O(1) on the version used last, up to O(n) on another version.
 
@@ -55,15 +60,18 @@ def get(entries: Map, key: Any) -> Any:
 
 
 def get_or_zero(entries: Map, key: Any, zero: Any) -> Any:
-    """`Map.get` in a function that is told the zero of the value type, None where the type has
-    none: then a missing key is a panic. So it is with Decimals, whose zero is for sums."""
+    """Implement `Map.get` in generic code, which passes the zero of the value type.
+
+    A missing key panics if `zero` is None. It also panics for Decimals, whose zero is passed only
+    for sums.
+    """
     value = entries.get(key, zero)
     return get(entries, key) if value is None or value.__class__ is Decimal else value
 
 
 @mesh("Map.get_or", "(Map<K, V>, K, V) -> V")
 def get_or(entries: Map, key: Any, default: Any) -> Any:
-    """The value under the key, or the default.
+    """Return the value for `key`, or `default` if the key is missing.
 
     Cost: O(1) on the version used last, up to O(n) on another version.
 
@@ -74,7 +82,7 @@ def get_or(entries: Map, key: Any, default: Any) -> Any:
 
 @mesh("Map.find", "(Map<K, V>, K) -> Option<V>")
 def find(entries: Map, key: Any) -> Variant:
-    """The value under the key, or None.
+    """Return the value for `key`, or `None` if the key is missing.
 
     Cost: O(1) on the version used last, up to O(n) on another version.
 
@@ -85,7 +93,7 @@ def find(entries: Map, key: Any) -> Variant:
 
 @mesh("Map.has_key", "(Map<K, V>, K) -> Bool")
 def has_key(entries: Map, key: Any) -> bool:
-    """Whether the key is there.
+    """Return whether the map contains `key`.
 
     Cost: O(1) on the version used last, up to O(n) on another version.
 
@@ -96,7 +104,7 @@ def has_key(entries: Map, key: Any) -> bool:
 
 @mesh("Map.contains", "(Map<K, V>, K) -> Bool")
 def contains(entries: Map, key: Any) -> bool:
-    """`Map.has_key`.
+    """Return whether the map contains `key`. Alias of `Map.has_key`.
 
     Cost: O(1) on the version used last, up to O(n) on another version.
 
@@ -107,8 +115,9 @@ def contains(entries: Map, key: Any) -> bool:
 
 @mesh("Map.update", "(Map<K, V>, K, V, (V) -> V) -> Map<K, V>")
 def update(entries: Map, key: Any, initial: Any, function: Callable[[Any], Any]) -> Map:
-    """The map with what the function makes of the value under the key; `initial` is put there if
-    there is none.
+    """Return the map with `function` applied to the value for `key`.
+
+    If the key is missing, it inserts `initial` without calling the function.
 
     Cost: amortized O(1) on the version used last, O(n) in the worst case.
 
@@ -120,7 +129,7 @@ def update(entries: Map, key: Any, initial: Any, function: Callable[[Any], Any])
 
 @mesh("Map.delete", "(Map<K, V>, K) -> Map<K, V>")
 def delete(entries: Map, key: Any) -> Map:
-    """The map without the key; the same map where it is absent.
+    """Return the map without `key`. A missing key is not an error.
 
     Cost: amortized O(1) on the version used last, O(n) in the worst case.
 
@@ -131,7 +140,7 @@ def delete(entries: Map, key: Any) -> Map:
 
 @mesh("Map.size", "(Map<K, V>) -> Int")
 def size(entries: Map) -> int:
-    """The number of keys.
+    """Return the number of entries.
 
     Cost: O(1) on the version used last, up to O(n) on another version.
 
@@ -142,7 +151,7 @@ def size(entries: Map) -> int:
 
 @mesh("Map.keys", "(Map<K, V>) -> List<K>")
 def keys(entries: Map) -> List:
-    """The keys, in order.
+    """Return the keys in insertion order.
 
     Cost: O(n).
 
@@ -153,7 +162,7 @@ def keys(entries: Map) -> List:
 
 @mesh("Map.values", "(Map<K, V>) -> List<V>")
 def values(entries: Map) -> List:
-    """The values, in order.
+    """Return the values in insertion order.
 
     Cost: O(n).
 
@@ -164,7 +173,7 @@ def values(entries: Map) -> List:
 
 @mesh("Map.to_list", "(Map<K, V>) -> List<(K, V)>")
 def to_list(entries: Map) -> List:
-    """The keys with their values, in order.
+    """Return the key-value pairs in insertion order.
 
     Cost: O(n).
 
@@ -175,8 +184,9 @@ def to_list(entries: Map) -> List:
 
 @mesh("Map.from_list", "(List<(K, V)>) -> Map<K, V>")
 def from_list(pairs: List) -> Map:
-    """The map of the pairs. Of several with one key the last counts, in the place of the
-    first.
+    """Create a map from key-value pairs.
+
+    A duplicate key gets its last value and the position of its first occurrence.
 
     Cost: O(n).
 
@@ -187,7 +197,7 @@ def from_list(pairs: List) -> Map:
 
 @mesh("Map.merge", "(Map<K, V>, Map<K, V>) -> Map<K, V>")
 def merge(entries: Map, others: Map) -> Map:
-    """The entries of both; the second map counts, its new keys come behind.
+    """Merge two maps, preferring the values of the second. New keys are added at the end.
 
     Cost: amortized O(m) for a second map of m entries, O(n + m) in the worst case.
 
@@ -198,7 +208,7 @@ def merge(entries: Map, others: Map) -> Map:
 
 @mesh("Map.merge_with", "(Map<K, V>, Map<K, V>, (V, V) -> V) -> Map<K, V>")
 def merge_with(entries: Map, others: Map, function: Callable[[Any, Any], Any]) -> Map:
-    """As `Map.merge`; where both have a key, the function makes one value of their two.
+    """Merge two maps like `Map.merge`, using `function` to combine the values of a shared key.
 
     Cost: amortized O(m) for a second map of m entries, O(n + m) in the worst case.
 
@@ -215,7 +225,7 @@ def merge_with(entries: Map, others: Map, function: Callable[[Any, Any], Any]) -
 
 @mesh("Map.filter", "(Map<K, V>, (K, V) -> Bool) -> Map<K, V>")
 def filter_entries(entries: Map, predicate: Callable[[Any, Any], bool]) -> Map:
-    """The entries for whose key and value the predicate holds.
+    """Return the entries whose key and value satisfy `predicate`.
 
     Cost: O(n).
 
@@ -226,7 +236,7 @@ def filter_entries(entries: Map, predicate: Callable[[Any, Any], bool]) -> Map:
 
 @mesh("Map.map_values", "(Map<K, V>, (V) -> W) -> Map<K, W>")
 def map_values(entries: Map, function: Callable[[Any], Any]) -> Map:
-    """The same keys with what the function makes of their values.
+    """Apply `function` to each value, leaving the keys unchanged.
 
     Cost: O(n).
 
@@ -237,7 +247,7 @@ def map_values(entries: Map, function: Callable[[Any], Any]) -> Map:
 
 @mesh("Map.take", "(Map<K, V>, List<K>) -> Map<K, V>")
 def take(entries: Map, wanted: List) -> Map:
-    """The entries with one of these keys.
+    """Return the entries whose keys are in `wanted`.
 
     Cost: O(n + m) for a list of m keys.
 
@@ -249,7 +259,7 @@ def take(entries: Map, wanted: List) -> Map:
 
 @mesh("Map.is_empty", "(Map<K, V>) -> Bool")
 def is_empty(entries: Map) -> bool:
-    """Whether there are no entries.
+    """Return whether the map is empty.
 
     Cost: O(1) on the version used last, up to O(n) on another version.
 
@@ -260,7 +270,7 @@ def is_empty(entries: Map) -> bool:
 
 @mesh("Map.collect", "(C) -> Map<K, V> where C: Iterable<(K, V)>")
 def collect(source: Any) -> Map:
-    """The map of the pairs that an iterator still has, as `Map.from_list` makes it.
+    """Collect the remaining key-value pairs of an iterator into a map, like `Map.from_list`.
 
     Cost: O(n).
 

@@ -1,4 +1,4 @@
-"""`Math`: functions of numbers. None fails; what has no value is NaN."""
+"""`Math`: mathematical functions. A Float result that is undefined is NaN, not a panic."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
-# From here on Floats have no fraction.
+# Floats of this magnitude and above have no fractional part.
 _WHOLE = 2.0**52
 
 
@@ -32,7 +32,7 @@ mesh_value(
     "Float",
     __name__,
     "pi",
-    "The circumference of a circle of diameter 1. Example: Math.floor(Math.pi * 1000.0) == 3141",
+    "The constant π, approximately 3.14159. Example: Math.floor(Math.pi * 1000.0) == 3141",
 )
 
 
@@ -48,7 +48,9 @@ mesh_value(
 
 @mesh("Math.abs", "(T) -> T where T: Number")
 def absolute(number: N) -> N:
-    """The absolute value. The least Int has none and gives itself.
+    """Return the absolute value.
+
+    The smallest Int has no positive counterpart and is returned unchanged.
 
     Example: Math.abs(-3) == 3
     """
@@ -59,7 +61,7 @@ def absolute(number: N) -> N:
 
 @mesh("Math.min", "(T, T) -> T where T: Number")
 def minimum(a: N, b: N) -> N:
-    """The smaller one; of a NaN and a number, the number.
+    """Return the smaller of two numbers. If one is NaN, the other is returned.
 
     Example: Math.min(2, 1) == 1
     """
@@ -68,7 +70,7 @@ def minimum(a: N, b: N) -> N:
 
 @mesh("Math.max", "(T, T) -> T where T: Number")
 def maximum(a: N, b: N) -> N:
-    """The larger one; of a NaN and a number, the number.
+    """Return the larger of two numbers. If one is NaN, the other is returned.
 
     Example: Math.max(2.5, 1.5) == 2.5
     """
@@ -77,19 +79,20 @@ def maximum(a: N, b: N) -> N:
 
 @mesh("Math.clamp", "(T, T, T) -> T where T: Number")
 def clamp(number: N, low: N, high: N) -> N:
-    """The number, or the one of the two bounds that it lies beyond. Panics if `low` is above
-    `high`.
+    """Limit a number to the range from `low` to `high`, inclusive.
+
+    Panics if `low` is greater than `high`.
 
     Example: Math.clamp(12, 0, 10) == 10
     """
     if low > high:
-        raise Panic(f"Math.clamp: {display(low)} is above {display(high)}")
+        raise Panic(f"Math.clamp: low ({display(low)}) is greater than high ({display(high)})")
     return low if number < low else high if number > high else number
 
 
 @mesh("Math.pow", "(Float, Float) -> Float")
 def power(base: float, exponent: float) -> float:
-    """`base` to the power of `exponent`, as in C.
+    """Raise `base` to the power of `exponent`. Special cases follow C's `pow`.
 
     Example: Math.pow(2.0, 10.0) == 1024.0
     """
@@ -108,7 +111,7 @@ def power(base: float, exponent: float) -> float:
 
 @mesh("Math.sqrt", "(Float) -> Float")
 def square_root(number: float) -> float:
-    """The square root; NaN of a negative number.
+    """Return the square root, or NaN for a negative number.
 
     Example: Math.sqrt(9.0) == 3.0
     """
@@ -142,7 +145,7 @@ def round_number(number: float) -> int:
     if not -_WHOLE < number < _WHOLE:
         return truncate(number)
     whole = int(number)
-    # The fraction is exact: below 2^53 a Float minus its whole part loses nothing.
+    # The fraction is exact: below 2^53, subtracting the integer part loses no precision.
     if abs(number - whole) < 0.5:
         return whole
     return whole + (1 if number > 0 else -1)
@@ -150,7 +153,7 @@ def round_number(number: float) -> int:
 
 @mesh("Math.exp", "(Float) -> Float")
 def exponential(number: float) -> float:
-    """`Math.e` to the power of the number.
+    """Return `Math.e` raised to the power of `number`.
 
     Example: Math.exp(0.0) == 1.0
     """
@@ -161,13 +164,13 @@ def exponential(number: float) -> float:
 
 
 def no_logarithm(number: float) -> float:
-    """Of 0, and of what is negative, where Python raises."""
+    """Return the logarithm where Python would raise: -inf for zero, and otherwise NaN."""
     return nan if number else -math.inf
 
 
 @mesh("Math.log", "(Float) -> Float")
 def log(number: float) -> float:
-    """The natural logarithm; NaN of a negative number.
+    """Return the natural logarithm, or NaN for a negative number.
 
     Example: Math.log(1.0) == 0.0
     """
@@ -176,7 +179,7 @@ def log(number: float) -> float:
 
 @mesh("Math.log2", "(Float) -> Float")
 def log2(number: float) -> float:
-    """The logarithm with base 2; NaN of a negative number.
+    """Return the base-2 logarithm, or NaN for a negative number.
 
     Example: Math.log2(1024.0) == 10.0
     """
@@ -185,7 +188,7 @@ def log2(number: float) -> float:
 
 @mesh("Math.log10", "(Float) -> Float")
 def log10(number: float) -> float:
-    """The logarithm with base 10; NaN of a negative number.
+    """Return the base-10 logarithm, or NaN for a negative number.
 
     Example: Math.log10(1000.0) == 3.0
     """
@@ -194,7 +197,7 @@ def log10(number: float) -> float:
 
 @mesh("Math.sin", "(Float) -> Float")
 def sin(angle: float) -> float:
-    """The sine of an angle in radians.
+    """Return the sine of an angle in radians.
 
     Example: Math.sin(Math.pi / 2.0) == 1.0
     """
@@ -203,7 +206,7 @@ def sin(angle: float) -> float:
 
 @mesh("Math.cos", "(Float) -> Float")
 def cos(angle: float) -> float:
-    """The cosine of an angle in radians.
+    """Return the cosine of an angle in radians.
 
     Example: Math.cos(Math.pi) == -1.0
     """
@@ -212,7 +215,7 @@ def cos(angle: float) -> float:
 
 @mesh("Math.tan", "(Float) -> Float")
 def tan(angle: float) -> float:
-    """The tangent of an angle in radians.
+    """Return the tangent of an angle in radians.
 
     Example: Math.tan(0.0) == 0.0
     """
@@ -221,7 +224,7 @@ def tan(angle: float) -> float:
 
 @mesh("Math.asin", "(Float) -> Float")
 def asin(number: float) -> float:
-    """The angle in radians whose sine the number is; NaN beyond -1 and 1.
+    """Return the arcsine in radians, or NaN outside the range -1 to 1.
 
     Example: Math.asin(1.0) * 2.0 == Math.pi
     """
@@ -230,7 +233,7 @@ def asin(number: float) -> float:
 
 @mesh("Math.acos", "(Float) -> Float")
 def acos(number: float) -> float:
-    """The angle in radians whose cosine the number is; NaN beyond -1 and 1.
+    """Return the arccosine in radians, or NaN outside the range -1 to 1.
 
     Example: Math.acos(-1.0) == Math.pi
     """
@@ -239,7 +242,7 @@ def acos(number: float) -> float:
 
 @mesh("Math.atan", "(Float) -> Float")
 def atan(number: float) -> float:
-    """The angle in radians whose tangent the number is.
+    """Return the arctangent in radians.
 
     Example: Math.atan(1.0) * 4.0 == Math.pi
     """
@@ -248,7 +251,7 @@ def atan(number: float) -> float:
 
 @mesh("Math.atan2", "(Float, Float) -> Float")
 def atan2(y: float, x: float) -> float:
-    """The angle in radians from the x axis to the point (x, y).
+    """Return the angle in radians from the positive x axis to the point (x, y).
 
     Example: Math.atan2(1.0, 0.0) * 2.0 == Math.pi
     """

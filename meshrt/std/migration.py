@@ -1,5 +1,7 @@
-"""`Migration`: changes of tables, columns and indexes. Each call runs one statement through a pool;
-the result is 0."""
+"""`Migration`: database schema changes to tables, columns and indexes.
+
+Each function runs one statement on a pool. A successful schema change returns `Ok(0)`.
+"""
 
 from __future__ import annotations
 
@@ -23,9 +25,11 @@ if TYPE_CHECKING:
     suspends=True,
 )
 def create_table(me: Process, pool: Pool, table: str, columns: List) -> Running:
-    """Creates a table unless it exists. A column is `name:TYPE` or `name:TYPE:CONSTRAINTS`. An
-    entry without a colon is SQL, such as `PRIMARY KEY (a, b)`. A column that contains a second
-    definition, and an entry with an unbalanced bracket or quote, are an `Err`.
+    """Create a table if it does not exist.
+
+    A column is `name:TYPE` or `name:TYPE:CONSTRAINTS`. An entry without a colon is raw SQL, such as
+    `PRIMARY KEY (a, b)`. Returns `Err` if a column contains a second definition, or if an entry has
+    an unbalanced bracket or quote.
 
     Example: Migration.create_table(garden()?, "tools", ["id:INTEGER:PRIMARY KEY", "name:TEXT"]) \
         == Ok(0)
@@ -39,7 +43,7 @@ def create_table(me: Process, pool: Pool, table: str, columns: List) -> Running:
 
 @mesh("Migration.drop_table", "(PoolHandle, String) -> Result<Int, String>", suspends=True)
 def drop_table(me: Process, pool: Pool, table: str) -> Running:
-    """Deletes a table, if there is one.
+    """Drop a table if it exists.
 
     Example: Migration.drop_table(garden()?, "beds") == Ok(0)
     """
@@ -48,7 +52,9 @@ def drop_table(me: Process, pool: Pool, table: str) -> Running:
 
 @mesh("Migration.add_column", "(PoolHandle, String, String) -> Result<Int, String>", suspends=True)
 def add_column(me: Process, pool: Pool, table: str, column: str) -> Running:
-    """Adds a column, described as in `Migration.create_table`, unless there is one of its name.
+    """Add a column if it does not exist.
+
+    The syntax of `column` is the same as in `Migration.create_table`.
 
     Example: Migration.add_column(garden()?, "beds", "sown:TEXT:DEFAULT 'never'") == Ok(0)
     """
@@ -66,7 +72,7 @@ def add_column(me: Process, pool: Pool, table: str, column: str) -> Running:
 
 @mesh("Migration.drop_column", "(PoolHandle, String, String) -> Result<Int, String>", suspends=True)
 def drop_column(me: Process, pool: Pool, table: str, column: str) -> Running:
-    """Deletes a column, if there is one.
+    """Drop a column if it exists.
 
     Example: Migration.drop_column(garden()?, "beds", "width") == Ok(0)
     """
@@ -84,7 +90,7 @@ def drop_column(me: Process, pool: Pool, table: str, column: str) -> Running:
     suspends=True,
 )
 def rename_column(me: Process, pool: Pool, table: str, old: str, new: str) -> Running:
-    """Gives a column another name.
+    """Rename a column.
 
     Example: Migration.rename_column(garden()?, "beds", "width", "size") == Ok(0)
     """
@@ -98,9 +104,10 @@ def rename_column(me: Process, pool: Pool, table: str, old: str, new: str) -> Ru
     suspends=True,
 )
 def create_index(me: Process, pool: Pool, table: str, columns: List, options: str) -> Running:
-    """Makes an index over columns, each `name`, `name:ASC` or `name:DESC`, unless there is one of
-    its name. Options are separated by blanks: `unique:true`, `name:INDEX`, and at the end
-    `where:CONDITION`.
+    """Create an index unless an index of the same name exists.
+
+    Each column is `name`, `name:ASC` or `name:DESC`. `options` is a space-separated list of
+    `unique:true`, `name:INDEX` and `where:CONDITION`, which must come last.
 
     Example: Migration.create_index(garden()?, "beds", ["width:desc"], "where:width > 0") == Ok(0)
     """
@@ -117,8 +124,9 @@ def create_index(me: Process, pool: Pool, table: str, columns: List, options: st
     suspends=True,
 )
 def drop_index(me: Process, pool: Pool, table: str, columns: List) -> Running:
-    """Deletes the index that `Migration.create_index` has made over the columns without a name of
-    its own, if there is one.
+    """Drop the index that `Migration.create_index` created on these columns, if it exists.
+
+    This works only for an index with the default name.
 
     Example: Migration.drop_index(garden()?, "beds", ["width"]) == Ok(0)
     """
@@ -127,7 +135,9 @@ def drop_index(me: Process, pool: Pool, table: str, columns: List) -> Running:
 
 @mesh("Migration.execute", "(PoolHandle, String) -> Result<Int, String>", suspends=True)
 def execute(me: Process, pool: Pool, sql: str) -> Running:
-    """Runs any one statement: how many rows it has changed. Several at once are an error.
+    """Run one SQL statement and return the number of affected rows.
+
+    Returns `Err` for multiple statements.
 
     Example: Migration.execute(garden()?, "UPDATE beds SET width = 9") == Ok(2)
     """

@@ -1,4 +1,4 @@
-"""`Node`: this program as a node of a cluster, and its connections to others."""
+"""`Node`: cluster membership, connections between nodes, and remote spawns and calls."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ if TYPE_CHECKING:
     from meshrt.process import Pid, Process
     from meshrt.values.collections.list import List
 
-# The cluster is imported when a function is called: the compiler, which reads the signatures,
-# and programs that never start a node do without Trio and TLS.
+# Each function imports the cluster code when it is called. The compiler, which only reads the
+# signatures, and programs that never start a node then avoid loading Trio and TLS.
 
 
 def _allow_sessions() -> None:
-    """Let operators evaluate expressions on this node, if it was started for that."""
+    """Enable remote REPL sessions on this node if `MESH_REPL` is `allow`."""
     from os import environ
 
     if environ.get("MESH_REPL") == "allow":
@@ -30,10 +30,12 @@ def _allow_sessions() -> None:
 
 @mesh("Node.start", "(String, String) -> Int", suspends=True)
 def start(me: Process, name: str, cookie: str) -> Generator[Any, Any, int]:
-    """Makes this program the node `name@host:port`, which others with the same cookie can connect
-    to: 0; -1 if it is a node already, -2 if it cannot listen there, -3 if the name is malformed or
-    the cookie empty. With port 0 any free port is taken, and becomes part of the name. The program
-    then stays up after `main` returns.
+    """Start this program as the node `name@host:port`.
+
+    Nodes with the same cookie can connect to it. Port 0 selects a free port, which becomes part of
+    the name. A node continues to run after `main` returns. Returns 0 on success, -1 if the node is
+    already started, -2 if it cannot listen on the address, and -3 if the name is malformed or the
+    cookie is empty.
 
     Example: Node.start("shop@localhost:0", "") == -3
     """
@@ -51,12 +53,14 @@ def start(me: Process, name: str, cookie: str) -> Generator[Any, Any, int]:
 
 @mesh("Node.start_from_env", "() -> Result<BootstrapStatus, String>", suspends=True)
 def start_from_env(me: Process) -> Generator[Any, Any, Any]:
-    """Makes this program a node if the environment says so: `MESH_CLUSTER_COOKIE` or
-    `MESH_CLUSTER_COOKIE_FILE`, `MESH_DISCOVERY_SEED`, a host name that stands for the addresses of
-    all nodes, and `MESH_NODE_NAME`, or `MESH_NODE_HOST` as the address of this one;
-    `MESH_CLUSTER_PORT` (4370) is the port of all. The result has `mode` (`cluster`, or
-    `standalone` if none of them is set), `node_name`, `discovery_seed` and `cluster_port`;
-    `Err` says what is wrong with the environment.
+    """Start this program as a node if environment variables configure a cluster.
+
+    `MESH_CLUSTER_COOKIE` or `MESH_CLUSTER_COOKIE_FILE` provides the cookie. `MESH_DISCOVERY_SEED`
+    is a host name that resolves to the addresses of all nodes. `MESH_NODE_NAME` is this node's
+    name, or `MESH_NODE_HOST` its address. `MESH_CLUSTER_PORT` is the port of every node (4370 by
+    default). The result has the fields `mode`, `node_name`, `discovery_seed` and `cluster_port`.
+    `mode` is `cluster`, or `standalone` if no variable is set. Returns `Err` if the configuration
+    is invalid.
 
     Example: Node.start_from_env()?.mode == "standalone"
     """
@@ -77,7 +81,9 @@ def start_from_env(me: Process) -> Generator[Any, Any, Any]:
 
 @mesh("Node.read_cookie", "(String) -> Result<String, String>")
 def read_cookie(path: str) -> Any:
-    """The cookie in a file, for `Node.start`. The file must not be open to others: mode 600 or
+    """Read a cookie for `Node.start` from a file.
+
+    Returns `Err` if the file cannot be read or other users can access it. Its mode must be 600 or
     400.
 
     Example: Node.read_cookie("/no/file") ==
@@ -95,7 +101,9 @@ def read_cookie(path: str) -> Any:
 
 @mesh("Node.stop", "() -> Int", suspends=True)
 def stop(me: Process) -> Generator[Any, Any, int]:
-    """Leaves the cluster, after all that was sent has left: 0; or 1 if this is no node.
+    """Flush all outgoing messages and leave the cluster.
+
+    Returns 0, or 1 if this program is not a node.
 
     Example: Node.stop() == 1
     """
@@ -106,10 +114,12 @@ def stop(me: Process) -> Generator[Any, Any, int]:
 
 @mesh("Node.connect", "(String) -> Int", suspends=True)
 def connect(me: Process, name: str) -> Generator[Any, Any, int]:
-    """Connects to another node; its global names are known when this returns 0. -1 if this program
-    is no node, -2 if nobody answers there, -3 if the name is malformed or that node does not let
-    this one in: the cookies differ, or it is connected to another live node with the name of this
-    one.
+    """Connect to another node.
+
+    Returns 0 once the connection is established and that node's global names are known. Returns -1
+    if this program is not a node, and -2 if the other node is unreachable. Returns -3 if the name
+    is malformed or the connection is rejected, because the cookies differ or a live node with this
+    node's name is already connected.
 
     Example: Node.connect("shop@localhost:4370") == -1
     """
@@ -120,8 +130,9 @@ def connect(me: Process, name: str) -> Generator[Any, Any, int]:
 
 @mesh("Node.ping", "(String) -> Bool", suspends=True)
 def ping(me: Process, name: str) -> Generator[Any, Any, bool]:
-    """Whether another node is connected, or can be; it is connected then. One that hangs counts
-    as connected until it is lost.
+    """Return whether a node is reachable, connecting to it if necessary.
+
+    An unresponsive node counts as connected until its loss is detected.
 
     Example: Node.ping("shop@localhost:4370") == false
     """
@@ -132,7 +143,7 @@ def ping(me: Process, name: str) -> Generator[Any, Any, bool]:
 
 @mesh("Node.disconnect", "(String) -> Int", process=True)
 def disconnect(name: str) -> int:
-    """Ends the connection to another node: 0; or 1 if there is none.
+    """Close the connection to another node. Returns 0, or 1 if the node is not connected.
 
     Example: Node.disconnect("shop@localhost:4370") == 1
     """
@@ -143,7 +154,7 @@ def disconnect(name: str) -> int:
 
 @mesh("Node.self", "() -> String", process=True, reads=True)
 def self_name() -> str:
-    """The name of this node; empty if it is not started.
+    """Return the name of this node, or `""` if it has not been started.
 
     Example: Node.self() == ""
     """
@@ -154,7 +165,7 @@ def self_name() -> str:
 
 @mesh("Node.list", "() -> List<String>", process=True, reads=True)
 def list_nodes() -> List:
-    """The names of the connected nodes, sorted.
+    """Return the sorted names of the connected nodes.
 
     Example: Node.list() == []
     """
@@ -166,9 +177,11 @@ def list_nodes() -> List:
 
 @mesh("Node.monitor", "(String) -> Int", process=True)
 def monitor(name: str) -> int:
-    """The calling process gets `(:nodedown, name)` whenever that node is lost, and `(:nodeup,
-    name)` whenever it is connected again: 0; or 1 if this program is no node. If that node is not
-    connected, `(:nodedown, name)` arrives at once.
+    """Subscribe the calling process to connection events for a node.
+
+    The process receives `(:nodedown, name)` whenever the node is lost, and `(:nodeup, name)`
+    whenever it reconnects. If the node is not connected, `(:nodedown, name)` arrives immediately.
+    Returns 0, or 1 if this program is not a node.
 
     Example: Node.monitor("shop@localhost:4370") == 1
     """
@@ -179,7 +192,9 @@ def monitor(name: str) -> int:
 
 @mesh("Node.demonitor", "(String) -> Int", process=True)
 def demonitor(name: str) -> int:
-    """Takes `Node.monitor` back: 0; or 1 if the calling process does not monitor that node.
+    """Cancel a `Node.monitor` subscription.
+
+    Returns 0, or 1 if the calling process does not monitor that node.
 
     Example: Node.demonitor("shop@localhost:4370") == 1
     """
@@ -198,14 +213,15 @@ def spawn(
     entry: Callable[..., Any],
     args: tuple[Any, ...],
 ) -> Generator[Any, Any, Pid]:
-    """Starts an actor on another node, which is connected to if need be: `Node.spawn(node, actor,
-    arguments…)`. Its pid; the null pid if that node cannot be reached, does not have such an actor,
-    or gives no answer for 10 seconds.
+    """Spawn an actor on another node with `Node.spawn(node, actor, arguments…)`.
+
+    It connects to the node if necessary. Returns the actor's pid, or the null pid if the node is
+    unreachable, does not have the actor, or does not reply within 10 seconds.
 
     Example: Process.alive(Node.spawn("shop@localhost:4370", idle)) == false
     """
-    # Emitted code passes the target by its name, arity and printed parameter types; `entry` is
-    # the same actor here, for the case that `node` is this one.
+    # Generated code identifies the actor by its name, arity and printed parameter types. `entry` is
+    # the local version of the actor, which is used if `node` is this node.
     from meshrt.node import api
 
     return (yield from api.spawn(me, node, False, (name, arity, signature), entry, args))
@@ -221,7 +237,7 @@ def spawn_link(
     entry: Callable[..., Any],
     args: tuple[Any, ...],
 ) -> Generator[Any, Any, Pid]:
-    """As `Node.spawn`, and the actor is linked to the calling process before it begins.
+    """Spawn an actor like `Node.spawn`, and link it to the calling process before it starts.
 
     Example: Process.alive(Node.spawn_link("shop@localhost:4370", idle)) == false
     """
@@ -240,11 +256,13 @@ def call(
     result: str,
     args: tuple[Any, ...],
 ) -> Generator[Any, Any, Any]:
-    """Calls a function on another node, which is connected to if need be,
-    `Node.call(node, function, arguments…)`, in a process of its own there: `Ok(result)`.
-    `Err("panic: …")` if it fails, `Err("exit: …")` if its process is ended, `Err("refused: …")` if
-    that node has no such function, `Err("noconnection")` if it cannot be reached or was lost,
-    `Err("timeout")` after 10 seconds. After the last two the function may or may not have run.
+    """Call a function on another node with `Node.call(node, function, arguments…)`.
+
+    It connects to the node if necessary, and runs the function in a new process there. Returns
+    `Ok(result)`, `Err("panic: …")` if the function panics, `Err("exit: …")` if its process is
+    terminated, `Err("refused: …")` if the node does not have the function, `Err("noconnection")` if
+    the node is unreachable or lost, or `Err("timeout")` after 10 seconds. After the last two
+    errors, the function may or may not have run.
 
     Example: Node.call("shop@localhost:4370", half, 4) == Err("noconnection")
     """
@@ -264,8 +282,9 @@ def call_within(
     result: str,
     args: tuple[Any, ...],
 ) -> Generator[Any, Any, Any]:
-    """As `Node.call`, with another time limit: `Node.call_within(ms, node, function,
-    arguments…)`, in milliseconds.
+    """Call a remote function like `Node.call`, with a custom timeout in milliseconds.
+
+    Write `Node.call_within(ms, node, function, arguments…)`.
 
     Example: Node.call_within(500, "shop@localhost:4370", half, 4) == Err("noconnection")
     """

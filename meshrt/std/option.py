@@ -1,4 +1,4 @@
-"""`Option`: a value, or none."""
+"""`Option`: optional values, either `Some(value)` or `None`."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ __mesh_preemptible__ = True
 
 @mesh("Option.map", "(Option<T>, (T) -> U) -> Option<U>")
 def map_value(option: Variant, function: Callable[[Any], Any]) -> Variant:
-    """What the function makes of the value; `None` stays.
+    """Apply `function` to the value in a `Some`. `None` is returned unchanged.
 
     Example: Option.map(Some(2), fn n -> n * 10 end) == Some(20)
     """
@@ -25,7 +25,9 @@ def map_value(option: Variant, function: Callable[[Any], Any]) -> Variant:
 
 @mesh("Option.and_then", "(Option<T>, (T) -> Option<U>) -> Option<U>")
 def and_then(option: Variant, function: Callable[[Any], Variant]) -> Variant:
-    """What the function gives for the value, which may be `None` too; `None` stays.
+    """Call a function that returns an Option on the value in a `Some`, and return its result.
+
+    `None` is returned unchanged.
 
     Example: Option.and_then(Some("12"), String.to_int) == Some(12)
     """
@@ -34,7 +36,7 @@ def and_then(option: Variant, function: Callable[[Any], Variant]) -> Variant:
 
 @mesh("Option.unwrap_or", "(Option<T>, T) -> T")
 def unwrap_or(option: Variant, default: Any) -> Any:
-    """The value, or the default.
+    """Return the value in a `Some`, or `default` for `None`.
 
     Example: Option.unwrap_or(String.to_int("x"), 7) == 7
     """
@@ -43,7 +45,7 @@ def unwrap_or(option: Variant, default: Any) -> Any:
 
 @mesh("Option.unwrap", "(Option<T>) -> T")
 def unwrap(option: Variant) -> Any:
-    """The value; panics with `Option.unwrap: None` if there is none.
+    """Return the value in a `Some`. Panics with `Option.unwrap: None` for `None`.
 
     Example: Option.unwrap(Some(3)) == 3
     """
@@ -52,16 +54,16 @@ def unwrap(option: Variant) -> Any:
 
 @mesh("Option.expect", "(Option<T>, String) -> T")
 def expect(option: Variant, text: str) -> Any:
-    """The value; panics with the text if there is none.
+    """Return the value in a `Some`. Panics with the message `text` for `None`.
 
-    Example: Option.expect(Some(3), "no number") == 3
+    Example: Option.expect(Some(3), "not a number") == 3
     """
     return option._0 if option.__class__ is Some else panic(text)
 
 
 @mesh("Option.is_some", "(Option<T>) -> Bool")
 def is_some(option: Variant) -> bool:
-    """Whether there is a value.
+    """Return whether the option is a `Some`.
 
     Example: Option.is_some(Some(3)) == true
     """
@@ -70,7 +72,7 @@ def is_some(option: Variant) -> bool:
 
 @mesh("Option.is_none", "(Option<T>) -> Bool")
 def is_none(option: Variant) -> bool:
-    """Whether there is no value.
+    """Return whether the option is `None`.
 
     Example: Option.is_none(Some(3)) == false
     """
@@ -79,8 +81,8 @@ def is_none(option: Variant) -> bool:
 
 @mesh("Option.ok_or", "(Option<T>, E) -> Result<T, E>")
 def ok_or(option: Variant, error: Any) -> Variant:
-    """The value as `Ok`, or the error as `Err`.
+    """Convert `Some(value)` to `Ok(value)`, and `None` to `Err(error)`.
 
-    Example: Option.ok_or(String.to_int("x"), "no number") == Err("no number")
+    Example: Option.ok_or(String.to_int("x"), "not a number") == Err("not a number")
     """
     return Ok(option._0) if option.__class__ is Some else Err(error)

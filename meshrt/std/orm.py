@@ -1,4 +1,4 @@
-"""`Orm`: the texts of simple statements. Nothing is executed."""
+"""`Orm`: builders for the SQL text of simple statements, which they do not execute."""
 
 from __future__ import annotations
 
@@ -17,9 +17,11 @@ if TYPE_CHECKING:
 def build_select(
     table: str, columns: List, wheres: List, orders: List, limit: int, offset: int
 ) -> str:
-    """Builds a SELECT, of all columns if `columns` is empty. A condition is `age >=`, `name` (which
-    means `=`) or `sold IS NULL`. An order is `name`, `name desc` or `name desc nulls last`. A
-    negative limit or offset is left out. Panics on an unknown operator or direction.
+    """Build a SELECT statement, which selects all columns if `columns` is empty.
+
+    A condition has the form `age >=`, `name` (which means `=`) or `sold IS NULL`. An order has the
+    form `name`, `name desc` or `name desc nulls last`. A negative limit or offset is omitted.
+    Panics for an unknown operator or direction.
 
     Example: Orm.build_select("t", [], ["age >"], [], 5, -1) \
         == "SELECT * FROM \\"t\\" WHERE \\"age\\" > $1 LIMIT 5"
@@ -29,7 +31,9 @@ def build_select(
 
 @mesh("Orm.build_insert", "(String, List<String>, List<String>) -> String")
 def build_insert(table: str, columns: List, returning: List) -> str:
-    """An INSERT of one row that gives back the columns in `returning`; `*` is all.
+    """Build an INSERT statement for one row.
+
+    `returning` lists the columns to return, or `*` for all.
 
     Example: Orm.build_insert("t", ["a"], ["*"]) \
         == "INSERT INTO \\"t\\" (\\"a\\") VALUES ($1) RETURNING *"
@@ -39,7 +43,9 @@ def build_insert(table: str, columns: List, returning: List) -> str:
 
 @mesh("Orm.build_update", "(String, List<String>, List<String>, List<String>) -> String")
 def build_update(table: str, columns: List, wheres: List, returning: List) -> str:
-    """An UPDATE, with conditions as in `Orm.build_select`. The new values come first.
+    """Build an UPDATE statement, with conditions as in `Orm.build_select`.
+
+    The parameters for the new values precede those for the conditions.
 
     Example: Orm.build_update("t", ["a"], ["id"], []) \
         == "UPDATE \\"t\\" SET \\"a\\" = $1 WHERE \\"id\\" = $2"
@@ -49,7 +55,7 @@ def build_update(table: str, columns: List, wheres: List, returning: List) -> st
 
 @mesh("Orm.build_delete", "(String, List<String>, List<String>) -> String")
 def build_delete(table: str, wheres: List, returning: List) -> str:
-    """A DELETE, with conditions as in `Orm.build_select`.
+    """Build a DELETE statement, with conditions as in `Orm.build_select`.
 
     Example: Orm.build_delete("t", ["id"], []) == "DELETE FROM \\"t\\" WHERE \\"id\\" = $1"
     """

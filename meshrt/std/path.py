@@ -1,4 +1,4 @@
-"""`Path`: the parts of paths, as texts; nothing is looked up. Names are separated by `/`."""
+"""`Path`: manipulation of `/`-separated paths, without accessing the file system."""
 
 from __future__ import annotations
 
@@ -36,8 +36,9 @@ def basename(path: str) -> str:
 
 @mesh("Path.dirname", "(String) -> String")
 def dirname(path: str) -> str:
-    """Return a path without its last component. If none remains, return `/` for an absolute path
-    and `.` for a relative one.
+    """Return a path without its last component.
+
+    If none remains, return `/` for an absolute path and `.` for a relative one.
 
     Example: Path.dirname("a/b.gz") == "a" and Path.dirname("a.csv") == "."
     """
@@ -47,8 +48,9 @@ def dirname(path: str) -> str:
 
 @mesh("Path.extension", "(String) -> String")
 def extension(path: str) -> str:
-    """Return the extension of the last component, including its dot. Leading dots, as in
-    `.profile`, do not start an extension.
+    """Return the extension of the last component, including its dot.
+
+    Leading dots, as in `.profile`, do not start an extension.
 
     Example: Path.extension("x/a.tar.gz") == ".gz" and Path.extension(".bashrc") == ""
     """
@@ -59,8 +61,9 @@ def extension(path: str) -> str:
 
 @mesh("Path.absolute", "(String) -> String")
 def absolute(path: str) -> str:
-    """Returns the absolute path without `.` and `..`. A relative path starts in the working
-    directory.
+    """Return the absolute path without `.` and `..`.
+
+    A relative path starts in the working directory.
 
     Example: Path.absolute("/a/./b/../c") == "/a/c"
     """

@@ -18,7 +18,9 @@ if TYPE_CHECKING:
 
 @mesh("Pg.connect", "(String) -> Result<PgConn, String>", suspends=True)
 def connect(me: Process, url: str) -> Generator[Any, Any, Variant]:
-    """Connects to a database. `url` is a connection string as for `psql`: either
+    """Connect to a database.
+
+    `url` is a connection string as for `psql`: either
     `postgres://user:password@host:port/database?option=value` or `host=db dbname=shop`. The `PG*`
     environment variables, the service file and the password file supply the rest. Use
     `sslmode=verify-full` to require TLS and to verify the server. Processes may share the
@@ -36,8 +38,7 @@ def connect(me: Process, url: str) -> Generator[Any, Any, Variant]:
 
 @mesh("Pg.close", "(PgConn) -> ()", process=True)
 def close(conn: Handle) -> None:
-    """Closes a connection; a transaction that is open is rolled back. To close it again is
-    harmless.
+    """Close a connection and roll back any open transaction. Closing it again has no effect.
 
     Example: Pg.close(db()?) == ()
     """
@@ -46,9 +47,10 @@ def close(conn: Handle) -> None:
 
 @mesh("Pg.execute", "(PgConn, String, List<String>) -> Result<Int, String>", suspends=True)
 def execute(me: Process, conn: Handle, sql: str, params: List) -> Generator[Any, Any, Variant]:
-    """Runs one statement, with a parameter for each of `$1`, `$2` …: how many rows it has inserted,
-    changed or deleted. An error of the server has five fields with tabs between them: SQLSTATE,
-    constraint, table, column and message.
+    """Run one statement and return the number of rows inserted, updated or deleted.
+
+    `params` provides the values for `$1`, `$2` and so on. A server error is an `Err` with five
+    tab-separated fields: SQLSTATE, constraint, table, column and message.
 
     Example: Pg.execute(db()?, "CREATE TABLE tea (name TEXT)", [])? == 0
     """
@@ -61,8 +63,9 @@ def execute(me: Process, conn: Handle, sql: str, params: List) -> Generator[Any,
     suspends=True,
 )
 def query(me: Process, conn: Handle, sql: str, params: List) -> Generator[Any, Any, Variant]:
-    """Runs one statement, with a parameter for each of `$1`, `$2` …: all rows, each a map from the
-    names of the columns to the texts of their values. For errors see `Pg.execute`.
+    """Run one query and return all rows, each as a map from column names to strings.
+
+    `params` provides the values for `$1`, `$2` and so on. Errors are the same as for `Pg.execute`.
 
     Example: Pg.query(db()?, "SELECT $1 AS tea", ["green"])? == [%{"tea" => "green"}]
     """
@@ -79,8 +82,10 @@ def query(me: Process, conn: Handle, sql: str, params: List) -> Generator[Any, A
 def query_as(
     me: Process, conn: Handle, sql: str, params: List, from_row: Callable[..., Any]
 ) -> Generator[Any, Any, Variant]:
-    """As `Pg.query`, with each row made a value by a function, mostly the `from_row` of a type that
-    derives Row. One that cannot be made is an `Err` in the list.
+    """Run a query like `Pg.query`, and convert each row with `from_row`.
+
+    This is usually the `from_row` function of a type that derives Row. A row that cannot be
+    converted becomes an `Err` in the list.
 
     Example: Pg.query_as(db()?, "SELECT 1 AS n", [], fn row -> Ok(Map.get(row, "n")) end)?
         == [Ok("1")]
@@ -99,11 +104,13 @@ def query_as(
 def listen(
     me: Process, url: str, channels: List, receiver: Pid, to_message: Callable[..., Any]
 ) -> Generator[Any, Any, Variant]:
-    """Subscribes `receiver` to the notifications on `channels`, over a connection of its own to
-    `url`. For each notification, the receiver gets `to_message(Ok((channel, payload)))`. If the
-    connection is lost, it gets `to_message(Err(reason))`, and the subscription ends. Returns the
-    listener process, which is linked to the receiver and exits with it. The result is an `Err` if
-    notifications cannot arrive, as behind a connection pooler in transaction mode.
+    """Subscribe `receiver` to the notifications on `channels`, over a dedicated connection to
+    `url`.
+
+    For each notification, the receiver gets `to_message(Ok((channel, payload)))`. If the connection
+    is lost, it gets `to_message(Err(reason))`, and the subscription stops. Returns the listener
+    process, which is linked to the receiver and exits with it. Returns `Err` if notifications
+    cannot arrive, for example through a connection pooler in transaction mode.
 
     Example: Pg.listen("postgres://db/shop", [], Process.self(), fn event -> event end)
         == Err("Pg.listen: no channels provided")
@@ -115,8 +122,10 @@ def listen(
 
 @mesh("Pg.unlisten", "(Pid<()>) -> ()", process=True)
 def unlisten(listener: Pid) -> None:
-    """Stops a listener that `Pg.listen` returned, and closes its connection. Notifications that
-    arrived before are still delivered. It does nothing if the listener has exited.
+    """Stop a listener that `Pg.listen` returned, and closes its connection.
+
+    Notifications that arrived before are still delivered. It does nothing if the listener has
+    exited.
 
     Example: Pg.unlisten(Process.whereis("no listener")) == ()
     """
@@ -125,7 +134,7 @@ def unlisten(listener: Pid) -> None:
 
 @mesh("Pg.begin", "(PgConn) -> Result<(), String>", suspends=True)
 def begin(me: Process, conn: Handle) -> Generator[Any, Any, Variant]:
-    """Begins a transaction: what follows on this connection counts when it is committed.
+    """Begin a transaction on the connection.
 
     Example: Pg.begin(db()?) == Ok(())
     """
@@ -134,8 +143,9 @@ def begin(me: Process, conn: Handle) -> Generator[Any, Any, Variant]:
 
 @mesh("Pg.commit", "(PgConn) -> Result<(), String>", suspends=True)
 def commit(me: Process, conn: Handle) -> Generator[Any, Any, Variant]:
-    """Commits the transaction. If a statement in it has failed, PostgreSQL can only roll it back,
-    and the result is an `Err`.
+    """Commit the transaction.
+
+    If a statement in it has failed, PostgreSQL can only roll it back, and the result is an `Err`.
 
     Example: Pg.commit(db()?) == Err("cannot commit - no transaction is active")
     """
@@ -144,7 +154,7 @@ def commit(me: Process, conn: Handle) -> Generator[Any, Any, Variant]:
 
 @mesh("Pg.rollback", "(PgConn) -> Result<(), String>", suspends=True)
 def rollback(me: Process, conn: Handle) -> Generator[Any, Any, Variant]:
-    """Ends the transaction: nothing that was done in it is kept.
+    """Roll back the current transaction, discarding its changes.
 
     Example: Pg.rollback(db()?) == Err("cannot rollback - no transaction is active")
     """
@@ -160,9 +170,10 @@ def rollback(me: Process, conn: Handle) -> Generator[Any, Any, Variant]:
 def transaction(
     me: Process, conn: Handle, body: Callable[..., Any]
 ) -> Generator[Any, Any, Variant]:
-    """Calls a function within a transaction: what it gives. `Ok` keeps what was done, `Err` does
-    not; nor does a panic, after which the result is
-    `Err("transaction aborted: panic in callback")`.
+    """Run `body` in a transaction and return its result.
+
+    The transaction commits if `body` returns `Ok`, and rolls back if it returns `Err` or panics.
+    After a panic, the result is `Err("transaction aborted: panic in callback")`.
 
     Example: Pg.transaction(db()?, fn conn -> Pg.execute(conn, "CREATE TABLE tea (id)", []) end)
         == Ok(0)

@@ -1,4 +1,4 @@
-"""`Pg`: expressions, as those of `Expr`, that only PostgreSQL has."""
+"""`Pg`: PostgreSQL-specific `Expr` builders."""
 
 from __future__ import annotations
 
@@ -6,13 +6,14 @@ from meshrt.library import mesh
 from meshrt.sql import expression
 from meshrt.sql.expression import Expression
 
-# ---------------------------------------------------------------- types
+# ---------------------------------------------------------------- casts
 
 
 @mesh("Pg.cast", "(Expr, String) -> Expr")
 def cast(converted: Expression, type_: str) -> Expression:
-    """Casts a value to a type, such as `date`, `numeric(8, 2)` or `text[]`. Panics if `type_` is
-    not the name of a type.
+    """Cast a value to a type, such as `date`, `numeric(8, 2)` or `text[]`.
+
+    Panics if `type_` is not the name of a type.
 
     Example: "${Pg.cast(Expr.column("a"), "date")}" == "\\"a\\"::date"
     """
@@ -21,7 +22,7 @@ def cast(converted: Expression, type_: str) -> Expression:
 
 @mesh("Pg.jsonb", "(Expr) -> Expr")
 def jsonb(converted: Expression) -> Expression:
-    """A value as JSON.
+    """Cast an expression to `jsonb`.
 
     Example: "${Pg.jsonb(Expr.column("a"))}" == "\\"a\\"::jsonb"
     """
@@ -30,7 +31,7 @@ def jsonb(converted: Expression) -> Expression:
 
 @mesh("Pg.int", "(Expr) -> Expr")
 def int_(converted: Expression) -> Expression:
-    """A value as an integer.
+    """Cast an expression to `int`.
 
     Example: "${Pg.int(Expr.column("a"))}" == "\\"a\\"::int"
     """
@@ -39,7 +40,7 @@ def int_(converted: Expression) -> Expression:
 
 @mesh("Pg.text", "(Expr) -> Expr")
 def text(converted: Expression) -> Expression:
-    """A value as a text.
+    """Cast an expression to `text`.
 
     Example: "${Pg.text(Expr.column("a"))}" == "\\"a\\"::text"
     """
@@ -48,7 +49,7 @@ def text(converted: Expression) -> Expression:
 
 @mesh("Pg.uuid", "(Expr) -> Expr")
 def uuid(converted: Expression) -> Expression:
-    """A value as a UUID.
+    """Cast an expression to `uuid`.
 
     Example: "${Pg.uuid(Expr.column("a"))}" == "\\"a\\"::uuid"
     """
@@ -57,7 +58,7 @@ def uuid(converted: Expression) -> Expression:
 
 @mesh("Pg.timestamptz", "(Expr) -> Expr")
 def timestamptz(converted: Expression) -> Expression:
-    """A value as a point in time.
+    """Cast an expression to `timestamptz`.
 
     Example: "${Pg.timestamptz(Expr.column("a"))}" == "\\"a\\"::timestamptz"
     """
@@ -69,8 +70,10 @@ def timestamptz(converted: Expression) -> Expression:
 
 @mesh("Pg.gen_salt", "(String, Int) -> Expr")
 def gen_salt(algorithm: str, rounds: int) -> Expression:
-    """A new salt for `Pg.crypt`, by the extension `pgcrypto`. The algorithm `bf` is for passwords;
-    each round more doubles the time that it takes.
+    """Build a `gen_salt` call, which generates a salt for `Pg.crypt`.
+
+    It requires the `pgcrypto` extension. Use the algorithm `bf` for passwords. Increasing `rounds`
+    by one doubles the hashing time.
 
     Example: "${Pg.gen_salt("bf", 12)}" == "gen_salt($1, $2) -- [\\"bf\\", \\"12\\"]"
     """
@@ -80,7 +83,9 @@ def gen_salt(algorithm: str, rounds: int) -> Expression:
 
 @mesh("Pg.crypt", "(Expr, Expr) -> Expr")
 def crypt(password: Expression, salt: Expression) -> Expression:
-    """The hash of a password: with a new salt to store it, with the stored hash to check one.
+    """Build a `crypt` call, which hashes a password.
+
+    Pass a new salt to store a password, or the stored hash to verify one.
 
     Example: "${Pg.crypt(Expr.value("tea"), Expr.column("hash"))}" \
         == "crypt($1, \\"hash\\") -- [\\"tea\\"]"
@@ -88,12 +93,14 @@ def crypt(password: Expression, salt: Expression) -> Expression:
     return expression.call("crypt", (password, salt))
 
 
-# ---------------------------------------------------------------- searches
+# ---------------------------------------------------------------- full-text and JSON search
 
 
 @mesh("Pg.to_tsvector", "(String, Expr) -> Expr")
 def to_tsvector(configuration: str, document: Expression) -> Expression:
-    """The words of a text, in their basic forms, by the rules of a language.
+    """Build a `to_tsvector` call, which normalizes a document for full-text search.
+
+    `configuration` selects the language.
 
     Example: "${Pg.to_tsvector("english", Expr.column("a"))}" \
         == "to_tsvector($1::regconfig, \\"a\\") -- [\\"english\\"]"
@@ -103,7 +110,7 @@ def to_tsvector(configuration: str, document: Expression) -> Expression:
 
 @mesh("Pg.plainto_tsquery", "(String, Expr) -> Expr")
 def plainto_tsquery(configuration: str, words: Expression) -> Expression:
-    """A search for texts with all of the words.
+    """Build a `plainto_tsquery` call, a full-text query that requires all of the words.
 
     Example: "${Pg.plainto_tsquery("english", Expr.value("green tea"))}" \
         == "plainto_tsquery($1::regconfig, $2) -- [\\"english\\", \\"green tea\\"]"
@@ -117,7 +124,7 @@ def _configuration(name: str) -> Expression:
 
 @mesh("Pg.ts_rank", "(Expr, Expr) -> Expr")
 def ts_rank(document: Expression, query: Expression) -> Expression:
-    """How well the words of a text match a search.
+    """Build a `ts_rank` call, which scores how well a document matches a full-text query.
 
     Example: "${Pg.ts_rank(Expr.column("a"), Expr.column("b"))}" == "ts_rank(\\"a\\", \\"b\\")"
     """
@@ -126,7 +133,7 @@ def ts_rank(document: Expression, query: Expression) -> Expression:
 
 @mesh("Pg.tsvector_matches", "(Expr, Expr) -> Expr")
 def tsvector_matches(document: Expression, query: Expression) -> Expression:
-    """Whether the words of a text match a search.
+    """Build `document @@ query`, which tests whether a document matches a full-text query.
 
     Example: "${Pg.tsvector_matches(Expr.column("a"), Expr.column("b"))}" == "(\\"a\\" @@ \\"b\\")"
     """
@@ -135,7 +142,7 @@ def tsvector_matches(document: Expression, query: Expression) -> Expression:
 
 @mesh("Pg.jsonb_contains", "(Expr, Expr) -> Expr")
 def jsonb_contains(outer: Expression, inner: Expression) -> Expression:
-    """Whether the first JSON value has all that is in the second one.
+    """Build `outer @> inner`, which tests whether one `jsonb` value contains another.
 
     Example: "${Pg.jsonb_contains(Expr.column("a"), Expr.column("b"))}" == "(\\"a\\" @> \\"b\\")"
     """

@@ -1,6 +1,6 @@
-"""`Pg`: what only PostgreSQL has for tables: extensions, partitions and GIN indexes.
+"""`Pg`: schema helpers for extensions, partitions and GIN indexes.
 
-The functions run through a pool. Names are trimmed, and quoted whatever is in them.
+The functions run on a pool. Names are trimmed and always quoted.
 """
 
 from __future__ import annotations
@@ -18,12 +18,12 @@ if TYPE_CHECKING:
 
 
 class _EmptyName(Exception):
-    """The message says which function got it for what."""
+    """An empty name argument. The message identifies the function and the argument."""
 
 
 @mesh("Pg.create_extension", "(PoolHandle, String) -> Result<Int, String>", suspends=True)
 def create_extension(me: Process, pool: Pool, name: str) -> Running:
-    """Installs an extension in the database, unless it is there.
+    """Install an extension in the database if it is not installed yet.
 
     Example: Pg.create_extension(garden()?, " ") \
         == Err("Pg.create_extension: extension name must not be empty")
@@ -43,8 +43,9 @@ def create_extension(me: Process, pool: Pool, name: str) -> Running:
 def create_range_partitioned_table(
     me: Process, pool: Pool, table: str, columns: List, partition_column: str
 ) -> Running:
-    """Makes a table whose rows lie in partitions, each for a range of values of one column, unless
-    there is one. Columns are described as for `Migration.create_table`.
+    """Create a table that is partitioned by ranges of `partition_column`, if it does not exist.
+
+    The syntax of `columns` is the same as in `Migration.create_table`.
 
     Example: Pg.create_range_partitioned_table(garden()?, "t", [], "day") \
         == Err("Pg.create_range_partitioned_table: at least one column is required")
@@ -76,8 +77,9 @@ def create_range_partitioned_table(
 def create_gin_index(
     me: Process, pool: Pool, table: str, index: str, column: str, operator_class: str
 ) -> Running:
-    """Makes a GIN index, for searches inside of values, unless there is one of its name. The
-    operator class says for which searches: `jsonb_path_ops`, `gin_trgm_ops`.
+    """Create a GIN index, for searching inside values, unless an index of that name exists.
+
+    `operator_class` selects the supported searches, for example `jsonb_path_ops` or `gin_trgm_ops`.
 
     Example: Pg.create_gin_index(garden()?, "t", "i", "c", "") \
         == Err("Pg.create_gin_index: operator class must not be empty")
@@ -105,7 +107,7 @@ def create_gin_index(
     suspends=True,
 )
 def create_daily_partitions_ahead(me: Process, pool: Pool, table: str, days: int) -> Running:
-    """Makes the partitions `TABLE_YYYYMMDD` that are missing for so many days, from today on.
+    """Create any missing daily partitions `TABLE_YYYYMMDD` for `days` days, starting today.
 
     Example: Pg.create_daily_partitions_ahead(garden()?, "t", 0) == Ok(0)
     """
@@ -117,7 +119,7 @@ def create_daily_partitions_ahead(me: Process, pool: Pool, table: str, days: int
     if days < 0:
         return Err(f"Pg.{function}: days must be non-negative, got {days}")
     if len(f"{table.strip()}_YYYYMMDD".encode(errors="replace")) > LONGEST_NAME:
-        # PostgreSQL would shorten the names, and take the partitions of several days for one.
+        # PostgreSQL would truncate the names, so the partitions of different days would collide.
         return Err(f"Pg.{function}: the names of the partitions would exceed {LONGEST_NAME} bytes")
     for offset in range(days):
         made = yield from pool.execute(me, partitions.create(table.strip(), offset), ())
@@ -132,8 +134,7 @@ def create_daily_partitions_ahead(me: Process, pool: Pool, table: str, days: int
     suspends=True,
 )
 def list_daily_partitions_before(me: Process, pool: Pool, table: str, max_days: int) -> Running:
-    """The names of the partitions `TABLE_YYYYMMDD` for days that are more than `max_days` ago, the
-    oldest first.
+    """List the daily partitions `TABLE_YYYYMMDD` that are more than `max_days` old, oldest first.
 
     Example: Pg.list_daily_partitions_before(garden()?, "t", -1) \
         == Err("Pg.list_daily_partitions_before: max_days must be non-negative, got -1")
@@ -153,7 +154,7 @@ def list_daily_partitions_before(me: Process, pool: Pool, table: str, max_days: 
 
 @mesh("Pg.drop_partition", "(PoolHandle, String) -> Result<Int, String>", suspends=True)
 def drop_partition(me: Process, pool: Pool, name: str) -> Running:
-    """Deletes a partition with its rows, if there is one of that name.
+    """Drop a partition and its rows, if it exists.
 
     Example: Pg.drop_partition(garden()?, "t_20240101") == Ok(0)
     """

@@ -1,4 +1,4 @@
-"""`Pool`: database connections that processes borrow from one another."""
+"""`Pool`: database connection pools for PostgreSQL and SQLite."""
 
 from __future__ import annotations
 
@@ -21,10 +21,11 @@ if TYPE_CHECKING:
 def open_(
     me: Process, url: str, min: int, max: int, timeout_ms: int
 ) -> Generator[Any, Any, Variant]:
-    """Makes a pool of at least `min` connections, which are opened now, and at most `max`. Who
-    finds none free waits for `timeout_ms` milliseconds at most. The URL is that of a PostgreSQL
-    database, as for `Pg.connect`, or `sqlite:` and the path of a file; `sqlite::memory:` has one
-    connection.
+    """Open a pool of `min` to `max` connections.
+
+    The first `min` are opened immediately. When all connections are in use, a caller waits for at
+    most `timeout_ms` milliseconds. `url` is a PostgreSQL URL as for `Pg.connect`, or `sqlite:`
+    followed by a file path. A `sqlite::memory:` pool has a single connection.
 
     Example: Pool.query(Pool.open("sqlite::memory:", 1, 1, 1000)?, "SELECT 1 AS n", [])?
         == [%{"n" => "1"}]
@@ -36,7 +37,7 @@ def open_(
 
 @mesh("Pool.close", "(PoolHandle) -> ()", process=True)
 def close(pool: Pool) -> None:
-    """Closes a pool: connections that are lent are closed when they come back.
+    """Close a pool. Connections that are checked out are closed when they are returned.
 
     Example: Pool.close(pool()?) == ()
     """
@@ -45,8 +46,9 @@ def close(pool: Pool) -> None:
 
 @mesh("Pool.checkout", "(PoolHandle) -> Result<PgConn, String>", suspends=True)
 def checkout(me: Process, pool: Pool) -> Generator[Any, Any, Variant]:
-    """Borrows a connection, for the functions of `Pg`. It goes back by `Pool.checkin`, or when the
-    process ends.
+    """Check out a connection for use with the `Pg` functions.
+
+    It returns to the pool on `Pool.checkin`, or when the calling process exits.
 
     Example: Pg.query(Pool.checkout(pool()?)?, "SELECT 1 AS n", [])? == [%{"n" => "1"}]
     """
@@ -55,8 +57,9 @@ def checkout(me: Process, pool: Pool) -> Generator[Any, Any, Variant]:
 
 @mesh("Pool.checkin", "(PoolHandle, PgConn) -> ()", suspends=True)
 def checkin(me: Process, pool: Pool, conn: Handle) -> Generator[Any, Any, None]:
-    """Gives a connection back; a transaction that is open is rolled back. To do it again is
-    harmless.
+    """Return a connection to the pool, rolling back any open transaction.
+
+    Returning it again has no effect.
 
     Example: Pool.checkin(pool()?, db()?) == ()
     """
@@ -65,7 +68,7 @@ def checkin(me: Process, pool: Pool, conn: Handle) -> Generator[Any, Any, None]:
 
 @mesh("Pool.execute", "(PoolHandle, String, List<String>) -> Result<Int, String>", suspends=True)
 def execute(me: Process, pool: Pool, sql: str, params: List) -> Generator[Any, Any, Variant]:
-    """`Pg.execute` on a connection that is borrowed for it.
+    """Run a statement like `Pg.execute`, on a connection from the pool.
 
     Example: Pool.execute(pool()?, "CREATE TABLE tea (name TEXT)", [])? == 0
     """
@@ -78,7 +81,7 @@ def execute(me: Process, pool: Pool, sql: str, params: List) -> Generator[Any, A
     suspends=True,
 )
 def query(me: Process, pool: Pool, sql: str, params: List) -> Generator[Any, Any, Variant]:
-    """`Pg.query` on a connection that is borrowed for it.
+    """Run a query like `Pg.query`, on a connection from the pool.
 
     Example: Pool.query(pool()?, "SELECT $1 AS tea", ["green"])? == [%{"tea" => "green"}]
     """
@@ -95,7 +98,7 @@ def query(me: Process, pool: Pool, sql: str, params: List) -> Generator[Any, Any
 def query_as(
     me: Process, pool: Pool, sql: str, params: List, from_row: Callable[..., Any]
 ) -> Generator[Any, Any, Variant]:
-    """`Pg.query_as` on a connection that is borrowed for it.
+    """Run a query and convert its rows like `Pg.query_as`, on a connection from the pool.
 
     Example: Pool.query_as(pool()?, "SELECT 1 AS n", [], fn row -> Ok(Map.get(row, "n")) end)?
         == [Ok("1")]

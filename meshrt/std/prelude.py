@@ -1,4 +1,4 @@
-"""The names that need no module."""
+"""The prelude: functions that are available without a module prefix."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ __mesh_preemptible__ = True
 
 @mesh("println", "(String) -> ()", parks=True)
 def println(text: str) -> None:
-    """Writes the text and a newline to standard output.
+    """Write a string and a newline to standard output.
 
     Example: println("hi") == ()
     """
@@ -27,7 +27,7 @@ def println(text: str) -> None:
 
 @mesh("print", "(String) -> ()", parks=True)
 def print_text(text: str) -> None:
-    """Writes the text to standard output, without a newline.
+    """Write a string to standard output, without a newline.
 
     Example: print("hi") == ()
     """
@@ -36,7 +36,7 @@ def print_text(text: str) -> None:
 
 @mesh("panic", "(String) -> T")
 def panic(message: str) -> NoReturn:
-    """Ends the process with the message.
+    """Crash the calling process with an error message.
 
     Example: (if 1 > 2 do panic("unordered") else 3 end) == 3
     """
@@ -45,9 +45,10 @@ def panic(message: str) -> NoReturn:
 
 @mesh("exit", "(Int) -> T")
 def exit_program(status: int) -> NoReturn:
-    """Ends the program, from any process, with that exit status: 1 if it is none of 0 to 255. What
-    has been printed is written, `terminate` clauses run, and a node leaves its cluster; other
-    processes go no further.
+    """Exit the whole program with the given status, from any process.
+
+    A status outside 0 to 255 becomes 1. Output is flushed, `terminate` clauses run, and a node
+    leaves its cluster. Other processes do not continue.
 
     Example: (if 1 > 2 do exit(3) else 4 end) == 4
     """
@@ -56,7 +57,9 @@ def exit_program(status: int) -> NoReturn:
 
 @mesh("compare", "(T, T) -> Ordering where T: Ord")
 def compare(a: Any, b: Any) -> Variant:
-    """`Less`, `Equal` or `Greater`; `Greater` where a Float is NaN.
+    """Compare two values and return `Less`, `Equal` or `Greater`.
+
+    A comparison with NaN returns `Greater`.
 
     Example: compare("abc", "abd") == Less
     """
@@ -65,7 +68,7 @@ def compare(a: Any, b: Any) -> Variant:
 
 @mesh("map", "(List<T>, (T) -> U) -> List<U>")
 def map_list(items: List, function: Callable[[Any], Any]) -> List:
-    """`List.map`.
+    """Apply `function` to each element of a list. Alias of `List.map`.
 
     Cost: O(n).
 
@@ -76,7 +79,7 @@ def map_list(items: List, function: Callable[[Any], Any]) -> List:
 
 @mesh("filter", "(List<T>, (T) -> Bool) -> List<T>")
 def filter_list(items: List, predicate: Callable[[Any], bool]) -> List:
-    """`List.filter`.
+    """Return the elements of a list that satisfy `predicate`. Alias of `List.filter`.
 
     Cost: O(n).
 
@@ -87,7 +90,7 @@ def filter_list(items: List, predicate: Callable[[Any], bool]) -> List:
 
 @mesh("reduce", "(List<T>, U, (U, T) -> U) -> U")
 def reduce_list(items: List, initial: Any, function: Callable[[Any, Any], Any]) -> Any:
-    """`List.reduce`.
+    """Fold a list from left to right, starting with `initial`. Alias of `List.reduce`.
 
     Cost: O(n).
 
@@ -98,7 +101,7 @@ def reduce_list(items: List, initial: Any, function: Callable[[Any, Any], Any]) 
 
 @mesh("head", "(List<T>) -> T")
 def head(items: List) -> Any:
-    """`List.head`.
+    """Return the first element of a list, or panic if it is empty. Alias of `List.head`.
 
     Cost: O(1), or O(log n) after an update of a shared list.
 
@@ -109,7 +112,7 @@ def head(items: List) -> Any:
 
 @mesh("tail", "(List<T>) -> List<T>")
 def tail(items: List) -> List:
-    """`List.tail`.
+    """Return a list without its first element, or panic if it is empty. Alias of `List.tail`.
 
     Cost: O(1).
 

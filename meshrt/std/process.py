@@ -1,7 +1,7 @@
-"""`Process`: names, monitors and exit signals of local processes.
+"""`Process`: process names, links, monitors and exit signals.
 
-A program may ask for them in a loop, so these functions may be interrupted; what must not be is
-in `meshrt.process`.
+A program may call these functions in a loop, so they are preemptible. The parts that must be atomic
+are in `meshrt.process`.
 """
 
 from __future__ import annotations
@@ -23,7 +23,10 @@ _current: Callable[[], Process] | None = None
 
 
 def _caller() -> Process:
-    """The calling process. To import what knows it takes a microsecond, even when it is there."""
+    """Return the calling process.
+
+    `current` is cached because an import statement takes a microsecond, even for a loaded module.
+    """
     global _current
     if _current is None:
         from meshrt.process.core.process import current
@@ -34,7 +37,7 @@ def _caller() -> Process:
 
 @mesh("Process.self", "() -> Pid", process=True, reads=True)
 def self_pid() -> Pid:
-    """The calling process.
+    """Return the pid of the calling process.
 
     Example: Process.alive(Process.self()) == true
     """
@@ -43,8 +46,10 @@ def self_pid() -> Pid:
 
 @mesh("Process.register", "(String, Pid) -> Int", process=True)
 def register(name: str, pid: Pid) -> int:
-    """Gives a living process of this node a name: 0; or 1 if the name is empty or taken, or
-    the process has ended or is on another node.
+    """Register a name for a process on this node.
+
+    Returns 0 on success. Returns 1 if the name is empty or taken, or if the process has exited or
+    is on another node.
 
     Example: Process.register("clerk", Process.self()) == 0
     """
@@ -55,9 +60,9 @@ def register(name: str, pid: Pid) -> int:
 
 @mesh("Process.whereis", "(String) -> Pid", process=True, reads=True)
 def whereis(name: str) -> Pid:
-    """The process of that name, or the null pid.
+    """Return the process that is registered under `name`, or the null pid.
 
-    Example: Process.alive(Process.whereis("nobody")) == false
+    Example: Process.alive(Process.whereis("unknown")) == false
     """
     from meshrt.process.core.process import NAMES, NULL_PID
 
@@ -66,9 +71,9 @@ def whereis(name: str) -> Pid:
 
 @mesh("Process.unregister", "(String) -> Int", process=True)
 def unregister(name: str) -> int:
-    """Frees a name: 0; or 1 if no process has it.
+    """Remove a registered name. Returns 0, or 1 if the name is not registered.
 
-    Example: Process.unregister("nobody") == 1
+    Example: Process.unregister("unknown") == 1
     """
     from meshrt.process.core.process import NAMES
 
@@ -77,9 +82,11 @@ def unregister(name: str) -> int:
 
 @mesh("Process.monitor", "(Pid) -> Int", process=True)
 def monitor(pid: Pid | int) -> int:
-    """Watches a process: when it ends, `(:down, ref, pid, reason)` arrives once, `ref` being
-    the result. At once, with reason `noproc`, if it has ended. A process of this node may also be
-    given by its number.
+    """Monitor a process and return the monitor reference.
+
+    When the process exits, the caller receives `(:down, ref, pid, reason)` once. If it has already
+    exited, the message arrives immediately with the reason `noproc`. A local process may also be
+    identified by its number.
 
     Example: Process.demonitor(Process.monitor(Process.self())) == 0
     """
@@ -92,8 +99,9 @@ def monitor(pid: Pid | int) -> int:
 
 @mesh("Process.demonitor", "(Int) -> Int", process=True)
 def demonitor(ref: int) -> int:
-    """Gives up a monitor, and its message if that waits already: 0; or 1 if the caller has no
-    such monitor.
+    """Remove a monitor, and discard its `:down` message if that has already arrived.
+
+    Returns 0, or 1 if the caller has no such monitor.
 
     Example: Process.demonitor(Process.monitor(Process.self())) == 0
     """
@@ -102,7 +110,7 @@ def demonitor(ref: int) -> int:
 
 @mesh("Process.link", "(Pid) -> ()", process=True)
 def link(pid: Pid) -> None:
-    """Links the calling process with another: if one crashes, so does the other.
+    """Link the calling process to another, so that a crash of either terminates both.
 
     Example: Process.link(Process.self()) == ()
     """
@@ -111,8 +119,10 @@ def link(pid: Pid) -> None:
 
 @mesh("Process.spawn_link", "(F) -> Pid", process=True)
 def spawn_link(function: Callable[..., Any]) -> Pid:
-    """Starts an actor, `spawn_link(actor, arguments…)`, or a function, linked to the calling
-    process before it begins: its pid.
+    """Spawn a linked process and return its pid.
+
+    Pass a function, or an actor as in `spawn_link(actor, arguments…)`. The link to the calling
+    process is established before the new process starts.
 
     Example: Process.spawn_link(fn -> println("hi") end) != Process.self()
     """
@@ -123,7 +133,7 @@ def spawn_link(function: Callable[..., Any]) -> Pid:
 
 @mesh("Process.unlink", "(Pid) -> ()", process=True)
 def unlink(pid: Pid) -> None:
-    """Takes away the link between the calling process and another.
+    """Remove the link between the calling process and another.
 
     Example: Process.unlink(Process.self()) == ()
     """
@@ -132,11 +142,12 @@ def unlink(pid: Pid) -> None:
 
 @mesh("Process.exit", "(Pid, String) -> Int", process=True)
 def exit_process(pid: Pid, reason: str) -> int:
-    """Asks a process to end: 0. `kill` cannot be trapped; `normal` has no effect on a process
-    that does not trap exits; `shutdown` is an ordered stop; anything else is a crash with
-    that reason.
+    """Send an exit signal to a process, and return 0.
 
-    Example: Process.exit(Process.whereis("nobody"), "shutdown") == 0
+    The reason `kill` cannot be trapped. `normal` has no effect on a process that does not trap
+    exits. `shutdown` requests an orderly stop. Any other reason crashes the process.
+
+    Example: Process.exit(Process.whereis("unknown"), "shutdown") == 0
     """
     from meshrt.process.core.process import current
     from meshrt.process.core.reason import requested
@@ -149,8 +160,9 @@ def exit_process(pid: Pid, reason: str) -> int:
 
 @mesh("Process.trap_exit", "(Bool) -> Bool", process=True)
 def trap_exit(flag: bool) -> bool:
-    """Whether exit signals to the calling process become messages `(:exit, pid, reason)`: the
-    previous setting.
+    """Set whether the calling process traps exits, and return the previous setting.
+
+    A process that traps exits receives exit signals as `(:exit, pid, reason)` messages.
 
     Example: Process.trap_exit(false) == false
     """
@@ -161,7 +173,7 @@ def trap_exit(flag: bool) -> bool:
 
 @mesh("Process.alive", "(Pid) -> Bool", process=True, reads=True)
 def alive(pid: Pid) -> bool:
-    """Whether a process has not ended. A process of another node counts as living.
+    """Return whether a process is alive. A process on another node always counts as alive.
 
     Example: Process.alive(Process.self()) == true
     """
@@ -170,10 +182,12 @@ def alive(pid: Pid) -> bool:
 
 @mesh("Process.info", "(Pid) -> Map<String, String>", process=True, reads=True)
 def info(pid: Pid) -> Map:
-    """What a process does: `status`, `mailbox` (how many messages wait), `links`, `monitors`
-    (whom it watches), `watchers`, `names`, and its `function`, `file` and `line`. Of a process
-    that has ended (`status` is `ended`) or is on another node (`remote`) there is no more than
-    that.
+    """Return diagnostic information about a process.
+
+    The keys are `status`, `mailbox` (the number of queued messages), `links`, `monitors` (the
+    processes that it monitors), `watchers` (those that monitor it), `names`, `function`, `file` and
+    `line`. Only `status` is present for a process that has exited (`ended`) or is on another node
+    (`remote`).
 
     Example: Map.get(Process.info(Process.self()), "status") == "running"
     """
@@ -185,7 +199,7 @@ def info(pid: Pid) -> Map:
 
 @mesh("Process.list", "() -> List<Pid>", process=True, reads=True)
 def list_processes() -> List:
-    """The processes of this node that have not ended, the oldest first.
+    """Return the live processes of this node, oldest first.
 
     Example: List.contains(Process.list(), Process.self()) == true
     """

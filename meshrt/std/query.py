@@ -1,5 +1,7 @@
-"""`Query`: SELECT statements, put together clause by clause. Each function gives a new query; it
-runs when it is handed to `Repo`."""
+"""`Query`: a builder for SELECT statements.
+
+Each function returns a new query, and `Repo` runs it.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +22,7 @@ if TYPE_CHECKING:
 
 @mesh("Query.from", "(String) -> Query")
 def from_(table: str) -> Query:
-    """All rows of a table. A dot separates the name of its schema, if there is one.
+    """Create a query for all rows of a table, written as `table` or `schema.table`.
 
     Example: "${Query.from("public.beds")}" == "SELECT * FROM \\"public\\".\\"beds\\""
     """
@@ -32,7 +34,7 @@ def from_(table: str) -> Query:
 
 @mesh("Query.where", "(Query, Atom, String) -> Query")
 def where(query: Query, field: Atom, value: str) -> Query:
-    """Only rows whose column has the value. All conditions of a query have to hold.
+    """Add the condition `field = value`. All conditions of a query are combined with `AND`.
 
     Example: "${Query.from("t") |> Query.where(:a, "x")}" \
         == "SELECT * FROM \\"t\\" WHERE \\"a\\" = $1 -- [\\"x\\"]"
@@ -42,8 +44,10 @@ def where(query: Query, field: Atom, value: str) -> Query:
 
 @mesh("Query.where_op", "(Query, Atom, Atom, String) -> Query", choices=tuple(OPERATORS))
 def where_op(query: Query, field: Atom, operator: Atom, value: str) -> Query:
-    """Only rows whose column compares so with the value, by `:eq`, `:neq`, `:lt`, `:lte`, `:gt`,
-    `:gte`, `:like` or `:ilike`, which takes capital and small letters for the same.
+    """Add a condition that compares a column with a value.
+
+    The operator is `:eq`, `:neq`, `:lt`, `:lte`, `:gt`, `:gte`, `:like` or the case-insensitive
+    `:ilike`.
 
     Example: "${Query.from("t") |> Query.where_op(:a, :gte, "3")}" \
         == "SELECT * FROM \\"t\\" WHERE \\"a\\" >= $1 -- [\\"3\\"]"
@@ -54,7 +58,7 @@ def where_op(query: Query, field: Atom, operator: Atom, value: str) -> Query:
 
 @mesh("Query.where_in", "(Query, Atom, List<String>) -> Query")
 def where_in(query: Query, field: Atom, values: List) -> Query:
-    """Only rows whose column has one of the values: none if there are no values.
+    """Add the condition `field IN (values)`. An empty list matches no rows.
 
     Example: "${Query.from("t") |> Query.where_in(:a, ["x", "y"])}" \
         == "SELECT * FROM \\"t\\" WHERE \\"a\\" IN ($1, $2) -- [\\"x\\", \\"y\\"]"
@@ -67,7 +71,7 @@ def where_in(query: Query, field: Atom, values: List) -> Query:
 
 @mesh("Query.where_not_in", "(Query, Atom, List<String>) -> Query")
 def where_not_in(query: Query, field: Atom, values: List) -> Query:
-    """Only rows whose column has none of the values: all if there are no values.
+    """Add the condition `field NOT IN (values)`. An empty list matches all rows.
 
     Example: "${Query.from("t") |> Query.where_not_in(:a, ["x"])}" \
         == "SELECT * FROM \\"t\\" WHERE \\"a\\" NOT IN ($1) -- [\\"x\\"]"
@@ -80,7 +84,7 @@ def where_not_in(query: Query, field: Atom, values: List) -> Query:
 
 @mesh("Query.where_null", "(Query, Atom) -> Query")
 def where_null(query: Query, field: Atom) -> Query:
-    """Only rows without a value in the column.
+    """Add the condition `field IS NULL`.
 
     Example: "${Query.from("t") |> Query.where_null(:a)}" \
         == "SELECT * FROM \\"t\\" WHERE \\"a\\" IS NULL"
@@ -90,7 +94,7 @@ def where_null(query: Query, field: Atom) -> Query:
 
 @mesh("Query.where_not_null", "(Query, Atom) -> Query")
 def where_not_null(query: Query, field: Atom) -> Query:
-    """Only rows with a value in the column.
+    """Add the condition `field IS NOT NULL`.
 
     Example: "${Query.from("t") |> Query.where_not_null(:a)}" \
         == "SELECT * FROM \\"t\\" WHERE \\"a\\" IS NOT NULL"
@@ -100,7 +104,7 @@ def where_not_null(query: Query, field: Atom) -> Query:
 
 @mesh("Query.where_between", "(Query, Atom, String, String) -> Query")
 def where_between(query: Query, field: Atom, low: str, high: str) -> Query:
-    """Only rows whose column lies between two values, which belong to the range.
+    """Add the condition `field BETWEEN low AND high`, which includes both bounds.
 
     Example: "${Query.from("t") |> Query.where_between(:a, "1", "3")}" \
         == "SELECT * FROM \\"t\\" WHERE \\"a\\" BETWEEN $1 AND $2 -- [\\"1\\", \\"3\\"]"
@@ -111,8 +115,9 @@ def where_between(query: Query, field: Atom, low: str, high: str) -> Query:
 
 @mesh("Query.where_or", "(Query, List<Atom>, List<String>) -> Query")
 def where_or(query: Query, fields: List, values: List) -> Query:
-    """Only rows where at least one column has the value in the same place of the other list. A
-    panic if the lists differ in length.
+    """Add a condition that at least one of `fields` equals the corresponding element of `values`.
+
+    Panics if the lists differ in length.
 
     Example: "${Query.from("t") |> Query.where_or([:a, :b], ["1", "2"])}" \
         == "SELECT * FROM \\"t\\" WHERE (\\"a\\" = $1 OR \\"b\\" = $2) -- [\\"1\\", \\"2\\"]"
@@ -128,7 +133,7 @@ def where_or(query: Query, fields: List, values: List) -> Query:
 
 @mesh("Query.where_expr", "(Query, Expr) -> Query")
 def where_expr(query: Query, condition: Expression) -> Query:
-    """Only rows for which the expression holds.
+    """Add an `Expr` as a condition.
 
     Example: "${Query.from("t") |> Query.where_expr(Expr.column("a"))}" \
         == "SELECT * FROM \\"t\\" WHERE \\"a\\""
@@ -138,9 +143,11 @@ def where_expr(query: Query, condition: Expression) -> Query:
 
 @mesh("Query.where_raw", "(Query, String, List<String>) -> Query")
 def where_raw(query: Query, sql: str, parameters: List) -> Query:
-    """Only rows for which a condition in SQL holds. In it `?` stands for the next parameter, or
-    `$2` for the second one, and `??` for a question mark. It stands behind `AND` as it is: put one
-    with `OR` in parentheses. A panic if there are more or fewer parameters than it takes.
+    """Add a condition in raw SQL.
+
+    `?` is the next parameter, `$2` is the second parameter, and `??` is a literal question mark.
+    The SQL is inserted after `AND` unchanged, so enclose a condition that contains `OR` in
+    parentheses. Panics if the number of parameters does not match the placeholders.
 
     Example: "${Query.from("t") |> Query.where_raw("lower(a) = ?", ["x"])}" \
         == "SELECT * FROM \\"t\\" WHERE lower(a) = $1 -- [\\"x\\"]"
@@ -150,7 +157,7 @@ def where_raw(query: Query, sql: str, parameters: List) -> Query:
 
 @mesh("Query.where_sub", "(Query, Atom, Query) -> Query")
 def where_sub(query: Query, field: Atom, other: Query) -> Query:
-    """Only rows whose column has a value that another query gives.
+    """Add the condition `field IN (subquery)`.
 
     Example: "${Query.from("t") |> Query.where_sub(:a, Query.from("u") |> Query.select(["b"]))}" \
         == "SELECT * FROM \\"t\\" WHERE \\"a\\" IN (SELECT \\"b\\" FROM \\"u\\")"
@@ -163,8 +170,9 @@ def where_sub(query: Query, field: Atom, other: Query) -> Query:
 
 @mesh("Query.select", "(Query, List<String>) -> Query")
 def select(query: Query, fields: List) -> Query:
-    """These columns, in place of all that were chosen before. Each name is quoted as a whole; for
-    `table.name` see `Query.select_expr`.
+    """Select these columns, replacing any previous selection.
+
+    Each name is quoted as one identifier, so use `Query.select_expr` for `table.name`.
 
     Example: "${Query.from("t") |> Query.select(["a", "b"])}" \
         == "SELECT \\"a\\", \\"b\\" FROM \\"t\\""
@@ -174,7 +182,7 @@ def select(query: Query, fields: List) -> Query:
 
 @mesh("Query.select_raw", "(Query, List<String>) -> Query")
 def select_raw(query: Query, columns: List) -> Query:
-    """Further columns, each a piece of SQL.
+    """Add raw SQL expressions to the selected columns.
 
     Example: "${Query.from("t") |> Query.select_raw(["count(*) AS n"])}" \
         == "SELECT count(*) AS n FROM \\"t\\""
@@ -184,7 +192,7 @@ def select_raw(query: Query, columns: List) -> Query:
 
 @mesh("Query.select_expr", "(Query, Expr) -> Query")
 def select_expr(query: Query, column: Expression) -> Query:
-    """One more column, an expression.
+    """Add an `Expr` to the selected columns.
 
     Example: "${Query.from("t") |> Query.select_expr(Expr.column("t.a"))}" \
         == "SELECT \\"t\\".\\"a\\" FROM \\"t\\""
@@ -194,7 +202,7 @@ def select_expr(query: Query, column: Expression) -> Query:
 
 @mesh("Query.select_exprs", "(Query, List<Expr>) -> Query")
 def select_exprs(query: Query, columns: List) -> Query:
-    """Further columns, each an expression.
+    """Add several expressions to the selected columns.
 
     Example: "${Query.from("t") |> Query.select_exprs([Expr.column("a"), Expr.null()])}" \
         == "SELECT \\"a\\", NULL FROM \\"t\\""
@@ -204,7 +212,7 @@ def select_exprs(query: Query, columns: List) -> Query:
 
 @mesh("Query.select_count", "(Query) -> Query")
 def select_count(query: Query) -> Query:
-    """One more column, `count`: the number of rows.
+    """Also select the number of rows, as the column `count`.
 
     Example: "${Query.from("t") |> Query.select_count()}" == "SELECT count(*) FROM \\"t\\""
     """
@@ -213,7 +221,7 @@ def select_count(query: Query) -> Query:
 
 @mesh("Query.select_count_field", "(Query, Atom) -> Query")
 def select_count_field(query: Query, field: Atom) -> Query:
-    """One more column, `count`: in how many rows the column has a value.
+    """Also select the number of rows in which `field` is not NULL, as the column `count`.
 
     Example: "${Query.from("t") |> Query.select_count_field(:a)}" \
         == "SELECT count(\\"a\\") FROM \\"t\\""
@@ -223,7 +231,7 @@ def select_count_field(query: Query, field: Atom) -> Query:
 
 @mesh("Query.select_sum", "(Query, Atom) -> Query")
 def select_sum(query: Query, field: Atom) -> Query:
-    """One more column, `sum`.
+    """Also select the sum of `field`, as the column `sum`.
 
     Example: "${Query.from("t") |> Query.select_sum(:a)}" == "SELECT sum(\\"a\\") FROM \\"t\\""
     """
@@ -232,7 +240,7 @@ def select_sum(query: Query, field: Atom) -> Query:
 
 @mesh("Query.select_avg", "(Query, Atom) -> Query")
 def select_avg(query: Query, field: Atom) -> Query:
-    """One more column, `avg`: the mean.
+    """Also select the average of `field`, as the column `avg`.
 
     Example: "${Query.from("t") |> Query.select_avg(:a)}" == "SELECT avg(\\"a\\") FROM \\"t\\""
     """
@@ -241,7 +249,7 @@ def select_avg(query: Query, field: Atom) -> Query:
 
 @mesh("Query.select_min", "(Query, Atom) -> Query")
 def select_min(query: Query, field: Atom) -> Query:
-    """One more column, `min`.
+    """Also select the minimum of `field`, as the column `min`.
 
     Example: "${Query.from("t") |> Query.select_min(:a)}" == "SELECT min(\\"a\\") FROM \\"t\\""
     """
@@ -250,7 +258,7 @@ def select_min(query: Query, field: Atom) -> Query:
 
 @mesh("Query.select_max", "(Query, Atom) -> Query")
 def select_max(query: Query, field: Atom) -> Query:
-    """One more column, `max`.
+    """Also select the maximum of `field`, as the column `max`.
 
     Example: "${Query.from("t") |> Query.select_max(:a)}" == "SELECT max(\\"a\\") FROM \\"t\\""
     """
@@ -258,7 +266,10 @@ def select_max(query: Query, field: Atom) -> Query:
 
 
 def _aggregate(query: Query, function: str, argument: str) -> Query:
-    """SQLite names such a column after its text, PostgreSQL after the function."""
+    """Add an aggregate column that is named after its function.
+
+    PostgreSQL does that by default, but SQLite needs an alias.
+    """
     named = ByDialect((), (f" AS {identifier(function)}",))
     return query.adding("columns", f"{function}({argument})", named)
 
@@ -271,7 +282,9 @@ _JOINS = ("inner", "left", "right", "full")
 
 @mesh("Query.join", "(Query, Atom, String, String) -> Query", choices=_JOINS)
 def join_(query: Query, type_: Atom, table: str, on: str) -> Query:
-    """Joined with another table, by `:inner`, `:left`, `:right` or `:full`; the condition is SQL.
+    """Join another table on a raw SQL condition.
+
+    The join type is `:inner`, `:left`, `:right` or `:full`.
 
     Example: "${Query.from("t") |> Query.join(:left, "u", "u.id = t.uid")}" \
         == "SELECT * FROM \\"t\\" LEFT JOIN \\"u\\" ON u.id = t.uid"
@@ -281,7 +294,9 @@ def join_(query: Query, type_: Atom, table: str, on: str) -> Query:
 
 @mesh("Query.join_as", "(Query, Atom, String, String, String) -> Query", choices=_JOINS)
 def join_as(query: Query, type_: Atom, table: str, alias: str, on: str) -> Query:
-    """`Query.join` with an alias for the table. Panics if the alias is not a single name.
+    """Join a table like `Query.join`, with an alias.
+
+    Panics if the alias is not a single identifier.
 
     Example: "${Query.from("t") |> Query.join_as(:inner, "users", "u", "u.id = t.uid")}" \
         == "SELECT * FROM \\"t\\" INNER JOIN \\"users\\" u ON u.id = t.uid"
@@ -304,7 +319,7 @@ def _chosen(atom: Atom, choices: Collection[str], what: str) -> str:
 
 @mesh("Query.group_by", "(Query, Atom) -> Query")
 def group_by(query: Query, field: Atom) -> Query:
-    """Rows grouped by one more column.
+    """Add a column to the `GROUP BY` clause.
 
     Example: "${Query.from("t") |> Query.select_count() |> Query.group_by(:a)}" \
         == "SELECT count(*) FROM \\"t\\" GROUP BY \\"a\\""
@@ -314,7 +329,7 @@ def group_by(query: Query, field: Atom) -> Query:
 
 @mesh("Query.group_by_raw", "(Query, String) -> Query")
 def group_by_raw(query: Query, sql: str) -> Query:
-    """Rows grouped by one more piece of SQL.
+    """Add raw SQL to the `GROUP BY` clause.
 
     Example: "${Query.from("t") |> Query.select_count() |> Query.group_by_raw("lower(a)")}" \
         == "SELECT count(*) FROM \\"t\\" GROUP BY lower(a)"
@@ -324,7 +339,9 @@ def group_by_raw(query: Query, sql: str) -> Query:
 
 @mesh("Query.having", "(Query, String, String) -> Query")
 def having(query: Query, clause: str, value: str) -> Query:
-    """Only groups for which the clause, which is SQL and ends in an operator, holds with the value.
+    """Add a `HAVING` condition.
+
+    `clause` is raw SQL that ends in an operator, and `value` is its right operand.
 
     Example: "${Query.from("t") |> Query.group_by(:a) |> Query.having("count(*) >", "5")}" \
         == "SELECT * FROM \\"t\\" GROUP BY \\"a\\" HAVING count(*) > $1 -- [\\"5\\"]"
@@ -334,7 +351,7 @@ def having(query: Query, clause: str, value: str) -> Query:
 
 @mesh("Query.order_by", "(Query, Atom, Atom) -> Query", choices=("asc", "desc"))
 def order_by(query: Query, field: Atom, direction: Atom) -> Query:
-    """Ordered by one more column, `:asc` or `:desc`.
+    """Add a column to the `ORDER BY` clause, with the direction `:asc` or `:desc`.
 
     Example: "${Query.from("t") |> Query.order_by(:a, :desc)}" \
         == "SELECT * FROM \\"t\\" ORDER BY \\"a\\" DESC"
@@ -345,7 +362,7 @@ def order_by(query: Query, field: Atom, direction: Atom) -> Query:
 
 @mesh("Query.order_by_raw", "(Query, String) -> Query")
 def order_by_raw(query: Query, sql: str) -> Query:
-    """Ordered by one more piece of SQL.
+    """Add raw SQL to the `ORDER BY` clause.
 
     Example: "${Query.from("t") |> Query.order_by_raw("lower(a)")}" \
         == "SELECT * FROM \\"t\\" ORDER BY lower(a)"
@@ -355,7 +372,7 @@ def order_by_raw(query: Query, sql: str) -> Query:
 
 @mesh("Query.limit", "(Query, Int) -> Query")
 def limit(query: Query, count: int) -> Query:
-    """At most so many rows; no limit if the number is negative.
+    """Limit the result to `count` rows. A negative count removes the limit.
 
     Example: "${Query.from("t") |> Query.limit(5)}" == "SELECT * FROM \\"t\\" LIMIT 5"
     """
@@ -364,7 +381,7 @@ def limit(query: Query, count: int) -> Query:
 
 @mesh("Query.offset", "(Query, Int) -> Query")
 def offset(query: Query, count: int) -> Query:
-    """Without the first rows.
+    """Skip the first `count` rows of the result.
 
     Example: "${Query.from("t") |> Query.offset(5)}" == "SELECT * FROM \\"t\\" OFFSET 5"
     """
@@ -373,7 +390,7 @@ def offset(query: Query, count: int) -> Query:
 
 @mesh("Query.fragment", "(Query, String, List<String>) -> Query")
 def fragment(query: Query, sql: str, parameters: List) -> Query:
-    """A piece of SQL behind the groups, with parameters as in `Query.where_raw`.
+    """Insert raw SQL after the grouping clauses, with parameters as in `Query.where_raw`.
 
     Example: "${Query.from("t") |> Query.fragment("WINDOW w AS (ORDER BY a)", [])}" \
         == "SELECT * FROM \\"t\\" WINDOW w AS (ORDER BY a)"

@@ -1,4 +1,4 @@
-"""`Queue`: first in, first out."""
+"""`Queue`: immutable first-in, first-out queues."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ __mesh_preemptible__ = True
 
 @mesh("Queue.new", "() -> Queue<T>")
 def new() -> Queue:
-    """An empty queue.
+    """Return an empty queue.
 
     Cost: O(1).
 
@@ -26,7 +26,7 @@ def new() -> Queue:
 
 @mesh("Queue.push", "(Queue<T>, T) -> Queue<T>")
 def push(queue: Queue, item: Any) -> Queue:
-    """The queue with the item at its back.
+    """Return the queue with `item` added at the back.
 
     Cost: amortized O(1) if no version is pushed to twice, amortized O(log n) otherwise, O(n) in the
     worst case.
@@ -38,7 +38,7 @@ def push(queue: Queue, item: Any) -> Queue:
 
 @mesh("Queue.pop", "(Queue<T>) -> (T, Queue<T>)")
 def pop(queue: Queue) -> tuple[Any, Queue]:
-    """The front and the rest; panics on an empty queue.
+    """Return the front item and the remaining queue. Panics if the queue is empty.
 
     Cost: O(1), or O(log n) after two pushes to the same version.
 
@@ -49,7 +49,7 @@ def pop(queue: Queue) -> tuple[Any, Queue]:
 
 @mesh("Queue.try_pop", "(Queue<T>) -> Option<(T, Queue<T>)>")
 def try_pop(queue: Queue) -> Variant:
-    """The front and the rest, or None.
+    """Return the front item and the remaining queue, or `None` if the queue is empty.
 
     Cost: O(1), or O(log n) after two pushes to the same version.
 
@@ -60,7 +60,7 @@ def try_pop(queue: Queue) -> Variant:
 
 @mesh("Queue.peek", "(Queue<T>) -> T")
 def peek(queue: Queue) -> Any:
-    """The front; panics on an empty queue.
+    """Return the front item. Panics if the queue is empty.
 
     Cost: O(1), or O(log n) after two pushes to the same version.
 
@@ -71,7 +71,7 @@ def peek(queue: Queue) -> Any:
 
 @mesh("Queue.size", "(Queue<T>) -> Int")
 def size(queue: Queue) -> int:
-    """The number of items.
+    """Return the number of items.
 
     Cost: O(1).
 
@@ -82,7 +82,7 @@ def size(queue: Queue) -> int:
 
 @mesh("Queue.is_empty", "(Queue<T>) -> Bool")
 def is_empty(queue: Queue) -> bool:
-    """Whether there is no item.
+    """Return whether the queue is empty.
 
     Cost: O(1).
 

@@ -1,7 +1,7 @@
-"""`Random`: numbers by chance (Mersenne Twister). Not for secrets: those are `Crypto`'s.
+"""`Random`: pseudorandom numbers (Mersenne Twister) that are not suitable for secrets.
 
-A process that has called `Random.seed` has a generator of its own, so that others do not change
-what it gets; all others share one.
+Use `Crypto` for secure random data. A process that calls `Random.seed` gets its own generator, so
+other processes do not affect its sequence. All other processes share one generator.
 """
 
 from __future__ import annotations
@@ -20,10 +20,10 @@ if TYPE_CHECKING:
 __mesh_preemptible__ = True
 
 _shared = Random()
-# A process of the operating system that divides itself would go on with the same numbers in both.
+# Without reseeding, a forked OS process would repeat its parent's sequence.
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=_shared.seed)
-# By the process that has called `seed`; by None in a program without processes.
+# Generators of the processes that called `seed`. The key is None in a program without processes.
 _seeded: dict[Any, Random] = {}
 
 
@@ -32,13 +32,13 @@ def _generator() -> Random:
 
 
 def _running() -> Any:
-    """The running process; None in a program that has none."""
+    """Return the running process, or None in a program without processes."""
     scheduler = sys.modules.get("meshrt.process.core.scheduler")
     return None if scheduler is None else scheduler.scheduler.running
 
 
 def _below(generator: Random, limit: int) -> int:
-    """A number from 0 up to, not including, `limit`, each as likely as the others."""
+    """Return a uniformly distributed integer in `range(limit)`."""
     bits = (limit - 1).bit_length()
     number = generator.getrandbits(bits)
     while number >= limit:
@@ -48,8 +48,9 @@ def _below(generator: Random, limit: int) -> int:
 
 @mesh("Random.int", "(Range) -> Int")
 def integer(numbers: Range) -> int:
-    """One of the numbers of a range, which does not include its end: a die is `Random.int(1..7)`.
-    Panics if the range is empty.
+    """Return a uniformly distributed Int from a range, which excludes its end.
+
+    For example, `Random.int(1..7)` rolls a die. Panics if the range is empty.
 
     Example: Random.int(3..4) == 3
     """
@@ -60,7 +61,7 @@ def integer(numbers: Range) -> int:
 
 @mesh("Random.float", "() -> Float")
 def real() -> float:
-    """A number from 0 up to, not including, 1.
+    """Return a uniformly distributed Float that is at least 0 and less than 1.
 
     Example: Random.float() < 1.0
     """
@@ -69,7 +70,7 @@ def real() -> float:
 
 @mesh("Random.pick", "(List<T>) -> Option<T>")
 def pick(items: List) -> Variant:
-    """One of the elements; None of an empty list.
+    """Return a random element of a list, or `None` if the list is empty.
 
     Example: Random.pick(["tea"]) == Some("tea")
     """
@@ -80,7 +81,7 @@ def pick(items: List) -> Variant:
 
 @mesh("Random.shuffle", "(List<T>) -> List<T>")
 def shuffle(items: List) -> List:
-    """The elements in any order.
+    """Return the elements in random order.
 
     Example: Random.shuffle([1, 2, 3]).sort() == [1, 2, 3]
     """
@@ -94,12 +95,12 @@ def shuffle(items: List) -> List:
 
 @mesh("Random.seed", "(Int) -> ()")
 def seed(number: int) -> None:
-    """From now on the calling process gets the same numbers in every run.
+    """Seed the generator of the calling process, so that its sequence is the same in every run.
 
     Example: Random.seed(1) == ()
     """
     process = _running()
     if process is not None and process not in _seeded:
         process.at_exit(_seeded.pop)
-    # Of a negative number `Random` takes the absolute value.
+    # `Random` would ignore the sign of a negative seed.
     _seeded[process] = Random(number % 2**64)

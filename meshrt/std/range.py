@@ -16,7 +16,7 @@ __mesh_preemptible__ = True
 
 @mesh("Range.new", "(Int, Int) -> Range")
 def new(start: int, stop: int) -> Range:
-    """From `start` up to, not including, `stop`.
+    """Create the range from `start` up to, but not including, `stop`.
 
     Cost: O(1).
 
@@ -27,7 +27,7 @@ def new(start: int, stop: int) -> Range:
 
 @mesh("Range.to_list", "(Range) -> List<Int>")
 def to_list(numbers: Range) -> List:
-    """All the numbers.
+    """Return the numbers of the range as a list.
 
     Cost: O(n).
 
@@ -38,7 +38,7 @@ def to_list(numbers: Range) -> List:
 
 @mesh("Range.map", "(Range, (Int) -> U) -> List<U>")
 def map_numbers(numbers: Range, function: Callable[[int], Any]) -> List:
-    """What the function gives for each number.
+    """Apply `function` to each number and return the list of results.
 
     Cost: O(n).
 
@@ -49,7 +49,7 @@ def map_numbers(numbers: Range, function: Callable[[int], Any]) -> List:
 
 @mesh("Range.filter", "(Range, (Int) -> Bool) -> List<Int>")
 def filter_numbers(numbers: Range, predicate: Callable[[int], bool]) -> List:
-    """The numbers for which the predicate holds.
+    """Return the numbers that satisfy `predicate`.
 
     Cost: O(n).
 
@@ -60,7 +60,7 @@ def filter_numbers(numbers: Range, predicate: Callable[[int], bool]) -> List:
 
 @mesh("Range.length", "(Range) -> Int")
 def length(numbers: Range) -> int:
-    """How many numbers; of a range that has more than the largest Int, that Int.
+    """Return the number of elements, capped at the largest Int.
 
     Cost: O(1).
 
@@ -71,7 +71,7 @@ def length(numbers: Range) -> int:
 
 @mesh("Range.is_empty", "(Range) -> Bool")
 def is_empty(numbers: Range) -> bool:
-    """Whether there are no numbers.
+    """Return whether the range is empty.
 
     Cost: O(1).
 
@@ -82,7 +82,9 @@ def is_empty(numbers: Range) -> bool:
 
 @mesh("Range.step", "(Range, Int) -> List<Int>")
 def step(numbers: Range, by: int) -> List:
-    """Every `by`-th number; from the last one down if `by` is negative. Panics if it is 0.
+    """Return the numbers of the range in steps of `by`.
+
+    A negative step counts down from the last number. Panics if `by` is 0.
 
     Cost: O(k) for a result of k elements.
 
@@ -92,7 +94,7 @@ def step(numbers: Range, by: int) -> List:
 
 
 def stepped(numbers: Range, by: int) -> range:
-    """`Range.step` for a loop, which may end early."""
+    """Return `Range.step` lazily, for a loop that may exit early."""
     if not by:
-        raise Panic("Range.step: step 0")
+        raise Panic("Range.step: the step must not be 0")
     return range(numbers.start, numbers.stop)[::by]

@@ -1,4 +1,4 @@
-"""`Regex`: regular expressions, matched in time linear in the text."""
+"""`Regex`: regular expressions with linear-time matching."""
 
 from __future__ import annotations
 
@@ -17,8 +17,9 @@ __mesh_preemptible__ = True
 
 @mesh("Regex.compile", "(String) -> Result<Regex, String>", parks=True, reads=True)
 def compile_regex(pattern: str) -> Variant:
-    """The pattern in the text; `Err` tells what is wrong with it. Flags are written inside:
-    `(?i)`, `(?m)`, `(?s)`, `(?x)`.
+    """Compile a pattern, or return `Err` if it is invalid or too large.
+
+    Flags are written inline: `(?i)`, `(?m)`, `(?s)` and `(?x)`.
 
     Example: Regex.compile("(?i)a+") == Ok(~r/(?i)a+/)
     """
@@ -30,7 +31,7 @@ def compile_regex(pattern: str) -> Variant:
 
 @mesh("Regex.is_match", "(Regex, String) -> Bool", parks=True, reads=True, total=True)
 def is_match(regex: Regex, text: str) -> bool:
-    """Whether the pattern matches anywhere in the text.
+    """Return whether the pattern matches anywhere in the string.
 
     Example: Regex.is_match(~r/[0-9]+/, "room 101") == true
     """
@@ -41,7 +42,9 @@ def is_match(regex: Regex, text: str) -> bool:
     "Regex.captures", "(Regex, String) -> Option<List<String>>", parks=True, reads=True, total=True
 )
 def captures(regex: Regex, text: str) -> Variant:
-    """The leftmost match, followed by its groups; empty where a group took no part.
+    """Return the leftmost match followed by its capture groups, or `None` if nothing matches.
+
+    A group that did not participate in the match is `""`.
 
     Example: Regex.captures(~r/(a)|(b)/, "b") == Some(["b", "", "b"])
     """
@@ -50,7 +53,7 @@ def captures(regex: Regex, text: str) -> Variant:
 
 @mesh("Regex.find_all", "(Regex, String) -> List<String>", parks=True, reads=True, total=True)
 def find_all(regex: Regex, text: str) -> List:
-    """Every match, from left to right.
+    """Return all non-overlapping matches, from left to right.
 
     Example: Regex.find_all(~r/[0-9]+/, "room 101, floor 1") == ["101", "1"]
     """
@@ -65,7 +68,7 @@ def find_all(regex: Regex, text: str) -> List:
     total=True,
 )
 def captures_all(regex: Regex, text: str) -> List:
-    """Every match as `Regex.captures` gives it.
+    """Return all matches with their capture groups, each in the format of `Regex.captures`.
 
     Example: Regex.captures_all(~r/(\\w)=(\\d)/, "a=1 b=2")
         == [["a=1", "a", "1"], ["b=2", "b", "2"]]
@@ -75,8 +78,9 @@ def captures_all(regex: Regex, text: str) -> List:
 
 @mesh("Regex.replace", "(Regex, String, String) -> String", parks=True, reads=True)
 def replace(regex: Regex, text: str, template: str) -> str:
-    """The text with every match replaced. In the template `$1` and `$name` stand for groups,
-    `$$` for a dollar.
+    """Replace every match with `template`.
+
+    In the template, `$1` and `$name` insert capture groups, and `$$` inserts a dollar sign.
 
     Example: Regex.replace(~r/(\\w+)@(\\w+)/, "me@home", "$2 at $1") == "home at me"
     """
@@ -85,7 +89,7 @@ def replace(regex: Regex, text: str, template: str) -> str:
 
 @mesh("Regex.split", "(Regex, String) -> List<String>", parks=True, reads=True)
 def split(regex: Regex, text: str) -> List:
-    """The pieces between the matches, empty ones included.
+    """Split a string at every match. The result includes empty strings.
 
     Example: Regex.split(~r/\\s+/, " a  b") == ["", "a", "b"]
     """
@@ -94,8 +98,9 @@ def split(regex: Regex, text: str) -> List:
 
 @mesh("Regex.replace_with", "(Regex, String, (List<String>) -> String) -> String")
 def replace_with(regex: Regex, text: str, function: Callable[[List], str]) -> str:
-    """The text with every match replaced by what a function gives for it; it gets the match as
-    `Regex.captures` gives it.
+    """Replace every match with the result of `function`.
+
+    The function receives the match and its capture groups, in the format of `Regex.captures`.
 
     Example: Regex.replace_with(~r/\\w+/, "one two", fn found -> String.to_upper(found.head()) end)
         == "ONE TWO"
@@ -115,7 +120,7 @@ def _parts(regex: Regex, text: str) -> tuple[list[str], list[list[str]]]:
 
 @mesh("Regex.escape", "(String) -> String")
 def escape(text: str) -> str:
-    """A pattern that matches this text only, for patterns that are put together.
+    """Escape the metacharacters in a string, so that a pattern matches it literally.
 
     Example: Regex.escape("1+1") == "1\\\\+1"
     """

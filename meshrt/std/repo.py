@@ -1,5 +1,7 @@
-"""`Repo`: rows in tables. Each call runs one statement through a pool, and only the calling process
-waits for it."""
+"""`Repo`: reading and writing database rows.
+
+Each function runs on a pool and blocks only the calling process.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +30,7 @@ if TYPE_CHECKING:
 
 @mesh("Repo.all", "(PoolHandle, Query) -> Result<List<Map<String, String>>, String>", suspends=True)
 def all_(me: Process, pool: Pool, query: Query) -> Running:
-    """All rows of a query.
+    """Run a query and return all rows.
 
     Example: Repo.all(garden()?, Query.from("beds") |> Query.select(["crop"]) \
         |> Query.order_by(:id, :asc))? == [%{"crop" => "leek"}, %{"crop" => "kale"}]
@@ -38,7 +40,7 @@ def all_(me: Process, pool: Pool, query: Query) -> Running:
 
 @mesh("Repo.one", "(PoolHandle, Query) -> Result<Map<String, String>, String>", suspends=True)
 def one(me: Process, pool: Pool, query: Query) -> Running:
-    """The first row of a query, or `Err("not found")`.
+    """Run a query and return its first row, or `Err("not found")`.
 
     Example: Map.get(Repo.one(garden()?, Query.from("beds") |> Query.where(:crop, "kale"))?, "id")
         == "2"
@@ -52,7 +54,7 @@ def one(me: Process, pool: Pool, query: Query) -> Running:
     suspends=True,
 )
 def get(me: Process, pool: Pool, table: str, id: str) -> Running:
-    """The row of a table whose column `id` has the value, or `Err("not found")`.
+    """Return the row with the given `id`, or `Err("not found")`.
 
     Example: Repo.get(garden()?, "beds", "1")? == %{"id" => "1", "crop" => "leek", "width" => "20"}
     """
@@ -65,7 +67,7 @@ def get(me: Process, pool: Pool, table: str, id: str) -> Running:
     suspends=True,
 )
 def get_by(me: Process, pool: Pool, table: str, field: str, value: str) -> Running:
-    """The first row of a table that has the value in a column, or `Err("not found")`.
+    """Return the first row in which `field` equals `value`, or `Err("not found")`.
 
     Example: Map.get(Repo.get_by(garden()?, "beds", "crop", "kale")?, "id") == "2"
     """
@@ -75,7 +77,9 @@ def get_by(me: Process, pool: Pool, table: str, field: str, value: str) -> Runni
 
 @mesh("Repo.count", "(PoolHandle, Query) -> Result<Int, String>", suspends=True)
 def count(me: Process, pool: Pool, query: Query) -> Running:
-    """How many rows a query has; with groups, how many the first one has.
+    """Count the rows that match a query.
+
+    For a grouped query, it counts the rows of the first group.
 
     Example: Repo.count(garden()?, Query.from("beds"))? == 2
     """
@@ -86,7 +90,7 @@ def count(me: Process, pool: Pool, query: Query) -> Running:
 
 @mesh("Repo.exists", "(PoolHandle, Query) -> Result<Bool, String>", suspends=True)
 def exists(me: Process, pool: Pool, query: Query) -> Running:
-    """Whether there are rows that meet the conditions of a query.
+    """Return whether any row matches the conditions of a query.
 
     Example: Repo.exists(garden()?, Query.from("beds") |> Query.where(:crop, "rice"))? == false
     """
@@ -102,11 +106,12 @@ def exists(me: Process, pool: Pool, query: Query) -> Running:
     suspends=True,
 )
 def preload(me: Process, pool: Pool, rows: List, associations: List, metadata: List) -> Running:
-    """Rows with the rows that belong to them, each association in a column with its name: a list of
-    rows for `has_many`, otherwise a row, which is empty if there is none. The metadata comes from
-    `__relationship_meta__()`; for `posts.comments` that of both structs is needed, and `posts`
-    among the associations. There is one statement for each association, however many rows there
-    are.
+    """Load the associations of `rows`, and add each as a column with the association's name.
+
+    A `has_many` association is a list of rows. Any other is a single row, which is empty if it is
+    missing. `metadata` comes from `__relationship_meta__()`. A nested association such as
+    `posts.comments` needs the metadata of both structs, and `posts` must also be in `associations`.
+    Each association takes one query, regardless of the number of rows.
 
     Example: Map.get(List.head(Repo.preload(garden()?, [%{"id" => "7", "bed_id" => "1"}], ["bed"], \
         ["belongs_to:bed:Bed:bed_id:beds"])?), "bed") \
@@ -127,7 +132,7 @@ def preload(me: Process, pool: Pool, rows: List, associations: List, metadata: L
     suspends=True,
 )
 def insert(me: Process, pool: Pool, table: str, fields: Map) -> Running:
-    """Inserts a row: the row as it is in the table, with what the database has added.
+    """Insert a row and return it as stored, including generated and default values.
 
     Example: Map.get(Repo.insert(garden()?, "beds", %{"crop" => "rice"})?, "id") == "3"
     """
@@ -140,7 +145,7 @@ def insert(me: Process, pool: Pool, table: str, fields: Map) -> Running:
     suspends=True,
 )
 def insert_expr(me: Process, pool: Pool, table: str, exprs: Map) -> Running:
-    """`Repo.insert` of what the database computes.
+    """Insert a row like `Repo.insert`, with SQL expressions as values.
 
     Example: Map.get(Repo.insert_expr(garden()?, "beds", \
         %{"crop" => Expr.call("upper", [Expr.value("rice")])})?, "crop") == "RICE"
@@ -161,7 +166,9 @@ def _insert(me: Process, pool: Pool, table: str, fields: dml.Fields, name: str) 
     suspends=True,
 )
 def update(me: Process, pool: Pool, table: str, id: str, fields: Map) -> Running:
-    """Changes columns of the row whose column `id` has the value: the new row.
+    """Update the row with the given `id`, and return the updated row.
+
+    Returns `Err` if the row does not exist or `fields` is empty.
 
     Example: Map.get(Repo.update(garden()?, "beds", "1", %{"crop" => "rice"})?, "crop") == "rice"
     """
@@ -178,8 +185,10 @@ def update(me: Process, pool: Pool, table: str, id: str, fields: Map) -> Running
     suspends=True,
 )
 def update_where(me: Process, pool: Pool, table: str, fields: Map, query: Query) -> Running:
-    """Changes columns of all rows that meet the conditions of a query, of which there must be at
-    least one: the first of the new rows.
+    """Update all rows that match the conditions of a query, and return the first updated row.
+
+    Returns `Err` if no row matches. It also returns `Err` for a query without conditions, or with a
+    limit, offset, join, HAVING or fragment.
 
     Example: Map.get(Repo.update_where(garden()?, "beds", %{"width" => "9"}, \
         Query.from("beds") |> Query.where(:crop, "leek"))?, "width") == "9"
@@ -193,7 +202,7 @@ def update_where(me: Process, pool: Pool, table: str, fields: Map, query: Query)
     suspends=True,
 )
 def update_where_expr(me: Process, pool: Pool, table: str, exprs: Map, query: Query) -> Running:
-    """`Repo.update_where` with what the database computes.
+    """Update rows like `Repo.update_where`, with SQL expressions as values.
 
     Example: Map.get(Repo.update_where_expr(garden()?, "beds", \
         %{"width" => Expr.add(Expr.column("width"), Expr.value("1"))}, \
@@ -208,13 +217,13 @@ def _update_where(
 ) -> Running:
     if not fields:
         return Err(f"{name}: no fields provided")
-    if refusal := _refusal(query, name):
-        return refusal
+    if error := _where_error(query, name):
+        return error
     statement = dml.update(table, fields, query.where())
     return (yield from execute.first(me, pool, statement, "update_where: no rows matched"))
 
 
-def _refusal(query: Query, name: str) -> Err | None:
+def _where_error(query: Query, name: str) -> Err | None:
     """Return an error if the WHERE clause alone would match more rows than the query selects."""
     if not query.conditions:
         return Err(f"{name}: no WHERE conditions")
@@ -233,7 +242,7 @@ def _refusal(query: Query, name: str) -> Err | None:
     suspends=True,
 )
 def delete(me: Process, pool: Pool, table: str, id: str) -> Running:
-    """Deletes the row whose column `id` has the value: the row as it was.
+    """Delete the row with the given `id` and return it, or `Err` if it does not exist.
 
     Example: Map.get(Repo.delete(garden()?, "beds", "1")?, "crop") == "leek"
     """
@@ -244,15 +253,16 @@ def delete(me: Process, pool: Pool, table: str, id: str) -> Running:
 
 @mesh("Repo.delete_where", "(PoolHandle, String, Query) -> Result<Int, String>", suspends=True)
 def delete_where(me: Process, pool: Pool, table: str, query: Query) -> Running:
-    """Deletes the rows that meet the conditions of a query, and returns their number. A query
-    without conditions, or with a limit, offset, join, HAVING or fragment, is an `Err`.
+    """Delete the rows that meet the conditions of a query, and returns their number.
+
+    A query without conditions, or with a limit, offset, join, HAVING or fragment, is an `Err`.
 
     Example: Repo.delete_where(garden()?, "beds",
         Query.from("beds") |> Query.where_op(:width, :gt, "9"))? \
         == 2
     """
-    if refusal := _refusal(query, "delete_where"):
-        return refusal
+    if error := _where_error(query, "delete_where"):
+        return error
     return (yield from execute.execute(me, pool, dml.delete(table, query.where())))
 
 
@@ -262,13 +272,13 @@ def delete_where(me: Process, pool: Pool, table: str, query: Query) -> Running:
     suspends=True,
 )
 def delete_where_returning(me: Process, pool: Pool, table: str, query: Query) -> Running:
-    """`Repo.delete_where` that gives the rows as they were.
+    """Delete rows like `Repo.delete_where`, and return the deleted rows.
 
     Example: List.length(Repo.delete_where_returning(garden()?, "beds", \
         Query.from("beds") |> Query.where(:crop, "leek"))?) == 1
     """
-    if refusal := _refusal(query, "delete_where_returning"):
-        return refusal
+    if error := _where_error(query, "delete_where_returning"):
+        return error
     statement = (*dml.delete(table, query.where()), RETURNING)
     return (yield from execute.rows(me, pool, statement))
 
@@ -282,8 +292,10 @@ def delete_where_returning(me: Process, pool: Pool, table: str, query: Query) ->
 def insert_or_update(
     me: Process, pool: Pool, table: str, fields: Map, targets: List, updates: List
 ) -> Running:
-    """Inserts a row, or, if there is one with the same values in the columns `targets`, changes the
-    columns `updates` of that: the row as it is then.
+    """Insert a row, or update the existing row on a conflict (an upsert).
+
+    A conflict is a row with the same values in the columns `targets`. In that case, only the
+    columns in `updates` are changed. Returns the resulting row.
 
     Example: Map.get(Repo.insert_or_update(garden()?, "beds", \
         %{"crop" => "leek", "width" => "9"}, ["crop"], ["width"])?, "id") == "1"
@@ -301,8 +313,9 @@ def insert_or_update(
 def insert_or_update_expr(
     me: Process, pool: Pool, table: str, fields: Map, targets: List, exprs: Map
 ) -> Running:
-    """`Repo.insert_or_update`, where the database computes the new values of a row that is there.
-    `Expr.excluded` is what was to be inserted.
+    """Upsert a row like `Repo.insert_or_update`, with SQL expressions for the updated values.
+
+    `Expr.excluded` refers to the values that were proposed for insertion.
 
     Example: Map.get(Repo.insert_or_update_expr(garden()?, "beds", \
         %{"crop" => "leek", "width" => "9"}, ["crop"], %{"width" => Expr.excluded("width")})?, \
@@ -333,7 +346,7 @@ def _expressions(fields: Map) -> dml.Fields:
     return [(name, expression.pieces) for name, expression in fields.pairs()]
 
 
-# ---------------------------------------------------------------- SQL of the program
+# ---------------------------------------------------------------- raw SQL and transactions
 
 
 @mesh(
@@ -342,7 +355,7 @@ def _expressions(fields: Map) -> dml.Fields:
     suspends=True,
 )
 def query_raw(me: Process, pool: Pool, sql: str, params: List) -> Running:
-    """The rows that a statement gives.
+    """Run a raw SQL query and return its rows.
 
     Example: Repo.query_raw(garden()?, "SELECT id FROM beds WHERE crop = $1", ["kale"])? \
         == [%{"id" => "2"}]
@@ -354,7 +367,7 @@ def query_raw(me: Process, pool: Pool, sql: str, params: List) -> Running:
     "Repo.execute_raw", "(PoolHandle, String, List<String>) -> Result<Int, String>", suspends=True
 )
 def execute_raw(me: Process, pool: Pool, sql: str, params: List) -> Running:
-    """How many rows a statement has changed.
+    """Run a raw SQL statement and return the number of affected rows.
 
     Example: Repo.execute_raw(garden()?, "DELETE FROM beds WHERE width > 20", [])? == 1
     """
@@ -368,11 +381,13 @@ def execute_raw(me: Process, pool: Pool, sql: str, params: List) -> Running:
 )
 @preemptible_in_callback
 def transaction(me: Process, pool: Pool, function: Callable[..., Any]) -> Running:
-    """Calls the function with a connection of its own, for the functions of `Pg`. If it gives `Ok`,
-    all that was done there is kept; after `Err` or a panic nothing of it.
+    """Run `function` in a transaction, passing it a dedicated connection for the `Pg` functions.
 
-    Example: Repo.transaction(garden()?, fn _ -> Err("changed my mind") end)
-        == Err("changed my mind")
+    The transaction commits if the function returns `Ok`, and rolls back if it returns `Err` or
+    panics.
+
+    Example: Repo.transaction(garden()?, fn _ -> Err("cancelled") end)
+        == Err("cancelled")
     """
     from meshrt.sql.pool_transaction import in_transaction
 
@@ -388,8 +403,10 @@ def transaction(me: Process, pool: Pool, function: Callable[..., Any]) -> Runnin
     suspends=True,
 )
 def insert_changeset(me: Process, pool: Pool, table: str, changeset: Changeset) -> Running:
-    """Inserts the changes as a row. Nothing is done if the changeset has errors or no changes; what
-    the database refuses becomes an error of the changeset.
+    """Insert the changes of a changeset as a row, and return the row.
+
+    Returns `Err(changeset)` without inserting if the changeset has errors or no changes. If the
+    database rejects the row, its error is added to the returned changeset.
 
     Example: Repo.insert_changeset(garden()?, "beds", Changeset.cast(%{}, %{}, [])) \
         == Err(Changeset.cast(%{}, %{}, []))
@@ -406,7 +423,10 @@ def insert_changeset(me: Process, pool: Pool, table: str, changeset: Changeset) 
     suspends=True,
 )
 def update_changeset(me: Process, pool: Pool, table: str, id: str, changeset: Changeset) -> Running:
-    """`Repo.insert_changeset` for the row whose column `id` has the value.
+    """Apply a changeset to the row with the given `id`, and return the updated row.
+
+    Errors are the same as for `Repo.insert_changeset`. A missing row adds the error `not found`
+    under `_base`.
 
     Example: Repo.update_changeset(garden()?, "beds", "1", \
         Changeset.cast(%{}, %{"crop" => "rice"}, [:crop])) \

@@ -1,4 +1,4 @@
-"""`Request`: what a client has asked an HTTP server."""
+"""`Request`: accessors for the request that an HTTP handler receives."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 @mesh("Request.method", "(Request) -> String", process=True, reads=True)
 def method(request: Request) -> str:
-    """The method, as it came: `GET`.
+    """Return the request method as the client sent it, such as `GET`.
 
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/u/:id",
         fn r -> HTTP.response(200, Request.method(r)) end), "GET", "/u/7?q=1", "").body == "GET"
@@ -26,7 +26,7 @@ def method(request: Request) -> str:
 
 @mesh("Request.path", "(Request) -> String", process=True, reads=True)
 def path(request: Request) -> str:
-    """The path, without the query. Nothing is decoded.
+    """Return the path without the query string. It is not percent-decoded.
 
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/u/:id",
         fn r -> HTTP.response(200, Request.path(r)) end), "GET", "/u/7?q=1", "").body == "/u/7"
@@ -36,8 +36,9 @@ def path(request: Request) -> str:
 
 @mesh("Request.body", "(Request) -> String", process=True, reads=True)
 def body(request: Request) -> str:
-    """Returns the body as a string, which is empty if there is no body. If the body is not UTF-8,
-    the handler stops and the server responds with 400.
+    """Return the body as a string, which is empty if there is no body.
+
+    If the body is not UTF-8, the handler stops and the server responds with 400.
 
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/u/:id",
         fn r -> HTTP.response(200, Request.body(r)) end), "POST", "/u/7", "hi").body == "hi"
@@ -47,7 +48,7 @@ def body(request: Request) -> str:
 
 @mesh("Request.body_bytes", "(Request) -> Bytes", process=True, reads=True)
 def body_bytes(request: Request) -> bytes:
-    """Returns the body exactly as the client sent it.
+    """Return the body exactly as the client sent it.
 
     Example: HTTP.dispatch_bytes(HTTP.route(HTTP.router(), "/", fn r -> HTTP.response_bytes(200,
         Request.body_bytes(r)) end), "PUT", "/", Bytes.from_list([255])).body
@@ -58,9 +59,10 @@ def body_bytes(request: Request) -> bytes:
 
 @mesh("Request.form", "(Request) -> Map<String, String>", suspends=True)
 def form(me: Process, request: Request) -> Generator[Any, Any, Map]:
-    """Returns the text fields of a URL-encoded or multipart form. Of several fields with one name,
-    the last wins; `Request.parts` returns all of them, and the files. Fails like `Request.parts`,
-    and with 400 if a field is not UTF-8.
+    """Return the text fields of a URL-encoded or multipart form.
+
+    Of several fields with one name, the last wins; `Request.parts` returns all of them, and the
+    files. Fails like `Request.parts`, and with 400 if a field is not UTF-8.
 
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/", fn r -> HTTP.response(200,
         Map.get(Request.form(r), "tea")) end), "POST", "/", "tea=earl+grey").body == "earl grey"
@@ -72,8 +74,9 @@ def form(me: Process, request: Request) -> Generator[Any, Any, Map]:
 
 @mesh("Request.parts", "(Request) -> List<FormPart>", suspends=True)
 def parts(me: Process, request: Request) -> Generator[Any, Any, List]:
-    """Returns the fields and files of a multipart (RFC 7578) or URL-encoded form, in order. A
-    `FormPart` has `name`, `filename :: Option<String>`, `content_type` and `body :: Bytes`. The
+    """Return the fields and files of a multipart (RFC 7578) or URL-encoded form, in order.
+
+    A `FormPart` has `name`, `filename :: Option<String>`, `content_type` and `body :: Bytes`. The
     client chooses `filename`, so never use it as a path. Each call parses the body again. The
     handler stops and the server responds with 400 if the form is malformed, with 413 if it has more
     than 10,000 parts, and with 415 if the body is not a form.
@@ -88,8 +91,9 @@ def parts(me: Process, request: Request) -> Generator[Any, Any, List]:
 
 @mesh("Request.header", "(Request, String) -> Option<String>", process=True, reads=True)
 def header(request: Request, name: str) -> Variant:
-    """Returns the header with that name, ignoring case. If its value is not UTF-8, the handler
-    stops and the server responds with 400.
+    """Return the header with that name, ignoring case, or `None` if it is absent.
+
+    If its value is not UTF-8, the handler stops and the server responds with 400.
 
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/u/:id", fn r -> HTTP.response(200,
         "${Request.header(r, "X-Own")}") end), "GET", "/u/7?q=1", "").body == "None"
@@ -99,7 +103,9 @@ def header(request: Request, name: str) -> Variant:
 
 @mesh("Request.query", "(Request, String) -> Option<String>", process=True, reads=True)
 def query(request: Request, name: str) -> Variant:
-    """What stands in the query after `name=`, as it came; of several the last.
+    """Return the value of a query parameter, or `None` if it is absent.
+
+    The value is not percent-decoded. If the name is repeated, the last value wins.
 
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/u/:id", fn r -> HTTP.response(200,
         "${Request.query(r, "q")}") end), "GET", "/u/7?q=1", "").body == "Some(1)"
@@ -113,7 +119,9 @@ def query(request: Request, name: str) -> Variant:
 
 @mesh("Request.param", "(Request, String) -> Option<String>", process=True, reads=True)
 def param(request: Request, name: str) -> Variant:
-    """The segment of the path that stands where the route has `:name`, as it came.
+    """Return the path segment that matched `:name` in the route, or `None`.
+
+    The value is not percent-decoded.
 
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/u/:id", fn r -> HTTP.response(200,
         "${Request.param(r, "id")}") end), "GET", "/u/7?q=1", "").body == "Some(7)"
@@ -123,8 +131,9 @@ def param(request: Request, name: str) -> Variant:
 
 @mesh("Request.cookie", "(Request, String) -> Option<String>", process=True, reads=True)
 def cookie(request: Request, name: str) -> Variant:
-    """Returns the percent-decoded value of a cookie. If the value is not UTF-8, the handler
-    stops and the server responds with 400.
+    """Return the percent-decoded value of a cookie, or `None` if it is absent.
+
+    If the value is not UTF-8, the handler stops and the server responds with 400.
 
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/", fn r -> HTTP.response(200,
         "${Request.cookie(r, "id")}") end), "GET", "/", "").body == "None"
@@ -136,7 +145,9 @@ def cookie(request: Request, name: str) -> Variant:
 
 @mesh("Request.address", "(Request) -> String", process=True, reads=True)
 def address(request: Request) -> str:
-    """The IP address that the request came from: behind a proxy, that of the proxy.
+    """Return the IP address of the client.
+
+    If the request came through a proxy, this is the proxy's address.
 
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/",
         fn r -> HTTP.response(200, Request.address(r)) end), "GET", "/", "").body == ""
@@ -147,7 +158,9 @@ def address(request: Request) -> str:
 
 @mesh("Request.file", "(Request) -> String", process=True, reads=True)
 def file(request: Request) -> str:
-    """Where the body is that a route of `HTTP.on_upload` has received; empty for other routes.
+    """Return the path of the file that holds the body in an `HTTP.on_upload` route.
+
+    Returns `""` in other routes.
 
     Example: HTTP.dispatch(HTTP.route(HTTP.router(), "/",
         fn r -> HTTP.response(200, Request.file(r)) end), "GET", "/", "").body == ""

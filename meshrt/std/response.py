@@ -1,4 +1,4 @@
-"""`Response`: accessors with which middleware reads the response of a handler."""
+"""`Response`: accessors for HTTP responses, for use in middleware."""
 
 from __future__ import annotations
 
@@ -11,8 +11,10 @@ _NOT_IN_MEMORY = "the body is a file or a stream"
 
 @mesh("Response.status", "(Response) -> Int", process=True, reads=True)
 def status(response: Response) -> int:
-    """Returns the status code, which is also the field `response.status`. For a file that `next`
-    returned to middleware, the status reflects the file and the request: 200, 206, 304, 404 or 416.
+    """Return the status code, which is also the field `response.status`.
+
+    For a file that `next` returned to middleware, the status reflects the file and the request:
+    200, 206, 304, 404 or 416.
 
     Example: Response.status(HTTP.response(201, "")) == 201
     """
@@ -21,8 +23,9 @@ def status(response: Response) -> int:
 
 @mesh("Response.headers", "(Response) -> List<(String, String)>", process=True, reads=True)
 def headers(response: Response) -> List:
-    """Returns the headers in order, with names in lower case. The server adds `Date` and the
-    headers that describe the length and the connection later.
+    """Return the headers in order, with names in lower case.
+
+    The server adds `Date` and the headers that describe the length and the connection later.
 
     Example: Response.headers(HTTP.response(204, "") |> HTTP.with_header("A", "1")) == [("a", "1")]
     """
@@ -31,8 +34,9 @@ def headers(response: Response) -> List:
 
 @mesh("Response.header", "(Response, String) -> Option<String>", process=True, reads=True)
 def header(response: Response, name: str) -> Variant:
-    """Returns the header with that name, ignoring case. Repeated headers are joined with commas, so
-    read `Set-Cookie` with `Response.headers`.
+    """Return the header with that name, ignoring case.
+
+    Repeated headers are joined with commas, so read `Set-Cookie` with `Response.headers`.
 
     Example: Response.header(HTTP.response(200, "") |> HTTP.with_header("A", "1"), "a") == Some("1")
     """
@@ -42,7 +46,7 @@ def header(response: Response, name: str) -> Variant:
 
 @mesh("Response.body", "(Response) -> Result<String, String>", process=True, reads=True)
 def body(response: Response) -> Variant:
-    """Returns the body as a string, or `Err` if it is a file, a stream or not UTF-8.
+    """Return the body as a string, or `Err` if it is a file, a stream or not UTF-8.
 
     Example: Response.body(HTTP.response(200, "tea")) == Ok("tea")
     """
@@ -56,7 +60,7 @@ def body(response: Response) -> Variant:
 
 @mesh("Response.body_bytes", "(Response) -> Result<Bytes, String>", process=True, reads=True)
 def body_bytes(response: Response) -> Variant:
-    """Returns the body as bytes, or `Err` if it is a file or a stream.
+    """Return the body as bytes, or `Err` if it is a file or a stream.
 
     Example: Response.body_bytes(HTTP.response(200, "a")) == Ok(Bytes.from_list([97]))
     """

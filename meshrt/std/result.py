@@ -1,4 +1,4 @@
-"""`Result`: a value, or why there is none."""
+"""`Result`: the outcome of an operation that can fail, either `Ok(value)` or `Err(error)`."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ __mesh_preemptible__ = True
 
 @mesh("Result.map", "(Result<T, E>, (T) -> U) -> Result<U, E>")
 def map_value(result: Any, function: Callable[[Any], Any]) -> Variant:
-    """What the function makes of the value; an `Err` stays.
+    """Apply `function` to the value in an `Ok`. An `Err` is returned unchanged.
 
     Example: Result.map(Ok(2), fn n -> n * 10 end) == Ok(20)
     """
@@ -24,7 +24,9 @@ def map_value(result: Any, function: Callable[[Any], Any]) -> Variant:
 
 @mesh("Result.and_then", "(Result<T, E>, (T) -> Result<U, E>) -> Result<U, E>")
 def and_then(result: Any, function: Callable[[Any], Variant]) -> Variant:
-    """What the function gives for the value, which may be an `Err` too; an `Err` stays.
+    """Call a function that returns a Result on the value in an `Ok`, and return its result.
+
+    An `Err` is returned unchanged.
 
     Example: Result.and_then(Ok("b"), fn s -> Err("no ${s}") end) == Err("no b")
     """
@@ -33,7 +35,7 @@ def and_then(result: Any, function: Callable[[Any], Variant]) -> Variant:
 
 @mesh("Result.map_err", "(Result<T, E>, (E) -> F) -> Result<T, F>")
 def map_err(result: Any, function: Callable[[Any], Any]) -> Variant:
-    """What the function makes of the error; an `Ok` stays.
+    """Apply `function` to the error in an `Err`. An `Ok` is returned unchanged.
 
     Example: Result.map_err(Err("a"), String.to_upper) == Err("A")
     """
@@ -42,7 +44,7 @@ def map_err(result: Any, function: Callable[[Any], Any]) -> Variant:
 
 @mesh("Result.unwrap_or", "(Result<T, E>, T) -> T")
 def unwrap_or(result: Any, default: Any) -> Any:
-    """The value, or the default.
+    """Return the value in an `Ok`, or `default` for an `Err`.
 
     Example: Result.unwrap_or(File.read("no such file"), "") == ""
     """
@@ -51,7 +53,7 @@ def unwrap_or(result: Any, default: Any) -> Any:
 
 @mesh("Result.unwrap", "(Result<T, E>) -> T")
 def unwrap(result: Any) -> Any:
-    """The value; panics with `Result.unwrap: Err(…)` if there is none.
+    """Return the value in an `Ok`. Panics with `Result.unwrap: Err(…)` for an `Err`.
 
     Example: Result.unwrap(Ok(3)) == 3
     """
@@ -62,9 +64,9 @@ def unwrap(result: Any) -> Any:
 
 @mesh("Result.expect", "(Result<T, E>, String) -> T")
 def expect(result: Any, text: str) -> Any:
-    """The value; panics with the text and the error if there is none.
+    """Return the value in an `Ok`. Panics with the message `text` and the error for an `Err`.
 
-    Example: Result.expect(Ok(3), "no number") == 3
+    Example: Result.expect(Ok(3), "not a number") == 3
     """
     if result.__class__ is Ok:
         return result._0
@@ -73,7 +75,7 @@ def expect(result: Any, text: str) -> Any:
 
 @mesh("Result.is_ok", "(Result<T, E>) -> Bool")
 def is_ok(result: Any) -> bool:
-    """Whether there is a value.
+    """Return whether the result is an `Ok`.
 
     Example: Result.is_ok(Ok(3)) == true
     """
@@ -82,7 +84,7 @@ def is_ok(result: Any) -> bool:
 
 @mesh("Result.is_err", "(Result<T, E>) -> Bool")
 def is_err(result: Any) -> bool:
-    """Whether there is an error.
+    """Return whether the result is an `Err`.
 
     Example: Result.is_err(Ok(3)) == false
     """
@@ -91,7 +93,7 @@ def is_err(result: Any) -> bool:
 
 @mesh("Result.ok", "(Result<T, E>) -> Option<T>")
 def ok(result: Any) -> Variant:
-    """The value, if there is one; what the error is gets lost.
+    """Convert `Ok(value)` to `Some(value)`, and an `Err` to `None`, discarding the error.
 
     Example: Result.ok(Err("no")) == None
     """
@@ -100,7 +102,8 @@ def ok(result: Any) -> Variant:
 
 @mesh("Result.all", "(List<Result<T, E>>) -> Result<List<T>, E>")
 def all_values(results: List) -> Variant:
-    """All the values, if every one is `Ok`; otherwise the first `Err`.
+    """Return `Ok` with the list of all values if every result is `Ok`, and otherwise the first
+    `Err`.
 
     Example: Result.all([Ok(1), Err("b"), Err("c")]) == Err("b")
     """

@@ -1,4 +1,4 @@
-"""`Set`: different elements, in order of insertion."""
+"""`Set`: immutable sets that preserve insertion order."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ __mesh_preemptible__ = True
 
 @mesh("Set.new", "() -> Set<T>")
 def new() -> Set:
-    """The empty set.
+    """Return an empty set.
 
     Cost: O(1).
 
@@ -26,7 +26,7 @@ def new() -> Set:
 
 @mesh("Set.add", "(Set<T>, T) -> Set<T>")
 def add(elements: Set, element: Any) -> Set:
-    """The set with the element. One that is there keeps its place.
+    """Return the set with `element` added. An existing element retains its position.
 
     Cost: amortized O(1) on the version used last, O(n) in the worst case.
 
@@ -37,7 +37,7 @@ def add(elements: Set, element: Any) -> Set:
 
 @mesh("Set.insert", "(Set<T>, T) -> Set<T>")
 def insert(elements: Set, element: Any) -> Set:
-    """`Set.add`.
+    """Return the set with `element` added. Alias of `Set.add`.
 
     Cost: amortized O(1) on the version used last, O(n) in the worst case.
 
@@ -48,7 +48,7 @@ def insert(elements: Set, element: Any) -> Set:
 
 @mesh("Set.remove", "(Set<T>, T) -> Set<T>")
 def remove(elements: Set, element: Any) -> Set:
-    """The set without the element.
+    """Return the set without `element`. A missing element is not an error.
 
     Cost: amortized O(1) on the version used last, O(n) in the worst case.
 
@@ -59,7 +59,7 @@ def remove(elements: Set, element: Any) -> Set:
 
 @mesh("Set.contains", "(Set<T>, T) -> Bool")
 def contains(elements: Set, element: Any) -> bool:
-    """Whether the element is there.
+    """Return whether the set contains `element`.
 
     Cost: O(1) on the version used last, up to O(n) on another version.
 
@@ -70,7 +70,7 @@ def contains(elements: Set, element: Any) -> bool:
 
 @mesh("Set.size", "(Set<T>) -> Int")
 def size(elements: Set) -> int:
-    """The number of elements.
+    """Return the number of elements.
 
     Cost: O(1) on the version used last, up to O(n) on another version.
 
@@ -81,7 +81,7 @@ def size(elements: Set) -> int:
 
 @mesh("Set.union", "(Set<T>, Set<T>) -> Set<T>")
 def union(elements: Set, others: Set) -> Set:
-    """The elements of the first set, then the new ones of the second.
+    """Return the union: the elements of the first set, followed by the new ones of the second.
 
     Cost: amortized O(m) for a second set of m elements, O(n + m) in the worst case.
 
@@ -92,7 +92,7 @@ def union(elements: Set, others: Set) -> Set:
 
 @mesh("Set.intersection", "(Set<T>, Set<T>) -> Set<T>")
 def intersection(elements: Set, others: Set) -> Set:
-    """The elements that are in both, in the order of the first set.
+    """Return the elements that are in both sets, in the order of the first.
 
     Cost: O(n) for a first set of n elements.
 
@@ -103,7 +103,7 @@ def intersection(elements: Set, others: Set) -> Set:
 
 @mesh("Set.difference", "(Set<T>, Set<T>) -> Set<T>")
 def difference(elements: Set, others: Set) -> Set:
-    """The elements of the first set that are not in the second.
+    """Return the elements of the first set that are not in the second.
 
     Cost: O(n) for a first set of n elements.
 
@@ -114,7 +114,7 @@ def difference(elements: Set, others: Set) -> Set:
 
 @mesh("Set.to_list", "(Set<T>) -> List<T>")
 def to_list(elements: Set) -> List:
-    """The elements, in order.
+    """Return the elements in insertion order.
 
     Cost: O(n).
 
@@ -125,7 +125,7 @@ def to_list(elements: Set) -> List:
 
 @mesh("Set.from_list", "(List<T>) -> Set<T>")
 def from_list(items: List) -> Set:
-    """The set of the elements; the first of equal ones fixes the place.
+    """Create a set from a list. Each element has the position of its first occurrence.
 
     Cost: O(n).
 
@@ -136,7 +136,7 @@ def from_list(items: List) -> Set:
 
 @mesh("Set.collect", "(C) -> Set<T> where C: Iterable<T>")
 def collect(source: Any) -> Set:
-    """The set of the elements that an iterator still has.
+    """Collect the remaining elements of an iterator into a set.
 
     Cost: O(n).
 
@@ -147,7 +147,7 @@ def collect(source: Any) -> Set:
 
 @mesh("Set.is_subset", "(Set<T>, Set<T>) -> Bool")
 def is_subset(elements: Set, others: Set) -> bool:
-    """Whether the second set has all elements of the first.
+    """Return whether every element of the first set is in the second.
 
     Cost: O(n) for a first set of n elements.
 
@@ -158,7 +158,7 @@ def is_subset(elements: Set, others: Set) -> bool:
 
 @mesh("Set.is_empty", "(Set<T>) -> Bool")
 def is_empty(elements: Set) -> bool:
-    """Whether there are no elements.
+    """Return whether the set is empty.
 
     Cost: O(1) on the version used last, up to O(n) on another version.
 

@@ -1,7 +1,7 @@
-"""`Sql`: NULL, binary data and timestamps in the parameters and rows of both databases.
+"""`Sql`: NULL, binary data and timestamps in PostgreSQL and SQLite parameters and rows.
 
-Parameters and column values are Strings. The Strings for NULL and for binary data keep their
-meaning as long as the program passes them on unchanged.
+Parameters and column values are Strings. The special Strings for NULL and for binary data retain
+their meaning as long as the program does not modify them.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 @mesh("Sql.null", "() -> String")
 def null() -> str:
-    """Returns the parameter for NULL. As a String, it equals `""`.
+    """Return the parameter for NULL. As a String, it equals `""`.
 
     Example: Sql.to_option(Sql.null()) == None
     """
@@ -27,7 +27,7 @@ def null() -> str:
 
 @mesh("Sql.from_option", "(Option<String>) -> String")
 def from_option(value: Variant) -> str:
-    """Returns the parameter for an optional value, which is NULL for `None`.
+    """Return the parameter for an optional value, which is NULL for `None`.
 
     Example: Sql.to_option(Sql.from_option(Some(""))) == Some("")
     """
@@ -36,7 +36,7 @@ def from_option(value: Variant) -> str:
 
 @mesh("Sql.to_option", "(String) -> Option<String>")
 def to_option(column: str) -> Variant:
-    """Returns `None` if the value of a column is NULL, and otherwise the value, even an empty one.
+    """Return `None` if the value of a column is NULL, and otherwise the value, even an empty one.
 
     Example: Sql.to_option("") == Some("")
     """
@@ -45,7 +45,7 @@ def to_option(column: str) -> Variant:
 
 @mesh("Sql.from_bytes", "(Bytes) -> String")
 def from_bytes(data: bytes) -> str:
-    """Returns the parameter for a `bytea` of PostgreSQL or a BLOB of SQLite.
+    """Return the parameter for a PostgreSQL `bytea` or an SQLite BLOB.
 
     Example: Sql.to_bytes(Sql.from_bytes(Bytes.from_list([0, 255])))? == Bytes.from_list([0, 255])
     """
@@ -54,7 +54,7 @@ def from_bytes(data: bytes) -> str:
 
 @mesh("Sql.to_bytes", "(String) -> Result<Bytes, String>")
 def to_bytes(column: str) -> Variant:
-    """Returns the data in a `bytea` or BLOB column. NULL and other values are an `Err`.
+    """Return the data in a `bytea` or BLOB column. NULL and other values are an `Err`.
 
     Example: Sql.to_bytes("tea") == Err("cannot parse 'tea' as Bytes")
     """
@@ -63,8 +63,10 @@ def to_bytes(column: str) -> Variant:
 
 @mesh("Sql.from_datetime", "(DateTime) -> String")
 def from_datetime(instant: Instant) -> str:
-    """Returns the parameter for a timestamp, in UTC. Unlike `DateTime.to_iso8601`, it writes the
-    years before 1 and after 9999 in the form that PostgreSQL accepts.
+    """Return the parameter for a timestamp, in UTC.
+
+    Unlike `DateTime.to_iso8601`, it writes the years before 1 and after 9999 in the form that
+    PostgreSQL accepts.
 
     Example: Sql.from_datetime(DateTime.from_unix_ms(0)?) == "1970-01-01T00:00:00.000Z"
     """
@@ -75,8 +77,9 @@ def from_datetime(instant: Instant) -> str:
 
 @mesh("Sql.to_datetime", "(String) -> Result<DateTime, String>")
 def to_datetime(column: str) -> Variant:
-    """Returns the instant in a timestamp or date column. A value without an offset is in UTC.
-    NULL, `infinity` and other values are an `Err`.
+    """Return the instant in a timestamp or date column.
+
+    A value without an offset is in UTC. NULL, `infinity` and other values are an `Err`.
 
     Example: Sql.to_datetime("1970-01-01 01:00:00+01") == DateTime.from_unix_ms(0)
     """

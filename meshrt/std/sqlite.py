@@ -1,4 +1,4 @@
-"""`Sqlite`: databases in files. Values are Strings; see `Sql` for NULL and bytes."""
+"""`Sqlite`: connections to SQLite databases. Values are Strings; see `Sql` for NULL and bytes."""
 
 from __future__ import annotations
 
@@ -18,11 +18,11 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
-# A program without processes has a `Database` for a connection, and calls it itself.
+# In a program without processes, a connection is a `Database` that is called directly.
 
 
 def open_now(path: str) -> Variant:
-    """`Sqlite.open`."""
+    """Run `Sqlite.open` in a program without processes."""
     from meshrt.sql.sqlite.database import open_database
 
     return open_database(path)
@@ -30,11 +30,12 @@ def open_now(path: str) -> Variant:
 
 @mesh("Sqlite.open", "(String) -> Result<SqliteConn, String>", suspends=True, alone=open_now)
 def open_(me: Process, path: str) -> Generator[Any, Any, Variant]:
-    """Opens the database in a file, which is made if there is none. `":memory:"` is a new one that
-    only this connection has. It is closed by `Sqlite.close`, or when nobody has the connection any
-    more. Several processes may use one connection: statements run one after the other, and a
-    transaction is everybody's, which is why servers use a `Pool`. Foreign keys are off, as SQLite
-    has them.
+    """Open a database file, creating it if necessary.
+
+    The path `":memory:"` opens a private in-memory database. The connection closes on
+    `Sqlite.close`, or when no process refers to it. Processes may share a connection, but its
+    statements run one at a time and they also share any open transaction, so servers should use a
+    `Pool`. Foreign keys are not enforced, which is SQLite's default.
 
     Example: Sqlite.query(Sqlite.open(":memory:")?, "SELECT 1 + 1 AS n", [])? == [%{"n" => "2"}]
     """
@@ -46,14 +47,13 @@ def open_(me: Process, path: str) -> Generator[Any, Any, Variant]:
 
 
 def close_now(db: Database) -> None:
-    """`Sqlite.close`."""
+    """Run `Sqlite.close` in a program without processes."""
     db.close()
 
 
 @mesh("Sqlite.close", "(SqliteConn) -> ()", suspends=True, alone=close_now)
 def close(me: Process, db: Handle) -> Generator[Any, Any, None]:
-    """Closes a connection; a transaction that is open is rolled back. To close it again is
-    harmless.
+    """Close a connection and roll back any open transaction. Closing it again has no effect.
 
     Example: Sqlite.close(Sqlite.open(":memory:")?) == ()
     """
@@ -65,7 +65,7 @@ def close(me: Process, db: Handle) -> Generator[Any, Any, None]:
 
 
 def execute_now(db: Database, sql: str, params: List) -> Variant:
-    """`Sqlite.execute`."""
+    """Run `Sqlite.execute` in a program without processes."""
     return db.execute(sql, params.to_python())
 
 
@@ -76,8 +76,10 @@ def execute_now(db: Database, sql: str, params: List) -> Variant:
     alone=execute_now,
 )
 def execute(me: Process, db: Handle, sql: str, params: List) -> Generator[Any, Any, Variant]:
-    """Runs one statement, with a parameter for each `?`, and returns the number of rows that it
-    inserted, changed or deleted. The error is SQLite's message. Several statements are an `Err`.
+    """Run one statement and return the number of rows inserted, updated or deleted.
+
+    `params` provides a value for each `?`. An `Err` contains SQLite's message. Multiple statements
+    are an error.
 
     Example: Sqlite.execute(Sqlite.open(":memory:")?, "CREATE TABLE tea (name TEXT)", [])? == 0
     """
@@ -85,7 +87,7 @@ def execute(me: Process, db: Handle, sql: str, params: List) -> Generator[Any, A
 
 
 def query_now(db: Database, sql: str, params: List) -> Variant:
-    """`Sqlite.query`."""
+    """Run `Sqlite.query` in a program without processes."""
     found = db.select(sql, params.to_python())
     return Ok(sqlite_table(*found)) if isinstance(found, tuple) else found
 
@@ -97,9 +99,10 @@ def query_now(db: Database, sql: str, params: List) -> Variant:
     alone=query_now,
 )
 def query(me: Process, db: Handle, sql: str, params: List) -> Generator[Any, Any, Variant]:
-    """Runs one statement, with a parameter for each `?`, and returns all rows, each as a map from
-    column names to values. Parameters are TEXT, also where a number is compared
-    with no column; write `CAST(? AS INTEGER)` there.
+    """Run one query and return all rows, each as a map from column names to strings.
+
+    `params` provides a value for each `?`. Parameters are bound as TEXT, so write `CAST(? AS
+    INTEGER)` to compare one with a number that is not a column.
 
     Example: Sqlite.query(Sqlite.open(":memory:")?, "SELECT ? AS a", ["x"])? == [%{"a" => "x"}]
     """
@@ -107,13 +110,13 @@ def query(me: Process, db: Handle, sql: str, params: List) -> Generator[Any, Any
 
 
 def begin_now(db: Database) -> Variant:
-    """`Sqlite.begin`."""
+    """Run `Sqlite.begin` in a program without processes."""
     return _done(db.execute("BEGIN", ()))
 
 
 @mesh("Sqlite.begin", "(SqliteConn) -> Result<(), String>", suspends=True, alone=begin_now)
 def begin(me: Process, db: Handle) -> Generator[Any, Any, Variant]:
-    """Begins a transaction: what follows on this connection counts when it is committed.
+    """Begin a transaction on the connection.
 
     Example: Sqlite.begin(Sqlite.open(":memory:")?) == Ok(())
     """
@@ -121,13 +124,13 @@ def begin(me: Process, db: Handle) -> Generator[Any, Any, Variant]:
 
 
 def commit_now(db: Database) -> Variant:
-    """`Sqlite.commit`."""
+    """Run `Sqlite.commit` in a program without processes."""
     return _done(db.execute("COMMIT", ()))
 
 
 @mesh("Sqlite.commit", "(SqliteConn) -> Result<(), String>", suspends=True, alone=commit_now)
 def commit(me: Process, db: Handle) -> Generator[Any, Any, Variant]:
-    """Ends the transaction: all that was done in it is kept.
+    """Commit the current transaction.
 
     Example: Sqlite.commit(Sqlite.open(":memory:")?)
         == Err("cannot commit - no transaction is active")
@@ -136,13 +139,13 @@ def commit(me: Process, db: Handle) -> Generator[Any, Any, Variant]:
 
 
 def rollback_now(db: Database) -> Variant:
-    """`Sqlite.rollback`."""
+    """Run `Sqlite.rollback` in a program without processes."""
     return _done(db.execute("ROLLBACK", ()))
 
 
 @mesh("Sqlite.rollback", "(SqliteConn) -> Result<(), String>", suspends=True, alone=rollback_now)
 def rollback(me: Process, db: Handle) -> Generator[Any, Any, Variant]:
-    """Ends the transaction: nothing that was done in it is kept.
+    """Roll back the current transaction, discarding its changes.
 
     Example: Sqlite.rollback(Sqlite.open(":memory:")?)
         == Err("cannot rollback - no transaction is active")

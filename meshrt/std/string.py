@@ -1,7 +1,8 @@
-"""`String`: text, measured in Unicode scalar values.
+"""`String`: Unicode strings, indexed by character (Unicode scalar value).
 
-Python's `strip`, `split`, `int` and `float` accept or remove more than Mesh does (control
-characters as blanks, underscores and foreign digits in numbers), hence the checks below.
+Python's `strip`, `split`, `int` and `float` are more permissive than Mesh: they treat some control
+characters as whitespace, and accept underscores and non-ASCII digits in numbers. The functions here
+check for those cases.
 """
 
 from __future__ import annotations
@@ -38,7 +39,7 @@ __mesh_preemptible__ = True
 
 @mesh("String.length", "(String) -> Int")
 def length(text: str) -> int:
-    """The number of Unicode scalar values.
+    """Return the number of characters (Unicode scalar values).
 
     Example: String.length("añb👍") == 4
     """
@@ -47,17 +48,19 @@ def length(text: str) -> int:
 
 @mesh("String.slice", "(String, Int, Int) -> String")
 def slice_text(text: str, start: int, stop: int) -> str:
-    """From `start` up to, not including, `stop`; both are clamped to the text.
+    """Return the characters from `start` up to, but not including, `stop`.
+
+    Both indexes are clamped to the bounds of the string.
 
     Example: String.slice("Übermut", 1, 5) == "berm"
     """
-    # Without calls, which take longer than the rest.
+    # Calls of `max` would take longer than the slice.
     return text[start if start >= 0 else 0 : stop if stop >= 0 else 0]
 
 
 @mesh("String.to_bytes", "(String) -> Bytes")
 def to_bytes(text: str) -> bytes:
-    """The text in UTF-8.
+    """Encode the string as UTF-8.
 
     Example: String.to_bytes("é").to_list() == [195, 169]
     """
@@ -66,7 +69,7 @@ def to_bytes(text: str) -> bytes:
 
 @mesh("String.contains", "(String, String) -> Bool")
 def contains(text: str, part: str) -> bool:
-    """Whether `part` occurs in the text; the empty text occurs everywhere.
+    """Return whether `part` is a substring. Every string contains the empty string.
 
     Example: String.contains("banana", "nan") == true
     """
@@ -75,7 +78,7 @@ def contains(text: str, part: str) -> bool:
 
 @mesh("String.starts_with", "(String, String) -> Bool")
 def starts_with(text: str, prefix: str) -> bool:
-    """Whether the text begins with `prefix`.
+    """Return whether the string starts with `prefix`.
 
     Example: String.starts_with("mesh", "me") == true
     """
@@ -84,7 +87,7 @@ def starts_with(text: str, prefix: str) -> bool:
 
 @mesh("String.ends_with", "(String, String) -> Bool")
 def ends_with(text: str, suffix: str) -> bool:
-    """Whether the text ends with `suffix`.
+    """Return whether the string ends with `suffix`.
 
     Example: String.ends_with("mesh", "me") == false
     """
@@ -93,7 +96,7 @@ def ends_with(text: str, suffix: str) -> bool:
 
 @mesh("String.trim", "(String) -> String")
 def trim(text: str) -> str:
-    """Remove the whitespace at both ends.
+    """Remove leading and trailing whitespace.
 
     Example: String.trim("  a b\\n") == "a b"
     """
@@ -102,7 +105,7 @@ def trim(text: str) -> str:
 
 @mesh("String.trim_start", "(String) -> String")
 def trim_start(text: str) -> str:
-    """Remove the whitespace at the start.
+    """Remove leading whitespace.
 
     Example: String.trim_start("  a ") == "a "
     """
@@ -111,7 +114,7 @@ def trim_start(text: str) -> str:
 
 @mesh("String.trim_end", "(String) -> String")
 def trim_end(text: str) -> str:
-    """Remove the whitespace at the end.
+    """Remove trailing whitespace.
 
     Example: String.trim_end(" a  ") == " a"
     """
@@ -120,7 +123,7 @@ def trim_end(text: str) -> str:
 
 @mesh("String.to_upper", "(String) -> String")
 def to_upper(text: str) -> str:
-    """In capitals, by the full Unicode mapping; the length may change.
+    """Convert to upper case with the full Unicode mapping, which may change the length.
 
     Example: String.to_upper("straße") == "STRASSE"
     """
@@ -129,7 +132,7 @@ def to_upper(text: str) -> str:
 
 @mesh("String.to_lower", "(String) -> String")
 def to_lower(text: str) -> str:
-    """In small letters, by the full Unicode mapping.
+    """Convert to lower case with the full Unicode mapping.
 
     Example: String.to_lower("ÅB") == "åb"
     """
@@ -137,11 +140,12 @@ def to_lower(text: str) -> str:
 
 
 def _lower_long(text: str) -> str:
-    """Return `text.lower()`, computed piece by piece."""
+    """Return `text.lower()`, computed in chunks."""
     if "Σ" not in text:
         return converted(str.lower, text)
-    # A sigma becomes ς at the end of a word, however many case-ignorable characters surround it.
-    # Each piece gets a letter on the sides where the text continues with one.
+    # A sigma becomes ς at the end of a word, however many case-ignorable characters surround it. To
+    # preserve that context, each chunk is padded with a letter on each side where the word
+    # continues.
     pieces = [text[at : at + PIECE] for at in range(0, len(text), PIECE)]
     suffixes = [" "]
     for piece in reversed(pieces[1:]):
@@ -156,8 +160,9 @@ def _lower_long(text: str) -> str:
 
 @mesh("String.replace", "(String, String, String) -> String")
 def replace(text: str, old: str, new: str) -> str:
-    """Every occurrence of `old` replaced, from left to right. An empty `old` occurs before
-    every scalar and at the end.
+    """Replace every occurrence of `old` with `new`, from left to right.
+
+    An empty `old` matches before every character and at the end.
 
     Example: String.replace("banana", "an", "AN") == "bANANa"
     """
@@ -166,8 +171,10 @@ def replace(text: str, old: str, new: str) -> str:
 
 @mesh("String.split", "(String, String) -> List<String>")
 def split(text: str, separator: str) -> List:
-    """The pieces between the occurrences of `separator`, empty ones included. An empty
-    separator stands before every scalar and at the end.
+    """Split a string at every occurrence of `separator`.
+
+    The result includes empty strings. An empty separator matches before every character and at the
+    end.
 
     Example: String.split("a,,b", ",") == ["a", "", "b"]
     """
@@ -176,7 +183,7 @@ def split(text: str, separator: str) -> List:
 
 @mesh("String.join", "(List<String>, String) -> String")
 def join(pieces: List, separator: str) -> str:
-    """The pieces with `separator` between them.
+    """Join strings with `separator` between them.
 
     Example: String.join(["x", "", "y"], "+") == "x++y"
     """
@@ -185,7 +192,9 @@ def join(pieces: List, separator: str) -> str:
 
 @mesh("String.to_int", "(String) -> Option<Int>")
 def to_int(text: str) -> Variant:
-    """The Int written in the text, with white space around it allowed; otherwise None.
+    """Parse a decimal Int, ignoring surrounding whitespace.
+
+    Returns `None` if the string is not an integer or does not fit in 64 bits.
 
     Example: String.to_int(" +12\\n") == Some(12)
     """
@@ -194,8 +203,9 @@ def to_int(text: str) -> Variant:
 
 @mesh("String.to_float", "(String) -> Option<Float>")
 def to_float(text: str) -> Variant:
-    """Parse the nearest Float, ignoring surrounding whitespace. Return None if the text is not a
-    number, or if the number is too large for a Float.
+    """Parse the nearest Float, ignoring surrounding whitespace.
+
+    Returns `None` if the string is not a number, or if the number is too large for a Float.
 
     Example: String.to_float("-.5e1") == Some(-5.0)
     """
@@ -204,7 +214,7 @@ def to_float(text: str) -> Variant:
 
 @mesh("String.from", "(T) -> String where T: Display")
 def from_value(value: Any) -> str:
-    """The text form of a value, as an interpolation shows it.
+    """Convert a value to a string, as string interpolation does.
 
     Example: String.from(2.50) == "2.5"
     """
@@ -213,7 +223,7 @@ def from_value(value: Any) -> str:
 
 @mesh("String.collect", "(C) -> String where C: Iterable<String>")
 def collect(source: Any) -> str:
-    """The texts that an iterator still has, one after another.
+    """Concatenate the remaining strings of an iterator.
 
     Example: String.collect(Iter.from(["p", "q"])) == "pq"
     """
@@ -222,7 +232,7 @@ def collect(source: Any) -> str:
 
 @mesh("String.is_empty", "(String) -> Bool")
 def is_empty(text: str) -> bool:
-    """Whether the text has no scalar values.
+    """Return whether the string is empty.
 
     Example: String.is_empty("") == true
     """
@@ -231,8 +241,9 @@ def is_empty(text: str) -> bool:
 
 @mesh("String.lines", "(String) -> List<String>")
 def lines(text: str) -> List:
-    """The lines, without their ends, which are `\\n` or `\\r\\n`. A newline at the end of the text
-    adds no line.
+    """Split a string into lines at `\\n` or `\\r\\n`, removing the line endings.
+
+    A trailing newline does not add an empty line.
 
     Example: String.lines("a\\r\\n\\nb\\n") == ["a", "", "b"]
     """
@@ -241,7 +252,7 @@ def lines(text: str) -> List:
 
 @mesh("String.words", "(String) -> List<String>")
 def words(text: str) -> List:
-    """What stands between white space.
+    """Split a string at runs of whitespace. The result contains no empty strings.
 
     Example: String.words(" two  words\\n") == ["two", "words"]
     """
@@ -250,7 +261,7 @@ def words(text: str) -> List:
 
 @mesh("String.chars", "(String) -> List<String>")
 def chars(text: str) -> List:
-    """Each Unicode scalar value as a text of its own.
+    """Split a string into characters (Unicode scalar values), each as a String.
 
     Example: String.chars("añ👍") == ["a", "ñ", "👍"]
     """
@@ -259,8 +270,9 @@ def chars(text: str) -> List:
 
 @mesh("String.pad_start", "(String, Int, String) -> String")
 def pad_start(text: str, length: int, fill: str) -> str:
-    """The text with `fill` before it, repeated and cut so that the whole has the length. A text
-    that is as long stays as it is.
+    """Pad the start of a string with `fill` until it has `length` characters.
+
+    `fill` is repeated and truncated as needed. A string that is long enough is returned unchanged.
 
     Example: String.pad_start("7", 3, "0") == "007"
     """
@@ -268,8 +280,8 @@ def pad_start(text: str, length: int, fill: str) -> str:
 
 
 @mesh("String.pad_start/2", "(String, Int) -> String")
-def indent(text: str, length: int) -> str:
-    """The text with spaces before it, so that the whole has the length.
+def pad_start_with_spaces(text: str, length: int) -> str:
+    """Pad the start of a string with spaces until it has `length` characters.
 
     Example: String.pad_start("7", 3).length() == 3
     """
@@ -278,8 +290,9 @@ def indent(text: str, length: int) -> str:
 
 @mesh("String.pad_end", "(String, Int, String) -> String")
 def pad_end(text: str, length: int, fill: str) -> str:
-    """The text with `fill` behind it, repeated and cut so that the whole has the length. A text
-    that is as long stays as it is.
+    """Pad the end of a string with `fill` until it has `length` characters.
+
+    `fill` is repeated and truncated as needed. A string that is long enough is returned unchanged.
 
     Example: String.pad_end("ab", 7, "xyz") == "abxyzxy"
     """
@@ -287,8 +300,8 @@ def pad_end(text: str, length: int, fill: str) -> str:
 
 
 @mesh("String.pad_end/2", "(String, Int) -> String")
-def fill_up(text: str, length: int) -> str:
-    """The text with spaces behind it, so that the whole has the length.
+def pad_end_with_spaces(text: str, length: int) -> str:
+    """Pad the end of a string with spaces until it has `length` characters.
 
     Example: String.pad_end("tea", 5).length() == 5
     """
@@ -304,7 +317,7 @@ def _filling(length: int, fill: str) -> str:
 
 @mesh("String.repeat", "(String, Int) -> String")
 def repeat(text: str, times: int) -> str:
-    """The text so many times, one after another.
+    """Repeat a string the given number of times.
 
     Example: String.repeat("ab", 3) == "ababab"
     """
@@ -313,7 +326,9 @@ def repeat(text: str, times: int) -> str:
 
 @mesh("String.split_once", "(String, String) -> Option<(String, String)>")
 def split_once(text: str, separator: str) -> Variant:
-    """What stands before and behind the first `separator`; None if there is none.
+    """Split a string at the first `separator`, and return the parts before and after it.
+
+    Returns `None` if the separator does not occur.
 
     Example: String.split_once("k=v=w", "=") == Some(("k", "v=w"))
     """
@@ -326,7 +341,7 @@ def split_once(text: str, separator: str) -> Variant:
 
 @mesh("String.index_of", "(String, String) -> Option<Int>")
 def index_of(text: str, part: str) -> Variant:
-    """Where `part` first occurs, counted in Unicode scalar values.
+    """Return the character index of the first occurrence of `part`, or `None`.
 
     Example: String.index_of("añb", "b") == Some(2)
     """
@@ -335,7 +350,7 @@ def index_of(text: str, part: str) -> Variant:
 
 @mesh("String.at", "(String, Int) -> Option<String>")
 def scalar_at(text: str, index: int) -> Variant:
-    """The Unicode scalar value at an index; None outside of the text.
+    """Return the character at a zero-based index, or `None` if the index is out of bounds.
 
     Example: String.at("añb", 1) == Some("ñ")
     """
@@ -344,8 +359,9 @@ def scalar_at(text: str, index: int) -> Variant:
 
 @mesh("String.count", "(String, String) -> Int")
 def count(text: str, part: str) -> int:
-    """How often `part` occurs, without overlaps. The empty text occurs before every scalar and at
-    the end.
+    """Count the non-overlapping occurrences of `part`.
+
+    An empty `part` matches before every character and at the end.
 
     Example: String.count("banana", "an") == 2
     """
@@ -354,7 +370,7 @@ def count(text: str, part: str) -> int:
 
 @mesh("String.remove_prefix", "(String, String) -> String")
 def remove_prefix(text: str, prefix: str) -> str:
-    """The text without `prefix` at its start, if it is there, once.
+    """Remove one occurrence of `prefix` from the start of the string, if present.
 
     Example: String.remove_prefix("v1.2", "v") == "1.2"
     """
@@ -363,7 +379,7 @@ def remove_prefix(text: str, prefix: str) -> str:
 
 @mesh("String.remove_suffix", "(String, String) -> String")
 def remove_suffix(text: str, suffix: str) -> str:
-    """The text without `suffix` at its end, if it is there, once.
+    """Remove one occurrence of `suffix` from the end of the string, if present.
 
     Example: String.remove_suffix("a.mpl.mpl", ".mpl") == "a.mpl"
     """
@@ -372,7 +388,7 @@ def remove_suffix(text: str, suffix: str) -> str:
 
 @mesh("String.reverse", "(String) -> String")
 def reverse(text: str) -> str:
-    """The Unicode scalar values in the opposite order.
+    """Reverse the characters (Unicode scalar values) of a string.
 
     Example: String.reverse("añb") == "bña"
     """
@@ -381,7 +397,7 @@ def reverse(text: str) -> str:
 
 @mesh("String.capitalize", "(String) -> String")
 def capitalize(text: str) -> str:
-    """The first letter large, the others small.
+    """Convert the first character to upper case and the rest to lower case.
 
     Example: String.capitalize("éLAN vital") == "Élan vital"
     """
@@ -392,7 +408,7 @@ def capitalize(text: str) -> str:
 
 @mesh("String.codes", "(String) -> List<Int>")
 def codes(text: str) -> List:
-    """The Unicode numbers of the text.
+    """Return the Unicode code points of a string.
 
     Example: String.codes("Añ") == [65, 241]
     """
@@ -401,7 +417,9 @@ def codes(text: str) -> List:
 
 @mesh("String.from_codes", "(List<Int>) -> String")
 def from_codes(numbers: List) -> str:
-    """The text of these Unicode numbers. Panics at a number that no scalar value has.
+    """Create a string from Unicode code points.
+
+    Panics if a number is not a Unicode scalar value.
 
     Example: String.from_codes([65, 241]) == "Añ"
     """
@@ -409,8 +427,8 @@ def from_codes(numbers: List) -> str:
 
 
 def text_of_codes(codes: list[int]) -> str:
-    """`String.from_codes` of Python's list."""
-    # A failure would take as long as the whole of a short text.
+    """Implement `String.from_codes` for a Python list."""
+    # Check the first code, because an exception costs as much as converting a short string.
     if codes and 0 <= codes[0] < 256:
         try:
             return bytes(codes).decode("latin-1")
@@ -419,17 +437,17 @@ def text_of_codes(codes: list[int]) -> str:
     try:
         text = "".join(map(chr, codes)) if len(codes) <= PIECE else joined(chr, codes, "")
         if not text.isascii():
-            text.encode()  # Fails where there is a surrogate.
+            text.encode()  # Fails for a surrogate.
     except (ValueError, OverflowError):
         wrong = next(n for n in codes if not 0 <= n <= 0x10FFFF or 0xD800 <= n <= 0xDFFF)
-        message = f"String.from_codes: {wrong} is not the number of a Unicode scalar value"
+        message = f"String.from_codes: {wrong} is not a Unicode scalar value"
         raise Panic(message) from None
     return text
 
 
 @mesh("String.is_digit", "(String) -> Bool")
 def is_digit(text: str) -> bool:
-    """Whether there is nothing but digits from 0 to 9, and at least one.
+    """Return whether the string is not empty and contains only the digits 0 to 9.
 
     Example: String.is_digit("2024") == true
     """
@@ -438,7 +456,7 @@ def is_digit(text: str) -> bool:
 
 @mesh("String.is_alpha", "(String) -> Bool")
 def is_alpha(text: str) -> bool:
-    """Whether there is nothing but letters, of whatever script, and at least one.
+    """Return whether the string is not empty and contains only Unicode letters.
 
     Example: String.is_alpha("Ωmega") == true
     """

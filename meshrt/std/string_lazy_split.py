@@ -1,8 +1,8 @@
 """Splitting of strings into lines, words and fields.
 
-A long string is split part by part, so that other processes can run in between. The `each_`
-functions are lazy, for a loop that reads the result once (`meshc.optimize.lazy_split`): the whole
-list would take three to ten times the memory of the string.
+A long string is split in chunks, so that other processes can run in between. The `each_` functions
+are lazy, for a loop that reads the result once (`meshc.optimize.lazy_split`). The whole list would
+take three to ten times the memory of the string.
 """
 
 from __future__ import annotations
@@ -20,12 +20,12 @@ if TYPE_CHECKING:
 __mesh_preemptible__ = True
 
 LONG = 1 << 20
-"""Up to so many characters a text is cut at once, which takes a few per cent less time."""
+"""The length up to which a string is split in one call, which is a few per cent faster."""
 
 PART = 1 << 16
-"""Characters of a longer one whose pieces are made together."""
+"""The chunk size for longer strings, in characters."""
 
-_BLANKS = dict.fromkeys(map(ord, WHITE_SPACE), " ")
+_TO_SPACES = dict.fromkeys(map(ord, WHITE_SPACE), " ")
 
 
 def split_at(text: str, separator: str) -> list[str]:
@@ -46,40 +46,40 @@ def split_at_blanks(text: str) -> list[str]:
 
 
 def replace_long(text: str, old: str, new: str) -> str:
-    """Return `text.replace(old, new)`, computed part by part."""
+    """Return `text.replace(old, new)`, computed in chunks."""
     if not old:
         return new + converted(lambda part: new.join(part) + new, text) if text else new
     return new.join([new.join(pieces) for pieces in _pieces(text, old) if pieces])
 
 
 def each_piece(text: str, separator: str) -> Iterable[str]:
-    """`String.split`; the separator is not empty."""
+    """Return `String.split` lazily. The separator must not be empty."""
     if len(text) <= LONG:
         return text.split(separator)
     return chain.from_iterable(_pieces(text, separator))
 
 
 def each_line(text: str) -> Iterable[str]:
-    """`String.lines`."""
+    """Return `String.lines` lazily."""
     if len(text) <= LONG:
         return _lines(text)
     return chain.from_iterable(map(_lines, _parts(text, "\n")))
 
 
 def each_word(text: str) -> Iterable[str]:
-    """`String.words`."""
+    """Return `String.words` lazily."""
     if len(text) <= LONG:
         return _words(text)
     return chain.from_iterable(map(_words, _parts(text, WHITE_SPACE)))
 
 
 def each_behind(pieces: Iterable[str], count: int) -> Iterable[str]:
-    """`List.drop`; the count is not negative."""
+    """Apply `List.drop` lazily. The count must not be negative."""
     return islice(pieces, count, None)
 
 
 def each_but_first(pieces: Iterable[str]) -> Iterable[str]:
-    """`List.tail`, with its panic."""
+    """Apply `List.tail` lazily. Panics if `pieces` is empty."""
     left = iter(pieces)
     without_head([*islice(left, 1)])
     return left
@@ -95,7 +95,7 @@ def _lines(text: str) -> list[str]:
 def _words(text: str) -> list[str]:
     if "\x1c" in text or "\x1d" in text or "\x1e" in text or "\x1f" in text:
         # Python's `split` treats these characters as whitespace, and Mesh does not.
-        return [word for word in translated(text, _BLANKS).split(" ") if word]
+        return [word for word in translated(text, _TO_SPACES).split(" ") if word]
     return text.split()
 
 
@@ -122,7 +122,7 @@ def _pieces(text: str, separator: str) -> Iterator[list[str]]:
 
 
 def _parts(text: str, marks: str) -> Iterator[str]:
-    """Parts of a text, of which all but the last end with one of some characters."""
+    """Yield chunks of `text`, each but the last ending in one of the characters `marks`."""
     start = 0
     for stop in range(PART, len(text), PART):
         end = max(text.rfind(mark, stop - PART, stop) for mark in marks) + 1

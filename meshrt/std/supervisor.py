@@ -1,4 +1,4 @@
-"""`Supervisor`: what may be asked of a supervisor, on this or another node."""
+"""`Supervisor`: inspecting and managing the children of a local or remote supervisor."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 @mesh("Supervisor.count", "(Pid) -> Int", suspends=True, reads=True)
 def count(me: Process, supervisor: Pid) -> Generator[Any, Any, Any]:
-    """How many children of a supervisor run.
+    """Return the number of running children of a supervisor.
 
     Example: Supervisor.count(spawn(Fleet)) == 2
     """
@@ -25,7 +25,7 @@ def count(me: Process, supervisor: Pid) -> Generator[Any, Any, Any]:
 
 @mesh("Supervisor.child", "(Pid, String) -> Pid", suspends=True, reads=True)
 def child(me: Process, supervisor: Pid, name: str) -> Generator[Any, Any, Any]:
-    """The process of the child of that name; the null pid if it does not run.
+    """Return the pid of the child with this name, or the null pid if it is not running.
 
     Example: Process.alive(Supervisor.child(spawn(Fleet), "radio")) == true
     """
@@ -36,8 +36,9 @@ def child(me: Process, supervisor: Pid, name: str) -> Generator[Any, Any, Any]:
 
 @mesh("Supervisor.start_child", "(Pid) -> Pid", suspends=True)
 def start_child(me: Process, supervisor: Pid) -> Generator[Any, Any, Any]:
-    """Starts another child of a `simple_one_for_one` supervisor; the null pid if that fails, or
-    for another strategy.
+    """Start a new child of a `simple_one_for_one` supervisor and return its pid.
+
+    Returns the null pid if the child fails to start, or if the supervisor has another strategy.
 
     Example: Process.alive(Supervisor.start_child(spawn(Taxis))) == true
     """
@@ -48,8 +49,9 @@ def start_child(me: Process, supervisor: Pid) -> Generator[Any, Any, Any]:
 
 @mesh("Supervisor.stop_child", "(Pid, Pid) -> Int", suspends=True)
 def stop_child(me: Process, supervisor: Pid, child: Pid) -> Generator[Any, Any, Any]:
-    """Stops a child, which is not restarted, within its time for that: 0; or 1 if it is no
-    running child of that supervisor.
+    """Stop a child within its shutdown timeout, without restarting it.
+
+    Returns 0, or 1 if the process is not a running child of this supervisor.
 
     Example: Supervisor.stop_child(spawn(Fleet), Process.self()) == 1
     """

@@ -1,6 +1,7 @@
-"""`Test`: what the tests of a `*.test.mpl` file check with. `test_runner` runs them.
+"""`Test`: assertions for `*.test.mpl` files.
 
-An assertion that fails is recorded, with its place in the file, and the test goes on.
+A failed assertion is recorded with its source location, and the test continues. `test_runner` runs
+the tests.
 """
 
 from __future__ import annotations
@@ -25,19 +26,29 @@ __mesh_preemptible__ = True
 
 
 class Settings:
-    """How the tests of a file are run: only those with `only` in their names, or only listed; only
-    those of the numbers `chosen`, in the order of the file; those with the names `first` before the
-    others, or alone; with `strict`, what a test leaves is a failure; `snapshots` is the path of the
-    file for these, which is written with `update`; none more after a failure (`fail_fast`); each
-    for at most `timeout` milliseconds; in the order of the file, or in one that `seed` decides.
+    """Options and reporting callbacks for running one test file.
 
-    Results are printed unless it is `silent`. `terminal` says whether the line of a running test
-    may be written anew. `started` is the time from which on the file's own is counted. `begun`
-    tells whether there was a test.
-
-    `begins` gets the name of each test that is run or listed, and its line; `tested` gets
-    afterwards the name, the seconds that it took, the messages of its failures, its number and its
-    line; `ended` gets the numbers of passed tests and of failed ones when all have been run."""
+    Attributes:
+        only: Run only the tests whose names contain this string.
+        chosen: Run only the tests with these numbers, which count in file order.
+        first: Names of the tests to run before the others.
+        only_first: Run only the tests in `first`.
+        strict: Fail a test that leaks processes or leaves unread messages.
+        snapshots: Path of the snapshot file.
+        update: Write snapshots instead of comparing them.
+        listing: List the tests without running them.
+        fail_fast: Stop after the first failure.
+        timeout: Timeout of each test in milliseconds, or 0 for no timeout.
+        seed: Seed for shuffling the tests, or None for file order.
+        terminal: Whether the line of a running test can be overwritten.
+        silent: Do not print results.
+        started: Start time for measuring the duration of the file.
+        begun: Whether any test has been reached.
+        begins: Called with the name and line of each test that is run or listed.
+        tested: Called after each test with its name, duration in seconds, failure messages, number
+            and line.
+        ended: Called after all tests with the numbers of passed and failed tests.
+    """
 
     only = ""
     chosen: frozenset[int] | None = None
@@ -66,10 +77,17 @@ SETTINGS = Settings()
 
 
 class Record:
-    """A test that runs: its name, in one line as `title`, and which of the tests of the file with
-    that title it is, from 1. What has failed in it, and for each `assert_raises` under way what has
-    failed inside of that. `is_cut_short`: it has not come to its end; `has_left`: it has called
-    `exit`. `snapshots` is how many it has asked for."""
+    """The state of a running test.
+
+    Attributes:
+        title: The name on a single line.
+        occurrence: The position among the file's tests with the same title, starting at 1.
+        failures: The failure messages so far.
+        expected: For each active `assert_raises`, the failures inside it.
+        is_aborted: Whether the test was aborted before its end.
+        called_exit: Whether the test called `exit`.
+        snapshots: The number of snapshot assertions so far.
+    """
 
     def __init__(self, name: str, title: str = "", occurrence: int = 1) -> None:
         self.name = name
@@ -78,8 +96,8 @@ class Record:
         self.failures: list[str] = []
         self.expected: list[list[str]] = []
         self.torn_down: set[int] = set()
-        self.is_cut_short = False
-        self.has_left = False
+        self.is_aborted = False
+        self.called_exit = False
         self.snapshots = 0
 
 
@@ -91,7 +109,7 @@ _running: Record | None = None
 
 @mesh("Test.assert", "(Bool) -> ()")
 def check(condition: bool) -> None:
-    """Records a failure if the condition is false; the test goes on.
+    """Record a failure if the condition is false. The test continues.
 
     Example: Test.assert(1 < 2) == ()
     """
@@ -101,8 +119,9 @@ def check(condition: bool) -> None:
 
 @mesh("Test.assert_shown", "(Bool, String) -> ()")
 def check_shown(condition: bool, source: str) -> None:
-    """As `Test.assert`; the failure tells what was checked. In test files, `assert(e)` means this,
-    with the text of `e`.
+    """Assert a condition like `Test.assert`, and include `source` in the failure message.
+
+    In a test file, `assert(e)` compiles to this function with the source code of `e`.
 
     Example: Test.assert_shown(1 < 2, "1 < 2") == ()
     """
@@ -112,8 +131,10 @@ def check_shown(condition: bool, source: str) -> None:
 
 @mesh("Test.assert_eq", "(T, T) -> () where T: Eq")
 def check_equal(left: Any, right: Any) -> None:
-    """Records a failure if the values are not equal; the test goes on. The failure shows both, and
-    marks what differs in them, down to a field.
+    """Record a failure if the two values are not equal.
+
+    The message shows both values and marks their differences, down to individual fields. The test
+    continues.
 
     Example: Test.assert_eq([1, 2], List.concat([1], [2])) == ()
     """
@@ -123,7 +144,7 @@ def check_equal(left: Any, right: Any) -> None:
 
 @mesh("Test.assert_ne", "(T, T) -> () where T: Eq")
 def check_different(left: Any, right: Any) -> None:
-    """Records a failure, with the value, if both are equal; the test goes on.
+    """Record a failure that shows the value if the two values are equal. The test continues.
 
     Example: Test.assert_ne("tea", "cake") == ()
     """
@@ -133,7 +154,7 @@ def check_different(left: Any, right: Any) -> None:
 
 @mesh("Test.assert_raises", "(() -> T) -> ()")
 def check_raises(function: Callable[[], Any]) -> None:
-    """Calls the function, and records a failure unless it panics or an assertion in it fails.
+    """Call `function`, and record a failure unless it panics or an assertion in it fails.
 
     Example: Test.assert_raises(fn -> panic("no tea") end) == ()
     """
@@ -154,8 +175,7 @@ def check_raises(function: Callable[[], Any]) -> None:
 
 @mesh("Test.missed", "(String, Int) -> ()", process=True)
 def missed(pattern: str, ms: int) -> None:
-    """Records that `assert_receive` got no message that matches the pattern, and what waits in
-    the mailbox instead.
+    """Record that `assert_receive` timed out, and list the messages in the mailbox.
 
     Example: Test.assert_raises(fn -> Test.missed("Some(n)", 100) end) == ()
     """
@@ -167,8 +187,10 @@ def missed(pattern: str, ms: int) -> None:
 
 @mesh("Test.mock_actor", "((T) -> String) -> Pid", process=True)
 def mock_actor(function: Callable[[Any], str]) -> Pid:
-    """Starts an actor that calls the function with each message, until it gives `"stop"` or the
-    test ends. A panic in it fails the test.
+    """Spawn a mock actor that calls `function` with each message.
+
+    It exits when the function returns `"stop"` or the test finishes. A panic in the function fails
+    the test.
 
     Example: Process.alive(Test.mock_actor(fn _ -> "ok" end))
     """
@@ -191,16 +213,17 @@ def _mock(me: Process, function: Callable[[Any], str]) -> Generator[Any, Any, No
 
 
 def end_test(found: Any) -> NoReturn:
-    """End a test, or a part of one, where the program says `?`: with an `Err`, or with a `None`,
-    which may have left out the assertions."""
+    """Abort a test, or a part of it, because `?` found an `Err` or `None`.
+
+    `None` is a failure too, because the remaining assertions are skipped.
+    """
     check_end(found, None, of_main=False)
-    raise UnhandledErr("the test ended with `None`: a `?` found nothing", None, of_main=False)
+    raise UnhandledErr("the test returned early because `?` found `None`", None, of_main=False)
 
 
 @mesh("Test.attempt", "(() -> T) -> ()")
 def attempt(function: Callable[[], Any]) -> None:
-    """Calls the function; a panic in it, or an `Err` that it gives, is recorded, and ends nothing
-    else.
+    """Call `function`, and record a panic or an `Err` result as a failure without propagating it.
 
     Example: Test.assert_raises(fn -> Test.attempt(fn -> panic("no tea") end) end) == ()
     """
@@ -216,34 +239,35 @@ def attempt(function: Callable[[], Any]) -> None:
     except SystemExit as request:
         record_exit(request)
     except BaseException as signal:
-        # The exit signal of a process linked to the test; what ends the whole run goes on.
+        # Record an exit signal from a linked process, but propagate anything that stops the whole
+        # run.
         reason = getattr(signal, "reason", None)
         if reason is None or reason.kind in ("killed", "shutdown"):
             raise
         from meshrt.process import current
 
         current().pending = None
-        record_failed(f"the test got the exit signal {reason.text}", None, position_of(signal))
+        record_failed(f"the test received the exit signal {reason.text}", None, position_of(signal))
     if _running is not None and not _running.expected:
-        _running.is_cut_short = True
+        _running.is_aborted = True
 
 
-# ---------------------------------------------------------------- records and places
+# ---------------------------------------------------------------- recording failures
 
 
 def running() -> Record | None:
-    """The test that runs; None outside of tests."""
+    """Return the running test, or None outside a test."""
     return _running
 
 
 def begin(record: Record | None) -> None:
-    """Let failures be those of this test; None: of no test."""
+    """Set the test that failures are recorded for, or clear it with None."""
     global _running
     _running = record
 
 
 def failures_of(function: Callable[[], Any]) -> list[str]:
-    """What fails in a call of the function, with its places; nothing of it is recorded."""
+    """Call `function`, and return its failure messages instead of recording them."""
     record = _running or Record("")
     inside: list[str] = []
     record.expected.append(inside)
@@ -255,7 +279,7 @@ def failures_of(function: Callable[[], Any]) -> list[str]:
 
 
 def fail(failure: str) -> None:
-    """Record a failure that says where it is."""
+    """Record a failure whose message already includes its location."""
     record = _running
     if record is None:
         raise Panic(failure)
@@ -265,7 +289,7 @@ def fail(failure: str) -> None:
 def record_failed(
     message: str, frame: FrameType | None, place: tuple[str, int] | None = None
 ) -> None:
-    """Record a failure at the place where a frame is, or at `place`."""
+    """Record a failure at the current line of `frame`, or at `place` if `frame` is None."""
     if frame is not None:
         place = frame.f_code.co_filename, frame.f_lineno
     file, line = place or ("<unknown>", 0)
@@ -281,15 +305,15 @@ def _record_panic(failure: Exception) -> None:
 
 
 def record_exit(request: SystemExit) -> None:
-    """Record that the test has called `exit`. Outside of tests that ends the program."""
+    """Record that the test called `exit`. Outside a test, exit the program."""
     if _running is None:
         raise request
-    _running.has_left = True
+    _running.called_exit = True
     record_failed(f"the test called exit({request.code})", None, position_of(request))
 
 
 def caller() -> FrameType | None:
-    """The frame of emitted code that calls the library."""
+    """Return the innermost frame of generated code."""
     frame: FrameType | None = sys._getframe(1)
     while frame is not None and "__mesh__" not in frame.f_globals:
         frame = frame.f_back
@@ -306,5 +330,5 @@ def _both(left: object, right: object) -> str:
 
 
 def shown(value: object) -> str:
-    """A value in a failure: a String as it is."""
+    """Format a value for a failure message. A String is shown without quotes."""
     return value if isinstance(value, str) else inspect(value)

@@ -1,4 +1,4 @@
-"""`Test`, continued: properties, which hold for all values, tried with many.
+"""`Test`: property-based testing.
 
     test("reversing twice changes nothing") do
       Test.property(fn ->
@@ -7,8 +7,8 @@
       end)
     end
 
-A value is made where it is needed, by the functions `any_…`; structs and all others are made of
-these. When a try fails, the simplest values are looked for with which it still does
+A property draws random values from the `any_…` generators as it runs, and builds structs and other
+values from them. After a failure, the values are shrunk to the simplest ones that still fail
 (`meshrt.testing.shrinking`).
 """
 
@@ -28,12 +28,14 @@ if TYPE_CHECKING:
 __mesh_preemptible__ = True
 
 TRIES = 100
-"""With how many values a property is tried."""
+"""The number of trials for each property."""
 
 
-class _Try:
-    """One call of a property: what its values are made of, and the texts of these. `depth` counts
-    the values that are being made, of which only the outermost are told."""
+class _Trial:
+    """One trial of a property: its choice sequence and the generated values as strings.
+
+    `depth` counts nested generator calls, because only the outermost values are reported.
+    """
 
     def __init__(self, choices: Choices) -> None:
         self.choices = choices
@@ -41,15 +43,16 @@ class _Try:
         self.depth = 0
 
 
-_current: list[_Try] = []
+_current: list[_Trial] = []
 
 
 @mesh("Test.property", "(() -> T) -> ()")
 def holds(function: Callable[[], Any]) -> None:
-    """Calls the function 100 times, each time with other values from `Test.any_int` and the like.
-    When an assertion in it fails, or it panics, the failure is told that comes with the simplest
-    values, and these with it. The values are the same in every run of the test;
-    `meshc test --shuffle SEED` takes others.
+    """Check a property by calling `function` 100 times with random values.
+
+    The function draws its values from generators such as `Test.any_int`. If an assertion fails or
+    the function panics, the values are shrunk, and the failure is reported with the simplest ones.
+    The values are the same in every run; use `meshc test --shuffle SEED` to vary them.
 
     Example: Test.property(fn -> Test.assert(Test.any_int(1..7) < 7) end) == ()
     """
@@ -58,7 +61,7 @@ def holds(function: Callable[[], Any]) -> None:
     from meshrt.testing.shrinking import Choices, simplest
 
     def failures_with(choices: Choices) -> tuple[list[str], list[str]]:
-        this = _Try(choices)
+        this = _Trial(choices)
         _current.append(this)
         try:
             return test.failures_of(function), this.values
@@ -73,15 +76,17 @@ def holds(function: Callable[[], Any]) -> None:
         if failures_with(choices)[0]:
             made = simplest(choices.made, lambda tried: bool(failures_with(tried)[0]))
             failures, values = failures_with(Choices(made))
-            told = "".join(f"\n  with {value}" for value in values)
-            for failure in failures or ["the property fails only sometimes with the same values"]:
-                test.fail(f"{failure}{told}\n  (try {number} of {TRIES})")
+            details = "".join(f"\n  with {value}" for value in values)
+            for failure in failures or [
+                "the property is flaky: it passed on a retry with the same values"
+            ]:
+                test.fail(f"{failure}{details}\n  (try {number} of {TRIES})")
             return
 
 
-def _made(make: Callable[[Choices], Any]) -> Any:
+def _generate(make: Callable[[Choices], Any]) -> Any:
     if not _current:
-        raise Panic("this makes values for Test.property, and is called outside of one")
+        raise Panic("a `Test.any_*` generator was called outside `Test.property`")
     this = _current[-1]
     this.depth += 1
     try:
@@ -95,8 +100,9 @@ def _made(make: Callable[[Choices], Any]) -> Any:
 
 @mesh("Test.any_int", "(Range) -> Int")
 def any_int(numbers: Range) -> int:
-    """One of the numbers of the range, for `Test.property`. The nearest to 0 is the simplest.
-    Panics if there is none.
+    """Generate an Int from a range, inside `Test.property`.
+
+    It shrinks towards 0. Panics if the range is empty.
 
     Example: Test.property(fn -> Test.assert(Test.any_int(-5..6) < 6) end) == ()
     """
@@ -105,28 +111,30 @@ def any_int(numbers: Range) -> int:
     nearest = min(max(0, numbers.start), numbers.stop - 1)
 
     def make(choices: Choices) -> int:
-        # From the nearest to 0 upwards, then downwards.
+        # Small choices map upwards from the number nearest to 0, and the rest map downwards.
         above = numbers.stop - nearest
         number = choices.below(numbers.size())
         return nearest + number if number < above else nearest - 1 - (number - above)
 
-    value: int = _made(make)
+    value: int = _generate(make)
     return value
 
 
 @mesh("Test.any_bool", "() -> Bool")
 def any_bool() -> bool:
-    """`false` or `true`, for `Test.property`.
+    """Generate a Bool, inside `Test.property`. It shrinks to `false`.
 
     Example: Test.property(fn -> Test.assert(Test.any_bool() or true) end) == ()
     """
-    value: bool = _made(lambda choices: choices.below(2) == 1)
+    value: bool = _generate(lambda choices: choices.below(2) == 1)
     return value
 
 
 @mesh("Test.any_float", "() -> Float")
 def any_float() -> float:
-    """A finite number, for `Test.property`: whole ones, fractions, very large and very small ones.
+    """Generate a finite Float, inside `Test.property`.
+
+    The values include integers, fractions, and very large and very small numbers.
 
     Example: Test.property(fn -> Test.assert(Test.any_float() < 1.0 / 0.0) end) == ()
     """
@@ -136,14 +144,15 @@ def any_float() -> float:
         number = choices.below(2**20) * 2.0**-shift
         return -number if choices.below(2) else number
 
-    value: float = _made(make)
+    value: float = _generate(make)
     return value
 
 
 @mesh("Test.any_string", "() -> String")
 def any_string() -> str:
-    """A text, for `Test.property`: letters, digits and blanks, but also line ends, quotes, and
-    characters of other writings.
+    """Generate a String, inside `Test.property`.
+
+    It may contain letters, digits, spaces, newlines, quotes and non-Latin characters.
 
     Example: Test.property(fn -> Test.assert(String.length(Test.any_string()) >= 0) end) == ()
     """
@@ -157,24 +166,28 @@ def any_string() -> str:
             text += letters[choices.below(len(letters))]
         return text
 
-    value: str = _made(make)
+    value: str = _generate(make)
     return value
 
 
 @mesh("Test.any_of", "(List<T>) -> T")
 def any_of(values: List) -> Any:
-    """One of the values, for `Test.property`. The first is the simplest. Panics if there is none.
+    """Pick one of `values`, inside `Test.property`.
+
+    It shrinks towards the first value. Panics if the list is empty.
 
     Example: Test.property(fn -> Test.assert(Test.any_of(["tea", "cake"]) != "") end) == ()
     """
     if not values:
         raise Panic("Test.any_of: the list is empty")
-    return _made(lambda choices: values[choices.below(len(values))])
+    return _generate(lambda choices: values[choices.below(len(values))])
 
 
 @mesh("Test.any_list", "(() -> T) -> List<T>")
 def any_list(element: Callable[[], Any]) -> List:
-    """A list of what the function gives, for `Test.property`; the empty one is the simplest.
+    """Generate a list by calling `element` repeatedly, inside `Test.property`.
+
+    It shrinks towards the empty list.
 
     Example: Test.property(fn -> Test.assert(Test.any_list(Test.any_bool).length() >= 0) end) == ()
     """
@@ -185,5 +198,5 @@ def any_list(element: Callable[[], Any]) -> List:
             found.append(element())
         return List.adopt(found)
 
-    value: List = _made(make)
+    value: List = _generate(make)
     return value

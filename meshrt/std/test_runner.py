@@ -1,6 +1,6 @@
-"""`Test`, continued: what runs the tests of a file.
+"""`Test`: the test runner.
 
-Each test is a process of its own; when it has ended, all that it has started and left is killed.
+Each test runs in its own process. When it finishes, all processes that it leaked are killed.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ _passed = _failed = 0
 
 @mesh("Test.tearing", "(Int) -> Bool")
 def tearing(number: int) -> bool:
-    """Whether the test has yet to run the teardown of that number: true the first time.
+    """Mark the teardown with this number as run, and return whether it was still pending.
 
     Example: Test.run("tea", fn -> Test.assert(Test.tearing(0) and not Test.tearing(0)) end, 0)
         == ()
@@ -45,14 +45,17 @@ def tearing(number: int) -> bool:
 def run(
     me: Process, name: str, function: Callable[[], Any], number: int
 ) -> Generator[Any, Any, None]:
-    """Runs a test in a process of its own, as `Test.attempt` does; prints what comes of it, and
-    kills what it leaves. `exit` ends the test only, which has failed then. The number is that of
-    the test in its file: those of a `for` have the same.
+    """Run a test in its own process, print its result, and kill any processes that it leaks.
+
+    Failures are recorded as by `Test.attempt`. A call of `exit` fails the test without stopping the
+    program. `number` is the test's position in its file. Tests that a `for` loop generates share a
+    number.
 
     Example: Test.run("tea is hot", fn -> Test.assert(70 > 50) end, 0) == ()
     """
     SETTINGS.begun = True
-    # All tests come here, in the order of the file, whichever of them are run, and when.
+    # Every test reaches this point in file order, so occurrences do not depend on filtering or
+    # shuffling.
     title = " ".join(name.split())
     _called[title] = _called.get(title, 0) + 1
     record = Record(name, title, _called[title])
@@ -80,13 +83,13 @@ def _run(
     SETTINGS.begins(name, line)
     shown = escape_controls(name)
     if SETTINGS.listing:
-        _say(f"  {shown}\n")
+        _print(f"  {shown}\n")
         return
     from meshrt.process import PROCESSES, scheduler, spawn
     from meshrt.process.core.reason import KILLED
 
     if SETTINGS.terminal:
-        _say(f"  {_styled(2, 'running:')} {shown}")
+        _print(f"  {_styled(2, 'running:')} {shown}")
     before = set(PROCESSES.values())
     test.begin(record)
     begun = monotonic()
@@ -102,14 +105,14 @@ def _run(
 
     scheduler.hooks.stop = leave
     if not (yield from _wait(me, [process], SETTINGS.timeout)):
-        record.is_cut_short = True
+        record.is_aborted = True
         record.failures.append(f"timed out after {SETTINGS.timeout}ms")
     elif process.exit_reason is not None and process.exit_reason.kind != "normal":
-        record.is_cut_short = True
-        if not record.has_left:
-            record.failures.append(f"the test was ended: {process.exit_reason.text}")
-    if SETTINGS.strict and not record.is_cut_short:
-        yield from _tell_left(me, before)
+        record.is_aborted = True
+        if not record.called_exit:
+            record.failures.append(f"the test process exited: {process.exit_reason.text}")
+    if SETTINGS.strict and not record.is_aborted:
+        yield from _report_leaks(me, before)
     left = [other for other in list(PROCESSES.values()) if other not in before]
     while left:
         for other in left:
@@ -123,31 +126,30 @@ def _run(
     start = "\r  " if SETTINGS.terminal else "  "
     if not record.failures:
         _passed += 1
-        _say(f"{start}{_styled(32, '✓')} {shown}\n")
+        _print(f"{start}{_styled(32, '✓')} {shown}\n")
         return
     _failed += 1
-    _say(f"{start}{_styled(31, '✗')} {shown}\n" + _messages(record))
+    _print(f"{start}{_styled(31, '✗')} {shown}\n" + _messages(record))
 
 
 _BUSY = ("runnable", "starting", "ending", "computing")
-_PATIENCE = 0.5
-"""Seconds that processes may take to end, or to wait, after their test."""
+_SETTLE_TIMEOUT = 0.5
+"""Seconds to wait after a test for its remaining processes to exit or become idle."""
 
 
 def _attempted(me: Process, record: Record, function: Callable[[], Any]) -> None:
     test.attempt(function)
-    if SETTINGS.strict and not record.is_cut_short:
+    if SETTINGS.strict and not record.is_aborted:
         for message in me.mailbox:
-            test.fail(f"the test has not taken a message: {test.shown(message)}")
+            test.fail(f"the test left an unread message: {test.shown(message)}")
 
 
-def _tell_left(me: Process, before: set[Process]) -> Generator[Any, Any, None]:
-    """Record the processes that a test has started and that wait when it has ended, with what they
-    have not taken."""
+def _report_leaks(me: Process, before: set[Process]) -> Generator[Any, Any, None]:
+    """Record a failure for each process that a test leaked, and for its unread messages."""
     from meshrt.process import PROCESSES
     from meshrt.process.observe.process_info import position, status
 
-    end = monotonic() + _PATIENCE
+    end = monotonic() + _SETTLE_TIMEOUT
     while True:
         left = [other for other in list(PROCESSES.values()) if other not in before]
         if monotonic() > end or all(status(other) not in _BUSY for other in left):
@@ -157,14 +159,14 @@ def _tell_left(me: Process, before: set[Process]) -> Generator[Any, Any, None]:
     for other in left:
         name, file, line = position(other)
         if name:
-            test.fail(f"{file}:{line}: {name} is left over")
+            test.fail(f"{file}:{line}: {name} is still running after the test")
             for message in (*other.passed, *other.mailbox):
-                test.fail(f"{file}:{line}: {name} has not taken a message: {test.shown(message)}")
+                test.fail(f"{file}:{line}: {name} left an unread message: {test.shown(message)}")
 
 
 @mesh("Test.finish", "() -> ()", suspends=True)
 def finish(me: Process) -> Generator[Any, Any, None]:
-    """Runs the tests that wait for an order; prints how many failed and passed.
+    """Run the tests that were deferred for reordering, and print the pass and fail counts.
 
     Example: Test.finish() == ()
     """
@@ -187,19 +189,21 @@ def finish(me: Process) -> Generator[Any, Any, None]:
     seconds = f"{monotonic() - SETTINGS.started:.2f}s"
     if _failed:
         failed = _styled(31, f"{_failed} failed", bold=True)
-        _say(f"\n{failed}, {_passed} passed in {seconds}\n")
+        _print(f"\n{failed}, {_passed} passed in {seconds}\n")
     else:
-        _say(f"\n{_styled(32, str(_passed), bold=True)} passed in {seconds}\n")
+        _print(f"\n{_styled(32, str(_passed), bold=True)} passed in {seconds}\n")
     SETTINGS.ended(_passed, _failed)
 
 
 def _wait(me: Process, processes: list[Process], ms: int) -> Generator[Any, Any, bool]:
-    """Wait until all the processes have ended: True; or until so many milliseconds (0: any
-    number) have passed: False."""
+    """Wait for all `processes` to exit.
+
+    Return False if `ms` milliseconds pass first. A value of 0 disables the timeout.
+    """
     from meshrt.process import scheduler
 
     token = object()
-    # From here on the process is not pre-empted, so that no end is missed.
+    # Setting `awaiting` disables preemption, so that no exit is missed.
     me.awaiting = token
     open_ = {process for process in processes if process.alive}
     if not open_:
@@ -225,7 +229,7 @@ def _wait(me: Process, processes: list[Process], ms: int) -> Generator[Any, Any,
     return in_time
 
 
-def _say(text: str) -> None:
+def _print(text: str) -> None:
     if not SETTINGS.silent:
         print_text(text)
 

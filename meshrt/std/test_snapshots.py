@@ -1,4 +1,4 @@
-"""`Test`, continued: texts that are kept beside a test file (`meshrt.testing.snapshots`)."""
+"""`Test`: snapshot testing. `meshrt.testing.snapshots` implements the storage."""
 
 from __future__ import annotations
 
@@ -19,17 +19,18 @@ _snapshots: Snapshots | None = None
 
 @mesh("Test.assert_snapshot", "(T) -> ()")
 def check_snapshot(value: Any) -> None:
-    """Records a failure if the text of the value is not the one that is kept for this test, in a
-    file beside the test file. `meshc test --update` keeps the present texts. A String is its own
-    text.
+    """Record a failure if the value does not match the snapshot stored for this test.
+
+    Snapshots are in a file next to the test file. Run `meshc test --update` to create or update
+    them. A String is stored as is, and any other value in its debug representation.
 
     Example: Test.assert_raises(fn -> Test.assert_snapshot("tea") end) == ()
     """
     from meshrt.testing.diff import difference
-    from meshrt.testing.snapshots import laid_out, name_of
+    from meshrt.testing.snapshots import format_snapshot, name_of
 
-    snapshots = _kept()
-    text = laid_out(value)
+    snapshots = _load()
+    text = format_snapshot(value)
     record = test.running() or test.Record("")
     record.snapshots += 1
     name = name_of(record.title, record.occurrence, record.snapshots)
@@ -39,31 +40,37 @@ def check_snapshot(value: Any) -> None:
     elif known is None:
         shown = "".join(f"\n    {line}" for line in text.split("\n"))
         test.record_failed(
-            f"assert_snapshot: there is none yet; `meshc test --update` keeps{shown}", test.caller()
+            f"assert_snapshot: no snapshot yet; run `meshc test --update` to save:{shown}",
+            test.caller(),
         )
     elif known != text:
         lines = difference(known, text) or [f"- {known}", f"+ {text}"]
-        told = "".join(f"\n  {line}" for line in lines)
-        test.record_failed(f"assert_snapshot failed: - kept, + now{told}", test.caller())
+        details = "".join(f"\n  {line}" for line in lines)
+        test.record_failed(f"assert_snapshot failed: - snapshot, + actual{details}", test.caller())
 
 
 def keep(*, is_whole: bool) -> None:
-    """Write what has changed. If all tests have been run, and passed, what none has asked for is
-    forgotten."""
+    """Save the changed snapshots.
+
+    If `is_whole`, all tests ran and passed, so unused snapshots are also deleted.
+    """
     if _snapshots is None and not is_whole:
         return
     try:
-        snapshots = _kept()
+        snapshots = _load()
         if is_whole:
             snapshots.drop_others()
         snapshots.write()
     except OSError as error:
         path = test.SETTINGS.snapshots
-        raise Panic(f"snapshots cannot be kept in {path}: {error.strerror}") from None
+        raise Panic(f"cannot save snapshots to {path}: {error.strerror}") from None
 
 
-def _kept() -> Snapshots:
-    """Those of the file. Raises OSError if they cannot be read."""
+def _load() -> Snapshots:
+    """Return the test file's snapshots, loading them on first use.
+
+    Raises OSError if they cannot be read.
+    """
     from meshrt.testing.snapshots import Snapshots
 
     global _snapshots

@@ -1,4 +1,4 @@
-"""`Timer`: waiting, messages that come later, and how long something takes."""
+"""`Timer`: sleeping, delayed and periodic messages, and a monotonic clock."""
 
 from __future__ import annotations
 
@@ -15,19 +15,21 @@ if TYPE_CHECKING:
     from meshrt.process import Pid, Process
     from meshrt.process.core.timers import Timer
 
-# When the program began: what uses this module imports it at its start.
+# The start time of the program, which imports this module at startup if it uses it.
 _BEGAN = monotonic_ns()
 
-# By which a program knows its timers.
+# The source of timer IDs.
 _numbers = count(1)
 
-# Of timers whose receiver is on another node: who waits for its end.
+# For each timer with a remote receiver, the process that monitors the receiver.
 _watchers: dict[int, Process] = {}
 
 
 @mesh("Timer.sleep", "(Int) -> ()", suspends=True)
 def sleep(me: Process, ms: int) -> Generator[Any, Any, None]:
-    """Suspends the calling process for so many milliseconds; 0 or less returns at once.
+    """Suspend the calling process for `ms` milliseconds.
+
+    Returns immediately if `ms` is 0 or less.
 
     Example: Timer.sleep(1) == ()
     """
@@ -37,8 +39,9 @@ def sleep(me: Process, ms: int) -> Generator[Any, Any, None]:
 
 @mesh("Timer.send_after", "(Pid<T>, Int, T) -> ()", process=True)
 def send_after(pid: Pid, ms: int, message: object) -> None:
-    """Sends a message after so many milliseconds (a negative number counts as 0). Cannot be
-    cancelled; `Timer.start` can.
+    """Send a message after `ms` milliseconds.
+
+    A negative delay counts as 0. The timer cannot be cancelled; use `Timer.start` for that.
 
     Example: Timer.send_after(Process.self(), 1, "tea is ready") == ()
     """
@@ -53,8 +56,7 @@ def send_after(pid: Pid, ms: int, message: object) -> None:
 
 @mesh("Timer.start", "(Pid<T>, Int, T) -> Int", process=True)
 def start(pid: Pid, ms: int, message: object) -> int:
-    """Sends a message after so many milliseconds, as `Timer.send_after` does: a number by which
-    `Timer.cancel` knows the timer.
+    """Send a message after `ms` milliseconds, and return a timer ID for `Timer.cancel`.
 
     Example: Timer.cancel(Timer.start(Process.self(), 1000, "tea is ready"))
     """
@@ -70,11 +72,12 @@ def start(pid: Pid, ms: int, message: object) -> int:
 
 @mesh("Timer.send_every", "(Pid<T>, Int, T) -> Int", process=True)
 def send_every(pid: Pid, ms: int, message: object) -> int:
-    """Sends a message again and again, every so many milliseconds (at least 1), for the first time
-    after that time: a number by which `Timer.cancel` knows the timer. It ends with the receiver,
-    and keeps the program running until then.
+    """Send a message every `ms` milliseconds, and return a timer ID for `Timer.cancel`.
 
-    Example: Timer.cancel(Timer.send_every(Process.self(), 1000, "look after the tea"))
+    The interval is at least 1 ms, and the first message is sent after one interval. The timer stops
+    when the receiver exits, and keeps the program alive until then.
+
+    Example: Timer.cancel(Timer.send_every(Process.self(), 1000, "tick"))
     """
     from meshrt.process import Process, scheduler, spawn
 
@@ -85,7 +88,7 @@ def send_every(pid: Pid, ms: int, message: object) -> int:
     def tick(timer: Timer) -> None:
         if pid.maybe_alive:
             pid.send(message)
-            # A node that was held up does not send all at once what it has missed.
+            # After a stall, skip the missed ticks instead of sending them in a burst.
             due = max(timer.due, monotonic() - seconds) + seconds
             scheduler.timers.start(due, tick, pid=pid, number=number)
 
@@ -93,14 +96,14 @@ def send_every(pid: Pid, ms: int, message: object) -> int:
     if pid.__class__ is not Process:
         from meshrt.process.core.run_state import per_run
 
-        # Registered here, so that a program without processes does not import them.
+        # Imported here so that a program without processes does not load the process runtime.
         per_run(_watchers)[number] = spawn(_end_with, pid, number)
     scheduler.wake()
     return number
 
 
 def _end_with(me: Process, pid: Pid, number: int) -> Generator[Any, Any, None]:
-    """Cancel the timer when `pid`, a process of another node, has ended."""
+    """Cancel the timer when the remote process `pid` exits."""
     me.watch(pid)
     yield from me.receive()
     del _watchers[number]
@@ -109,8 +112,9 @@ def _end_with(me: Process, pid: Pid, number: int) -> Generator[Any, Any, None]:
 
 @mesh("Timer.cancel", "(Int) -> Bool", process=True)
 def cancel(number: int) -> bool:
-    """Stops the timer that `Timer.start` or `Timer.send_every` has given a number: false if it has
-    sent its message, or there is none.
+    """Cancel a timer from `Timer.start` or `Timer.send_every`.
+
+    Returns `false` if the ID is unknown or a one-shot timer has already fired.
 
     Example: not Timer.cancel(0)
     """
@@ -128,8 +132,9 @@ def cancel(number: int) -> bool:
 
 @mesh("Timer.now_ms", "() -> Int")
 def now_ms() -> int:
-    """The milliseconds since the program began: to measure with, since it never goes back. The time
-    of day is `DateTime.utc_now`.
+    """Return the milliseconds since the program started, from a monotonic clock.
+
+    Use it to measure durations. For wall-clock time, use `DateTime.utc_now`.
 
     Example: Timer.now_ms() <= Timer.now_ms()
     """
@@ -138,7 +143,7 @@ def now_ms() -> int:
 
 @mesh("Timer.now_us", "() -> Int")
 def now_us() -> int:
-    """The microseconds since the program began: to measure with, since it never goes back.
+    """Return the microseconds since the program started, from a monotonic clock.
 
     Example: Timer.now_us() <= Timer.now_us()
     """

@@ -1,6 +1,8 @@
-"""Traits: methods that the compiler knows, for values of every type. They are what
-`n.to_string()`, `x.hash()` or `a.add(b)` mean where no `impl` of the program answers, or
-where the type is a parameter."""
+"""Default implementations of the built-in traits.
+
+A call such as `n.to_string()`, `x.hash()` or `a.add(b)` uses these functions if the program has no
+matching `impl`, or if the receiver's type is a type parameter.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +28,7 @@ __mesh_preemptible__ = True
 
 @mesh("Display.to_string", "(T) -> String where T: Display")
 def to_string(value: Any) -> str:
-    """The text form, as an interpolation shows it.
+    """Convert a value to a string, as string interpolation does.
 
     Example: 5.0.to_string() == "5"
     """
@@ -35,7 +37,7 @@ def to_string(value: Any) -> str:
 
 @mesh("Debug.inspect", "(T) -> String where T: Debug")
 def inspect(value: Any) -> str:
-    """The text form for programmers: a String in quotes, a struct with its field names.
+    """Return the debug representation, which quotes a String and names a struct's fields.
 
     Example: "hi".inspect() == "\\"hi\\""
     """
@@ -44,7 +46,7 @@ def inspect(value: Any) -> str:
 
 @mesh("Hash.hash", "(T) -> Int where T: Hash")
 def hash_of(value: Any) -> int:
-    """The 64-bit FNV-1a hash.
+    """Return the 64-bit FNV-1a hash of a value.
 
     Example: 42.hash() == -55488592825689361
     """
@@ -53,7 +55,7 @@ def hash_of(value: Any) -> int:
 
 @mesh("Eq.eq", "(T, T) -> Bool where T: Eq")
 def eq(a: Any, b: Any) -> bool:
-    """`a == b`.
+    """Return `a == b`.
 
     Example: 1.eq(1) == true
     """
@@ -62,7 +64,7 @@ def eq(a: Any, b: Any) -> bool:
 
 @mesh("Ord.lt", "(T, T) -> Bool where T: Ord")
 def lt(a: Any, b: Any) -> bool:
-    """`a < b`.
+    """Return `a < b`.
 
     Example: 1.lt(2) == true
     """
@@ -71,7 +73,7 @@ def lt(a: Any, b: Any) -> bool:
 
 @mesh("Ord.compare", "(T, T) -> Ordering where T: Ord")
 def compare(a: Any, b: Any) -> Variant:
-    """`Less`, `Equal` or `Greater`.
+    """Compare two values and return `Less`, `Equal` or `Greater`.
 
     Example: 1.compare(2) == Less
     """
@@ -80,7 +82,7 @@ def compare(a: Any, b: Any) -> Variant:
 
 @mesh("Add.add", "(T, T) -> T where T: Add")
 def add(a: Any, b: Any) -> Any:
-    """`a + b`.
+    """Return `a + b`.
 
     Example: 1.add(2) == 3
     """
@@ -89,7 +91,7 @@ def add(a: Any, b: Any) -> Any:
 
 @mesh("Sub.sub", "(T, T) -> T where T: Sub")
 def sub(a: Any, b: Any) -> Any:
-    """`a - b`.
+    """Return `a - b`.
 
     Example: 1.sub(2) == -1
     """
@@ -98,7 +100,7 @@ def sub(a: Any, b: Any) -> Any:
 
 @mesh("Mul.mul", "(T, T) -> T where T: Mul")
 def mul(a: Any, b: Any) -> Any:
-    """`a * b`.
+    """Return `a * b`.
 
     Example: 3.mul(2) == 6
     """
@@ -107,7 +109,7 @@ def mul(a: Any, b: Any) -> Any:
 
 @mesh("Div.div", "(T, T) -> T where T: Div")
 def div(a: Any, b: Any) -> Any:
-    """`a / b`.
+    """Return `a / b`.
 
     Example: 7.div(2) == 3
     """
@@ -116,7 +118,7 @@ def div(a: Any, b: Any) -> Any:
 
 @mesh("Mod.mod", "(T, T) -> T where T: Mod")
 def mod(a: Any, b: Any) -> Any:
-    """`a % b`.
+    """Return `a % b`.
 
     Example: 7.mod(2) == 1
     """
@@ -125,7 +127,7 @@ def mod(a: Any, b: Any) -> Any:
 
 @mesh("Neg.neg", "(T) -> T where T: Neg")
 def neg(a: Any) -> Any:
-    """`-a`.
+    """Return `-a`.
 
     Example: 5.neg() == -5
     """
@@ -134,7 +136,7 @@ def neg(a: Any) -> Any:
 
 @mesh("Not.not", "(Bool) -> Bool")
 def not_of(a: bool) -> bool:
-    """`not a`.
+    """Return `not a`.
 
     Example: (not true) == false
     """

@@ -1,5 +1,7 @@
-"""`Tuple`: the components of tuples of every size. The checker knows the component types; the
-signatures here only say that something is taken out."""
+"""`Tuple`: access to the elements of tuples of any size.
+
+The signatures here are placeholders. The type checker infers the actual element types.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +17,7 @@ __mesh_preemptible__ = True
 
 @mesh("Tuple.first", "(Tuple) -> A")
 def first(value: tuple[Any, ...]) -> Any:
-    """Component 0.
+    """Return the first element of a tuple.
 
     Example: Tuple.first(("a", 1)) == "a"
     """
@@ -24,7 +26,7 @@ def first(value: tuple[Any, ...]) -> Any:
 
 @mesh("Tuple.second", "(Tuple) -> A")
 def second(value: tuple[Any, ...]) -> Any:
-    """Component 1.
+    """Return the second element of a tuple.
 
     Example: Tuple.second(("a", 1)) == 1
     """
@@ -33,7 +35,7 @@ def second(value: tuple[Any, ...]) -> Any:
 
 @mesh("Tuple.nth", "(Tuple, Int) -> A")
 def nth(value: tuple[Any, ...], index: int) -> Any:
-    """The component at `index`; panics when there is none.
+    """Return the element at a zero-based index. Panics if the index is out of bounds.
 
     Example: Tuple.nth((4, 5, 6), 2) == 6
     """
@@ -44,7 +46,7 @@ def nth(value: tuple[Any, ...], index: int) -> Any:
 
 @mesh("Tuple.size", "(Tuple) -> Int")
 def size(value: tuple[Any, ...]) -> int:
-    """The number of components.
+    """Return the number of elements.
 
     Example: Tuple.size((1, 2, 3)) == 3
     """

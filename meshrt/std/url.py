@@ -1,4 +1,4 @@
-"""`Url`: texts in addresses, and what an address consists of (RFC 3986)."""
+"""`Url`: URL parsing, percent-encoding and query strings (RFC 3986)."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from meshrt.std.string_lazy_split import each_piece
 from meshrt.values import Err, Map, Ok, Variant
 from meshrt.values.collections.chunked import join, translated
 
-# The coders of urllib are not used, because a process cannot be preempted in them.
+# urllib's encoders and decoders are not used, because a process cannot be preempted in them.
 __mesh_preemptible__ = True
 
 _UNRESERVED = f"{ascii_letters}{digits}-_.~"
@@ -63,7 +63,7 @@ def _unescaped(text: str) -> tuple[bytes, bool]:
 
 @mesh("Url.encode_query", "(Map<String, String>) -> String")
 def encode_query(values: Map) -> str:
-    """Names and values as the query of an address.
+    """Encode a map as a query string, percent-encoding the names and values.
 
     Example: Url.encode_query(%{"q" => "a b", "n" => "1"}) == "q=a%20b&n=1"
     """
@@ -72,8 +72,10 @@ def encode_query(values: Map) -> str:
 
 @mesh("Url.decode_query", "(String) -> Map<String, String>")
 def decode_query(text: str) -> Map:
-    """Decode a query string or the body of a form. `+` is a space, and the last value of a name
-    wins. An escape that is malformed or is not UTF-8 stays in the text, as in `100%` or `%FF`.
+    """Decode a query string or the body of a form.
+
+    `+` is a space, and the last value of a name wins. An escape that is malformed or is not UTF-8
+    stays in the text, as in `100%` or `%FF`.
 
     Example: Url.decode_query("q=a+b%26c&n=1") == %{"q" => "a b&c", "n" => "1"}
     """
@@ -97,9 +99,11 @@ def _form_text(text: str) -> str:
 
 @mesh("Url.parse", "(String) -> Result<Map<String, String>, String>")
 def parse(text: str) -> Variant:
-    """Split a URL into those of `scheme`, `user`, `password`, `host`, `port`, `path`, `query` and
-    `fragment` that it has, without decoding them. Return `Err` if it is malformed, contains a tab
-    or a line break, or has more than 4,096 characters before its path.
+    """Parse a URL into a map of its components, without decoding them.
+
+    The keys are `scheme`, `user`, `password`, `host`, `port`, `path`, `query` and `fragment`;
+    absent components are omitted. Returns `Err` if the URL is malformed, contains a tab or a line
+    break, or has more than 4,096 characters before its path.
 
     Example: Url.parse("http://localhost:80/a?b") == Ok(%{"scheme" => "http", "host" => "localhost",
         "port" => "80", "path" => "/a", "query" => "b"})

@@ -1,4 +1,7 @@
-"""`Ws`: a WebSocket server. Connections are known by numbers, in all processes of a node."""
+"""`Ws`: the WebSocket server, with rooms and broadcasts.
+
+A connection is identified by an Int that is valid in every process of the node.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +27,7 @@ _CALLBACKS = (
 
 @mesh("Ws.options", "() -> WsOptions", process=True)
 def default_options() -> Options:
-    """Returns the default options for the last argument of `Ws.serve`, `Ws.serve_tls`,
+    """Return the default options for the last argument of `Ws.serve`, `Ws.serve_tls`,
     `HTTP.ws_route` and `Ws.connect`: no binary messages, no other origins and no subprotocols.
 
     Example: "${Ws.options()}" == "#WsOptions"
@@ -36,8 +39,9 @@ def default_options() -> Options:
 
 @mesh("Ws.on_bytes", "(WsOptions, (Int, Bytes) -> B) -> WsOptions", process=True)
 def on_bytes(options: Options, callback: Callable[..., Any]) -> Options:
-    """Returns options that pass each binary message to the callback, with its connection. Without
-    such a callback, a binary message closes the connection with code 1003.
+    """Return options that pass each binary message to the callback, with its connection.
+
+    Without such a callback, a binary message closes the connection with code 1003.
 
     Example: "${Ws.on_bytes(Ws.options(), fn conn, data -> Ws.send_bytes(conn, data) end)}"
         == "#WsOptions"
@@ -47,9 +51,11 @@ def on_bytes(options: Options, callback: Callable[..., Any]) -> Options:
 
 @mesh("Ws.allow_origin", "(WsOptions, String) -> WsOptions", process=True)
 def allow_origin(options: Options, origin: str) -> Options:
-    """Returns options with which a server also accepts pages from this origin, written as
-    `scheme://host` or `scheme://host:port`. `"null"` allows local files and sandboxed pages of any
-    site, and `"*"` allows every origin. Panics if the origin is malformed.
+    """Return options with which a server also accepts pages from this origin, written as
+    `scheme://host` or `scheme://host:port`.
+
+    `"null"` allows local files and sandboxed pages of any site, and `"*"` allows every origin.
+    Panics if the origin is malformed.
 
     Example: "${Ws.allow_origin(Ws.options(), "https://app.example.com")}" == "#WsOptions"
     """
@@ -58,9 +64,10 @@ def allow_origin(options: Options, origin: str) -> Options:
 
 @mesh("Ws.protocols", "(WsOptions, List<String>) -> WsOptions", process=True)
 def protocols(options: Options, names: List) -> Options:
-    """Returns options with these subprotocols (RFC 6455, section 1.9). A client offers them, and a
-    server selects the first of its own that the client offers. Panics if a name is not an HTTP
-    token.
+    """Return options with these subprotocols (RFC 6455, section 1.9).
+
+    A client offers them, and a server selects the first of its own that the client offers. Panics
+    if a name is not an HTTP token.
 
     Example: "${Ws.protocols(Ws.options(), ["chat.v2", "chat.v1"])}" == "#WsOptions"
     """
@@ -69,7 +76,7 @@ def protocols(options: Options, names: List) -> Options:
 
 @mesh("Ws.protocol", "(Int) -> Option<String>", process=True)
 def protocol(conn: int) -> Variant:
-    """Returns the subprotocol of a connection, or `None` if it has none or is closed.
+    """Return the subprotocol of a connection, or `None` if it has none or is closed.
 
     Example: Ws.protocol(0) == None
     """
@@ -84,12 +91,14 @@ def serve(
     on_close: Callable[..., Any],
     port: int,
 ) -> None:
-    """Starts a server on a port and returns. The server keeps the program alive. Each connection
-    has a process that calls `on_connect` with the connection, `on_message` with each text message,
-    and finally `on_close`. `on_connect` may also take the request's target and headers, and then
-    rejects the client by returning 0. `on_close` may also take a code and a reason. The server
-    rejects binary messages and pages from other origins, unless options allow them. If the port
-    cannot be opened, the program exits with status 1.
+    """Start a server on a port and returns.
+
+    The server keeps the program alive. Each connection has a process that calls `on_connect` with
+    the connection, `on_message` with each text message, and finally `on_close`. `on_connect` may
+    also take the request's target and headers, and then rejects the client by returning 0.
+    `on_close` may also take a code and a reason. The server rejects binary messages and pages from
+    other origins, unless options allow them. If the port cannot be opened, the program exits with
+    status 1.
 
     Example: (if Env.args() == ["serve"] do Ws.serve(fn conn -> 1 end,
         fn conn, text -> Ws.send(conn, text) end, fn conn -> 1 end, 8080) end) == ()
@@ -105,7 +114,7 @@ def serve_with(
     port: int,
     options: Options,
 ) -> None:
-    """Starts a server like `Ws.serve`, with options from `Ws.options`.
+    """Start a server like `Ws.serve`, with options from `Ws.options`.
 
     Example: (if Env.args() == ["serve"] do Ws.serve(fn conn -> 1 end, fn conn, text -> 1 end,
         fn conn -> 1 end, 8080, Ws.options()) end) == ()
@@ -129,8 +138,9 @@ def serve_tls(
     certificate: str,
     key: str,
 ) -> None:
-    """As `Ws.serve`, encrypted. The last two are the files of the certificate chain and of its
-    private key, in PEM.
+    """Start a server like `Ws.serve`, with TLS.
+
+    `certificate` and `key` are the paths of the certificate chain and the private key, in PEM.
 
     Example: (if Env.args() == ["serve"] do Ws.serve_tls(fn conn -> 1 end,
         fn conn, text -> 1 end, fn conn -> 1 end, 443, "chain.pem", "key.pem") end) == ()
@@ -152,7 +162,7 @@ def serve_tls_with(
     key: str,
     options: Options,
 ) -> None:
-    """Starts a server like `Ws.serve_tls`, with options from `Ws.options`.
+    """Start a server like `Ws.serve_tls`, with options from `Ws.options`.
 
     Example: (if Env.args() == ["serve"] do Ws.serve_tls(fn conn -> 1 end, fn conn, text -> 1 end,
         fn conn -> 1 end, 443, "chain.pem", "key.pem", Ws.options()) end) == ()
@@ -166,10 +176,12 @@ def serve_tls_with(
 
 @mesh("Ws.send", "(Int, String) -> Int", process=True, parks=True)
 def send(conn: int, text: str) -> int:
-    """Sends a message to a connection: 0, or -1 if it has ended. Waits while the other side is
-    behind with reading.
+    """Send a text message on a connection.
 
-    Example: Ws.send(0, "anybody there?") == -1
+    Returns 0, or -1 if the connection is closed. Blocks the calling process while the connection's
+    send buffer is full (backpressure).
+
+    Example: Ws.send(0, "hello") == -1
     """
     peer = PEERS.get(conn)
     if peer is None or peer.unsent:
@@ -179,7 +191,7 @@ def send(conn: int, text: str) -> int:
 
 @mesh("Ws.send_bytes", "(Int, Bytes) -> Int", process=True, parks=True)
 def send_bytes(conn: int, data: bytes) -> int:
-    """Sends a binary message. Waits and returns like `Ws.send`.
+    """Send a binary message. Blocks and returns like `Ws.send`.
 
     Example: Ws.send_bytes(0, Bytes.from_list([137, 80])) == -1
     """
@@ -188,16 +200,16 @@ def send_bytes(conn: int, data: bytes) -> int:
 
 @mesh("Ws.send_binary", "(Int, String) -> Int", process=True, parks=True)
 def send_binary(conn: int, text: str) -> int:
-    """Sends the UTF-8 of a text as a binary message, like `Ws.send_bytes`.
+    """Send the UTF-8 bytes of a string as a binary message, like `Ws.send_bytes`.
 
-    Example: Ws.send_binary(0, "anybody there?") == -1
+    Example: Ws.send_binary(0, "hello") == -1
     """
     return say(conn, encode(text))
 
 
 @mesh("Ws.close", "(Int) -> Int", process=True)
 def close(conn: int) -> int:
-    """Ends a connection: 0, or -1 if it has ended before.
+    """Close a connection with code 1000. Returns 0, or -1 if it is already closed.
 
     Example: Ws.close(0) == -1
     """
@@ -210,8 +222,9 @@ def close(conn: int) -> int:
 
 @mesh("Ws.join", "(Int, String) -> Int", suspends=True)
 def join(me: Process, conn: int, room: str) -> Generator[Any, Any, int]:
-    """Puts a connection into a room: 0, or -1 if it has ended. It hears what is said there from
-    then on, on all connected nodes.
+    """Add a connection to a room, so that it receives the room's broadcasts from all nodes.
+
+    Returns 0, or -1 if the connection is closed.
 
     Example: Ws.join(0, "kitchen") == -1
     """
@@ -222,7 +235,7 @@ def join(me: Process, conn: int, room: str) -> Generator[Any, Any, int]:
 
 @mesh("Ws.leave", "(Int, String) -> Int", process=True)
 def leave(conn: int, room: str) -> int:
-    """Takes a connection out of a room: 0, or -1 if it has ended.
+    """Remove a connection from a room. Returns 0, or -1 if the connection is closed.
 
     Example: Ws.leave(0, "kitchen") == -1
     """
@@ -233,11 +246,12 @@ def leave(conn: int, room: str) -> int:
 
 @mesh("Ws.broadcast", "(String, String) -> Int", process=True, parks=True)
 def broadcast(room: str, text: str) -> int:
-    """Sends a message to all connections in a room, on all connected nodes: how many of this node
-    did not get it. Waits while one of them is behind with reading, but for no more than 10 seconds:
-    then that connection ends.
+    """Send a text message to every connection in a room, on all connected nodes.
 
-    Example: Ws.broadcast("an empty room", "anybody there?") == 0
+    Returns the number of local connections that did not get it. Blocks while a connection's send
+    buffer is full, and closes that connection after 10 seconds.
+
+    Example: Ws.broadcast("an empty room", "hello") == 0
     """
     from meshrt.web.websocket.rooms import broadcast
 
@@ -246,9 +260,9 @@ def broadcast(room: str, text: str) -> int:
 
 @mesh("Ws.broadcast_except", "(String, String, Int) -> Int", process=True, parks=True)
 def broadcast_except(room: str, text: str, conn: int) -> int:
-    """As `Ws.broadcast`, but for one connection.
+    """Send a text message like `Ws.broadcast`, but skip the connection `conn`.
 
-    Example: Ws.broadcast_except("an empty room", "anybody there?", 0) == 0
+    Example: Ws.broadcast_except("an empty room", "hello", 0) == 0
     """
     from meshrt.web.websocket.rooms import broadcast
 
@@ -257,7 +271,7 @@ def broadcast_except(room: str, text: str, conn: int) -> int:
 
 @mesh("Ws.broadcast_bytes", "(String, Bytes) -> Int", process=True, parks=True)
 def broadcast_bytes(room: str, data: bytes) -> int:
-    """Sends a binary message to a room. Waits and returns like `Ws.broadcast`.
+    """Send a binary message to a room. Blocks and returns like `Ws.broadcast`.
 
     Example: Ws.broadcast_bytes("an empty room", Bytes.from_list([137, 80])) == 0
     """
@@ -268,7 +282,7 @@ def broadcast_bytes(room: str, data: bytes) -> int:
 
 @mesh("Ws.broadcast_bytes_except", "(String, Bytes, Int) -> Int", process=True, parks=True)
 def broadcast_bytes_except(room: str, data: bytes, conn: int) -> int:
-    """Sends a binary message like `Ws.broadcast_bytes`, but skips one connection.
+    """Send a binary message like `Ws.broadcast_bytes`, but skip the connection `conn`.
 
     Example: Ws.broadcast_bytes_except("an empty room", Bytes.from_list([137, 80]), 0) == 0
     """

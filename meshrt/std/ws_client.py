@@ -1,5 +1,4 @@
-"""`Ws`: connections to WebSocket servers. Their numbers serve where those of a server's clients
-do."""
+"""`Ws`: the WebSocket client. Its connections work with the same functions as a server's."""
 
 from __future__ import annotations
 
@@ -24,10 +23,12 @@ if TYPE_CHECKING:
 def connect(
     me: Process, url: str, on_message: Callable[..., Any], on_close: Callable[..., Any]
 ) -> Generator[Any, Any, Variant]:
-    """Connects to a `ws://` or `wss://` URL, and returns a connection for `Ws.send`, `Ws.join` and
-    `Ws.close`. A new process calls `on_message` with each text message, and finally `on_close`,
-    which may also take a code and a reason. The open connection keeps the program alive. Errors
-    have the same prefixes as those of `Http.send`.
+    """Connect to a `ws://` or `wss://` URL, and returns a connection for `Ws.send`, `Ws.join` and
+    `Ws.close`.
+
+    A new process calls `on_message` with each text message, and finally `on_close`, which may also
+    take a code and a reason. The open connection keeps the program alive. Errors have the same
+    prefixes as those of `Http.send`.
 
     Example: Ws.connect("file.txt", fn conn, text -> 1 end, fn conn -> 1 end)
         == Err("invalid URL: file.txt")
@@ -50,8 +51,9 @@ def connect_with(
     on_close: Callable[..., Any],
     options: Options,
 ) -> Generator[Any, Any, Variant]:
-    """Connects like `Ws.connect`, with options from `Ws.options`. Allowed origins have no effect on
-    a client.
+    """Connect like `Ws.connect`, with options from `Ws.options`.
+
+    Allowed origins have no effect on a client.
 
     Example: Ws.connect("file.txt", fn conn, text -> 1 end, fn conn -> 1 end, Ws.options())
         == Err("invalid URL: file.txt")

@@ -1,5 +1,4 @@
-"""Where two values differ: both in one text, laid out over several lines, the parts that differ
-marked.
+"""Structural diff of two values, for assertion failures.
 
       Order {
         id: 7
@@ -13,7 +12,7 @@ marked.
         ]
       }
 
-Lines with `-` are of the left value, those with `+` of the right one, all others of both.
+Lines with `-` belong to the left value, lines with `+` to the right value, and all others to both.
 """
 
 from __future__ import annotations
@@ -29,11 +28,11 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
-_SHORT = 40  # The length up to which two values without names in them are compared at a glance.
-_WIDTH = 100  # Longer texts of parts are cut.
-_MOST = 100  # Of more lines the rest is counted.
-_DEPTH = 30  # What lies deeper is shown in one line.
-_ALIGNED = 500  # Of longer lists the elements are compared by their places.
+_SHORT = 40  # Values up to this length need no diff, unless they have field names or keys.
+_WIDTH = 100  # Longer values are truncated.
+_MAX_LINES = 100  # Longer diffs are truncated.
+_DEPTH = 30  # Values that are nested more deeply are shown on one line.
+_ALIGNED = 500  # Longer lists are compared by index instead of being aligned.
 
 _BRACKETS: dict[type, tuple[str, str]] = {
     List: ("[", "]"),
@@ -45,8 +44,11 @@ _BRACKETS: dict[type, tuple[str, str]] = {
 
 
 def difference(left: Any, right: Any) -> list[str]:
-    """The lines that show where two values differ; none where their two texts show it as well: they
-    are short, or have nothing in common."""
+    """Return the lines of a diff of two values.
+
+    The result is empty if a diff would not help, because the values are short or have no common
+    structure.
+    """
     if isinstance(left, str) and isinstance(right, str):
         return _of_texts(left, right)
     if not _comparable(left, right):
@@ -56,8 +58,8 @@ def difference(left: Any, right: Any) -> list[str]:
     lines: list[str] = []
     for line in _compared("", left, right, 0):
         lines.append(line)
-        if len(lines) > _MOST:
-            return [*lines[:_MOST], "  … and more"]
+        if len(lines) > _MAX_LINES:
+            return [*lines[:_MAX_LINES], "  … and more"]
     return lines
 
 
@@ -70,7 +72,7 @@ def _of_texts(left: str, right: str) -> list[str]:
 
 
 def _comparable(left: Any, right: Any) -> bool:
-    """Whether both are of one form, whose parts can be compared one by one."""
+    """Return whether both values have the same constructor and can be compared part by part."""
     cls = left.__class__
     if cls is not right.__class__ or cls in OWN_EQUALITY:
         return False
@@ -78,7 +80,7 @@ def _comparable(left: Any, right: Any) -> bool:
 
 
 def _has_names(value: Any) -> bool:
-    """Whether there are names of fields, or keys, in the text of a value."""
+    """Return whether the representation of a value contains field names or map keys."""
     waiting = [value]
     while waiting:
         value = waiting.pop()
@@ -93,7 +95,7 @@ def _has_names(value: Any) -> bool:
 
 
 def _compared(label: str, left: Any, right: Any, depth: int) -> Iterator[str]:
-    """The lines of two values, behind the name of the field that they are in."""
+    """Yield the diff of two values, prefixed with `label`, which is their field name or key."""
     indent = "  " * depth
     if equal(left, right):
         yield f"  {indent}{label}{_text(left)}"
@@ -104,7 +106,7 @@ def _compared(label: str, left: Any, right: Any, depth: int) -> Iterator[str]:
         lines = _parts(left, right, depth + 1)
         first = next(lines, None)
         if first is None:
-            # Equal parts, and yet unequal: such values are compared by something else.
+            # The values differ although no part does, so their equality depends on something else.
             yield from _differing(indent + label, left, right)
             return
         yield f"  {indent}{label}{opening}"
@@ -114,8 +116,7 @@ def _compared(label: str, left: Any, right: Any, depth: int) -> Iterator[str]:
 
 
 def brackets(value: Any) -> tuple[str, str] | None:
-    """What stands around the parts of a value in its text; None if it has none that can be told
-    apart."""
+    """Return the opening and closing delimiters of a composite value, or None for an atomic one."""
     cls: Any = value.__class__
     if cls in _BRACKETS:
         return _BRACKETS[cls] if value else None
@@ -177,8 +178,9 @@ def _elements(left: list[Any], right: list[Any], depth: int) -> Iterator[str]:
 
 
 def _aligned(left: list[Any], right: list[Any]) -> Iterator[tuple[list[Any], list[Any]]]:
-    """The stretches of two lists that belong together, so that one element more does not make all
-    behind it differ."""
+    """Yield corresponding runs of two lists, so that one insertion does not shift all later
+    items.
+    """
     if len(left) == len(right) or max(len(left), len(right)) > _ALIGNED:
         yield left, right
         return
@@ -190,13 +192,13 @@ def _aligned(left: list[Any], right: list[Any]) -> Iterator[tuple[list[Any], lis
 
 
 def _equals(texts: list[str], depth: int) -> Iterator[str]:
-    """One line for elements that are in both."""
+    """Yield one line that summarizes a run of equal elements."""
     if texts:
         yield f"  {'  ' * depth}{texts[0] if len(texts) == 1 else f'… {len(texts)} equal'}"
 
 
 def _differing(before: str, left: Any, right: Any) -> Iterator[str]:
-    """Two parts that differ as a whole."""
+    """Yield the diff of two values that are not compared part by part."""
     if not isinstance(left, str) or not isinstance(right, str):
         texts = inspect(left), inspect(right)
         if texts[0] == texts[1] and isinstance(left, bytes):
@@ -218,7 +220,7 @@ def _pair(before: str, left: str, right: str) -> Iterator[str]:
 
 
 def _pointer(left: str, right: str, before: str) -> Iterator[str]:
-    """A mark below the first character that differs."""
+    """Yield a line with a caret under the first character that differs."""
     same = _common(left, right)
     start = _start(left, right)
     # The test runner prints control characters as escapes, which are wider.
@@ -242,7 +244,7 @@ def _lines_of_texts(left: str, right: str, indent: str) -> Iterator[str]:
 
 
 def _common(left: str, right: str) -> int:
-    """How many characters two texts begin with alike."""
+    """Return the length of the common prefix of two strings."""
     for at, (x, y) in enumerate(zip(left, right, strict=False)):
         if x != y:
             return at
@@ -250,7 +252,9 @@ def _common(left: str, right: str) -> int:
 
 
 def _start(left: str, right: str) -> int:
-    """From which character on long texts are shown, so that the first difference can be seen."""
+    """Return the index from which to show two long strings so that the first difference is
+    visible.
+    """
     same = _common(left, right)
     return same - _WIDTH // 4 if same > _WIDTH // 2 and max(len(left), len(right)) > _WIDTH else 0
 

@@ -1,10 +1,9 @@
-"""Values for properties, made of choices, and the search for the simplest ones with which a
-property fails.
+"""Choice sequences and shrinking for property-based tests.
 
-All that is random about a value is a sequence of numbers, each below some limit. So there is one
-way to make any value simpler, whatever it is made of: fewer and smaller numbers. A value that the
-sequence has no numbers for gets zeros, which mean the simplest: 0, the empty list, the first of
-several.
+All randomness in a generated value comes from a sequence of bounded integers, its choices. Any
+value can therefore be shrunk in the same way, by making the sequence shorter and its numbers
+smaller. When a sequence is exhausted, the remaining choices are zero, which selects the simplest
+value: 0, the empty list, or the first alternative.
 """
 
 from __future__ import annotations
@@ -17,12 +16,14 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
-_MOST_TRIES = 2000  # For the search, which has nearly always found the simplest values long before.
+_MAX_ATTEMPTS = 2000  # Shrinking almost always converges long before this limit.
 
 
 class Choices:
-    """The numbers of one try: first those of `given`, then random ones, or zeros if there is no
-    `random`."""
+    """The choice sequence of one trial.
+
+    It replays `given`, and then draws from `random`, or returns zeros if `random` is None.
+    """
 
     def __init__(self, given: Sequence[int] = (), random: Random | None = None) -> None:
         self.given = given
@@ -30,7 +31,7 @@ class Choices:
         self.made: list[int] = []
 
     def below(self, limit: int) -> int:
-        """A number from 0 up to, and without, the limit."""
+        """Return and record the next choice, a number in `range(limit)`."""
         at = len(self.made)
         if at < len(self.given):
             number = min(self.given[at], limit - 1)
@@ -41,22 +42,27 @@ class Choices:
 
 
 def _random(random: Random, limit: int) -> int:
-    """A number below the limit; of many, half of the time one of any length, since mistakes are
-    often with small ones."""
+    """Return a random number below `limit`, biased towards small numbers.
+
+    For a large limit, half of the draws first pick a random bit length, because small numbers often
+    expose bugs.
+    """
     if limit > 16 and random.randrange(2):
         limit = min(limit, 2 << random.randrange(limit.bit_length()))
     return random.randrange(limit)
 
 
 def simplest(made: Sequence[int], fails: Callable[[Choices], bool]) -> list[int]:
-    """The simplest numbers found with which a property still fails, from those of a failure.
-    `fails` tries choices."""
+    """Shrink the failing choice sequence `made`, and return the simplest one that still fails.
+
+    `fails` runs the property with the given choices.
+    """
     best = [*made]
     tries = 0
 
     def is_better(given: list[int]) -> bool:
         nonlocal best, tries
-        if tries >= _MOST_TRIES or _size(given) >= _size(best):
+        if tries >= _MAX_ATTEMPTS or _size(given) >= _size(best):
             return False
         tries += 1
         choices = Choices(given)
@@ -77,13 +83,16 @@ def simplest(made: Sequence[int], fails: Callable[[Choices], bool]) -> list[int]
 
 
 def _size(numbers: Sequence[int]) -> tuple[int, Sequence[int]]:
-    """What makes numbers simpler: that there are fewer, then that the first are smaller."""
+    """Return the sort key for simplicity: length first, then lexicographic order."""
     return len(numbers), numbers
 
 
 def _without_parts(is_better: Callable[[list[int]], bool], best: Callable[[], list[int]]) -> None:
-    """Leave out as much as possible, first many numbers at a time. What goes before a part that was
-    left out may have said how much follows, so it is tried with one less too."""
+    """Delete runs of choices, longest first.
+
+    The choice before a deleted run may be a length, so each deletion is also tried with that choice
+    decremented.
+    """
     for length in (8, 4, 3, 2, 1):
         at = len(best()) - length
         while at >= 0:
@@ -98,7 +107,7 @@ def _without_parts(is_better: Callable[[list[int]], bool], best: Callable[[], li
 def _smaller(
     at: int, is_better: Callable[[list[int]], bool], best: Callable[[], list[int]]
 ) -> None:
-    """Make the number at a place as small as possible, by halves."""
+    """Minimize the choice at index `at` by binary search."""
 
     def with_number(number: int) -> bool:
         now = best()
@@ -114,8 +123,10 @@ def _smaller(
 
 
 def _moved(at: int, is_better: Callable[[list[int]], bool], best: Callable[[], list[int]]) -> None:
-    """Move as much as possible of the number at a place to one of the next, for what fails because
-    of a sum."""
+    """Move as much as possible of the choice at `at` to later choices.
+
+    This shrinks failures that depend on a sum.
+    """
     for other in range(at + 1, at + 9):
         if other >= len(best()):
             return

@@ -1,11 +1,10 @@
-"""Texts that tests have given before, kept in a file beside the test file, to be read and kept with
-the program.
+"""Snapshot storage: a readable file next to the test file, meant for version control.
 
     = prices > are shown
     | Tea 4.00
     | Cake 2.50
 
-Lines of the text have a bar before them, so that it can hold anything.
+Each line of a snapshot starts with `|`, so a snapshot can contain any text.
 """
 
 from __future__ import annotations
@@ -23,19 +22,22 @@ if TYPE_CHECKING:
 
 __mesh_preemptible__ = True
 
-_WIDTH = 80  # What is longer has its parts on lines of their own.
-_DEPTH = 30  # What lies deeper is written in one line.
+_WIDTH = 80  # A longer value is split over several lines.
+_DEPTH = 30  # Values that are nested more deeply are written on one line.
 
 
-# What stands behind the name of a test where that alone does not tell which snapshot it is.
-_PLACE = re.compile(r" \([0-9.]+\)\Z")
+# The suffix that distinguishes snapshots with the same test name.
+_SUFFIX = re.compile(r" \([0-9.]+\)\Z")
 
 
 class Snapshots:
-    """Those of the file at `path`, by name. `asked` says for which tests have asked."""
+    """The snapshots in the file at `path`, by name.
+
+    `asked` holds the names that tests have used.
+    """
 
     def __init__(self, path: str) -> None:
-        """Raises OSError if the file is there, but cannot be read."""
+        """Load the file if it exists. Raises OSError if it cannot be read."""
         self.path = path
         self.texts: dict[str, str] = {}
         self.asked: set[str] = set()
@@ -57,24 +59,23 @@ class Snapshots:
                 lines.append(line[2:])
 
     def text(self, name: str) -> str | None:
-        """What is kept for the snapshot that a test asks for; None if there is nothing yet."""
+        """Return the stored snapshot, or None if it does not exist yet, and mark it as used."""
         self.asked.add(name)
         return self.texts.get(name)
 
     def put(self, name: str, text: str) -> None:
-        """Keep a text, once `write` is called."""
+        """Set a snapshot in memory. `write` saves it."""
         self.is_changed = self.is_changed or self.texts.get(name) != text
         self.texts[name] = text
 
     def drop_others(self) -> None:
-        """Forget what nothing has asked for."""
+        """Delete the snapshots that no test has used."""
         for name in self.texts.keys() - self.asked:
             del self.texts[name]
             self.is_changed = True
 
     def write(self) -> None:
-        """Write the file if anything has changed, and remove it if nothing is left. Raises
-        OSError."""
+        """Save any changes, deleting the file if no snapshots remain. Raises OSError."""
         if not self.is_changed:
             return
         if not self.texts:
@@ -91,17 +92,18 @@ class Snapshots:
 
 
 def name_of(test: str, occurrence: int, number: int) -> str:
-    """The name of a snapshot: that of its test, with ` (2)` behind it for the second one there, and
-    with ` (2.1)` for the first one in the second test of that name.
+    """Return the unique name of a snapshot.
 
-    No two are called the same: a test whose own name ends like that has something behind it in any
-    case."""
+    The first snapshot has the name of its test. The second one has the suffix ` (2)`, and the first
+    one in the second test of the same name has ` (2.1)`. If a test's own name ends in such a
+    suffix, another suffix is always added.
+    """
     place = str(number) if occurrence == 1 else f"{occurrence}.{number}"
-    return test if place == "1" and not _PLACE.search(test) else f"{test} ({place})"
+    return test if place == "1" and not _SUFFIX.search(test) else f"{test} ({place})"
 
 
-def laid_out(value: Any) -> str:
-    """The text of a value, over several lines if it is long; a String as it is."""
+def format_snapshot(value: Any) -> str:
+    """Format a value for a snapshot, on several lines if it is long. A String is unchanged."""
     return value if isinstance(value, str) else "\n".join(_lines("", value, 0))
 
 

@@ -61,7 +61,7 @@ def test_properties(tmp_path: Path) -> None:
     assert "  ✓ holds\n" in out
     assert "    x.test.mpl:30: panic: division by zero\n      with 0\n" in out
     assert "panic: Test.any_int: the range is empty\n" in out
-    assert "panic: this makes values for Test.property, and is called outside of one\n" in out
+    assert "panic: a `Test.any_*` generator was called outside `Test.property`\n" in out
     assert "4 failed, 1 passed" in out
 
 

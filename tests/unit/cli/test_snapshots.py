@@ -51,7 +51,10 @@ KEPT = """= items
 def test_snapshots(tmp_path: Path) -> None:
     kept = tmp_path / "x.test.snap"
     out = output_of(tmp_path, TEXT)
-    assert "x.test.mpl:18: assert_snapshot: there is none yet; `meshc test --update` keeps\n" in out
+    assert (
+        "x.test.mpl:18: assert_snapshot: no snapshot yet; run `meshc test --update` to save:\n"
+        in out
+    )
     assert out.endswith("status 1\n")
     assert not kept.exists()
     assert output_of(tmp_path, TEXT, "--update").endswith("status 0\n")
@@ -59,7 +62,7 @@ def test_snapshots(tmp_path: Path) -> None:
     assert output_of(tmp_path, TEXT).endswith("status 0\n")
     out = output_of(tmp_path, TEXT.replace('"hot"', '"cold"').replace("Some(1)", "Some(2)"))
     assert (
-        "assert_snapshot failed: - kept, + now\n"
+        "assert_snapshot failed: - snapshot, + actual\n"
         "        [\n"
         "          Item {\n"
         '            name: "A name that is long enough for a line of its own, 1"\n'

@@ -37,9 +37,9 @@ def test_strict(tmp_path: Path) -> None:
     out = output_of(tmp_path, TEXT, "--strict")
     assert out.startswith(
         "x.test.mpl\n  ✓ clean\n"
-        "  ✗ messages\n    the test has not taken a message: 1\n"
-        "  ✗ processes\n    x.test.mpl:3: clerk is left over\n"
-        "    x.test.mpl:3: clerk has not taken a message: cake\n\n2 failed, 1 passed"
+        "  ✗ messages\n    the test left an unread message: 1\n"
+        "  ✗ processes\n    x.test.mpl:3: clerk is still running after the test\n"
+        "    x.test.mpl:3: clerk left an unread message: cake\n\n2 failed, 1 passed"
     ), out
 
 
@@ -60,7 +60,7 @@ end
     text = TEXT.partition("test(")[0] + tests
     assert output_of(tmp_path, text, "--strict").startswith(
         "x.test.mpl\n  ✗ both\n    x.test.mpl:12: assert failed: false\n"
-        "    the test has not taken a message: mail\n"
-        "    x.test.mpl:3: clerk is left over\n"
+        "    the test left an unread message: mail\n"
+        "    x.test.mpl:3: clerk is still running after the test\n"
         "  ✗ ends early\n    x.test.mpl:18: panic: here\n\n2 failed"
     )

@@ -191,7 +191,7 @@ describe("group") do
 end
 """
     output = output_of(project, text)
-    early = "error: the test ended with `None`: a `?` found nothing\n"
+    early = "error: the test returned early because `?` found `None`\n"
     assert f"  ✗ early\n    x.test.mpl:3: {early}" in output
     assert "  ✓ found\n  ✓ last value\n  ✓ in a closure\n" in output
     assert f"closed 1\n  ✗ group > torn down\n    x.test.mpl:24: {early}" in output
@@ -347,7 +347,7 @@ end
 """
     out = output_of(project, text)
     assert "swept\n  ✗ linked > fails\n" in out
-    assert "the test got the exit signal boom" in out
+    assert "the test received the exit signal boom" in out
 
 
 def test_an_exit_fails_its_test_only_and_teardown_runs(project: Path) -> None:

@@ -73,7 +73,7 @@ def test_what_is_no_gzip_file(data: bytes) -> None:
 
 def test_what_is_no_byte() -> None:
     for number in (-1, 256, 1 << 62):
-        with pytest.raises(Panic, match=f"^Bytes.from_list: {number} is no byte$"):
+        with pytest.raises(Panic, match=rf"^Bytes.from_list: {number} is not a byte \(0 to 255\)$"):
             octets.from_list(List.of(1, number))
 
 

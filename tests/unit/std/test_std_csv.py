@@ -77,8 +77,8 @@ def test_parse(text: str, rows: list[list[str]]) -> None:
     ("text", "wrong"),
     [
         ('a\n\n"b"c\n', "line 3: ',' expected after '\"'"),
-        ('a\n"b\nc\nd', "line 2: a quote is not closed"),
-        ("a\nb\rc\n", "line 2: a carriage return outside of quotes"),
+        ('a\n"b\nc\nd', "line 2: unclosed quote"),
+        ("a\nb\rc\n", "line 2: carriage return outside quotes"),
     ],
 )
 def test_what_is_no_table(text: str, wrong: str) -> None:

@@ -162,7 +162,7 @@ def test_clamp() -> None:
     assert [maths.clamp(n, 0, 10) for n in (-1, 5, 11)] == [0, 5, 10]
     assert maths.clamp(2.5, 3.0, 3.0) == 3.0
     assert math.isnan(maths.clamp(math.nan, 0.0, 1.0))
-    with pytest.raises(Panic, match=r"^Math\.clamp: 2 is above 1$"):
+    with pytest.raises(Panic, match=r"^Math\.clamp: low \(2\) is greater than high \(1\)$"):
         maths.clamp(5, 2, 1)
 
 
