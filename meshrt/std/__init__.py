@@ -1,6 +1,5 @@
 """The Mesh standard library, one file per Mesh module (`string.py` is `String`).
 
-`meshc doc` shows the first sentence of a file's docstring as the description of its Mesh module.
 Large modules span several files.
 
 Importing a file registers its functions in `meshrt.library.LIBRARY`. A compiled program imports

@@ -343,7 +343,7 @@ def _chunks(cursor: Iterator[Any], size: int) -> Iterator[List]:
 
 @mesh("Iter.iterate", "(T, (T) -> T) -> Iter<T>")
 def iterate(first: Any, function: Callable[[Any], Any]) -> Iter:
-    """Yield the infinite sequence `first`, `function(first)`, `function(function(first))`, …
+    """Yield `first`, `function(first)`, `function(function(first))` and so on, indefinitely.
 
     Cost: O(1), then O(1) for each element.
 

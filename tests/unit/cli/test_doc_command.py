@@ -23,8 +23,8 @@ def test_a_function(capsys: pytest.CaptureFixture[str]) -> None:
     assert page(capsys, "String.split") == (
         "String.split(text :: String, separator :: String) -> List<String>\n"
         "\n"
-        "  The pieces between the occurrences of `separator`, empty ones included. An\n"
-        "  empty separator stands before every scalar and at the end.\n"
+        "  Split a string at every occurrence of `separator`. The result includes empty\n"
+        "  strings. An empty separator matches before every character and at the end.\n"
         "\n"
         '  Example: String.split("a,,b", ",") == ["a", "", "b"]\n'
     )

@@ -97,5 +97,5 @@ def test_rows() -> None:
 
 @pytest.mark.parametrize("separator", ["", ",,", '"', "\n"])
 def test_what_cannot_separate(separator: str) -> None:
-    with pytest.raises(Panic, match=r"^Csv.parse: `"):
+    with pytest.raises(Panic, match=r"^Csv.parse: invalid separator `"):
         csv.parse_separated("a", separator)
