@@ -1,8 +1,8 @@
-"""The command line of meshc.
+"""The `meshc` command line.
 
-`meshc run` of a program in the cache is the one command whose own time matters: it is
-recognised here, without an argument parser, and loads nothing of the compiler. All other
-command lines, and all mistakes in one, go to `meshc.cli.arguments`.
+Start-up time matters most for `meshc run` of a cached program. This module recognizes that command
+without argparse and without importing the compiler. `meshc.cli.arguments` handles all other command
+lines, including invalid ones.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ INTERRUPTED = 130
 
 
 def main(argv: list[str] | None = None) -> int:
-    """Run the command line `argv` (default: the process's) and give the exit status."""
+    """Run the command line `argv` (default: `sys.argv[1:]`) and return the exit status."""
     arguments = sys.argv[1:] if argv is None else argv
     try:
         plain = _plain_run(arguments)
@@ -27,13 +27,13 @@ def main(argv: list[str] | None = None) -> int:
     except KeyboardInterrupt:
         return INTERRUPTED
     except OSError as failure:
-        return _unwritten(failure)
-    except Exception as defect:
-        return _internal_error(defect)
+        return _write_error(failure)
+    except Exception as error:
+        return _internal_error(error)
 
 
-def _unwritten(failure: OSError) -> int:
-    """Report that what a command has to say could not be written: the disk may be full."""
+def _write_error(failure: OSError) -> int:
+    """Report a failed write, such as a full disk. Treat any other OSError as an internal error."""
     import errno
 
     if failure.errno not in (errno.ENOSPC, errno.EDQUOT, errno.EIO, errno.EFBIG):
@@ -43,19 +43,19 @@ def _unwritten(failure: OSError) -> int:
     return Reporter().failure(failure.strerror or str(failure))
 
 
-def _internal_error(defect: Exception) -> int:
-    """Report a defect of the compiler in one line; all of it with MESH_CRASH=full."""
+def _internal_error(error: Exception) -> int:
+    """Report an internal compiler error in one line, or re-raise it if MESH_CRASH=full."""
     import os
 
     if os.environ.get("MESH_CRASH") == "full":
-        raise defect
+        raise error
     from meshc.cli.report import Reporter, internal_error_text
 
-    return Reporter().failure(internal_error_text(defect))
+    return Reporter().failure(internal_error_text(error))
 
 
 def _plain_run(arguments: list[str]) -> tuple[str, list[str], bool] | None:
-    """Path, the program's arguments and `--halt` of a simple `meshc run`."""
+    """Parse `run [--halt] PATH [-- ARGS...]` into (path, arguments, halt), or return None."""
     if not arguments or arguments[0] != "run":
         return None
     at = 1

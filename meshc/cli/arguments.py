@@ -1,5 +1,7 @@
-"""Command lines: the way to each command. What one takes stands in its module of
-`meshc.cli.options`, which is loaded when it is named."""
+"""Command dispatch.
+
+Each command defines its arguments in a module of `meshc.cli.options`, which is imported on demand.
+"""
 
 from __future__ import annotations
 
@@ -14,13 +16,15 @@ COMMANDS = (
     *("run", "check", "build", "test", "fmt", "verify", "repl", "explain", "doc", "lsp"),
     *("dap", "init", "python", "stubs", "deps", "publish", "migrate", "cluster", "observe"),
 )
-"""In the order of the help. Each module has `HELP` and `DESCRIPTION`, `add_options(parser)`, and
-`execute(options)`, which gives the exit status."""
+"""The command names, in the order of `--help`. Each has a module that defines `HELP`,
+`DESCRIPTION`, `add_options(parser)` and `execute(options)`, which returns the exit status.
+"""
 
 
 class _Version(argparse.Action):
-    """`--version`: looking the version up takes longer than a small compilation, so it is
-    done only when asked for."""
+    """The `--version` action. It looks up the version lazily, because that takes longer than
+    compiling a small program.
+    """
 
     def __call__(self, parser: argparse.ArgumentParser, *_: object) -> NoReturn:
         from importlib.metadata import PackageNotFoundError, version
@@ -34,7 +38,7 @@ class _Version(argparse.Action):
 
 
 def execute(arguments: list[str]) -> int:
-    """Parse `arguments` and run the command they name; gives the exit status."""
+    """Parse `arguments`, run the command, and return the exit status."""
     try:
         if not arguments or arguments[0] not in COMMANDS:
             return _without_command(arguments)
@@ -46,7 +50,7 @@ def execute(arguments: list[str]) -> int:
         command, parser = _command(name)
         options, unknown = parser.parse_known_args(given)
         if unknown:
-            advice = "What follows `--` is for the program: meshc run PATH -- ARGS..."
+            advice = "Pass arguments to the program after `--`: meshc run PATH -- ARGS..."
             mistake = f"unrecognized arguments: {' '.join(unknown)}"
             parser.error(mistake, advice if name == "run" else "")
         options.program_arguments = program_arguments
@@ -60,7 +64,7 @@ def execute(arguments: list[str]) -> int:
 
 
 def _command(name: str) -> tuple[Any, Parser]:
-    """The module of a command, and its parser."""
+    """Return the options module and the argument parser of a command."""
     command = import_module(f"meshc.cli.options.{name}")
     parser = Parser(prog=f"meshc {name}", description=command.DESCRIPTION)
     command.add_options(parser)
@@ -68,7 +72,7 @@ def _command(name: str) -> tuple[Any, Parser]:
 
 
 def _without_command(arguments: list[str]) -> int:
-    """What else a command line may ask for: help or the version; or it is wrong."""
+    """Handle a command line without a known command: print help, the version or a usage error."""
     parser = Parser(prog="meshc", description="Compile and run Mesh programs.")
     parser.add_argument(
         "-V", "--version", action=_Version, nargs=0, help="show the version and exit"
@@ -76,7 +80,7 @@ def _without_command(arguments: list[str]) -> int:
     commands = parser.add_subparsers(metavar="COMMAND", required=True, parser_class=Parser)
     for name in COMMANDS:
         commands.add_parser(name, help=import_module(f"meshc.cli.options.{name}").HELP)
-    topics = commands.add_parser("help", help="show the help of a command")
+    topics = commands.add_parser("help", help="show help for a command")
     topics.add_argument("topic", metavar="COMMAND", nargs="?")
     topic = parser.parse_args(arguments).topic
     if topic is None:
@@ -84,5 +88,5 @@ def _without_command(arguments: list[str]) -> int:
     elif topic in COMMANDS:
         _command(topic)[1].print_help()
     else:
-        parser.error(f"there is no command '{topic}'")
+        parser.error(f"unknown command '{topic}'")
     return 0

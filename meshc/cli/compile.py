@@ -1,4 +1,4 @@
-"""Compiling for a command: diagnostics go to the reporter, never out as exceptions."""
+"""Compilation for commands, which reports errors instead of raising them."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from meshc.discovery import Inputs, ProjectError
 def compile_or_report(
     inputs: Inputs, reporter: Reporter, disabled: frozenset[str] = frozenset()
 ) -> Program | None:
-    """The compiled program, or None after its errors have been reported."""
+    """Return the compiled program, or report its errors and return None."""
     try:
         program, warnings = compile_program(inputs, disabled)
     except CompilationFailed as failed:

@@ -1,4 +1,4 @@
-"""What the manifest of a project means for the commands that compile it."""
+"""Manifest and dependency warnings for the commands that compile a project."""
 
 from __future__ import annotations
 
@@ -12,8 +12,10 @@ if TYPE_CHECKING:
 
 
 def missing_packages(inputs: Inputs) -> list[Diagnostic]:
-    """A warning for each Python package that the project, or a package that it depends on, requires
-    and this environment lacks. Raises ProjectError for a faulty manifest."""
+    """Return a warning for each required Python package that is not installed.
+
+    The requirements of dependencies are included. Raises ProjectError for an invalid manifest.
+    """
     if inputs.manifest is None:
         return []
     manifests = {os.path.join(inputs.root, MANIFEST): inputs.manifest}
@@ -35,8 +37,7 @@ def missing_packages(inputs: Inputs) -> list[Diagnostic]:
 
 
 def manifest_warnings(inputs: Inputs) -> tuple[Diagnostic, ...]:
-    """A warning for each key of the manifest that means nothing. Raises ProjectError for a faulty
-    manifest."""
+    """Return a warning for each unknown manifest key. Raises ProjectError if it is invalid."""
     if inputs.manifest is None:
         return ()
     from meshc.manifest.schema import read
@@ -45,6 +46,6 @@ def manifest_warnings(inputs: Inputs) -> tuple[Diagnostic, ...]:
 
 
 def directory_of(inputs: Inputs) -> str:
-    """The directory that has the Python files of a program."""
+    """Return the directory that contains a program's Python files."""
     path = os.path.abspath(inputs.root)
     return path if os.path.isdir(path) else os.path.dirname(path)

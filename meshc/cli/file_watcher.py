@@ -1,4 +1,4 @@
-"""Waiting for changes of files, for the commands with `--watch`."""
+"""Polling file watcher for the `--watch` options."""
 
 from __future__ import annotations
 
@@ -9,17 +9,19 @@ from meshc import ProjectError
 from meshc.discovery import MANIFEST
 
 SECONDS = 0.3
-"""How long it takes at most until a change is seen."""
+"""The polling interval."""
 
 Stamps = dict[str, tuple[int, int]]
 
 
 def changes(root: str, before: Stamps) -> tuple[set[str], Stamps]:
-    """Wait until the files of the project in `root` are not as `before`: their absolute paths, and
-    how all are now."""
+    """Block until the files in `root` differ from `before`.
+
+    Return the absolute paths of the changed files, and the new stamps of all files.
+    """
     while (now := stamps(root)) == before:
         sleep(SECONDS)
-    # Editors write a file in steps.
+    # Debounce, because editors save a file in several steps.
     seen: Stamps = {}
     while seen != now:
         seen = now
@@ -29,8 +31,10 @@ def changes(root: str, before: Stamps) -> tuple[set[str], Stamps]:
 
 
 def stamps(root: str) -> Stamps:
-    """The time and the size of every file that the project in `root` may depend on, by its absolute
-    path; those of its packages are among them. `root` may also be one file."""
+    """Return the modification time and size of each source file and manifest, by absolute path.
+
+    `root` is a single file or a project directory, in which case its packages are included.
+    """
     found: Stamps = {}
     if os.path.isfile(root):
         _add(found, os.path.abspath(root))
@@ -58,5 +62,5 @@ def _packages(root: str) -> list[str]:
     try:
         return package_roots(root)
     except ProjectError:
-        # A command tells of that when it runs again.
+        # The command reports this error on its next run.
         return []

@@ -1,4 +1,4 @@
-"""What GitHub shows beside the lines of a change: workflow commands in what a step writes.
+"""GitHub Actions annotations: workflow commands that attach a message to a source line.
 
 https://docs.github.com/actions/reference/workflows-and-actions/workflow-commands
 """
@@ -18,32 +18,34 @@ _KINDS = {"error": "error", "warning": "warning", "hint": "notice"}
 
 
 def wants_annotations(environment: Mapping[str, str]) -> bool:
-    """Whether this runs in a step of GitHub's."""
+    """Return whether meshc is running in GitHub Actions."""
     return bool(environment.get("GITHUB_ACTIONS"))
 
 
 def annotation(path: str, line: int, message: str, kind: str = "error", **place: int | str) -> str:
-    """The command that shows a message at a line of a file. `place` may say more: `col`, `endLine`,
-    `title`."""
+    """Return the workflow command that attaches a message to a line of a file.
+
+    Keyword arguments add properties such as `col`, `endLine` and `title`.
+    """
     place = {"file": _in_repository(path), "line": line, **place}
     properties = ",".join(f"{name}={_property(str(value))}" for name, value in place.items())
     return f"::{kind} {properties}::{_data(message)}\n"
 
 
 def annotation_of(found: Diagnostic) -> str:
-    """The command that shows an error or a warning of the compiler."""
+    """Return the workflow command for a compiler diagnostic."""
     line, column = found.source.position(found.span.start)
     end_line, end_column = found.source.position(found.span.end)
     place: dict[str, int | str] = {"endLine": end_line, "title": found.code}
     if end_line == line:
-        # GitHub takes columns only within one line.
+        # GitHub accepts columns only for single-line spans.
         place |= {"col": column, "endColumn": end_column}
     message = "\n".join([found.message, *filter(None, [found.label]), *found.helps])
     return annotation(found.source.path, line, message, _KINDS[found.severity], **place)
 
 
 def _in_repository(path: str) -> str:
-    """The path as GitHub knows it, which the step may be in a folder of."""
+    """Return `path` relative to the repository root, since a step may run in a subdirectory."""
     root = os.environ.get("GITHUB_WORKSPACE")
     whole = os.path.abspath(path)
     if root and os.path.commonpath([whole, os.path.abspath(root)]) == os.path.abspath(root):

@@ -1,5 +1,4 @@
-"""What commands have in common that ask a running node: the cookie, and answers that are shown
-anew."""
+"""Shared code of the commands that query a running node: cookies, polling and output."""
 
 from __future__ import annotations
 
@@ -18,12 +17,12 @@ from meshrt.system.terminal import CLEAR_SCREEN, escape_controls, hide_passwords
 
 
 def cookie_of(options: argparse.Namespace) -> str:
-    """The cookie that a command was given, or that the environment has. Raises `NoCookie`."""
+    """Return the cookie from the command line or the environment. Raises `NoCookie`."""
     if options.cookie_file is not None:
         return read_cookie(options.cookie_file)
     cookie = options.cookie if options.cookie is not None else cookie_from(os.environ)
     if cookie is None or not cookie.strip():
-        raise NoCookie(f"no cookie: set {COOKIE} or {COOKIE_FILE}, or give --cookie-file PATH")
+        raise NoCookie(f"no cookie: set {COOKIE} or {COOKIE_FILE}, or pass --cookie-file PATH")
     return str(cookie)
 
 
@@ -33,9 +32,14 @@ def show_answers(
     ask: Callable[[str, float], str],
     every: float | None,
 ) -> int:
-    """Print what `ask(cookie, timeout)` gives, once or every so many seconds until Ctrl-C; gives
-    the exit status. `command`: who says what goes wrong. An `AdminRequestError` ends it only at the
-    first time."""
+    """Print the result of `ask(cookie, timeout)`, and return the exit status.
+
+    Args:
+        command: The command name, used as a prefix of error messages.
+        options: The parsed command line.
+        ask: Queries the node. An `AdminRequestError` is fatal only on the first query.
+        every: The polling interval in seconds, or None to query once. Ctrl-C stops polling.
+    """
     try:
         cookie = cookie_of(options)
     except NoCookie as error:
@@ -43,8 +47,8 @@ def show_answers(
     timeout = max(options.timeout_ms, 1) / 1000
     first = True
     if every is not None:
-        # An interrupt may come while Trio starts or ends, where it can be lost; there is
-        # nothing to put in order, so the first one is the end.
+        # An interrupt can be lost while Trio starts or shuts down. Nothing needs cleanup, so exit
+        # immediately on the first one.
         signal.signal(signal.SIGINT, lambda number, _frame: os._exit(128 + number))
     while True:
         try:
@@ -64,7 +68,7 @@ def show_answers(
 
 
 def json_text(answer: object, *, indent: int | None = None, sort_keys: bool = False) -> str:
-    """Return a node's answer as JSON and a newline, with the passwords in URLs hidden."""
+    """Return a node's response as JSON and a newline, with the passwords in URLs hidden."""
     return json.dumps(_redacted(answer), indent=indent, sort_keys=sort_keys) + "\n"
 
 
@@ -83,12 +87,12 @@ def _failure(command: str, text: str) -> int:
 
 
 def _written(text: str) -> bool:
-    """Print it; False when nobody reads any more."""
+    """Print `text`, and return False if the reader has closed the pipe."""
     try:
         sys.stdout.write(text)
         sys.stdout.flush()
     except BrokenPipeError:
-        # Python would fail again at exit.
+        # Prevent a second error when Python exits.
         os.dup2(os.open(os.devnull, os.O_WRONLY), 1)
         return False
     return True

@@ -1,4 +1,4 @@
-"""What the parsers of all commands have in common."""
+"""The argument parser and the options that several commands share."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ USAGE_ERROR = 2
 
 
 class Parser(argparse.ArgumentParser):
-    """Reports mistakes in the way of the other commands: `error: …`, then the usage."""
+    """An argument parser that prints `error: …`, like the commands do, followed by the usage."""
 
     def error(self, message: str, advice: str = "") -> NoReturn:
         lines = "".join(f"{safe_line(line)}\n" for line in (message, advice) if line)
@@ -20,20 +20,19 @@ class Parser(argparse.ArgumentParser):
 
 
 class UsageError(Exception):
-    """Arguments that do not go together; its text says why."""
+    """An invalid combination of arguments. The message explains the problem."""
 
 
 def add_diagnostics(parser: Parser) -> None:
-    """The options of a command that compiles."""
+    """Add `--json` and `--no-color` to a command that reports diagnostics."""
     parser.add_argument(
-        "--json", action="store_true", help="diagnostics as JSON, one object a line"
+        "--json", action="store_true", help="print diagnostics as JSON, one object per line"
     )
-    parser.add_argument("--no-color", action="store_true", help="diagnostics without colours")
+    parser.add_argument("--no-color", action="store_true", help="disable coloured output")
 
 
 def add_cookie(parser: Parser) -> None:
-    """The options of a command that asks a running node; `meshc.cli.node_client.cookie_of` reads
-    them."""
+    """Add `--cookie` and `--cookie-file`, which `meshc.cli.node_client.cookie_of` reads."""
     cookie = parser.add_mutually_exclusive_group()
     cookie.add_argument(
         "--cookie", metavar="TEXT", help="the cluster's cookie (default: $MESH_CLUSTER_COOKIE)"
@@ -41,23 +40,29 @@ def add_cookie(parser: Parser) -> None:
     cookie.add_argument(
         "--cookie-file",
         metavar="PATH",
-        help="a file with the cookie (default: $MESH_CLUSTER_COOKIE_FILE)",
+        help="read the cookie from this file (default: $MESH_CLUSTER_COOKIE_FILE)",
     )
 
 
 def add_timeout(parser: Parser) -> None:
-    """How long such a command waits for an answer."""
+    """Add `--timeout-ms` to a command that queries a node."""
     parser.add_argument(
-        "--timeout-ms", type=int, default=5000, metavar="N", help="how long to wait (5000)"
+        "--timeout-ms",
+        type=int,
+        default=5000,
+        metavar="N",
+        help="request timeout in milliseconds (default: 5000)",
     )
 
 
-def whole_number(wanted: str, most: int = 10**9 - 1) -> Callable[[str], int]:
-    """The type of an option that takes a number from 1 to `most`; `wanted` says what it is in
-    errors."""
+def whole_number(wanted: str, maximum: int = 10**9 - 1) -> Callable[[str], int]:
+    """Return an argparse type for integers from 1 to `maximum`.
+
+    `wanted` describes the expected value in error messages.
+    """
 
     def convert(text: str) -> int:
-        if not text.isascii() or not text.isdigit() or not 0 < int(text) <= most:
+        if not text.isascii() or not text.isdigit() or not 0 < int(text) <= maximum:
             raise argparse.ArgumentTypeError(f"not {wanted}: '{text}'")
         return int(text)
 
@@ -65,12 +70,12 @@ def whole_number(wanted: str, most: int = 10**9 - 1) -> Callable[[str], int]:
 
 
 def add_jobs(parser: Parser) -> None:
-    """How many test files are run at a time."""
+    """Add `-j`, the number of test files to run in parallel."""
     parser.add_argument(
         "-j",
         dest="jobs",
         type=whole_number("a number of files", 1000),
         default=1,
         metavar="N",
-        help="how many test files are run at a time (1)",
+        help="run N test files in parallel (default: 1)",
     )

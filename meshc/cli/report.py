@@ -1,4 +1,4 @@
-"""What a command says on standard error: diagnostics, status lines, the final failure."""
+"""Command output on standard error: diagnostics, status lines and the final error."""
 
 from __future__ import annotations
 
@@ -17,9 +17,13 @@ FAILURE_CODE = "C0001"
 
 
 class Reporter:
-    """Writes in one of two forms: text for people, or one JSON object a line (`json`),
-    where nothing but objects is written. `no_color` switches colours off. What it `annotates` is
-    also shown by GitHub at its line."""
+    """Writer of diagnostics and status messages.
+
+    Args:
+        json: Write only JSON objects, one per line, instead of human-readable text.
+        no_color: Disable colours.
+        annotates: Also write GitHub Actions annotations.
+    """
 
     def __init__(
         self, *, json: bool = False, no_color: bool = False, annotates: bool = False
@@ -31,7 +35,7 @@ class Reporter:
         self.color = not json and not no_color and wants_colour(os.environ, self.terminal)
 
     def diagnostics(self, found: Iterable[Diagnostic]) -> None:
-        """Show diagnostics, each once."""
+        """Print diagnostics, skipping duplicates."""
         for diagnostic in found:
             from meshc.diagnostics import render, render_json
 
@@ -46,15 +50,14 @@ class Reporter:
                 _write(annotation_of(diagnostic))
 
     def annotate(self, path: str, line: int, message: str) -> None:
-        """Let GitHub show what is wrong at a line, which has been told otherwise; does nothing
-        elsewhere."""
+        """Write a GitHub annotation for an already reported problem, if annotations are on."""
         if self.annotates:
             from meshc.cli.github_annotations import annotation
 
             _write(annotation(path, line, message))
 
     def stored_warnings(self, texts: tuple[str, str]) -> None:
-        """Show rendered warnings, given without and with colour."""
+        """Print cached warnings. `texts` holds their uncoloured and coloured renderings."""
         _write(texts[self.color])
 
     def failure(self, message: str, found: Iterable[Diagnostic] = ()) -> int:
@@ -77,12 +80,14 @@ class Reporter:
             _write(escape_controls(line) + "\n")
         else:
             if found and self.terminal:
-                _write(f"`meshc explain {found[0].code}` tells more about such an error.\n")
+                _write(f"Run `meshc explain {found[0].code}` for more information.\n")
             _write(f"error: {safe_line(message)}\n")
         return 1
 
     def refusal(self, error: ProjectError) -> int:
-        """Show why a project cannot be compiled, and where its manifest says so. Gives 1."""
+        """Report a project error, with its manifest diagnostics if any. Return the exit status
+        1.
+        """
         from meshc.manifest.schema import ManifestError
 
         found = error.diagnostics if isinstance(error, ManifestError) else ()
@@ -95,8 +100,11 @@ class Reporter:
 
 
 def wants_colour(environment: Mapping[str, str], terminal: bool) -> bool:
-    """Whether to use colours: MESH_COLOR=always|never decides, then NO_COLOR and
-    FORCE_COLOR when they are not empty, then whether the output is a terminal."""
+    """Return whether to use colours.
+
+    In order of precedence: MESH_COLOR=always|never, a non-empty NO_COLOR, a non-empty FORCE_COLOR,
+    and whether the output is a terminal.
+    """
     choice = environment.get("MESH_COLOR")
     if choice in ("always", "never"):
         return choice == "always"
@@ -116,7 +124,7 @@ def _is_terminal() -> bool:
 
 def _write(text: str) -> None:
     try:
-        # Text that the terminal's encoding lacks is shown as escapes, not as an exception.
+        # Escape characters that the terminal cannot encode, instead of raising an exception.
         binary = getattr(sys.stderr, "buffer", None)
         if binary is None:
             sys.stderr.write(text)
@@ -125,15 +133,15 @@ def _write(text: str) -> None:
             binary.write(text.encode(sys.stderr.encoding or "utf-8", "backslashreplace"))
         sys.stderr.flush()
     except (OSError, ValueError, AttributeError):
-        # Nobody reads it; the exit status still tells.
+        # Standard error is closed. The exit status still reports the result.
         return
 
 
-def internal_error_text(defect: Exception) -> str:
+def internal_error_text(error: Exception) -> str:
     """Describe a crash of the compiler in one line, including the notes of the exception."""
     advice = [
         "this is a bug in Mesh, please report it",
-        *getattr(defect, "__notes__", ()),
+        *getattr(error, "__notes__", ()),
         "MESH_CRASH=full shows the traceback",
     ]
-    return f"internal compiler error: {type(defect).__name__}: {defect} ({'; '.join(advice)})"
+    return f"internal compiler error: {type(error).__name__}: {error} ({'; '.join(advice)})"

@@ -1,4 +1,4 @@
-"""`meshc build`: one runnable file and the modules it consists of."""
+"""`meshc build`: compile a program to an executable file and `.pyc` modules."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def build(options: argparse.Namespace, disabled: frozenset[str]) -> int:
     """Build a program without the optimizer passes in `disabled`, and return the exit status."""
     reporter = Reporter(json=options.json, no_color=options.no_color)
     if options.target is not None:
-        reporter.status("warning: --target is ignored: byte code runs on any machine")
+        reporter.status("warning: --target is ignored: bytecode runs on any machine")
     if options.emit_llvm:
         reporter.status("warning: --emit-llvm is ignored: try --emit python")
     try:

@@ -1,7 +1,6 @@
-"""`meshc check`: a workspace that is asked once.
+"""`meshc check`: report the diagnostics of a program without generating code.
 
-That a program has nothing wrong is kept as compiled programs are, by the hash of all that it
-depends on.
+A check without diagnostics is recorded in the build cache, keyed by the hash of all inputs.
 """
 
 from __future__ import annotations
@@ -21,9 +20,16 @@ def check(
     hints: bool = False,
     python: bool = False,
 ) -> int:
-    """Report everything that is wrong with a program, or with a module of a project; the exit
-    status. Unless it is said, only a module needs no `main`. With `hints` also what nothing uses;
-    with `python` also what Python says of the declarations of its code."""
+    """Report the diagnostics of a program or a single module, and return the exit status.
+
+    Args:
+        inputs: The source files and the manifest.
+        reporter: Receives the diagnostics.
+        needs_main: Whether a missing `main` is an error. By default it is, except in a module of a
+            project. A library never needs one.
+        hints: Also report unused names, unhandled messages and call deadlocks.
+        python: Also compare declarations of Python code with the actual signatures.
+    """
     if needs_main is None:
         needs_main = not is_module(inputs.root)
     if _is_library(inputs):
@@ -52,7 +58,9 @@ def check(
 
 
 def _is_library(inputs: Inputs) -> bool:
-    """Whether a project has modules for others only, and no program."""
+    """Return whether the project is a library: it has a manifest and modules, but no entry
+    point.
+    """
     manifest = inputs.manifest
     return (
         manifest is not None
@@ -63,8 +71,10 @@ def _is_library(inputs: Inputs) -> bool:
 
 
 def watch(path: str, *, no_color: bool = False, hints: bool = False, python: bool = False) -> int:
-    """Check the program at `path` now, and after each change of its files, until an interrupt.
-    Gives 1 if there is nothing at the path."""
+    """Check the program at `path` now and after every file change, until interrupted.
+
+    Return 1 if the path does not exist.
+    """
     import gc
     import os
 
@@ -82,10 +92,12 @@ def watch(path: str, *, no_color: bool = False, hints: bool = False, python: boo
             status = check(discover(path), reporter, hints=hints, python=python)
         except ProjectError as error:
             status = reporter.refusal(error)
-        # Checking leaves circles, and switches the collector off.
+        # A check creates reference cycles and disables the garbage collector.
         gc.collect()
         reporter.status("")
-        reporter.status(f"{'' if status else 'No errors. '}Waiting for changes; Ctrl-C ends.")
+        reporter.status(
+            f"{'' if status else 'No errors. '}Waiting for changes; press Ctrl-C to stop."
+        )
         changed, now = changes(root, now)
         reporter = Reporter(no_color=no_color)
         reporter.status("")
@@ -95,15 +107,15 @@ def watch(path: str, *, no_color: bool = False, hints: bool = False, python: boo
 def _findings(
     inputs: Inputs, needs_main: bool, hints: bool, python: bool
 ) -> tuple[list[Diagnostic], str | None]:
-    """What is wrong with the files of a program, and with the program."""
+    """Return the diagnostics of all files, and a project-level error message or None."""
     import gc
 
-    # Trees would make it walk the same live objects again and again.
+    # The garbage collector would repeatedly traverse the ASTs, which all stay alive.
     gc.disable()
     from meshc.tools.ide.workspace import Workspace
 
     found = [*manifest_warnings(inputs)]
-    workspace = Workspace(inputs, keeps=False)
+    workspace = Workspace(inputs, incremental=False)
     analyses = workspace.analyses()
     if workspace.problem is not None:
         return [], workspace.problem

@@ -1,4 +1,4 @@
-"""`meshc cluster`: what a running node says of itself and its peers, and of clustered work."""
+"""`meshc cluster`: show the status of a running node, its peers and its clustered work."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from meshrt.node.wire.peer_log import printable
 
 
 def cluster(options: argparse.Namespace) -> int:
-    """Run the command; gives its exit status. With `--watch` until it is interrupted."""
+    """Run the command and return the exit status. With `--watch`, repeat until interrupted."""
     return show_answers("cluster", options, partial(_answer, options), options.watch)
 
 
@@ -35,7 +35,7 @@ def _json(found: dict[str, Any], options: argparse.Namespace) -> str:
 
 
 def as_json(target: str, status: dict[str, Any]) -> dict[str, Any]:
-    """The status as `--json` prints it."""
+    """Convert a node's status to the structure that `--json` prints."""
     peers = _peers(status)
     return {
         "target": target,
@@ -53,7 +53,7 @@ def as_json(target: str, status: dict[str, Any]) -> dict[str, Any]:
 
 
 def as_text(target: str, status: dict[str, Any]) -> str:
-    """The status as people read it."""
+    """Format a node's status as human-readable text."""
     peers = _peers(status)
     lines = [f"target: {target}", f"local_node: {status['name']}"]
     lines.append(f"up: {_duration(status['uptime_ms'])}, creation {status['creation']}")
@@ -71,8 +71,8 @@ def as_text(target: str, status: dict[str, Any]) -> str:
         lines.append(f"  … {left_out} more")
     lines.append(f"processes: {status['processes']}, {status['runnable']} runnable")
     if status["strangers"]:
-        lines.append(f"strangers: {status['strangers']}")
-    # Global names are any text: none of it is for the terminal to obey, or begins a line.
+        lines.append(f"unauthenticated connections: {status['strangers']}")
+    # Global names are arbitrary strings, so escape control characters and newlines.
     return "".join(f"{printable(line)}\n" for line in lines)
 
 
@@ -86,7 +86,7 @@ def _listing(title: str, items: list[str]) -> list[str]:
 
 def _sessions(sessions: list[dict[str, Any]]) -> list[tuple[str, ...]]:
     rows: list[tuple[str, ...]] = [
-        ("node", "state", "age", "received", "sent", "queue", "round trip", "silent")
+        ("node", "state", "age", "received", "sent", "queue", "round trip", "last heard")
     ]
     for session in sorted(sessions, key=lambda session: str(session["name"])):
         trip = session["round_trip_us"]
@@ -98,7 +98,7 @@ def _sessions(sessions: list[dict[str, Any]]) -> list[tuple[str, ...]]:
                 _size(session["received_bytes"]),
                 _size(session["sent_bytes"]),
                 _size(session["queued_bytes"]),
-                "no answer" if trip is None else f"{trip / 1000:.2f} ms",
+                "no reply" if trip is None else f"{trip / 1000:.2f} ms",
                 _duration(session["silent_ms"]),
             )
         )

@@ -1,4 +1,4 @@
-"""`meshc cluster continuity` and `diagnostics`: what a running node says of clustered work."""
+"""`meshc cluster continuity` and `diagnostics`: query a running node about clustered work."""
 
 from __future__ import annotations
 
@@ -8,12 +8,15 @@ from meshrt.node.admin_client import AdminRequestError, ask_about
 from meshrt.node.wire.peer_log import printable
 
 LIMIT = 100
-"""How many entries are shown unless somebody asks for more."""
+"""The default of `--limit`."""
 
 
 def ask(subject: str, key: str, limit: int, target: str, cookie: str, timeout: float) -> Any:
-    """The answer to a question about clustered work, as `--json` prints it. Raises
-    `AdminRequestError`."""
+    """Query a node and return its response in the structure that `--json` prints.
+
+    Raises:
+        AdminRequestError: The request failed, or the node has no record of `key`.
+    """
     found = ask_about(subject, key, limit, target, cookie, timeout)
     if key and found["record"] is None:
         raise AdminRequestError(f"{target} has no record of {key}")
@@ -21,7 +24,7 @@ def ask(subject: str, key: str, limit: int, target: str, cookie: str, timeout: f
 
 
 def as_text(found: dict[str, Any]) -> str:
-    """The answer as people read it."""
+    """Format a response as human-readable text."""
     if "record" in found:
         lines = [f"{name}: {_text(value)}" for name, value in found["record"].items()]
         return _joined([f"target: {found['target']}", *lines])
@@ -42,5 +45,5 @@ def _text(value: Any) -> str:
 
 
 def _joined(lines: list[str]) -> str:
-    # Keys are any text: none of it is for the terminal to obey, or begins a line.
+    # Keys are arbitrary strings, so escape control characters and newlines.
     return "".join(f"{printable(line)}\n" for line in lines)

@@ -1,4 +1,4 @@
-"""`meshc dap`: the debug adapter, which is that of debugpy, with the Python that meshc runs on."""
+"""`meshc dap`: run debugpy's debug adapter in the interpreter that runs meshc."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ MISSING = "Debugging needs debugpy: pip install 'mesh-lang-py[debug]'"
 
 
 def dap() -> int:
-    """Serve an editor until it leaves; gives 1 if there is no debugpy."""
+    """Run the debug adapter until the editor disconnects. Return 1 if debugpy is not installed."""
     if find_spec("debugpy") is None:
         return _refuse()
     from runpy import run_module
@@ -20,7 +20,7 @@ def dap() -> int:
 
 
 def _refuse() -> int:
-    """Editors show the answer to their first request, and not what is on standard error."""
+    """Reject the first request with an error response, because editors do not display stderr."""
     import json
 
     sys.stderr.write(f"error: {MISSING}\n")

@@ -1,4 +1,4 @@
-"""`meshc deps`: fetches the packages that a project depends on, of Mesh and of Python."""
+"""`meshc deps`: install the Mesh and Python dependencies of a project."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def install(directory: str, *, update: bool = False, registry: str | None = None
         manifest = manifest_in(directory)
         if manifest is None:
             return reporter.failure(
-                f"there is no {MANIFEST} in '{directory}'; `meshc init NAME` begins a project"
+                f"no {MANIFEST} found in '{directory}'; create a project with `meshc init NAME`"
             )
         reporter.diagnostics(manifest.warnings)
         packages = _Packages(directory, update, registry or os.environ.get(SETTING), reporter)
@@ -65,7 +65,12 @@ def install(directory: str, *, update: bool = False, registry: str | None = None
 
 
 class _Packages:
-    """Those of one project: `found` are locked at the end, `changed` whether anything is new."""
+    """Installer for the Mesh packages of one project.
+
+    Attributes:
+        found: The resolved packages, which `lock` writes to the lock file.
+        changed: Whether an installed package or the lock file has changed.
+    """
 
     def __init__(self, root: str, update: bool, registry: str | None, reporter: Reporter) -> None:
         self.root = root
@@ -119,7 +124,7 @@ class _Packages:
         self.reporter.status(f"  Fetching {name} {version}{origin}")
         locked = fetch_release(wish, self.root, directory, known, self.registry)
         self.changed = True
-        # Modules of two versions would be in each other's way.
+        # Remove other versions of the package, because their modules would conflict.
         beside = os.path.dirname(directory)
         for other in os.listdir(beside):
             path = os.path.join(beside, other)
@@ -131,7 +136,7 @@ class _Packages:
     def _restored(self, name: str, had_changed: bool | None) -> bool:
         """Report the result of restoring a package, and return whether the package is installed."""
         if had_changed:
-            self.reporter.status(f"  Restoring {name}, which is not as it was fetched")
+            self.reporter.status(f"  Restoring {name}, which was modified locally")
             self.changed = True
         return had_changed is not None
 
@@ -154,7 +159,7 @@ class _Packages:
             if not is_used and os.path.isdir(directory):
                 _remove(directory)
                 if name not in needed:
-                    self.reporter.status(f"  Removed {name}, which nothing needs any more")
+                    self.reporter.status(f"  Removed {name}, which is no longer needed")
 
     def lock(self) -> None:
         """Write `mesh.lock` if its content changes. Raises ProjectError and OSError."""
@@ -167,7 +172,7 @@ class _Packages:
 
 
 def _remove(directory: str) -> None:
-    """Remove a package, and the archive that it came in."""
+    """Remove a package and its downloaded archive."""
     shutil.rmtree(directory)
     with suppress(FileNotFoundError):
         os.remove(directory + ARCHIVE)

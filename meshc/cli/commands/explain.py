@@ -1,4 +1,4 @@
-"""`meshc explain`: the page of a code, or the list of all codes."""
+"""`meshc explain`: explain a diagnostic code, or list all codes."""
 
 from __future__ import annotations
 
@@ -10,8 +10,10 @@ from meshc.diagnostics import catalogue
 
 
 def explain(code: str | None, *, no_color: bool = False) -> int:
-    """Print the page of `code` to standard output, or all codes when it is None. Gives the
-    exit status: 1 when there is no such code."""
+    """Print the explanation of `code`, or list all codes if it is None.
+
+    Return the exit status, which is 1 for an unknown code.
+    """
     if code is None:
         return print_page(catalogue.listing())
     found = catalogue.find(code)
@@ -19,20 +21,20 @@ def explain(code: str | None, *, no_color: bool = False) -> int:
         near = catalogue.nearest(code)
         advice = f"did you mean `{near}`? " if near else ""
         return Reporter(no_color=no_color).failure(
-            f"there is no code '{code}'; {advice}`meshc explain` lists all codes"
+            f"unknown code '{code}'; {advice}`meshc explain` lists all codes"
         )
     color = not no_color and wants_colour(os.environ, sys.stdout.isatty())
     return print_page(catalogue.for_terminal(catalogue.page(found), color))
 
 
 def print_page(text: str) -> int:
-    """Print a text to standard output, perhaps for a pager. Gives the exit status 0."""
+    """Print `text` to standard output, which may be a pager, and return the exit status 0."""
     encoding = sys.stdout.encoding or "utf-8"
     try:
-        # What the terminal's encoding lacks is replaced: a page stays readable without it.
+        # Replace characters that the terminal cannot encode. The page is readable without them.
         sys.stdout.write(text.encode(encoding, "replace").decode(encoding))
         sys.stdout.flush()
     except BrokenPipeError:
-        # The reader, a pager or `head`, has seen enough. Python would fail again at exit.
+        # The pager or `head` has closed the pipe. Prevent a second error when Python exits.
         os.dup2(os.open(os.devnull, os.O_WRONLY), 1)
     return 0

@@ -1,4 +1,4 @@
-"""`meshc fmt`: programs in the one standard form."""
+"""`meshc fmt`: format source files."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ from meshc.discovery import TEST_SUFFIX, ProjectError, project_root
 from meshrt.system.terminal import ERASE_TO_END_OF_LINE, escape_controls, escape_lines
 
 STDIN = "-"
-_PATIENCE = 1.0
-"""After so many seconds a terminal shows how far the work is."""
+_PROGRESS_DELAY = 1.0
+"""The number of seconds before a progress counter appears on a terminal."""
 
 
 class Options(NamedTuple):
-    """What the command line asks for besides paths."""
+    """The command-line options of `meshc fmt`."""
 
     check: bool = False
     diff: bool = False
@@ -32,7 +32,7 @@ class Options(NamedTuple):
 
 
 def format_paths(paths: Sequence[str], options: Options, reporter: Reporter | None = None) -> int:
-    """Format files, those of directories, or standard input (`["-"]`); the exit status."""
+    """Format files, directories or standard input (`["-"]`), and return the exit status."""
     run = _Run(options, reporter or Reporter(no_color=options.no_color))
     try:
         if STDIN in paths:
@@ -66,21 +66,21 @@ def files_at(path: str) -> list[str]:
 
 
 class _Run:
-    """One run of the command and what it has found."""
+    """One invocation of `meshc fmt`, with its counts of changed and invalid files."""
 
     def __init__(self, options: Options, reporter: Reporter) -> None:
         self.options = options
         self.reporter = reporter
         self.texts = FormattedTexts(f"{options.width} {options.indent}")
-        self.only_looks = options.check or options.diff
+        self.dry_run = options.check or options.diff
         self.changed = 0
         self.broken = 0
 
     def formatted(self, shown: str, data: bytes) -> bytes | None:
-        """The text of a file as it should be, or None after its errors have been told."""
+        """Return the formatted source of a file, or report its errors and return None."""
         if data in self.texts:
             return data
-        # What is made here is freed without it, and the trees of files cost it much time.
+        # Reference counting frees everything allocated here, and traversing ASTs is slow.
         gc.disable()
         from meshc.source import SourceError, decode_source
         from meshc.syntax import parse
@@ -103,60 +103,63 @@ class _Run:
         return result
 
     def files(self, files: Sequence[str]) -> None:
-        """Format files, or tell what would change. Raises ProjectError for one that cannot be read
-        or written; those before it stay formatted."""
+        """Format files, or only report the changes with `--check` or `--diff`.
+
+        Raises:
+            ProjectError: A file cannot be read or written. Earlier files stay formatted.
+        """
         begin = monotonic()
         for number, path in enumerate(files):
-            if self.reporter.terminal and monotonic() - begin > _PATIENCE:
-                # What is written next stands in its place.
+            if self.reporter.terminal and monotonic() - begin > _PROGRESS_DELAY:
+                # The next output overwrites this line.
                 _show(f"{number} of {len(files)} files{ERASE_TO_END_OF_LINE}\r")
             data = _read(path)
             new = self.formatted(path, data)
             if new is not None and new != data:
-                self.tell(path, data, new)
-                if not self.only_looks:
+                self.report_change(path, data, new)
+                if not self.dry_run:
                     _write(path, new)
         if self.reporter.terminal:
             _show(ERASE_TO_END_OF_LINE)
 
-    def tell(self, path: str, data: bytes, new: bytes) -> None:
-        """Count a text that changes, and show what was asked for."""
+    def report_change(self, path: str, data: bytes, new: bytes) -> None:
+        """Count a changed file, and print the output of `--diff` and `--check` for it."""
         self.changed += 1
         if self.options.diff:
             print_difference(path, data, new)
         if self.options.check:
             self.reporter.status(f"  would reformat: {path}")
-            message = "this is not the standard form, which `meshc fmt` gives it"
+            message = "this file is not formatted; run `meshc fmt`"
             self.reporter.annotate(path, _first_difference(data, new), message)
 
     def standard_input(self) -> int:
-        """Format standard input to standard output; the exit status."""
+        """Format standard input to standard output, and return the exit status."""
         data = sys.stdin.buffer.read()
         new = self.formatted(_name_of(data), data)
         self.texts.save()
         if new is not None and new != data:
-            self.tell(_STDIN, data, new)
-        if new is None or self.only_looks:
+            self.report_change(_STDIN, data, new)
+        if new is None or self.dry_run:
             return self.finish(1)
         _print(new)
         return 0
 
     def finish(self, count: int) -> int:
-        """Tell the outcome for `count` files; the exit status."""
+        """Print the summary for `count` files, and return the exit status."""
         if self.options.check and self.changed:
             self.reporter.status(f"{self.changed} file(s) would be reformatted")
-        if not self.only_looks and count > self.broken:
+        if not self.dry_run and count > self.broken:
             self.reporter.status(f"Formatted {count - self.broken} file(s)")
         if self.broken:
-            return self.reporter.failure(f"{self.broken} file(s) left as they are")
-        return int(self.only_looks and self.changed > 0)
+            return self.reporter.failure(f"{self.broken} file(s) could not be formatted")
+        return int(self.dry_run and self.changed > 0)
 
 
 _STDIN = "<stdin>"
 
 
 def _name_of(data: bytes) -> str:
-    """What standard input is called: as a file with tests where it can only be read as that."""
+    """Return a file name for standard input: a test file's if the source parses only as tests."""
     from meshc.source import SourceError, decode_source
     from meshc.syntax import parse
     from meshc.syntax.soft_keywords import TEST_WORDS
@@ -171,14 +174,14 @@ def _name_of(data: bytes) -> str:
 
 
 def _first_difference(old: bytes, new: bytes) -> int:
-    """The number of the first line that changes."""
+    """Return the number of the first line that differs."""
     before, after = old.splitlines(keepends=True), new.splitlines(keepends=True)
     same = (ours == theirs for ours, theirs in zip(before, after, strict=False))
     return min(sum(1 for _ in takewhile(bool, same)) + 1, len(before))
 
 
 def print_difference(path: str, old: bytes, new: bytes) -> None:
-    """Print what changes in a file as a unified diff."""
+    """Print the changes to a file as a unified diff."""
     from difflib import diff_bytes, unified_diff
 
     before, after = old.splitlines(keepends=True), new.splitlines(keepends=True)
@@ -203,7 +206,7 @@ def _print(data: bytes) -> None:
         sys.stdout.buffer.write(data)
         sys.stdout.flush()
     except BrokenPipeError:
-        # The reader has seen enough. Python would fail again at exit.
+        # The reader has closed the pipe. Prevent a second error when Python exits.
         os.dup2(os.open(os.devnull, os.O_WRONLY), 1)
 
 
@@ -216,8 +219,7 @@ def _read(path: str) -> bytes:
 
 
 def _write(path: str, data: bytes) -> None:
-    """Replace the content of a file, which keeps its owner, mode and links, and is never empty in
-    between."""
+    """Overwrite a file in place, preserving its owner, mode and links. It is never left empty."""
     try:
         with open(path, "r+b") as file:
             file.write(data)

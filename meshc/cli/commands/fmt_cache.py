@@ -1,7 +1,7 @@
-"""Which texts are known to be formatted, so that `meshc fmt` need not read them again.
+"""Cache of already formatted sources, which lets `meshc fmt` skip parsing them.
 
-One file beside the compiled programs holds the hashes of such texts, the latest last. The hash of a
-text includes the style and the sources of the formatter, so that a hash is right or not found.
+One file in the build cache holds the hashes of the sources, newest last. Each hash also covers the
+style and the formatter's own source code, so a stale entry never matches.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ import os
 
 from meshc.build.cache import COMPILER, directory, sources_fingerprint
 
-try:  # As there: hashlib takes ten times as long to load.
+try:  # As in the build cache: hashlib takes ten times as long to import.
     from _blake2 import blake2b
 except ImportError:
     from hashlib import blake2b
@@ -21,7 +21,7 @@ _NAME = "formatted"
 
 
 class FormattedTexts:
-    """The hashes of formatted texts in one style; `save` keeps the new ones."""
+    """The set of sources that are known to be formatted in one style. `save` persists additions."""
 
     def __init__(self, style: str) -> None:
         folders = (os.path.join(COMPILER, part) for part in ("tools/formatter", "syntax"))
@@ -32,21 +32,21 @@ class FormattedTexts:
         self.new: dict[bytes, None] = {}
 
     def hash_of(self, data: bytes) -> bytes:
-        """The hash of a text; it depends on the style, too."""
+        """Return the hash of a source, keyed by the style and the formatter version."""
         return blake2b(data, digest_size=HASH_BYTES, key=self.seed).digest()
 
     def __contains__(self, data: bytes) -> bool:
         return self.hash_of(data) in self.known
 
     def add(self, data: bytes) -> None:
-        """Remember that a text is formatted."""
+        """Record that a source is formatted."""
         self.new[self.hash_of(data)] = None
 
     def save(self) -> None:
-        """Write down what is new. Does nothing where that is not possible."""
+        """Write the new entries to the cache file, ignoring I/O errors."""
         if self.path is None or not self.new:
             return
-        # Another process may have written since.
+        # Read the file again, because another process may have updated it.
         hashes = [*(_read(self.path) | self.new)][-LIMIT:]
         temporary = f"{self.path}.{os.getpid()}"
         try:
@@ -58,7 +58,7 @@ class FormattedTexts:
 
 
 def _read(path: str | None) -> dict[bytes, None]:
-    """The hashes in a file, in order; none if it cannot be read."""
+    """Return the hashes in a file in order, or an empty dict if the file cannot be read."""
     try:
         with open(path or "", "rb") as file:
             data = file.read()

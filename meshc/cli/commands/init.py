@@ -1,4 +1,4 @@
-"""`meshc init`: a new project, copied from the folders of `meshc/cli/templates`."""
+"""`meshc init`: create a project from the templates in `meshc/cli/templates`."""
 
 from __future__ import annotations
 
@@ -15,14 +15,16 @@ from meshrt.system.terminal import escape_controls
 TEMPLATES = Path(__file__).parent.with_name("templates")
 TODO_API = "todo-api"
 NAME = "PROJECT_NAME"
-"""Stands for the project's name in the files of templates."""
+"""The placeholder for the project name in template files."""
 
 
 def create(name: str, clustered: bool, template: str | None, database: str | None) -> int:
-    """Make the directory `name` with a project in it; gives the exit status. Nothing is written if
-    the directory exists, or if the options do not go together."""
+    """Create a project in the new directory `name`, and return the exit status.
+
+    Nothing is written if the directory exists or the options conflict.
+    """
     reporter = Reporter()
-    problem = _contradiction(clustered, template, database)
+    problem = _option_error(clustered, template, database)
     if problem is None and os.path.lexists(name):
         problem = f"Directory '{name}' already exists"
     if template is not None:
@@ -33,7 +35,7 @@ def create(name: str, clustered: bool, template: str | None, database: str | Non
     else:
         folders, kind = ["plain"], "project"
     own = os.path.basename(os.path.abspath(name))
-    problem = problem or _unfit(own, folders)
+    problem = problem or _name_error(own, folders)
     if problem is not None:
         return reporter.failure(problem)
     try:
@@ -45,20 +47,20 @@ def create(name: str, clustered: bool, template: str | None, database: str | Non
     sys.stdout.write(f"Created {kind} '{escape_controls(name)}'\n")
     if not is_name(own):
         reporter.status(
-            f"note: no other project can depend on a package called '{own}'; "
-            f"{MANIFEST} may give it a name such as `shapes`"
+            f"note: other projects cannot depend on a package named '{own}'; set a valid name, "
+            f"such as `shapes`, in {MANIFEST}"
         )
     return 0
 
 
-def _contradiction(clustered: bool, template: str | None, database: str | None) -> str | None:
-    """Why the options do not go together, if they do not."""
+def _option_error(clustered: bool, template: str | None, database: str | None) -> str | None:
+    """Return an error message if the options are invalid or conflict."""
     if template is not None and template != TODO_API:
-        return f"there is no template '{template}'; there is {TODO_API}"
+        return f"unknown template '{template}'; the only template is {TODO_API}"
     if clustered and template is not None:
         return (
             f"`meshc init --clustered` cannot be combined with `--template {TODO_API}`: "
-            f"`--template {TODO_API} --db postgres` makes a service for several machines"
+            f"use `--template {TODO_API} --db postgres` for a clustered service"
         )
     if database is not None and template is None:
         return (
@@ -68,26 +70,25 @@ def _contradiction(clustered: bool, template: str | None, database: str | None) 
     return None
 
 
-def _unfit(own: str, folders: list[str]) -> str | None:
-    """Why a project made of these templates cannot have that name, if it cannot."""
+def _name_error(own: str, folders: list[str]) -> str | None:
+    """Return an error message if `own` is not a valid name for a project from these templates."""
     if not own.isprintable():
-        return f"the name {own!r} has characters that cannot be shown"
+        return f"the name {own!r} contains unprintable characters"
     inside = {path.name for folder in folders for path in (TEMPLATES / folder).iterdir()}
     if own in {MANIFEST, "target", *inside}:
         return (
-            f"a project cannot be called '{own}': `meshc build` writes the program to a file of "
-            "its name, and there is something else there"
+            f"a project cannot be called '{own}': `meshc build` names the executable after the "
+            "project, and that name is already used by another file or directory"
         )
     return None
 
 
 def _copy(folders: list[str], directory: str) -> None:
-    """Write the files of templates, and a manifest. What a later folder has replaces what an
-    earlier one has."""
+    """Write a manifest and copy the templates. Files in later folders override earlier ones."""
     root = Path(directory)
     name = root.resolve().name
     root.mkdir(parents=True)
-    # A text in JSON is one in TOML.
+    # A JSON string is also a valid TOML string.
     manifest = (
         f"[package]\nname = {dumps(name, ensure_ascii=False)}\n"
         'version = "0.1.0"\n\n[dependencies]\n'

@@ -7,8 +7,10 @@ import sys
 
 
 def lsp() -> int:
-    """Serve an editor until it leaves. What anything prints goes to standard error: standard output
-    has messages of the protocol, and nothing else."""
+    """Run the language server until the editor disconnects.
+
+    Standard output is reserved for protocol messages, so all other output goes to standard error.
+    """
     from meshc.tools.lsp.session import serve
 
     writing = os.dup(sys.stdout.fileno())
@@ -17,6 +19,6 @@ def lsp() -> int:
         status = serve(sys.stdin.fileno(), writing)
     except KeyboardInterrupt:
         status = 130
-    # The thread that reads may still wait for input.
+    # Exit immediately, because the reader thread may still be blocked on input.
     sys.stderr.flush()
     os._exit(status)

@@ -1,4 +1,4 @@
-"""`meshc migrate`: the files below `migrations/` and what a database has seen of them."""
+"""`meshc migrate`: apply, roll back, list and generate the migrations in `migrations/`."""
 
 from __future__ import annotations
 
@@ -25,8 +25,8 @@ FOLDER = "migrations"
 URL = "DATABASE_URL"
 _FILE = re.compile(r"([0-9]+)_(.+)\.mpl")
 
-# What becomes the entry point of a migration: so its functions are checked, each for itself, and
-# can be fetched.
+# The entry point appended to each migration. It type-checks `up` and `down` separately and returns
+# them to the caller.
 _ENTRY = b"""
 fn main() do
   let first :: (PoolHandle) -> Int!String = up
@@ -49,12 +49,11 @@ end
 
 
 class _Failed(Exception):
-    """The message is for the user; empty if all has been said."""
+    """A failure with a message for the user. The message is empty if it was already reported."""
 
 
 def migrate(directory: str, action: str, name: str) -> int:
-    """Run one of the actions `up`, `down`, `status` and `generate` in a project; gives the exit
-    status."""
+    """Run the action `up`, `down`, `status` or `generate`, and return the exit status."""
     reporter = Reporter()
     try:
         if not os.path.isdir(directory):
@@ -76,7 +75,7 @@ def _generate(directory: str, name: str, reporter: Reporter) -> None:
     if not name:
         raise _Failed("the migration needs a name")
     if not re.fullmatch("[a-z0-9_]+", name):
-        raise _Failed(f"'{name}' is no name for a migration: use a-z, 0-9 and _ only")
+        raise _Failed(f"'{name}' is not a valid migration name: use a-z, 0-9 and _ only")
     folder = writable(directory, FOLDER)
     moment = datetime.now(UTC)
     while glob(f"{moment:%Y%m%d%H%M%S}_*.mpl", root_dir=folder):
@@ -93,17 +92,20 @@ def _generate(directory: str, name: str, reporter: Reporter) -> None:
 
 @dataclass
 class _Run:
-    """The migrations of a project and a database."""
+    """Migration runner for one project and one database."""
 
     directory: str
     url: str
     reporter: Reporter
 
     def up(self) -> None:
-        """Apply what has not been, in order; the first failure ends it."""
+        """Apply the pending migrations in order, and stop at the first failure."""
         say = self.reporter.status
         if not os.path.isdir(os.path.join(self.directory, FOLDER)):
-            say(f"No {FOLDER}/ directory: `meshc migrate generate NAME` makes the first migration")
+            say(
+                f"No {FOLDER}/ directory: create the first migration with `meshc migrate generate "
+                "NAME`"
+            )
             return
         files = self.files()
         if not files:
@@ -124,11 +126,11 @@ class _Run:
                 say(f"  Applied:  {migration}")
                 count += 1
             else:
-                say(f"  Skipped:  {migration}: another program has applied it meanwhile")
+                say(f"  Skipped:  {migration}: already applied by another process")
         say(f"Applied {count} migration(s)")
 
     def down(self) -> None:
-        """Undo the last one that was applied."""
+        """Roll back the last applied migration."""
         applied = self.applied()
         if not applied:
             self.reporter.status("No migrations to roll back")
@@ -136,17 +138,17 @@ class _Run:
         last = applied[-1]
         paths = [path for migration, path in self.files().items() if migration.version == last[0]]
         if not paths:
-            raise _Failed(f"there is no file for migration {last.version} in {FOLDER}/")
+            raise _Failed(f"no file found for migration {last.version} in {FOLDER}/")
         from meshrt.sql.migrations import undo
 
         self.reporter.status(f"Rolling back: {last}")
         if self.step(undo, last, paths[0], 1):
             self.reporter.status(f"Rolled back: {last}")
         else:
-            self.reporter.status(f"Skipped: {last}: another program has rolled it back meanwhile")
+            self.reporter.status(f"Skipped: {last}: already rolled back by another process")
 
     def status(self) -> None:
-        """Show which have been applied. One whose file is gone is shown by its record."""
+        """Print the status of each migration, including applied ones whose file was deleted."""
         applied = {migration.version: migration for migration in self.applied()}
         known = applied | {migration.version: migration for migration in self.files()}
         self.reporter.status("Migration Status:")
@@ -156,7 +158,7 @@ class _Run:
         self.reporter.status(f"{len(applied)} applied, {pending} pending")
 
     def files(self) -> dict[Migration, str]:
-        """The migrations with their paths, in order of their versions."""
+        """Return the path of each migration, ordered by version."""
         from meshrt.sql.migrations import Migration
 
         folder = os.path.normpath(readable(self.directory, FOLDER))
@@ -183,8 +185,10 @@ class _Run:
     def step(
         self, act: Callable[[str, Migration, Any], bool], migration: Migration, path: str, at: int
     ) -> bool:
-        """Apply or undo a migration by one of its functions (0 is `up`, 1 is `down`): whether that
-        was left to do."""
+        """Apply (`at` is 0) or roll back (`at` is 1) a migration.
+
+        Return False if another process has already done so.
+        """
         from meshrt.sql.migrations import MigrationFailed
 
         function = self.functions(path)[at]
@@ -195,7 +199,7 @@ class _Run:
             raise _Failed(f"migration {migration} failed{reason}") from None
 
     def functions(self, path: str) -> Any:
-        """`up` and `down` of a file."""
+        """Compile and load a migration file, and return its `up` and `down` functions."""
         try:
             inputs = discover(path)
         except ProjectError as error:
@@ -215,8 +219,8 @@ class _Run:
         return import_module(ENTRY_MODULE).main()
 
     def compiled(self, inputs: Inputs, entry: InputFile) -> Program:
-        """The program of a migration. Errors are told of the file as its author knows it."""
-        # Most runs find all migrations in the cache or have none to run.
+        """Compile a migration. Errors refer to the original file, without the added entry point."""
+        # Import lazily: in most runs, all migrations are cached or none is pending.
         from meshc.build.pipeline import CompilationFailed, compile_program
         from meshc.cli.commands.check import check
 
@@ -237,6 +241,6 @@ class _Run:
             if not lacking:
                 self.reporter.failure(str(failed), failed.diagnostics)
                 raise _Failed("") from None
-            raise _Failed(f"{entry.shown} lacks {lacking}") from None
+            raise _Failed(f"{entry.shown} must define {lacking}") from None
         self.reporter.diagnostics(warnings)
         return program

@@ -1,5 +1,4 @@
-"""`meshc observe`: the processes of a running node, its supervisors, and the last messages of a
-process."""
+"""`meshc observe`: show a node's processes and supervision tree, or a process's recent messages."""
 
 from __future__ import annotations
 
@@ -14,33 +13,33 @@ from meshc.cli.node_client import json_text, show_answers, table
 from meshrt.node.admin_client import ask_about
 from meshrt.node.wire.peer_log import printable
 
-_EVERY = 1.0
-_COLUMNS = ("pid", "process", "status", "mailbox", "time", "restarts", "place")
+_REFRESH_SECONDS = 1.0
+_COLUMNS = ("pid", "process", "status", "mailbox", "time", "restarts", "location")
 
-# How many processes are shown at least, however large the tree is.
-_LEAST = 5
+# The minimum number of processes shown, however large the supervision tree is.
+_MIN_PROCESSES = 5
 
 
 def observe(options: argparse.Namespace) -> int:
-    """Run the command; gives its exit status. On a terminal until it is interrupted."""
-    lasting = sys.stdout.isatty() and not options.once and not options.json
+    """Run the command and return the exit status. On a terminal, refresh until interrupted."""
+    live = sys.stdout.isatty() and not options.once and not options.json
 
     def ask(cookie: str, timeout: float) -> str:
-        found = _asked(options, cookie, timeout, patient=not lasting)
+        found = _query(options, cookie, timeout, wait_for_sample=not live)
         if options.json:
             return json_text({"target": options.target, **found}, indent=2)
         lines = process_lines(found) if options.process else overview_lines(found, options.target)
         # Messages and names are untrusted. Escapes make a line wider, so they come first.
         lines = [printable(line) for line in lines]
-        if lasting:
+        if live:
             lines = fitted(lines, *shutil.get_terminal_size())
         return "".join(f"{line}\n" for line in lines)
 
-    return show_answers("observe", options, ask, _EVERY if lasting else None)
+    return show_answers("observe", options, ask, _REFRESH_SECONDS if live else None)
 
 
-def _asked(
-    options: argparse.Namespace, cookie: str, timeout: float, *, patient: bool
+def _query(
+    options: argparse.Namespace, cookie: str, timeout: float, *, wait_for_sample: bool
 ) -> dict[str, Any]:
     subject, key = ("messages", options.process) if options.process else ("processes", options.by)
 
@@ -48,15 +47,15 @@ def _asked(
         return ask_about(subject, key, options.limit, options.target, cookie, timeout)
 
     found = ask()
-    if patient and any(process["time"] is None for process in found.get("processes", ())):
-        # The first question begins the measurement.
-        time.sleep(_EVERY)
+    if wait_for_sample and any(process["time"] is None for process in found.get("processes", ())):
+        # The first request only starts the CPU sampler.
+        time.sleep(_REFRESH_SECONDS)
         found = ask()
     return found
 
 
 def overview_lines(found: dict[str, Any], target: str) -> list[str]:
-    """The processes and the tree, as people read them; an empty line is between the two."""
+    """Format the process table and the supervision trees, separated by an empty line."""
     lines = [f"{target}: {found['total']} processes, {found['runnable']} runnable"]
     lines += table([_COLUMNS, *map(_row, found["processes"])])
     trees = [line for root in found["supervisors"] for line in _tree(root)]
@@ -92,7 +91,7 @@ def _children(supervisor: dict[str, Any], indent: str) -> Iterator[str]:
             said.append(f"{child['restarts']} restart{'s' * (child['restarts'] != 1)}")
         if "children" in child:
             said.append(_rules(child))
-        where = child["pid"] or "does not run"
+        where = child["pid"] or "not running"
         yield f"{indent}{'└─' if last else '├─'} {child['name']} {where} ({', '.join(said)})"
         if "children" in child:
             yield from _children(child, indent + ("   " if last else "│  "))
@@ -105,17 +104,17 @@ def _rules(supervisor: dict[str, Any]) -> str:
 
 
 def process_lines(found: dict[str, Any]) -> list[str]:
-    """One process, as people read it."""
+    """Format the details and recent messages of one process."""
     known = [(name, value) for name, value in found["process"].items() if value]
     lines = table([(f"{name}:", value) for name, value in known])
     return [*lines, "last messages:", *(f"  {text}" for text in found["messages"] or ["(none)"])]
 
 
 def fitted(lines: list[str], columns: int, rows: int) -> list[str]:
-    """Lines for a screen of that size: of the processes the last ones are left out first."""
+    """Crop lines to the screen size, dropping the last rows of the process table first."""
     most = max(rows - 1, 1)
     if len(lines) > most and "" in lines:
         end = lines.index("")
-        kept = max(end - (len(lines) - most), 2 + _LEAST)
+        kept = max(end - (len(lines) - most), 2 + _MIN_PROCESSES)
         lines = lines[: min(kept, end)] + lines[end:]
     return [line[:columns] for line in lines[:most]]

@@ -1,4 +1,4 @@
-"""`meshc python`: a declaration of Python code to start from."""
+"""`meshc python`: generate a draft Mesh declaration for a Python function, class or value."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from meshrt.system.terminal import escape_lines
 def python(name: str) -> int:
     """Print a declaration for the named function, class or value, and return the exit status."""
     package = name.partition(".")[0]
-    # Inspecting a module runs it. Files in the current directory must not stand in for an installed
-    # package or for its optional imports.
+    # Inspecting a module runs it. Files in the current directory must not shadow an installed
+    # package or its optional imports.
     is_installed = package.isidentifier() and package != "__main__" and find_spec(package)
     try:
         declaration = propose(name, "" if is_installed else os.getcwd())

@@ -1,4 +1,4 @@
-"""`meshc repl`: a session in a program of its own."""
+"""`meshc repl`: set up and run a REPL session."""
 
 from __future__ import annotations
 
@@ -42,14 +42,14 @@ from meshrt.system.stdio import OUTPUT, write_out
 
 
 class LocalEvaluator:
-    """The machine that is this program."""
+    """The REPL backend that evaluates inputs in this OS process."""
 
     def __init__(self) -> None:
         self.evaluator = Evaluator()
         self._tracer = Tracer(_tell)
 
     async def run(self, job: Job, text: str) -> Outcome:
-        """Run an input."""
+        """Evaluate a compiled input and return its outcome."""
         done = trio.Event()
         outcomes: list[Outcome] = []
 
@@ -63,26 +63,26 @@ class LocalEvaluator:
         return outcomes[0]
 
     async def ask(self, command: str, argument: str) -> str:
-        """What is known of the processes here."""
+        """Run a process inspection command and return its output."""
         assert self.evaluator.process is not None
         return answer(self.evaluator.process, self._tracer, command, argument)
 
     def interrupt(self) -> None:
-        """End the input that runs."""
+        """Interrupt the current evaluation."""
         self.evaluator.interrupt()
 
     async def close(self) -> None:
-        """It ends with this program."""
+        """Do nothing: the evaluator stops when this OS process exits."""
 
 
 def _tell(text: str) -> None:
-    """Show a text for which no process waits."""
+    """Print trace output without blocking any process."""
     with suppress(OSError, ValueError):
         OUTPUT.write(sys.stdout, text, True)
 
 
 def repl(options: argparse.Namespace) -> int:
-    """Run a session; gives the exit status."""
+    """Run a REPL session and exit with its status. Return 1 if it cannot be set up."""
     load_library()
     reporter = Reporter(no_color=options.no_color)
     path = options.path
@@ -149,12 +149,12 @@ def repl(options: argparse.Namespace) -> int:
     restore(settings)
     sys.stdout.flush()
     sys.stderr.flush()
-    # The thread that reads may still wait for input.
+    # Exit immediately, because the reader thread may still be blocked on input.
     os._exit(ended or status)
 
 
 def modules_of(root: str | None) -> list[InputFile]:
-    """The modules of a project that others can import. Raises ProjectError."""
+    """Return the importable modules of a project. Raises ProjectError."""
     if root is None:
         return []
     inputs = discover(os.path.relpath(root))
@@ -163,7 +163,7 @@ def modules_of(root: str | None) -> list[InputFile]:
 
 
 def lines_for(completion: Complete) -> Lines:
-    """Return the line editor on a terminal, and a plain reader otherwise."""
+    """Return the line editor on a terminal, and a simple line reader otherwise."""
     if not all(stream is not None and stream.isatty() for stream in (sys.stdin, sys.stdout)):
         return Pipe()
     # prompt_toolkit is slow to import, and piped sessions do not need it.
@@ -173,7 +173,7 @@ def lines_for(completion: Complete) -> Lines:
 
 
 def version() -> str:
-    """That of the installed package."""
+    """Return the version of the installed package."""
     from importlib.metadata import PackageNotFoundError
     from importlib.metadata import version as installed
 
@@ -184,7 +184,7 @@ def version() -> str:
 
 
 def terminal_settings() -> Any:
-    """How the terminal is set, to be given to `restore`."""
+    """Return the terminal attributes for `restore`, or None if there is no terminal."""
     try:
         import termios
 
@@ -192,12 +192,12 @@ def terminal_settings() -> Any:
     except (ImportError, OSError, ValueError):
         return None
     except Exception:
-        # `termios.error` is no OSError: standard input is no terminal.
+        # `termios.error`, which is not an OSError, means that standard input is not a terminal.
         return None
 
 
 def restore(settings: Any) -> None:
-    """Set the terminal as it was."""
+    """Restore the terminal attributes that `terminal_settings` returned."""
     if settings is not None:
         import termios
 

@@ -1,4 +1,4 @@
-"""`meshc repl --node`: inputs that run on a node of a cluster."""
+"""`meshc repl --node`: the client for a remote REPL session."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _SECONDS = 10.0
 
 
 class RemoteEvaluator:
-    """The machine that is another node."""
+    """The REPL backend that evaluates inputs on a remote node."""
 
     def __init__(self, target: str, cookie: str) -> None:
         self._target = target
@@ -27,7 +27,7 @@ class RemoteEvaluator:
         self._name = secrets.token_hex(4)
 
     async def open(self) -> None:
-        """Begin the session. Raises `AdminRequestError`."""
+        """Open the remote session. Raises `AdminRequestError`."""
         try:
             who = f"{getpass.getuser()}@{socket.gethostname()}"
         except (KeyError, OSError):
@@ -35,7 +35,7 @@ class RemoteEvaluator:
         await self._ask("open", who)
 
     async def run(self, job: Job, text: str) -> Outcome:
-        """Run an input there; what it prints appears here."""
+        """Evaluate a compiled input on the node, and print its output locally."""
         try:
             await self._ask("run", text, packed(job))
             while True:
@@ -48,7 +48,7 @@ class RemoteEvaluator:
             return Outcome("signal", str(failure))
 
     async def ask(self, command: str, argument: str) -> str:
-        """What is known of the processes there."""
+        """Run a process inspection command on the node and return its output."""
         try:
             answer: str = (await self._ask(f"{command} {argument}"))[0]
             return answer
@@ -56,12 +56,12 @@ class RemoteEvaluator:
             return f"Error: {failure}"
 
     def interrupt(self) -> None:
-        """End the input that runs there."""
+        """Interrupt the current evaluation on the node."""
         if scheduler.token is not None:
             scheduler.token.run_sync_soon(scheduler.nursery.start_soon, self._stop)
 
     async def close(self) -> None:
-        """End the session."""
+        """Close the remote session."""
         await self._quietly("close")
 
     async def _stop(self) -> None:

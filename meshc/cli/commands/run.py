@@ -1,4 +1,4 @@
-"""`meshc run`: compile in memory, or take the program from the cache, and start it."""
+"""`meshc run`: compile a program in memory, or load it from the cache, and run it."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def run(
     key = key_of(inputs, disabled=disabled)
     program = fetch(key)
     if program is None or (json and program.warnings[0]):
-        # The warnings that are kept with it are text.
+        # Cached warnings are already rendered as text, so JSON output requires recompiling.
         from meshc.cli.report import Reporter
 
         reporter = Reporter(json=json, no_color=no_color)
@@ -60,7 +60,7 @@ def start_program(program: Program, path: str, program_arguments: list[str], hal
     from meshrt.loader import finish, install, start
 
     if "debugpy" in sys.modules:
-        # That of `--debug`, or the one in which an editor has started all of this.
+        # Either `--debug` imported debugpy, or an editor started meshc under it.
         from meshrt.debugger import go_on_under_debugpy
 
         go_on_under_debugpy()
@@ -72,4 +72,4 @@ def start_program(program: Program, path: str, program_arguments: list[str], hal
 
 
 AROUND: list[Callable[[Callable[..., int]], Callable[..., int]]] = []
-"""What is put around the start of the program: a profiler."""
+"""Wrappers for the function that starts the program. `--profile` adds one."""

@@ -1,4 +1,4 @@
-"""`meshc run --pdb`, `--debug` and `--profile`: a program that is looked at while it runs."""
+"""`meshc run --pdb`, `--debug` and `--profile`: debugger and profiler support."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _SHOWN = 10
 
 
 def instrument(options: argparse.Namespace) -> bool:
-    """Prepare what the options ask for; False, after a report, if that cannot be."""
+    """Set up the requested debugger or profiler. On failure, report it and return False."""
     reporter = Reporter(json=options.json, no_color=options.no_color)
     if options.pdb:
         from meshrt.crash_report import EXAMINE
@@ -26,7 +26,7 @@ def instrument(options: argparse.Namespace) -> bool:
         return _wait_for_debugger(int(options.debug), reporter)
     else:
         try:
-            # Not when the program has run for an hour.
+            # Detect an unwritable file now, not after a long run.
             with open(options.profile, "ab"):
                 pass
         except OSError as error:
@@ -46,7 +46,7 @@ def _wait_for_debugger(port: int, reporter: Reporter) -> bool:
     try:
         host, port = debugpy.listen(("127.0.0.1", port))
     except (OSError, RuntimeError, OverflowError) as error:
-        reporter.failure(f"cannot listen at port {port}: {error}")
+        reporter.failure(f"cannot listen on port {port}: {error}")
         return False
     reporter.status(f"Waiting for a debugger at {host}:{port}")
     debugpy.wait_for_client()
@@ -64,19 +64,19 @@ def _profiled(start: Callable[..., int], file: str, reporter: Reporter) -> Calla
             profile.dump_stats(file)
             for line in _slowest(profile):
                 reporter.status(line)
-            reporter.status(f"All of it: {os.path.basename(sys.executable)} -m pstats {file}")
+            reporter.status(f"Full profile: {os.path.basename(sys.executable)} -m pstats {file}")
 
     return run
 
 
 def _slowest(profile: Any) -> list[str]:
-    """The functions of the program in which most time was spent."""
+    """Format a table of the Mesh functions with the highest self time."""
     from pstats import Stats
 
     found: dict[Any, tuple[int, int, float, float, Any]] = Stats(profile).stats  # type: ignore[attr-defined]
     own = [(key, value) for key, value in found.items() if key[0].endswith(".mpl")]
     own.sort(key=lambda item: -item[1][2])
-    lines = ["   own s   all s    calls"]
+    lines = ["  self s total s    calls"]
     for (path, line, name), (_, calls, inside, total, _) in own[:_SHOWN]:
         lines.append(f"{inside:8.3f}{total:8.3f}{calls:9}  {name} {path}:{line}")
     return lines

@@ -14,8 +14,10 @@ from meshc.importer import package_name
 
 
 def stubs(path: str, output: str | None, *, no_color: bool = False) -> int:
-    """Write the stubs of the project at `path`: its package below the directory `output`, by
-    default the one that has the project. The exit status."""
+    """Write the stub package for the project at `path`, and return the exit status.
+
+    The package is written to `output`, which defaults to the project's parent directory.
+    """
     reporter = Reporter(no_color=no_color)
     try:
         inputs = discover(path)
@@ -30,7 +32,7 @@ def stubs(path: str, output: str | None, *, no_color: bool = False) -> int:
         file = os.path.join(base, relative)
         try:
             if output is None and os.path.isdir(path) and os.sep in relative:
-                # The first component is the project, which the user may have named by a link.
+                # The first component is the project directory, which may be a symbolic link.
                 writable(path, relative.partition(os.sep)[2])
             else:
                 writable(base, relative)

@@ -1,4 +1,4 @@
-"""`meshc verify`: all that a change has to pass, in one go."""
+"""`meshc verify`: run `check`, `fmt --check` and `test` as one CI step."""
 
 from __future__ import annotations
 
@@ -14,9 +14,10 @@ from meshc.discovery import ProjectError, discover
 
 
 def verify(path: str, *, jobs: int = 1, no_color: bool = False) -> int:
-    """Check the project in the directory `path`, and whether it has the standard form, and run its
-    tests, unless it has errors: then each of them would tell the same. Gives the exit status, 0 if
-    nothing is wrong."""
+    """Check, format-check and test the project at `path`, and return the exit status.
+
+    The tests are skipped after compile errors, because each test file would repeat them.
+    """
     reporter = Reporter(no_color=no_color, annotates=wants_annotations(os.environ))
     try:
         if not os.path.isdir(path):

@@ -1,4 +1,4 @@
-"""`meshc build`: what it takes."""
+"""Command-line arguments of `meshc build`."""
 
 from __future__ import annotations
 
@@ -7,17 +7,17 @@ import argparse
 from meshc.cli.optimizer_options import add_optimizer_options, disabled_passes, require_pass
 from meshc.cli.parser import Parser, UsageError, add_diagnostics
 
-HELP = "compile a project to one runnable file"
+HELP = "compile a project to a single executable file"
 DESCRIPTION = (
-    "Compile a project to one runnable file, DIR/<name of DIR>, and its modules "
-    "to .pyc files below DIR/target."
+    "Compile a project to a single executable file, DIR/<name of DIR>, and write its modules as "
+    ".pyc files under DIR/target."
 )
 
 
 def add_options(parser: Parser) -> None:
     add_diagnostics(parser)
     parser.add_argument("path", metavar="DIR", nargs="?", help="a project directory or a .mpl file")
-    parser.add_argument("-o", "--output", metavar="PATH", help="where to write the runnable file")
+    parser.add_argument("-o", "--output", metavar="PATH", help="path of the executable file")
     parser.add_argument(
         "--emit",
         choices=["python"],
@@ -38,10 +38,8 @@ def add_options(parser: Parser) -> None:
     parser.add_argument(
         "--list-passes", action="store_true", help="list the optimizer passes in order and exit"
     )
-    parser.add_argument(
-        "--target", metavar="TRIPLE", help="accepted and ignored: byte code is portable"
-    )
-    parser.add_argument("--emit-llvm", action="store_true", help="accepted and ignored")
+    parser.add_argument("--target", metavar="TRIPLE", help="ignored, because bytecode is portable")
+    parser.add_argument("--emit-llvm", action="store_true", help="ignored; see --emit python")
 
 
 def execute(options: argparse.Namespace) -> int:

@@ -1,4 +1,4 @@
-"""`meshc check`: what it takes."""
+"""Command-line arguments of `meshc check`."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ from meshc.cli.parser import Parser, UsageError, add_diagnostics
 from meshc.cli.report import Reporter
 from meshc.discovery import ProjectError, discover
 
-HELP = "report errors and warnings, write nothing"
-DESCRIPTION = "Report the errors and warnings of a program; write nothing."
+HELP = "report errors and warnings without building"
+DESCRIPTION = "Type-check a program and report errors and warnings without building it."
 
 
 def add_options(parser: Parser) -> None:
@@ -17,13 +17,13 @@ def add_options(parser: Parser) -> None:
     parser.add_argument(
         "--hints",
         action="store_true",
-        help="also names that nothing uses, messages that nobody takes, calls that can hang",
+        help="also report unused names, unhandled messages and calls that can deadlock",
     )
     parser.add_argument(
         "--python",
         action="store_true",
-        help="also compare declarations of Python code with the packages, which are imported for "
-        "it",
+        help="also check declarations of Python code against the installed packages (this imports "
+        "them)",
     )
     parser.add_argument(
         "--watch", action="store_true", help="check again whenever files change, until Ctrl-C"
@@ -34,7 +34,7 @@ def add_options(parser: Parser) -> None:
 def execute(options: argparse.Namespace) -> int:
     if options.watch:
         if options.json:
-            raise UsageError("--json is for programs, --watch is for people")
+            raise UsageError("--json cannot be used with --watch")
         from meshc.cli.commands.check import watch
 
         return watch(

@@ -1,4 +1,4 @@
-"""`meshc cluster`: what it takes."""
+"""Command-line arguments of `meshc cluster`."""
 
 from __future__ import annotations
 
@@ -7,8 +7,8 @@ import sys
 
 from meshc.cli.parser import Parser, add_cookie, add_timeout, whole_number
 
-HELP = "ask a running node how it is"
-DESCRIPTION = "Ask a running node how it is."
+HELP = "show the status of a running node"
+DESCRIPTION = "Show the status of a running node, its peers and its clustered work."
 
 
 def add_options(parser: Parser) -> None:
@@ -17,18 +17,18 @@ def add_options(parser: Parser) -> None:
         "action",
         metavar="status|continuity|diagnostics",
         choices=["status", "continuity", "diagnostics"],
-        help="what to ask: how it is, what it knows of clustered work, what has happened to that "
-        "of late",
+        help="status: peers, connections and global names; continuity: records of clustered work; "
+        "diagnostics: recent events of clustered work",
     )
-    parser.add_argument("target", metavar="NODE", help="name@host:port")
+    parser.add_argument("target", metavar="NODE", help="node address, name@host:port")
     parser.add_argument(
-        "key", metavar="KEY", nargs="?", help="of continuity: only the work of this key"
+        "key", metavar="KEY", nargs="?", help="with continuity: show only the record for this key"
     )
     parser.add_argument(
         "--limit",
-        type=whole_number("a number from 1"),
+        type=whole_number("a positive integer"),
         metavar="N",
-        help="show at most N entries (100), the latest",
+        help="show only the latest N entries (default: 100)",
     )
     add_cookie(parser)
     add_timeout(parser)
@@ -39,7 +39,7 @@ def add_options(parser: Parser) -> None:
         type=_seconds,
         const=2.0,
         metavar="SECONDS",
-        help="ask again and again, every 2 seconds or as often as given",
+        help="refresh every SECONDS seconds (default: 2)",
     )
 
 
@@ -47,9 +47,9 @@ def execute(options: argparse.Namespace) -> int:
     from meshc.cli.commands.cluster import cluster
 
     if options.key is not None and options.action != "continuity":
-        return _misused(f"{options.action} takes no key")
+        return _misused(f"{options.action} does not take a KEY")
     if options.limit is not None and (options.action == "status" or options.key is not None):
-        return _misused("--limit goes with a list")
+        return _misused("--limit cannot be used with status or with a KEY")
 
     return cluster(options)
 

@@ -1,4 +1,4 @@
-"""`meshc dap`: what it takes."""
+"""Command-line arguments of `meshc dap`."""
 
 from __future__ import annotations
 
@@ -6,15 +6,15 @@ import argparse
 
 from meshc.cli.parser import Parser
 
-HELP = "serve the debugger of an editor"
+HELP = "start the debug adapter"
 DESCRIPTION = (
-    "The debug adapter: it speaks the Debug Adapter Protocol on standard input and output. "
-    "Editors start it themselves. Needs debugpy: pip install 'mesh-lang-py[debug]'."
+    "Start the debug adapter, which uses the Debug Adapter Protocol on standard input and output. "
+    "Editors run this command automatically. Requires debugpy: pip install 'mesh-lang-py[debug]'."
 )
 
 
 def add_options(parser: Parser) -> None:
-    """There is nothing to choose."""
+    """Do nothing: this command has no options."""
 
 
 def execute(options: argparse.Namespace) -> int:

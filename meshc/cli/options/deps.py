@@ -1,4 +1,4 @@
-"""`meshc deps`: what it takes."""
+"""Command-line arguments of `meshc deps`."""
 
 from __future__ import annotations
 
@@ -6,24 +6,24 @@ import argparse
 
 from meshc.cli.parser import Parser
 
-HELP = "fetch the packages that a project depends on"
+HELP = "install the dependencies of a project"
 DESCRIPTION = (
-    "Fetch what mesh.toml lists: packages of Mesh, which mesh.lock then holds at one version, and "
-    "with pip, into the environment of meshc, those of Python."
+    "Install the dependencies listed in mesh.toml. Mesh packages are pinned in mesh.lock. Python "
+    "packages are installed with pip into the environment that runs meshc."
 )
 
 
 def add_options(parser: Parser) -> None:
     parser.add_argument(
-        "path", metavar="DIR", nargs="?", default=".", help="the project (the current directory)"
+        "path", metavar="DIR", nargs="?", default=".", help="project directory (default: .)"
     )
     parser.add_argument(
-        "--update", action="store_true", help="take the newest commits instead of the locked ones"
+        "--update", action="store_true", help="update Git dependencies to their newest commits"
     )
     parser.add_argument(
         "--registry",
         metavar="URL",
-        help="where published packages are: a directory, or the URL of one ($MESH_REGISTRY)",
+        help="URL or directory of the package registry (default: $MESH_REGISTRY)",
     )
 
 

@@ -1,4 +1,4 @@
-"""`meshc doc`: what it takes."""
+"""Command-line arguments of `meshc doc`."""
 
 from __future__ import annotations
 
@@ -6,23 +6,25 @@ import argparse
 
 from meshc.cli.parser import Parser
 
-HELP = "show the documentation of the library"
+HELP = "show standard library documentation"
 DESCRIPTION = (
-    "Show the documentation of a library function (String.split) or module "
-    "(String); without a name, or with `modules`, list the modules. With --html, write a "
-    "website of the guide, the library and the project."
+    "Show the documentation of a standard library function (String.split) or module (String). "
+    "Without a name, or with `modules`, list the modules. With --html, generate a website for the "
+    "guide, the standard library and the project."
 )
 
 
 def add_options(parser: Parser) -> None:
-    parser.add_argument("name", metavar="NAME", nargs="?", help="such as String.split or String")
-    parser.add_argument("--html", metavar="DIR", help="write a website, and show nothing here")
+    parser.add_argument(
+        "name", metavar="NAME", nargs="?", help="function or module, such as String.split or String"
+    )
+    parser.add_argument("--html", metavar="DIR", help="write the HTML documentation to DIR")
     parser.add_argument(
         "--project",
         metavar="PATH",
-        help="the project to be in the website; by default that of the current directory, if any",
+        help="with --html: project to include (default: the one in the current directory, if any)",
     )
-    parser.add_argument("--no-color", action="store_true", help="without colours")
+    parser.add_argument("--no-color", action="store_true", help="disable coloured output")
 
 
 def execute(options: argparse.Namespace) -> int:

@@ -1,4 +1,4 @@
-"""`meshc explain`: what it takes."""
+"""Command-line arguments of `meshc explain`."""
 
 from __future__ import annotations
 
@@ -6,15 +6,13 @@ import argparse
 
 from meshc.cli.parser import Parser
 
-HELP = "explain the code of an error or warning"
-DESCRIPTION = (
-    "Explain the code of an error or warning, with an example; without a code, list them all."
-)
+HELP = "explain an error or warning code"
+DESCRIPTION = "Explain an error or warning code, with an example. Without a code, list all codes."
 
 
 def add_options(parser: Parser) -> None:
-    parser.add_argument("code", metavar="CODE", nargs="?", help="such as E0012")
-    parser.add_argument("--no-color", action="store_true", help="without colours")
+    parser.add_argument("code", metavar="CODE", nargs="?", help="diagnostic code, such as E0012")
+    parser.add_argument("--no-color", action="store_true", help="disable coloured output")
 
 
 def execute(options: argparse.Namespace) -> int:

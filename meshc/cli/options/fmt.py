@@ -1,4 +1,4 @@
-"""`meshc fmt`: what it takes."""
+"""Command-line arguments of `meshc fmt`."""
 
 from __future__ import annotations
 
@@ -6,11 +6,10 @@ import argparse
 
 from meshc.cli.parser import Parser, UsageError, whole_number
 
-HELP = "lay programs out in the one standard form"
+HELP = "format source files"
 DESCRIPTION = (
-    "Lay out the .mpl files at PATH, files or directories, in the one standard "
-    "form; with `-`, read a program from standard input and print it formatted. A file with "
-    "syntax errors is left as it is."
+    "Format the .mpl files at each PATH in place. With `-`, format standard input to standard "
+    "output. Files with syntax errors are left unchanged."
 )
 
 
@@ -19,33 +18,33 @@ def add_options(parser: Parser) -> None:
     parser.add_argument(
         "--check",
         action="store_true",
-        help="write nothing; name the files that would change, and fail if there are any",
+        help="do not write files; list those that would change, and exit with 1 if there are any",
     )
     parser.add_argument(
-        "--diff", action="store_true", help="as --check, but print what would change"
+        "--diff", action="store_true", help="like --check, but print a diff of the changes"
     )
     parser.add_argument(
         "--line-width",
-        type=whole_number("a number from 1"),
+        type=whole_number("a positive integer"),
         default=100,
         metavar="N",
-        help="break lines that are longer (100)",
+        help="maximum line width (default: 100)",
     )
     parser.add_argument(
         "--indent-size",
-        type=whole_number("a number from 1"),
+        type=whole_number("a positive integer"),
         default=2,
         metavar="N",
-        help="blanks of a level (2)",
+        help="spaces per indentation level (default: 2)",
     )
-    parser.add_argument("--no-color", action="store_true", help="diagnostics without colours")
+    parser.add_argument("--no-color", action="store_true", help="disable coloured output")
 
 
 def execute(options: argparse.Namespace) -> int:
     from meshc.cli.commands.fmt import STDIN, Options, format_paths
 
     if STDIN in options.paths and len(options.paths) > 1:
-        raise UsageError(f"'{STDIN}' stands for standard input and goes with no other path")
+        raise UsageError(f"'{STDIN}' (standard input) cannot be combined with other paths")
     return format_paths(
         options.paths,
         Options(

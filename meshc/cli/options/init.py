@@ -1,4 +1,4 @@
-"""`meshc init`: what it takes."""
+"""Command-line arguments of `meshc init`."""
 
 from __future__ import annotations
 
@@ -6,24 +6,24 @@ import argparse
 
 from meshc.cli.parser import Parser
 
-HELP = "begin a project"
-DESCRIPTION = "Make a directory with a project that runs and has tests."
+HELP = "create a new project"
+DESCRIPTION = "Create a new project with an example program and tests."
 DATABASES = "sqlite", "postgres"
 
 
 def add_options(parser: Parser) -> None:
-    parser.add_argument("name", metavar="NAME", help="the directory to be made")
+    parser.add_argument("name", metavar="NAME", help="directory to create")
     parser.add_argument(
-        "--clustered", action="store_true", help="a program that runs on several machines"
+        "--clustered", action="store_true", help="create a program that can run as a cluster"
     )
     parser.add_argument(
-        "--template", metavar="TEMPLATE", help="a larger beginning: todo-api, a web service"
+        "--template", metavar="TEMPLATE", help="start from a template: todo-api (a web service)"
     )
     parser.add_argument(
         "--db",
         type=_database,
         metavar="DB",
-        help="the database of todo-api: sqlite (the default) or postgres, for several machines",
+        help="database for todo-api: sqlite (default), or postgres to run on several machines",
     )
 
 

@@ -1,4 +1,4 @@
-"""`meshc lsp`: what it takes."""
+"""Command-line arguments of `meshc lsp`."""
 
 from __future__ import annotations
 
@@ -6,16 +6,16 @@ import argparse
 
 from meshc.cli.parser import Parser
 
-HELP = "serve an editor"
+HELP = "start the language server"
 DESCRIPTION = (
-    "The language server: it speaks the Language Server Protocol on standard input "
-    "and output. Editors start it themselves."
+    "Start the language server, which uses the Language Server Protocol on standard input and "
+    "output. Editors run this command automatically."
 )
 
 
 def add_options(parser: Parser) -> None:
     parser.add_argument(
-        "--stdio", action="store_true", help="accepted and ignored: there is no other way"
+        "--stdio", action="store_true", help="ignored, because stdio is the only transport"
     )
 
 

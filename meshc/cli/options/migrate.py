@@ -1,4 +1,4 @@
-"""`meshc migrate`: what it takes."""
+"""Command-line arguments of `meshc migrate`."""
 
 from __future__ import annotations
 
@@ -6,11 +6,11 @@ import argparse
 
 from meshc.cli.parser import Parser, UsageError
 
-HELP = "change the tables of a database, step by step"
+HELP = "apply or roll back database migrations"
 DESCRIPTION = (
-    "Apply the migrations below DIR/migrations that the database has not seen (up, unless told "
-    "otherwise), undo the last one (down), list them (status), or begin a new one (generate). The "
-    "database is that of $DATABASE_URL; DIR is the current directory unless given."
+    "Manage the migrations in DIR/migrations. `up` (the default) applies pending migrations, "
+    "`down` rolls back the last one, `status` lists them, and `generate` creates a new one. "
+    "$DATABASE_URL specifies the database. DIR defaults to the current directory."
 )
 
 

@@ -1,4 +1,4 @@
-"""`meshc publish`: what it takes."""
+"""Command-line arguments of `meshc publish`."""
 
 from __future__ import annotations
 
@@ -9,19 +9,19 @@ from meshc.cli.parser import Parser, UsageError
 from meshc.cli.report import Reporter
 from meshc.discovery import ProjectError
 
-HELP = "offer a project to others as a package"
+HELP = "publish a package to a registry"
 DESCRIPTION = (
-    "Put the modules of a project, at the version that mesh.toml says, into a directory of "
-    "packages. Any web server can offer that directory; `meshc deps` installs from it."
+    "Publish a project to a registry directory, with the version specified in mesh.toml. Any web "
+    "server can serve that directory, and `meshc deps` installs packages from it."
 )
 
 
 def add_options(parser: Parser) -> None:
     parser.add_argument(
-        "path", metavar="DIR", nargs="?", default=".", help="the project (the current directory)"
+        "path", metavar="DIR", nargs="?", default=".", help="project directory (default: .)"
     )
     parser.add_argument(
-        "--registry", metavar="DIR", help="the directory of packages ($MESH_REGISTRY)"
+        "--registry", metavar="DIR", help="registry directory (default: $MESH_REGISTRY)"
     )
 
 
@@ -31,9 +31,11 @@ def execute(options: argparse.Namespace) -> int:
     reporter = Reporter()
     registry = options.registry or os.environ.get(SETTING)
     if not registry:
-        raise UsageError(f"--registry DIR or {SETTING} says where to")
+        raise UsageError(f"no registry specified: pass --registry DIR or set {SETTING}")
     if "://" in registry:
-        raise UsageError(f"'{registry}' is no directory: publish to the one that the server offers")
+        raise UsageError(
+            f"'{registry}' is not a directory: publish to the directory that the server serves"
+        )
     try:
         reporter.status(f"  Published: {publish(options.path, registry)}")
     except ProjectError as error:

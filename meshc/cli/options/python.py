@@ -1,4 +1,4 @@
-"""`meshc python`: what it takes."""
+"""Command-line arguments of `meshc python`."""
 
 from __future__ import annotations
 
@@ -6,15 +6,15 @@ import argparse
 
 from meshc.cli.parser import Parser
 
-HELP = "print a declaration of a Python function"
+HELP = "generate a Mesh declaration for a Python function"
 DESCRIPTION = (
-    "Print a declaration of a Python function, class or value to start from. Its package is "
-    "imported for that."
+    "Print a draft Mesh declaration for a Python function, class or value. This imports its "
+    "package."
 )
 
 
 def add_options(parser: Parser) -> None:
-    parser.add_argument("name", metavar="NAME", help="such as requests.get")
+    parser.add_argument("name", metavar="NAME", help="qualified Python name, such as requests.get")
 
 
 def execute(options: argparse.Namespace) -> int:

@@ -1,4 +1,4 @@
-"""`meshc repl`: what it takes."""
+"""Command-line arguments of `meshc repl`."""
 
 from __future__ import annotations
 
@@ -6,16 +6,16 @@ import argparse
 
 from meshc.cli.parser import Parser, add_cookie
 
-HELP = "evaluate what you type"
+HELP = "start an interactive session"
 DESCRIPTION = (
-    "The Mesh REPL: it evaluates what you type, and shows values with their types. Inputs may use "
-    "the modules of the project around the current directory, or of PATH. From a pipe it reads "
-    "inputs without prompts, and gives 1 if one of them failed."
+    "Start the Mesh REPL, which evaluates each input and prints its value and type. Inputs can "
+    "import the modules of the project at PATH, or of the project that contains the current "
+    "directory. With piped input, the REPL prints no prompts and exits with 1 if any input fails."
 )
 
 
 def add_options(parser: Parser) -> None:
-    parser.add_argument("--no-color", action="store_true", help="diagnostics without colours")
+    parser.add_argument("--no-color", action="store_true", help="disable coloured output")
     parser.add_argument(
         "--node",
         metavar="NODE",

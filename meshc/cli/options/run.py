@@ -1,4 +1,4 @@
-"""`meshc run`: what it takes."""
+"""Command-line arguments of `meshc run`."""
 
 from __future__ import annotations
 
@@ -8,11 +8,12 @@ from meshc.cli.optimizer_options import add_optimizer_options, disabled_passes
 from meshc.cli.parser import Parser, UsageError, add_diagnostics
 
 PORT = "5678"
-"""Where debuggers look by themselves."""
+"""The default port of debugpy clients."""
 
-HELP = "compile a program in memory and run it"
+HELP = "compile and run a program"
 DESCRIPTION = (
-    "Compile a program in memory and run it. Its exit status and streams are the program's."
+    "Compile a program in memory and run it. The program uses the standard streams of meshc and "
+    "determines its exit status."
 )
 
 
@@ -21,27 +22,28 @@ def add_options(parser: Parser) -> None:
         "meshc run [--halt] [--pdb | --debug [PORT] | --profile FILE] [--json] [--no-color] "
         "[--no-optimize] [--disable-pass NAME] PATH [-- ARGS...]"
     )
-    parser.epilog = "Arguments after -- go to the program."
+    parser.epilog = "Arguments after -- are passed to the program."
     add_diagnostics(parser)
     add_optimizer_options(parser)
     parser.add_argument(
         "--halt",
         action="store_true",
-        help="end a program that has started a node when main has returned and no actor is busy",
+        help="exit once main has returned and all actors are idle, even if the program has "
+        "started a node",
     )
     instrument = parser.add_mutually_exclusive_group()
-    instrument.add_argument(
-        "--pdb", action="store_true", help="look around with pdb where the program fails"
-    )
+    instrument.add_argument("--pdb", action="store_true", help="open pdb when the program crashes")
     instrument.add_argument(
         "--debug",
         nargs="?",
         const=PORT,
         metavar="PORT",
-        help=f"wait for a debugger, such as that of VS Code, at a port of this machine ({PORT})",
+        help=f"wait for a debugger such as VS Code to attach on localhost (default port: {PORT})",
     )
     instrument.add_argument(
-        "--profile", metavar="FILE", help="write to FILE what takes time, for python -m pstats"
+        "--profile",
+        metavar="FILE",
+        help="profile the program and write the statistics to FILE, for python -m pstats",
     )
     parser.add_argument(
         "path", metavar="PATH", nargs="?", help="a project directory or a .mpl file"

@@ -1,4 +1,4 @@
-"""`meshc stubs`: what it takes."""
+"""Command-line arguments of `meshc stubs`."""
 
 from __future__ import annotations
 
@@ -6,10 +6,10 @@ import argparse
 
 from meshc.cli.parser import Parser
 
-HELP = "write type stubs for Python code that uses a project"
+HELP = "generate Python type stubs for a project"
 DESCRIPTION = (
-    "Write type stubs (.pyi files) of the package by which Python code uses a project. "
-    "Type checkers find its classes and functions there."
+    "Generate type stubs (.pyi files), so that type checkers can check Python code that imports a "
+    "Mesh project."
 )
 
 
@@ -19,9 +19,9 @@ def add_options(parser: Parser) -> None:
         "-o",
         "--output",
         metavar="DIR",
-        help="where the package belongs; by default beside the project's files",
+        help="directory for the stub package (default: write the stubs next to the source files)",
     )
-    parser.add_argument("--no-color", action="store_true", help="diagnostics without colours")
+    parser.add_argument("--no-color", action="store_true", help="disable coloured output")
 
 
 def execute(options: argparse.Namespace) -> int:

@@ -1,4 +1,4 @@
-"""`meshc test`: what it takes."""
+"""Command-line arguments of `meshc test`."""
 
 from __future__ import annotations
 
@@ -11,77 +11,79 @@ from meshc.cli.report import Reporter
 
 HELP = "run the tests of a project"
 DESCRIPTION = (
-    "Run the *.test.mpl files at PATH, a file or a directory; without it, those "
-    "below the current directory."
+    "Run the *.test.mpl files at PATH, which is a file or a directory (default: the current "
+    "directory)."
 )
 
 
 def add_options(parser: Parser) -> None:
     parser.add_argument("path", metavar="PATH", nargs="?", help="a directory or a .test.mpl file")
-    parser.add_argument("--quiet", action="store_true", help="show one character a file")
+    parser.add_argument("--quiet", action="store_true", help="print one character per file")
     parser.add_argument(
-        "-k", dest="only", default="", metavar="TEXT", help="only tests with TEXT in their names"
+        "-k",
+        dest="only",
+        default="",
+        metavar="TEXT",
+        help="run only tests whose name contains TEXT",
     )
-    parser.add_argument("--list", action="store_true", help="show the tests' names, run none")
+    parser.add_argument("--list", action="store_true", help="list the tests without running them")
     parser.add_argument("--fail-fast", action="store_true", help="stop after the first failure")
     parser.add_argument(
         "--timeout",
         type=whole_number("a time in milliseconds"),
         default=0,
         metavar="MS",
-        help="how long a test may take, in milliseconds (no limit)",
+        help="timeout per test in milliseconds (default: none)",
     )
     add_jobs(parser)
     parser.add_argument(
         "--shuffle",
         type=int,
         metavar="SEED",
-        help="files and tests in an order that the number SEED decides",
+        help="run files and tests in random order, using the integer SEED",
     )
     parser.add_argument(
-        "--failed", action="store_true", help="only the tests that failed the last time"
+        "--failed", action="store_true", help="run only the tests that failed in the last run"
     )
     parser.add_argument(
         "--watch",
         action="store_true",
-        help="when files change, run the tests that depend on them, failed ones first",
+        help="rerun affected tests when files change, starting with previous failures",
     )
     parser.add_argument(
         "--strict",
         action="store_true",
-        help="tests fail that leave processes, or messages that nobody took",
+        help="fail tests that leave running processes or unread messages",
     )
     parser.add_argument(
-        "--update", action="store_true", help="keep what `assert_snapshot` gets from now on"
+        "--update", action="store_true", help="update the snapshots of `assert_snapshot`"
     )
     parser.add_argument("--slowest", action="store_true", help="show the five slowest tests")
     parser.add_argument(
-        "--json", action="store_true", help="tell of each test as JSON, one object a line"
+        "--json", action="store_true", help="print test events as JSON, one object per line"
     )
-    parser.add_argument("--junit", metavar="FILE", help="write a report in JUnit's XML to FILE")
-    parser.add_argument(
-        "--coverage", action="store_true", help="show which lines and branches no test reached"
-    )
+    parser.add_argument("--junit", metavar="FILE", help="write a JUnit XML report to FILE")
+    parser.add_argument("--coverage", action="store_true", help="report line and branch coverage")
     parser.add_argument(
         "--html",
         metavar="DIR",
-        help="with --coverage: write the lines, marked, as a website to DIR",
+        help="with --coverage: write an HTML report to DIR",
     )
     parser.add_argument(
-        "--lcov", metavar="FILE", help="with --coverage: write a report in LCOV's format to FILE"
+        "--lcov", metavar="FILE", help="with --coverage: write an LCOV report to FILE"
     )
-    parser.add_argument("--no-color", action="store_true", help="without colours")
+    parser.add_argument("--no-color", action="store_true", help="disable coloured output")
     add_optimizer_options(parser)
 
 
 def execute(options: argparse.Namespace) -> int:
     if (options.html or options.lcov) and not options.coverage:
-        raise UsageError("--html and --lcov are for --coverage")
+        raise UsageError("--html and --lcov require --coverage")
     if options.json and (options.watch or options.quiet):
-        raise UsageError("--json is for programs, --watch and --quiet are for people")
+        raise UsageError("--json cannot be used with --watch or --quiet")
     if options.coverage and find_spec("coverage") is None:
         return Reporter(json=options.json, no_color=options.no_color).failure(
-            "--coverage needs a package that is not installed: pip install 'mesh-lang-py[coverage]'"
+            "--coverage requires coverage.py: pip install 'mesh-lang-py[coverage]'"
         )
     from meshc.cli.testing.command import run_tests
     from meshc.cli.testing.runner import Options

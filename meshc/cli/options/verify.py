@@ -1,4 +1,4 @@
-"""`meshc verify`: what it takes."""
+"""Command-line arguments of `meshc verify`."""
 
 from __future__ import annotations
 
@@ -6,19 +6,20 @@ import argparse
 
 from meshc.cli.parser import Parser, add_jobs
 
-HELP = "check, look at the form, and test: for continuous integration"
+HELP = "run check, fmt --check and test"
 DESCRIPTION = (
-    "Do in one go what `meshc check`, `meshc fmt --check` and `meshc test` do, and fail if one of "
-    "them does. Where GITHUB_ACTIONS is set, findings are shown at the lines of the change."
+    "Run `meshc check`, `meshc fmt --check` and `meshc test`, and fail if any of them fails. This "
+    "command is intended for CI. If GITHUB_ACTIONS is set, it also reports problems as GitHub "
+    "annotations."
 )
 
 
 def add_options(parser: Parser) -> None:
     parser.add_argument(
-        "path", metavar="DIR", nargs="?", default=".", help="the project (the current directory)"
+        "path", metavar="DIR", nargs="?", default=".", help="project directory (default: .)"
     )
     add_jobs(parser)
-    parser.add_argument("--no-color", action="store_true", help="without colours")
+    parser.add_argument("--no-color", action="store_true", help="disable coloured output")
 
 
 def execute(options: argparse.Namespace) -> int:

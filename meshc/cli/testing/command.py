@@ -1,4 +1,4 @@
-"""`meshc test`: which test files are run, in which order, and what is said in the end."""
+"""`meshc test`: select and order the test files, run them, and print the summary."""
 
 from __future__ import annotations
 
@@ -22,8 +22,10 @@ SLOWEST = 5
 
 
 def run_tests(path: str | None, options: Options, reporter: Reporter | None = None) -> int:
-    """Run the test files at `path`, by default those below the current directory: the exit
-    status, 0 if all passed. With `watch` it ends by an interrupt."""
+    """Run the test files at `path` (default: the current directory), and return the exit status.
+
+    With `options.watch`, rerun tests after each change until interrupted.
+    """
     if reporter is None:
         reporter = Reporter(json=options.json, no_color=options.no_color)
     if not options.watch:
@@ -37,7 +39,7 @@ def run_tests(path: str | None, options: Options, reporter: Reporter | None = No
     now = stamps(root)
     _run(path, options, reporter, None)
     while True:
-        say("\nWaiting for changes; Ctrl-C ends.\n")
+        say("\nWaiting for changes; press Ctrl-C to stop.\n")
         changed, now = changes(root, now)
         names = ", ".join(sorted(map(os.path.relpath, changed)))
         say(f"\nChanged: {escape_controls(names)}\n")
@@ -45,8 +47,10 @@ def run_tests(path: str | None, options: Options, reporter: Reporter | None = No
 
 
 def _run(path: str | None, options: Options, reporter: Reporter, changed: set[str] | None) -> int:
-    """Run the tests once; after a change of files, those that depend on them, or could not be run
-    before."""
+    """Run the tests once, and return the exit status.
+
+    If `changed` is set, run only the files that depend on it or did not finish in the last run.
+    """
     started = monotonic()
     try:
         selection = select(path)
@@ -70,41 +74,41 @@ def _run(path: str | None, options: Options, reporter: Reporter, changed: set[st
 
         depends = depending(project, files, changed)
         files = [f for f in files if WHOLE in run.failed_in(f) or depends(f)]
-    # Failed ones first; otherwise the order stays.
+    # Run previously failed files first. The sort is stable.
     files.sort(key=lambda file: not run.failed_in(file))
     if not files:
-        reason = "No test failed the last time." if options.failed else "No test depends on that."
+        reason = "No tests failed in the last run." if options.failed else "No tests are affected."
         return _nothing(options, reporter, reason)
     if options.coverage and not options.listing:
         with TemporaryDirectory() as directory:
-            run.notes = directory
+            run.coverage_directory = directory
             return _run_files(run, files, started)
     return _run_files(run, files, started)
 
 
 def _nothing(options: Options, reporter: Reporter, reason: str) -> int:
-    """Say why no test is run: the exit status."""
+    """Print why there are no tests to run, and return the exit status."""
     if not options.json:
         say(reason + "\n")
     return _write_junit([], 0.0, options, reporter)
 
 
 def _forget_snapshots(path: str | None, reporter: Reporter) -> None:
-    """Remove what was kept for test files that are gone. Raises ProjectError if that cannot be."""
+    """Remove the snapshots of deleted test files. Raises ProjectError on failure."""
     for file in orphaned_snapshots(path):
         try:
             os.remove(file)
         except OSError as error:
             raise ProjectError(f"Failed to remove '{file}': {error.strerror or error}") from None
-        reporter.status(f"  Removed: {file}, whose tests are gone")
+        reporter.status(f"  Removed: {file}, whose test file no longer exists")
 
 
 def _run_files(run: Runner, files: list[str], started: float) -> int:
-    """Run all files, and report: the exit status."""
+    """Run the files, write the reports, and return the exit status."""
     options, reporter = run.options, run.reporter
     if options.jobs > 1 and len(files) > 1:
         run.prepare(files[0])
-        results = in_parallel(run.unseen, files, options.jobs, fail_fast=options.fail_fast)
+        results = in_parallel(run.captured, files, options.jobs, fail_fast=options.fail_fast)
     else:
         results = []
         for file in files:
@@ -115,19 +119,21 @@ def _run_files(run: Runner, files: list[str], started: float) -> int:
     if options.quiet:
         say("\n")
     if not (options.listing or options.json):
-        _summarise(run, results, seconds)
+        _summarize(run, results, seconds)
     if not options.listing:
         save_failed(run.project.root, results)
     for result in results:
         _annotate(result, reporter)
-    if run.notes:
+    if run.coverage_directory:
         from meshc.cli.testing.coverage_run import covered_files, report
 
-        covered = covered_files(run.notes, run.project, files, run.shared, options.disabled_passes)
+        covered = covered_files(
+            run.coverage_directory, run.project, files, run.shared, options.disabled_passes
+        )
         try:
             table = report(covered, options.html, options.lcov)
         except OSError as error:
-            return reporter.failure(f"Failed to write a report of coverage: {error}")
+            return reporter.failure(f"Failed to write the coverage report: {error}")
         if not options.json:
             say("\n" + table)
     failed = not all(result.passed for result in results)
@@ -137,7 +143,7 @@ def _run_files(run: Runner, files: list[str], started: float) -> int:
 def _write_junit(
     results: list[FileResult], seconds: float, options: Options, reporter: Reporter
 ) -> int:
-    """Write the report for other tools, if one is wanted. Gives 1 if it cannot be written."""
+    """Write the JUnit report if requested. Return 1 if writing fails, otherwise 0."""
     if options.junit is None:
         return 0
     from meshc.cli.testing.junit import write_junit
@@ -150,7 +156,7 @@ def _write_junit(
 
 
 def _annotate(result: FileResult, reporter: Reporter) -> None:
-    """Let failures be shown at their lines, as the errors of the compiler are."""
+    """Write a GitHub annotation for each failure."""
     for test in result.tests:
         for file, line, message in test.placed_failures(result.file):
             reporter.annotate(file, line, f"{test.name}: {message}")
@@ -158,8 +164,8 @@ def _annotate(result: FileResult, reporter: Reporter) -> None:
         reporter.annotate(result.file, 1, result.error)
 
 
-def _summarise(run: Runner, results: list[FileResult], seconds: float) -> None:
-    """The line that counts files and tests."""
+def _summarize(run: Runner, results: list[FileResult], seconds: float) -> None:
+    """Print the summary line and, with `--slowest`, the slowest tests."""
     good = sum(result.passed for result in results)
     passed = run.styled("1;32", str(good)) + " passed"
     bad = len(results) - good

@@ -1,4 +1,4 @@
-"""Standard output of `meshc test`, on which the programs that it runs write too."""
+"""Standard output of `meshc test`, which is shared with the test processes."""
 
 from __future__ import annotations
 
@@ -7,12 +7,14 @@ import sys
 
 
 def say(text: str) -> None:
-    """Write to standard output, at once, so that it stands before what a child writes. When
-    nobody can read it, the exit status still tells."""
+    """Write to standard output and flush, so that the text precedes any output of a child.
+
+    Write errors are ignored, because the exit status still reports the result.
+    """
     encoding = sys.stdout.encoding or "utf-8"
     try:
         sys.stdout.write(text.encode(encoding, "replace").decode(encoding))
         sys.stdout.flush()
     except (OSError, ValueError):
-        # Python would fail again at exit, and the children too.
+        # Prevent further errors in the children and when Python exits.
         os.dup2(os.open(os.devnull, os.O_WRONLY), 1)

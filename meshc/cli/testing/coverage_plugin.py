@@ -1,4 +1,4 @@
-"""What tests have reached of the modules of a project, as the reports of coverage.py ask for it."""
+"""A coverage.py plug-in that reports line and branch coverage of Mesh modules."""
 
 from __future__ import annotations
 
@@ -19,22 +19,29 @@ from meshrt.system.terminal import escape_controls
 
 @dataclass(frozen=True, slots=True)
 class CoveredFile:
-    """A module: `lines` can run, `reached` of them have. `ways` are its branches by pairs of lines,
-    with whether they were taken."""
+    """The coverage of one module.
+
+    Attributes:
+        lines: The executable lines.
+        reached: The executed lines.
+        ways: Whether each branch was taken, keyed by its source and destination lines.
+    """
 
     text: str
     lines: frozenset[int]
     reached: frozenset[int]
     ways: dict[TArc, bool]
     unsent: tuple[Branch, ...]
-    """The arms of `receive` that no message has reached."""
+    """The `receive` arms that never matched a message."""
 
 
 def covered_file(
     source: Source, module: tree.Module, code: CodeType, hits: Iterable[int]
 ) -> CoveredFile:
-    """A module with what was reached: `hits` are numbers of its line table, that of code for which
-    `lower` was told that it is measured."""
+    """Compute the coverage of a module.
+
+    `code` must be compiled with `measured=True`. `hits` are the executed entries of its line table.
+    """
     seen = set(hits)
     numbers = entries(source, module)
     ways: dict[TArc, bool] = {}
@@ -44,7 +51,8 @@ def covered_file(
         taken = numbers[branch.start] in seen
         line = branch.line
         if line == branch.head or (branch.head and (branch.head, line) in ways):
-            # On one line with others: a negative line is an exit, and has no other meaning here.
+            # The branch shares its line. Encode it as an exit arc (a negative line), which Mesh
+            # coverage does not otherwise use.
             line = -number
         elif branch.start.start != branch.start.end:
             begun[line] = taken or begun.get(line, False)
@@ -57,13 +65,13 @@ def covered_file(
         last = source.position(max(span.start, span.end - 1))[0]
         bodies.update(range(source.position(span.start)[0], last + 1))
     lines = (_lines(code) & bodies) | begun.keys()
-    # The guard of an arm may stand on the line on which its body begins.
+    # An arm's guard may be on the first line of its body, so prefer the branch data.
     reached = {line for line in lines if begun.get(line, line in seen)}
     return CoveredFile(source.text, frozenset(lines), frozenset(reached), ways, tuple(unsent))
 
 
 def _bodies(node: tree.Node) -> Iterator[Span]:
-    """Where there is code that runs, not definitions."""
+    """Yield the spans of executable code, as opposed to definitions."""
     for child in children(node):
         if isinstance(child, tree.Block | tree.Let):
             yield child.span
@@ -72,7 +80,7 @@ def _bodies(node: tree.Node) -> Iterator[Span]:
 
 
 def _lines(code: CodeType) -> set[int]:
-    """The lines of all functions below `code`."""
+    """Return the executable lines of all functions nested in `code`."""
     found = set()
     for inner in code.co_consts:
         if isinstance(inner, CodeType):
@@ -82,7 +90,7 @@ def _lines(code: CodeType) -> set[int]:
 
 
 def _first_line(code: CodeType) -> set[int]:
-    """The line on which a function begins, if some of its body stands there too."""
+    """Return a set with the function's first line if that line also contains part of its body."""
     from dis import get_instructions
 
     begun = False
@@ -94,7 +102,7 @@ def _first_line(code: CodeType) -> set[int]:
 
 
 class _Reporter(FileReporter):
-    """A file for coverage.py. Branches are said to begin at other lines where `heads` has any."""
+    """The coverage.py reporter for one file. `heads` remaps the source lines of branches."""
 
     def __init__(self, filename: str, file: CoveredFile, heads: dict[int, int]) -> None:
         super().__init__(filename)
@@ -125,19 +133,19 @@ class _Reporter(FileReporter):
     def missing_arc_description(
         self, start: int, end: int, executed_arcs: Iterable[TArc] | None = None
     ) -> str:
-        where = f"at line {end}" if end > 0 else "on that line"
-        return f"line {start} never went on {where}"
+        where = f"line {end}" if end > 0 else "a branch on the same line"
+        return f"line {start} never jumped to {where}"
 
     def arc_description(self, start: int, end: int) -> str:
-        return f"go on at line {end}" if end > 0 else "go on on that line"
+        return f"jump to line {end}" if end > 0 else "jump to a branch on the same line"
 
 
 class MeshFiles(CoveragePlugin):
-    """Tells coverage.py of files, by their absolute paths.
+    """The coverage.py plug-in for Mesh files, which are keyed by absolute path.
 
-    Its web pages know lines of Python, which go on in two ways at most. With `for_pages` other
-    branches count as usual, but stand behind the end of the file. Nothing is hidden by that: the
-    arms have lines of their own.
+    The HTML report supports at most two branches per line, as in Python. With `for_pages`, lines
+    with more branches still count in the totals, but are remapped past the end of the file. No
+    information is lost, because each arm has its own line.
     """
 
     def __init__(self, files: dict[str, CoveredFile]) -> None:

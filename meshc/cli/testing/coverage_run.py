@@ -1,7 +1,7 @@
-"""`meshc test --coverage`: which lines and branches of a project its tests have reached.
+"""`meshc test --coverage`: collect and report line and branch coverage.
 
-coverage.py notes the lines that run in each child, and writes the reports. A child leaves its notes
-in a file of its own, in a directory that the runner removes.
+coverage.py records the executed lines in each child process and writes the reports. Each child
+saves its own data file in a temporary directory, which the runner removes.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ def measured(directory: str) -> Iterator[None]:
         config_file=False,
         # These are patterns, so a path that contains `[` could not be listed.
         include=["*.mpl"],
-        # Processes that wait inside of a plain function do it in greenlets.
+        # A process that waits inside a non-suspending function runs in a greenlet.
         concurrency=["thread", "greenlet"],
     )
     noting.set_option("run:disable_warnings", ["no-data-collected"])
@@ -45,7 +45,7 @@ def measured(directory: str) -> Iterator[None]:
         try:
             noting.save()
         except CoverageException:
-            # After an interrupt the runner may have gone already, with the directory.
+            # After an interrupt, the runner may already have exited and removed the directory.
             if os.path.isdir(directory):
                 raise
 
@@ -85,12 +85,13 @@ def covered_files(
 
 
 def report(files: dict[str, CoveredFile], html: str | None, lcov: str | None) -> str:
-    """The table of files, and the arms of `receive` that no message has reached. Also writes a
-    website to the directory `html` and LCOV's format to the file `lcov`, where these are given.
+    """Return the coverage table, followed by the `receive` arms that never matched.
 
-    Raises OSError if that cannot be written."""
+    Also write an HTML report to the directory `html` and an LCOV report to the file `lcov`, if they
+    are set. Raises OSError if a report cannot be written.
+    """
     if not files:
-        return "There is no module to measure.\n"
+        return "No modules to measure.\n"
     plugin = MeshFiles(files)
     coverage = Coverage(
         data_file=None, config_file=False, plugins=[lambda reg: reg.add_file_tracer(plugin)]
@@ -115,7 +116,7 @@ def report(files: dict[str, CoveredFile], html: str | None, lcov: str | None) ->
 
 
 def _arcs(file: CoveredFile) -> list[tuple[int, int]]:
-    """What has been reached, as coverage.py notes it."""
+    """Return the executed lines and branches as coverage.py arcs."""
     return [(-1, line) for line in file.reached] + [
         way for way, taken in file.ways.items() if taken
     ]

@@ -1,7 +1,7 @@
-"""`meshc test --json`: what happens, one object a line, for editors and scripts.
+"""`meshc test --json`: test events as JSON lines, for editors and scripts.
 
-The form is that of `go test -json`: `action` says what has happened to a `test`, or without one to
-a `file`. What a test has printed is told with its end.
+The format follows `go test -json`. `action` applies to the `test`, or to the `file` if the event
+has no test. A test's output is included in its `pass` or `fail` event.
 """
 
 from __future__ import annotations
@@ -17,25 +17,29 @@ from meshrt.system.terminal import escape_controls
 
 
 class Events:
-    """Those of one file, which begins to run. `output` is the descriptor for all that it prints;
-    `diagnostics` are told at the end."""
+    """The event stream of one test file. Creating it emits the `start` event.
+
+    Attributes:
+        output: The file descriptor that captures the program's output.
+        diagnostics: Compiler diagnostics to include in the final event.
+    """
 
     def __init__(self, file: str, *, listing: bool) -> None:
         self._file = file
         self._listing = listing
-        self._kept = TemporaryFile()  # noqa: SIM115
-        self._told = 0
-        self.output = self._kept.fileno()
+        self._capture = TemporaryFile()  # noqa: SIM115
+        self._offset = 0
+        self.output = self._capture.fileno()
         self.diagnostics: list[Diagnostic] = []
-        self._tell("start")
+        self._emit("start")
 
     def begins(self, test: str, line: int) -> None:
-        """A test begins, or is only listed."""
-        self._tell("list" if self._listing else "run", test=test, line=line)
+        """Emit the `run` event of a test, or its `list` event with `--list`."""
+        self._emit("list" if self._listing else "run", test=test, line=line)
 
     def tested(self, test: TestResult, written: int) -> None:
-        """A test has ended. So far the program has printed so many bytes."""
-        self._tell(
+        """Emit the result of a test. `written` is the size of the output so far, in bytes."""
+        self._emit(
             "fail" if test.failures else "pass",
             test=test.name,
             line=test.line,
@@ -48,23 +52,23 @@ class Events:
         )
 
     def ended(self, result: FileResult) -> None:
-        """The file has ended."""
-        self._tell(
+        """Emit the result of the file."""
+        self._emit(
             "pass" if result.passed else "fail",
             seconds=round(result.seconds, 3),
             error=result.error,
             diagnostics=[json.loads(render_json(found)) for found in self.diagnostics],
             output=self._output(os.fstat(self.output).st_size),
         )
-        self._kept.close()
+        self._capture.close()
 
     def _output(self, written: int) -> str:
-        """What has been printed since the last time, up to so many bytes."""
-        data = os.pread(self.output, written - self._told, self._told)
-        self._told = written
+        """Return the output that has not been emitted yet, up to the byte offset `written`."""
+        data = os.pread(self.output, written - self._offset, self._offset)
+        self._offset = written
         return data.decode("utf-8", "replace")
 
-    def _tell(self, action: str, **what: object) -> None:
+    def _emit(self, action: str, **what: object) -> None:
         event: dict[str, object] = {"action": action, "file": self._file}
         event |= {name: value for name, value in what.items() if value not in ("", [])}
         say(escape_controls(json.dumps(event, ensure_ascii=False)) + "\n")

@@ -1,9 +1,9 @@
-"""Reports of test runs in the XML that JUnit's users agree on, for continuous integration.
+"""JUnit XML reports for continuous integration.
 
-There is no standard; this is what the usual readers (Jenkins, GitLab, GitHub's actions) take: a
-`testsuite` for each file, a `testcase` for each test, with a `failure` in one that failed. What
-kept a file from being run to its end is an `error` in a case that bears the file's name, with the
-reports of the compiler.
+The format has no standard. This variant works with Jenkins, GitLab and GitHub Actions: one
+`testsuite` per file, one `testcase` per test, and a `failure` element in each failed test. A file
+that did not finish has an extra test case, named after the file, whose `error` element contains the
+compiler diagnostics.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from meshrt.system.terminal import escape_lines
 
 
 def write_junit(path: str, results: Sequence[FileResult], seconds: float) -> None:
-    """Write the report of a run that took so many seconds. Raises OSError."""
+    """Write the report to `path`. `seconds` is the total duration. Raises OSError."""
     root = Element("testsuites")
     tests = failures = errors = 0
     for result in results:
@@ -41,7 +41,7 @@ def write_junit(path: str, results: Sequence[FileResult], seconds: float) -> Non
 
 
 def _case(suite: Element, file: str, name: str, seconds: float) -> Element:
-    # Readers take what is before the last dot of a class name for its package.
+    # CI tools treat the part of a class name before the last dot as its package.
     class_name = file.removesuffix(".test.mpl").replace("/", ".").lstrip(".")
     return SubElement(
         suite,

@@ -1,4 +1,4 @@
-"""Which tests have failed the last time they were run, for `--failed` and `--watch`."""
+"""Cache of the tests that failed in their last run, for `--failed` and `--watch`."""
 
 from __future__ import annotations
 
@@ -11,14 +11,15 @@ from meshc.build.cache import directory
 from meshc.cli.testing.results import FileResult
 
 Failed = dict[str, list[str]]
-"""The names of failed tests by the absolute paths of their files. `WHOLE` stands for a file that
-has not been run to its end."""
+"""The names of failed tests, keyed by absolute file path. The name `WHOLE` marks a file that did
+not finish.
+"""
 
 WHOLE = ""
 
 
 def load_failed(root: str) -> Failed:
-    """The failed tests of the project in the directory `root`; none if nothing is known."""
+    """Return the failed tests of the project in `root`, or an empty dict if nothing is cached."""
     try:
         with open(_path(root), encoding="utf-8") as file:
             known: Failed = json.load(file)
@@ -28,7 +29,7 @@ def load_failed(root: str) -> Failed:
 
 
 def save_failed(root: str, results: Sequence[FileResult]) -> None:
-    """Keep what has failed. Tests that were not run now are as they were."""
+    """Update the cache with `results`. Entries for tests that did not run are unchanged."""
     known = load_failed(root)
     for result in results:
         path = os.path.abspath(result.file)
@@ -45,7 +46,7 @@ def save_failed(root: str, results: Sequence[FileResult]) -> None:
             json.dump(known, file)
         os.replace(file.name, path)
     except OSError:
-        # As good as nothing known: then all tests are run.
+        # The cache is optional, so ignore the error.
         return
 
 

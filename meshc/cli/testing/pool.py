@@ -1,7 +1,6 @@
-"""Running several test files at a time, each in a process that keeps what it prints.
+"""Parallel execution of test files, each in a worker process with captured output.
 
-What a file has printed is shown when those before it have been shown, so that the output is that of
-one file after the other.
+The output is printed in file order, so it looks the same as in a sequential run.
 """
 
 from __future__ import annotations
@@ -21,8 +20,11 @@ from meshc.cli.testing.results import FileResult
 
 @dataclass(slots=True)
 class _Work:
-    """A file that is being run: what its process prints, and what comes of it. `out` and `err` are
-    one file where standard output and standard error are, so that all stays in its order."""
+    """A running test file, with the temporary files for its output and its result.
+
+    If standard output and standard error have the same destination, `out` and `err` are the same
+    file, which preserves the order of writes.
+    """
 
     file: str
     out: IO[bytes]
@@ -33,8 +35,10 @@ class _Work:
 def in_parallel(
     run: Callable[[str], FileResult], files: Sequence[str], jobs: int, *, fail_fast: bool
 ) -> list[FileResult]:
-    """What `run` gives for each of the files, `jobs` of them at a time. With `fail_fast` none is
-    begun any more when one has failed."""
+    """Call `run` on each file, `jobs` at a time, and return the results in order.
+
+    With `fail_fast`, no further file is started after a failure.
+    """
     waiting = list(reversed(files))
     order: list[_Work] = []
     running: dict[int, _Work] = {}
@@ -60,7 +64,7 @@ def in_parallel(
 
 def _begin(run: Callable[[str], FileResult], file: str) -> tuple[int, _Work]:
     out = TemporaryFile()  # noqa: SIM115
-    err = out if _are_one() else TemporaryFile()  # noqa: SIM115
+    err = out if _share_destination() else TemporaryFile()  # noqa: SIM115
     work = _Work(file, out, err, TemporaryFile())  # noqa: SIM115
     sys.stdout.flush()
     sys.stderr.flush()
@@ -87,8 +91,8 @@ def _begin(run: Callable[[str], FileResult], file: str) -> tuple[int, _Work]:
     return pid, work
 
 
-def _are_one() -> bool:
-    """Whether standard output and standard error lead to the same terminal, file or pipe."""
+def _share_destination() -> bool:
+    """Return whether standard output and standard error are the same terminal, file or pipe."""
     try:
         return os.path.samestat(os.fstat(1), os.fstat(2))
     except OSError:
@@ -98,7 +102,7 @@ def _are_one() -> bool:
 def _result(work: _Work, status: int) -> FileResult:
     if status:
         code = os.waitstatus_to_exitcode(status)
-        return FileResult(work.file, error=f"ENDED EARLY: the runner ended with status {code}")
+        return FileResult(work.file, error=f"ENDED EARLY: the runner exited with status {code}")
     work.outcome.seek(0)
     result: FileResult = pickle.load(work.outcome)
     return result
@@ -112,7 +116,7 @@ def _show(work: _Work) -> None:
             stream.buffer.write(kept.read())
             stream.flush()
         except (OSError, ValueError):
-            # Nobody reads it; the exit status still tells.
+            # The stream is closed. The exit status still reports the result.
             pass
         kept.close()
     work.outcome.close()

@@ -1,4 +1,4 @@
-"""What has come of test files, as the runner passes it on."""
+"""Result types for tests and test files."""
 
 from __future__ import annotations
 
@@ -11,8 +11,13 @@ _PLACE = re.compile(r"([^:\n]+\.mpl):(\d+): ")
 
 @dataclass(slots=True)
 class TestResult:
-    """One test: how long it took, the messages of what failed in it, and its number in the file,
-    which the cases of a `for` share. It begins at `line`."""
+    """The result of one test.
+
+    Attributes:
+        failures: The failure messages.
+        number: The test's index in its file. All cases of a `for` share one index.
+        line: The test's first line.
+    """
 
     name: str
     seconds: float
@@ -21,8 +26,10 @@ class TestResult:
     line: int = 0
 
     def placed_failures(self, file: str) -> Iterator[tuple[str, int, str]]:
-        """File, line and message of each failure. One that names no place is at the beginning of
-        the test, which is in `file`."""
+        """Yield the file, line and message of each failure.
+
+        A failure without a location is attributed to the test's first line in `file`.
+        """
         for failure in self.failures:
             place = _PLACE.match(failure)
             if place is None:
@@ -33,8 +40,13 @@ class TestResult:
 
 @dataclass(slots=True)
 class FileResult:
-    """One file: whether it passed, its tests that have been run, and what kept it from being run to
-    the end, if something did; `details` are the reports of that."""
+    """The result of one test file.
+
+    Attributes:
+        tests: The results of the tests that ran.
+        error: The reason why the file did not finish, or an empty string.
+        details: The rendered diagnostics for `error`.
+    """
 
     file: str
     passed: bool = False

@@ -1,8 +1,8 @@
-"""Running one test file, in a process of the operating system of its own.
+"""Test runner, which runs each test file in its own OS process.
 
-The runner compiles a file and forks; the child runs the program, which prints what comes of each
-test, and sends it through a pipe too, and at the end the numbers of passed and failed tests. A
-child that ends without sending them has failed, whatever its status.
+The runner compiles a file and forks. The child runs the program, which prints each test result and
+also sends it through a pipe, followed by the counts of passed and failed tests. A child that exits
+without sending the counts has failed, regardless of its exit status.
 """
 
 from __future__ import annotations
@@ -33,20 +33,30 @@ from meshrt.system.terminal import escape_controls, safe_line, styled
 
 @dataclass(frozen=True, slots=True)
 class Options:
-    """What is run: `only` is a text that a test's name must contain, `chosen` the numbers of the
-    tests that are run, by their order in the file, None for all; with `failed` only those that
-    failed the last time. `seed` decides the order of files and tests, which is that of the names
-    and the files without it. `timeout` is the limit of a test in milliseconds, 0 for none; `jobs`
-    is how many files run at a time; `fail_fast` ends all after a failure. With `strict` tests fail
-    that leave processes or messages; `update` keeps new snapshots. `watch` runs tests again when
-    files change.
+    """The options of a test run.
 
-    What is shown: only names if it is `listing`; one character a file if it is `quiet`; `json` is
-    for programs, not for people; `slowest` shows which took longest. `junit` is the path of a
-    report to be written. `coverage` asks for one of what was reached, `html` and `lcov` also for
-    one in a directory and in a file.
-
-    `disabled_passes` names the optimizer passes that every compilation skips."""
+    Attributes:
+        only: Run only tests whose name contains this string.
+        listing: Print the test names without running the tests.
+        quiet: Print one character per file.
+        fail_fast: Stop after the first failure.
+        timeout: The timeout per test in milliseconds, or 0 for no timeout.
+        seed: The seed for shuffling files and tests. Without it, files run in name order and tests
+            in source order.
+        jobs: The number of files to run in parallel.
+        junit: The path of the JUnit report.
+        chosen: The indices of the tests to run within a file, or None for all.
+        coverage: Print a coverage report.
+        html: The directory of the HTML coverage report.
+        lcov: The path of the LCOV coverage report.
+        failed: Run only the tests that failed in their last run.
+        watch: Rerun tests when files change.
+        slowest: Print the slowest tests.
+        strict: Fail tests that leak processes or messages.
+        update: Save new snapshots.
+        json: Print JSON events instead of text.
+        disabled_passes: The optimizer passes that every compilation skips.
+    """
 
     only: str = ""
     listing: bool = False
@@ -71,29 +81,29 @@ class Options:
 
 
 class Runner:
-    """How files are run."""
+    """Compiles and runs the test files of one project."""
 
     def __init__(self, options: Options, reporter: Reporter, project: Inputs) -> None:
         self.options = options
         self.reporter = reporter
         self.project = project
         self.shared = ModuleCache()
-        self.failed: Failed = {}  # Those that are run alone, or first.
-        self.notes = ""  # The directory for what runs, where that is measured.
+        self.failed: Failed = {}  # Previous failures, which run first or exclusively.
+        self.coverage_directory = ""  # The directory for coverage data, if coverage is on.
         self.terminal = sys.stdout.isatty()
         self.color = not options.no_color and wants_colour(os.environ, self.terminal)
 
     def failed_in(self, file: str) -> list[str]:
-        """The tests of a file that failed the last time, so far as that matters."""
+        """Return a file's previously failed tests. Empty without `--failed` or `--watch`."""
         return self.failed.get(os.path.abspath(file), [])
 
     def prepare(self, file: str) -> None:
-        """Check what `file` has in common with the others, before processes are forked."""
+        """Type-check the modules that `file` shares with other tests once, before forking."""
         with suppress(CompilationFailed, ProjectError):
             analyse_program(program_of(self.project, file), shared=self.shared)
 
-    def unseen(self, file: str) -> FileResult:
-        """As `file`, where standard output is none that somebody looks at."""
+    def captured(self, file: str) -> FileResult:
+        """Compile and run a file whose output is captured, not written to a terminal."""
         self.terminal = False
         return self.file(file)
 
@@ -119,7 +129,7 @@ class Runner:
         return result
 
     def compiled(self, result: FileResult, events: Events | None) -> Program | None:
-        """The program of a file; None after its errors have been reported."""
+        """Compile a test file, or report its errors and return None."""
         program = None
         found: list[Diagnostic] = []
         try:
@@ -129,7 +139,7 @@ class Runner:
                 program_of(self.project, result.file),
                 self.options.disabled_passes,
                 self.shared,
-                measured=bool(self.notes),
+                measured=bool(self.coverage_directory),
             )
         except CompilationFailed as failed:
             found = failed.diagnostics
@@ -153,7 +163,7 @@ class Runner:
         os.close(writing)
         failures: int | None = None
         with _killed_on_failure(child), os.fdopen(reading, "rb") as pipe:
-            # Not to the end: what the tests have started may hold the other end open.
+            # Do not read until EOF: a subprocess of a test may hold the write end open.
             while failures is None and (line := pipe.readline()).endswith(b"\n"):
                 match json.loads(line):
                     case "begins", str(name), int(place):
@@ -176,7 +186,7 @@ class Runner:
                 result.error = f"status {code}"
 
     def inside(self, program: Program, file: str, writing: int, events: Events | None) -> int:
-        """What the child does: its exit status."""
+        """Run the tests in the child process, and return its exit status."""
         from meshrt.loader import install, start
         from meshrt.std.test import SETTINGS
 
@@ -186,7 +196,7 @@ class Runner:
                 line = line[os.write(writing, line) :]
 
         def tested(*what: object) -> None:
-            # What Python code has printed may still be in its buffers.
+            # Output from Python code may still be buffered.
             sys.stdout.flush()
             tell("tested", 0 if events is None else os.fstat(events.output).st_size, *what)
 
@@ -197,7 +207,7 @@ class Runner:
             if events is not None or options.quiet:
                 for stream in 1, 2:
                     os.dup2(nothing if events is None else events.output, stream)
-            # The module was loaded when the first file was compiled.
+            # Reset the start time, which was set when the first file was compiled.
             SETTINGS.started = monotonic()
             SETTINGS.only = options.only
             SETTINGS.listing = options.listing
@@ -236,12 +246,12 @@ class Runner:
         return status
 
     def measured(self) -> AbstractContextManager[None]:
-        """What notes in a child which lines run, if that is wanted."""
-        if not self.notes:
+        """Return a context manager that records coverage in the child, if coverage is on."""
+        if not self.coverage_directory:
             return nullcontext()
         from meshc.cli.testing.coverage_run import measured
 
-        return measured(self.notes)
+        return measured(self.coverage_directory)
 
     def styled(self, style: str, text: str) -> str:
         """Return `text` with its control characters escaped, in `style` if colours are on."""

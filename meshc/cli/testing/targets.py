@@ -1,4 +1,4 @@
-"""Which files a test run is about, and the program that each of them is."""
+"""Test discovery, and the compiler inputs for each test file."""
 
 from __future__ import annotations
 
@@ -23,17 +23,20 @@ SNAPSHOTS = ".snap"
 
 @dataclass(frozen=True, slots=True)
 class Selection:
-    """The project and its test files: `root` is a directory, `files` are paths as they are shown,
-    relative to the current directory where they lie below it."""
+    """A project directory and its selected test files.
+
+    `files` are display paths, which are relative if they are under the current directory.
+    """
 
     root: str
     files: list[str]
 
 
 def select(path: str | None) -> Selection:
-    """The test files at `path`, a file or directory, or below the current directory.
+    """Find the test files at `path`, which is a file or a directory (default: the current one).
 
-    Raises ProjectError if there is no such path, or it belongs to no project."""
+    Raises ProjectError if the path does not exist or is not in a project.
+    """
     target = os.path.abspath(path if path is not None else os.curdir)
     if not os.path.exists(target):
         raise ProjectError(f"Test target '{path}' does not exist")
@@ -61,10 +64,10 @@ def snapshots_of(file: str) -> str:
 
 
 def orphaned_snapshots(path: str | None) -> list[str]:
-    """The files with snapshots below a directory, by default the current one, whose test files are
-    gone.
+    """Return the snapshot files under `path` (default: `.`) whose test files no longer exist.
 
-    Raises ProjectError for a directory that cannot be read."""
+    Raises ProjectError if a directory cannot be read.
+    """
     target = os.path.abspath(path if path is not None else os.curdir)
     if os.path.isfile(target):
         return []
@@ -75,9 +78,10 @@ def orphaned_snapshots(path: str | None) -> list[str]:
 
 
 def project_modules(root: str) -> Inputs:
-    """The files of a project without its entry file, which a test file stands in for.
+    """Return the files of a project except its entry file, which each test file replaces.
 
-    Raises ProjectError for a file that cannot be read or a faulty manifest."""
+    Raises ProjectError for an unreadable file or an invalid manifest.
+    """
     inputs = discover(root)
     entry = written_entry(inputs)
     inputs.files = [file for file in inputs.files if file.relative != entry]
@@ -85,7 +89,7 @@ def project_modules(root: str) -> Inputs:
 
 
 def program_of(project: Inputs, file: str) -> Inputs:
-    """The program of a test file in a project. Raises ProjectError if it cannot be read."""
+    """Return the inputs with `file` as the entry file. Raises ProjectError if it is unreadable."""
     try:
         with open(file, "rb") as opened:
             data = opened.read()

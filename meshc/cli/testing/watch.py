@@ -1,4 +1,4 @@
-"""`meshc test --watch`: which tests depend on files that have changed."""
+"""`meshc test --watch`: find the tests that depend on changed files."""
 
 from __future__ import annotations
 
@@ -12,8 +12,10 @@ from meshc.modules.project import Parsed
 
 
 def depending(project: Inputs, files: Sequence[str], changed: set[str]) -> Callable[[str], bool]:
-    """Whether a test file depends on one of the changed files: is one, or imports one, maybe
-    through others. All do on the manifest."""
+    """Return a predicate for whether a test file is affected by the changed files.
+
+    A test file depends on itself, on its transitive imports and on the manifest.
+    """
     parsed: Parsed = {}
 
     def depends(file: str) -> bool:

@@ -175,7 +175,7 @@ def test_a_terminal_shows_how_far_long_work_is(
     project: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("XDG_CACHE_HOME", str(project / "cache"))
-    monkeypatch.setattr(command, "_PATIENCE", -1.0)
+    monkeypatch.setattr(command, "_PROGRESS_DELAY", -1.0)
     monkeypatch.setattr(sys, "stderr", Terminal())
     enabled = gc.isenabled()
     try:

@@ -1,2 +1,2 @@
-# What the program says to somebody.
+# Returns a greeting for `name`.
 pub fn greeting(name :: String) = "Hello, ${name}!"

@@ -13,9 +13,9 @@ end
 
 fn main() do
   case start() do
-    Err(reason) -> Log.error("not started: ${reason}")
+    Err(reason) -> Log.error("failed to start: ${reason}")
     Ok(_) -> HTTP.serve(build_router(), port())
   end
-  # `HTTP.serve` does not return, so the setup has failed. A service manager must notice that.
+  # `HTTP.serve` never returns, so startup has failed. Report that to the service manager.
   exit(1)
 end

@@ -6,7 +6,7 @@ pub fn port() -> Int do
   Env.get_int("PORT", 8080)
 end
 
-# Requests that change something, for each client and window.
+# The maximum number of write requests per client in each window.
 pub fn write_limit() -> Int do
   Env.get_int("WRITE_LIMIT", 5)
 end

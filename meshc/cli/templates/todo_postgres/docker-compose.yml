@@ -1,5 +1,5 @@
 # MESH=DIR docker compose up --build --scale app=3
-# DIR is a checkout of Mesh for Python; .env.example says what else is needed.
+# DIR is a checkout of Mesh for Python. See .env.example for the other required variables.
 services:
   database:
     image: postgres:17

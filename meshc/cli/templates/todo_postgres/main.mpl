@@ -12,12 +12,12 @@ end
 
 fn main() do
   case start() do
-    Err(reason) -> Log.error("not started: ${reason}")
+    Err(reason) -> Log.error("failed to start: ${reason}")
     Ok(mode) -> do
       Log.info("started: ${mode}")
       HTTP.serve(build_router(), port())
     end
   end
-  # `HTTP.serve` does not return, so the setup has failed. A service manager must notice that.
+  # `HTTP.serve` never returns, so startup has failed. Report that to the service manager.
   exit(1)
 end

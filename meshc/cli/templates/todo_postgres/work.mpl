@@ -1,10 +1,10 @@
 from Runtime.Registry import database
 from Storage.Todos import add_todo
 
-# Runs once in the life of the cluster, on whichever node comes first.
+# Runs once per cluster lifetime, on the first node that claims it.
 @cluster pub fn welcome() do
   case add_todo(database(), "look around", "") do
-    Ok(todo) -> Log.info("the first todo is there: ${todo.title}")
-    Err(_) -> Log.error("the first todo could not be written")
+    Ok(todo) -> Log.info("created the first todo: ${todo.title}")
+    Err(_) -> Log.error("failed to create the first todo")
   end
 end

@@ -1,5 +1,5 @@
 from Work import add
 
-test("the work gives the sum") do
+test("add returns the sum") do
   assert_eq(add(), 2)
 end

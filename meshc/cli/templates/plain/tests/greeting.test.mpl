@@ -1,5 +1,5 @@
 from Greeting import greeting
 
-test("a greeting has the name in it") do
+test("the greeting contains the name") do
   assert_eq(greeting("Ada"), "Hello, Ada!")
 end

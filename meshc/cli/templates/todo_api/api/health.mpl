@@ -1,7 +1,7 @@
 from Runtime.Registry import database
 from Storage.Todos import count_todos
 
-# Whether the service can reach its database, for whoever watches it.
+# Health check: reports whether the database is reachable.
 pub fn handle_health(request :: Request) -> Response do
   case count_todos(database()) do
     Ok(count) -> HTTP.response(200, "{\"status\":\"ok\",\"todos\":${count}}")

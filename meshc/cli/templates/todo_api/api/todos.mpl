@@ -7,10 +7,10 @@ fn error_response(error :: TodoError) -> Response do
   case error do
     NotFound(id) -> HTTP.response(404, json { error: "no todo ${id}" })
     BadRequest(reason) -> HTTP.response(400, json { error: reason })
-    # What a database says is for those who run the service.
+    # Log database errors for operators, but do not expose them to clients.
     Storage(reason) -> do
       Log.error(reason)
-      HTTP.response(500, json { error: "the database has refused it" })
+      HTTP.response(500, json { error: "database error" })
     end
   end
 end
@@ -27,22 +27,23 @@ fn todo_id(request :: Request) -> Int ! TodoError do
     None -> Err(BadRequest("id is missing"))
     Some(text) -> case String.to_int(text) do
       Some(id) -> Ok(id)
-      None -> Err(BadRequest("'${text}' is no id"))
+      None -> Err(BadRequest("'${text}' is not a valid id"))
     end
   end
 end
 
-# A text in the body; `""` if it is not there. PostgreSQL and SQLite take none with a NUL.
+# Returns a string field of the JSON body, or `""` if it is missing. Rejects NUL characters, which
+# PostgreSQL and SQLite do not accept.
 fn text_in(request :: Request, name :: String) -> String ! TodoError do
   let text = String.trim(Json.get(Request.body(request), name))
   if String.contains(text, "\0") do
-    Err(BadRequest("${name} has a character that cannot be kept"))
+    Err(BadRequest("${name} must not contain NUL characters"))
   else
     Ok(text)
   end
 end
 
-fn needed(request :: Request, name :: String) -> String ! TodoError do
+fn required(request :: Request, name :: String) -> String ! TodoError do
   case text_in(request, name)? do
     "" -> Err(BadRequest("${name} is missing"))
     text -> Ok(text)
@@ -56,7 +57,7 @@ fn client_of(request :: Request) -> String do
   end
 end
 
-# Reading is free.
+# Rate-limiting middleware. GET requests are not limited.
 pub fn limit_writes(request :: Request, next) -> Response do
   if Request.method(request) == "GET" or RateLimiter.allow(limiter(), client_of(request)) do
     next(request)
@@ -82,7 +83,7 @@ pub fn handle_list(request :: Request) -> Response do
 end
 
 fn created(request :: Request) -> Todo ! TodoError do
-  let title = needed(request, "title")?
+  let title = required(request, "title")?
   add_todo(database(), title, text_in(request, "due")?)
 end
 
@@ -100,7 +101,7 @@ end
 
 fn renamed(request :: Request) -> Todo ! TodoError do
   let id = todo_id(request)?
-  rename_todo(database(), id, needed(request, "title")?)
+  rename_todo(database(), id, required(request, "title")?)
 end
 
 pub fn handle_rename(request :: Request) -> Response do
@@ -128,7 +129,7 @@ end
 
 fn tagged(request :: Request) -> List<String> ! TodoError do
   let id = todo_id(request)?
-  tag_todo(database(), id, needed(request, "tag")?)
+  tag_todo(database(), id, required(request, "tag")?)
 end
 
 pub fn handle_tag(request :: Request) -> Response do

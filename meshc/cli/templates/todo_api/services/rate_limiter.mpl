@@ -1,4 +1,4 @@
-##! Counts requests by client, and forgets them when a window is over.
+##! Fixed-window rate limiter: counts requests per client and resets the counts after each window.
 
 struct Limits do
   limit :: Int
@@ -28,7 +28,7 @@ service RateLimiter do
   end
 end
 
-# Sleeps, resets, goes on.
+# Resets the counts every `ms` milliseconds.
 actor window_ticker(limiter :: Pid, ms :: Int) do
   Timer.sleep(ms)
   RateLimiter.reset(limiter)

@@ -1,4 +1,4 @@
-# Makes the tables that are not there yet.
+# Creates the tables if they do not exist.
 pub fn create_tables(db :: PoolHandle) -> Int ! String do
   Migration.create_table(db, "todos", [
     "id:BIGSERIAL:PRIMARY KEY",

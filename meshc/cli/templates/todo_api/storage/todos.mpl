@@ -1,5 +1,5 @@
-##! All SQL. Each change is one statement: other requests see all of it or nothing. What needs several
-##! belongs into `Repo.transaction`.
+##! SQL queries. Each change is a single statement, so it is atomic. Use `Repo.transaction` for
+##! changes that need several statements.
 
 from Types.Todo import Todo, TodoError, Filter
 
@@ -20,7 +20,7 @@ pub fn list_todos(db :: PoolHandle, filter :: Filter) -> List<Todo> ! String do
   end)
 end
 
-# The todo that a statement gives back, if it has found one.
+# Runs a statement and returns its first row as a todo, or `NotFound`.
 fn one(db :: PoolHandle, id :: Int, sql :: String, values :: List<String>) -> Todo ! TodoError do
   case Pool.query(db, sql, values)? do
     row :: _ -> Ok(Todo.from_row(row)?)
@@ -46,7 +46,7 @@ pub fn toggle_todo(db :: PoolHandle, id :: Int) -> Todo ! TodoError do
   one(db, id, "UPDATE todos SET done = NOT done WHERE id = $1 RETURNING *", ["${id}"])
 end
 
-# Its tags go with it.
+# Also deletes the todo's tags.
 pub fn delete_todo(db :: PoolHandle, id :: Int) -> Int ! TodoError do
   let todo = one(db, id, "DELETE FROM todos WHERE id = $1 RETURNING *", ["${id}"])?
   Ok(todo.id)

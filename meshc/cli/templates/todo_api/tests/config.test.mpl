@@ -1,6 +1,6 @@
 import Config
 
-test("the settings without an environment") do
+test("the default settings are valid") do
   assert(Config.port() > 0)
   assert(Config.write_limit() > 0)
   assert(Config.window_ms() > 0)

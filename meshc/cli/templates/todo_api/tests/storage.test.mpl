@@ -30,7 +30,7 @@ describe("storage") do
     end
   end
 
-  test("what is not there cannot be deleted") do
+  test("deleting a missing todo returns NotFound") do
     case fresh() do
       Err(reason) -> assert_eq(reason, "")
       Ok(db) -> do

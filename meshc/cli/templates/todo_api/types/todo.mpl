@@ -18,7 +18,7 @@ impl From<String> for TodoError do
   end
 end
 
-# What a client may ask to see.
+# The values of the `filter` query parameter.
 pub type Filter do
   All
   Open

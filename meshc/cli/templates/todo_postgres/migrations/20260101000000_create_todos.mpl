@@ -1,4 +1,4 @@
-# Once this has run anywhere, change the tables by a new migration: `meshc migrate generate NAME`.
+# Do not edit a migration after it has been applied. Add one with `meshc migrate generate NAME`.
 from Storage.Tables import create_tables
 
 pub fn up(pool :: PoolHandle) -> Int ! String do

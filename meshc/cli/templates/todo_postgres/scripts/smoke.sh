@@ -1,5 +1,5 @@
 #!/bin/sh
-# Asks a running service for what it is there for: scripts/smoke.sh http://localhost:8080
+# Smoke test for a running service. Usage: scripts/smoke.sh http://localhost:8080
 set -eu
 url=${1:-http://localhost:8080}
 curl --fail --silent --show-error "$url/health"
