@@ -1,7 +1,7 @@
-// Mesh as editors need it: definitions, blocks, brackets, texts with what stands in them, and single words. What
-// an expression means is not looked at, so that a file that is being written keeps its shape.
+// Tree-sitter grammar for Mesh. It recognizes definitions, blocks, brackets, interpolated strings and tokens.
+// It does not parse expressions, so incomplete code still produces a stable tree.
 //
-// `words.json` is made from the tables of the lexer by meshc.tools.highlighting.treesitter.
+// `words.json` is generated from the lexer tables by meshc.tools.highlighting.treesitter.
 const words = require("./words.json");
 
 const DEFINES = ["actor", "impl", "interface", "module", "service", "struct", "supervisor", "type"];
@@ -13,7 +13,7 @@ const named = ($, word) => alias(word, $.identifier);
 // A condition or a guard can continue on the next line.
 const lines = ($) => repeat(seq($._simple, repeat($._newline)));
 
-// Texts have no comments and no blanks to be skipped, so their parts count for more than those.
+// String contents have higher lexical precedence than comments and whitespace, which must not be skipped there.
 const part = (pattern) => token.immediate(prec(1, pattern));
 
 const text = ($, quote, ...more) =>
@@ -85,7 +85,7 @@ module.exports = grammar({
         optional("pub"),
         choice($.definition, alias($.declared, $.function)),
       ),
-    // What is declared may have no parameters, but a result: `fn pi -> Float`.
+    // A declaration can have a return type without a parameter list: `fn pi -> Float`.
     declared: ($) =>
       prec.right(
         seq(
@@ -98,7 +98,7 @@ module.exports = grammar({
     type_parameters: ($) => seq("<", repeat(choice($.type, ",")), ">"),
     _header: ($) => choice($._simple, "->"),
     _body: ($) => prec(1, choice($.block, $.value)),
-    // Up to the end of the line; what an expression goes on with in the next one stands behind it.
+    // Extends to the end of the line. Continuation lines of the expression become sibling nodes.
     value: ($) =>
       prec.right(
         seq("=", optional($._newline), repeat1(choice($._simple, $.closure, $.function, $.block))),
@@ -112,10 +112,10 @@ module.exports = grammar({
         choice($.block, seq("->", repeat($._item), "end")),
       ),
     block: ($) => seq("do", repeat($._item), "end"),
-    // It has no `end` of its own.
+    // This construct has no `end` keyword.
     _else_if: ($) => prec(1, seq("else", "if", lines($), "do")),
 
-    // ---------------------------------------------------------------- the rest
+    // ---------------------------------------------------------------- other constructs
 
     _simple: ($) =>
       choice(
@@ -140,7 +140,7 @@ module.exports = grammar({
     brackets: ($) => seq("[", repeat($._item), "]"),
     braces: ($) => seq(choice("{", /%[ \t]*\{/), repeat($._item), "}"),
 
-    // Keywords can be keys, and names of fields.
+    // Keywords can be keys, and field names.
     key: ($) =>
       prec(
         2,

@@ -1,6 +1,7 @@
-// A program of Mesh is one of Python with lines of its own, so debugpy can stop in it: `meshc dap` is its adapter.
+// Debugger support. Mesh compiles to Python bytecode with Mesh line numbers, so debugpy can debug it.
+// `meshc dap` starts the debug adapter.
 
-/** What the adapter is told for a configuration of the type `mesh`; without a folder, the program is the open file. */
+/** Convert a `mesh` launch configuration for debugpy. Without a workspace folder, debug the open file. */
 function resolveDebugConfiguration(folder, configuration) {
   const { program = folder ? "${workspaceFolder}" : "${file}", args = [], ...others } = configuration;
   return {
@@ -15,7 +16,7 @@ function resolveDebugConfiguration(folder, configuration) {
     pythonArgs: ["-P", ...(others.pythonArgs ?? [])],
     module: "meshc",
     args: ["run", program, "--", ...args],
-    // Steps stay in the program: they go past the runtime, wherever it is installed.
+    // Step over the compiler and the runtime, wherever they are installed.
     justMyCode: true,
     rules: ["meshc", "meshrt"].map((module) => ({ module, include: false })),
   };

@@ -1,4 +1,4 @@
-// Starts `meshc lsp` for the files of Mesh, `meshc dap` for programs under the debugger, and shows the tests.
+// Extension entry point: sets up the language server (`meshc lsp`), the debugger (`meshc dap`) and the Test Explorer.
 const vscode = require("vscode");
 const { LanguageClient } = require("vscode-languageclient/node");
 const { resolveDebugConfiguration } = require("./debugging");
@@ -29,7 +29,7 @@ async function activate(context) {
     vscode.debug.registerDebugConfigurationProvider("mesh", { resolveDebugConfiguration }),
     vscode.debug.registerDebugAdapterDescriptorFactory("mesh", { createDebugAdapterDescriptor }),
     showTests(meshc),
-    // What the lines above `receive` and `send` lead to.
+    // Invoked by the code lenses on `receive` and `send`.
     vscode.commands.registerCommand("mesh.showPlaces", showPlaces),
     vscode.workspace.onDidChangeConfiguration(async (change) => {
       if (!change.affectsConfiguration("mesh.lsp.path")) return;
@@ -57,14 +57,14 @@ async function startServer() {
   try {
     await client.start();
   } catch (error) {
-    // Not awaited: tests and programs can be started while the question stands.
+    // Not awaited: tests and the debugger remain usable while the dialog is open.
     askForMeshc(`${command} cannot be started: ${error}`);
   }
 }
 
-async function askForMeshc(complaint) {
-  const choice = "Say where meshc is";
-  const answer = await vscode.window.showErrorMessage(complaint, choice);
+async function askForMeshc(message) {
+  const choice = "Set the path to meshc";
+  const answer = await vscode.window.showErrorMessage(message, choice);
   if (answer === choice) {
     await vscode.commands.executeCommand("workbench.action.openSettings", "mesh.lsp.path");
   }
@@ -81,7 +81,7 @@ function showPlaces(uri, position, places) {
 }
 
 async function deactivate() {
-  // One that has never started cannot be stopped.
+  // Stopping a client that never started throws an error.
   if (client?.isRunning()) await client.stop();
 }
 

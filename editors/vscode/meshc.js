@@ -1,4 +1,4 @@
-// Which meshc to start.
+// Discovery of the meshc executable.
 const fs = require("fs");
 const os = require("os");
 const path = require("path");
@@ -12,9 +12,9 @@ function isForeign(file) {
 }
 
 /**
- * The path of meshc: what the settings say, else the first that there is: in the virtual environment of the shell,
- * beside the Python that is selected, in `.venv` of a workspace folder, in the places of installers; else the
- * one on the path. A `.venv` of another user is ignored.
+ * Return the path to meshc. Without a configured path, search the active virtual environment, the directory of
+ * the selected Python interpreter, each workspace folder's `.venv`, common installation directories, and finally
+ * PATH. A `.venv` owned by another user is ignored.
  */
 function findMeshc(setting, folders, python, environment = process.env, exists = fs.existsSync) {
   if (setting && setting !== DEFAULT) return setting;

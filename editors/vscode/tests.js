@@ -1,4 +1,4 @@
-// The tests of the workspace in the view for tests, by `meshc test --json`.
+// Test Explorer integration, based on `meshc test --json`.
 const { spawn } = require("child_process");
 const path = require("path");
 const { createInterface } = require("readline");
@@ -6,7 +6,7 @@ const vscode = require("vscode");
 
 const PATTERN = "**/*.test.mpl";
 
-/** Shows the tests and runs them; `findMeshc` gives the command, or a promise of it. */
+/** Register the test controller. `findMeshc` returns the command, or a promise of it. */
 function showTests(findMeshc) {
   const controller = vscode.tests.createTestController("mesh", "Mesh");
 
@@ -27,19 +27,19 @@ function showTests(findMeshc) {
     return item;
   }
 
-  /** Calls `tell` with each event of `meshc test`, whose paths are relative to the folder of the file. */
-  async function meshcTest(file, options, tell, token) {
+  /** Run `meshc test` and call `onEvent` for each event. Event paths are relative to the file's directory. */
+  async function meshcTest(file, options, onEvent, token) {
     const command = await findMeshc();
     const cwd = path.dirname(file.uri.fsPath);
     const child = spawn(command, ["test", "--json", ...options, file.uri.fsPath], { cwd });
     const stop = token?.onCancellationRequested(() => child.kill());
-    let complaints = "";
-    child.stderr.on("data", (data) => (complaints += data));
+    let stderr = "";
+    child.stderr.on("data", (data) => (stderr += data));
     const ended = new Promise((resolve) => {
       child.on("error", (error) => resolve(`${command} cannot be started: ${error.message}`));
-      child.on("close", () => resolve(complaints));
+      child.on("close", () => resolve(stderr));
     });
-    for await (const line of createInterface({ input: child.stdout })) tell(JSON.parse(line), cwd);
+    for await (const line of createInterface({ input: child.stdout })) onEvent(JSON.parse(line), cwd);
     stop?.dispose();
     return ended;
   }
@@ -47,12 +47,12 @@ function showTests(findMeshc) {
   async function listTests(file) {
     const found = new Set();
     let whole = false;
-    const complaints = await meshcTest(file, ["--list"], (event) => {
+    const stderr = await meshcTest(file, ["--list"], (event) => {
       if (event.action === "list") found.add(testItem(file, event).id);
       else if (event.action === "pass") whole = true;
     });
-    file.error = whole ? undefined : complaints || "This file cannot be compiled.";
-    // What is left of a file with errors stays until they are mended.
+    file.error = whole ? undefined : stderr || "This file cannot be compiled.";
+    // If the file has errors, keep its previous tests until it compiles again.
     if (whole) file.children.forEach((item) => found.has(item.id) || file.children.delete(item.id));
   }
 
@@ -60,11 +60,11 @@ function showTests(findMeshc) {
     for (const uri of await vscode.workspace.findFiles(PATTERN, "**/{.*,target}/**")) fileItem(uri);
   }
 
-  /** Runs a file, or one test of it. */
+  /** Run a test file or a single test. */
   async function runItem(run, item, token) {
     const file = item.parent ?? item;
-    let told = false;
-    const tell = (event, cwd) => {
+    let finished = false;
+    const onEvent = (event, cwd) => {
       if (event.output) run.appendOutput(event.output.replace(/\r?\n/g, "\r\n"));
       if (event.test) {
         const test = testItem(file, event);
@@ -73,14 +73,14 @@ function showTests(findMeshc) {
         else if (event.action === "pass") run.passed(test, milliseconds);
         else run.failed(test, (event.failures ?? []).map((failure) => message(failure, cwd)), milliseconds);
       } else if (event.action !== "start") {
-        told = true;
+        finished = true;
         if (event.error) run.errored(item, new vscode.TestMessage([event.error, ...texts(event)].join("\n")));
       }
     };
     if (item === file) file.children.forEach((test) => run.enqueued(test));
     else run.enqueued(item);
-    const complaints = await meshcTest(file, item === file ? [] : ["-k", item.id], tell, token);
-    if (!told && !token.isCancellationRequested) run.errored(item, new vscode.TestMessage(complaints));
+    const stderr = await meshcTest(file, item === file ? [] : ["-k", item.id], onEvent, token);
+    if (!finished && !token.isCancellationRequested) run.errored(item, new vscode.TestMessage(stderr));
   }
 
   async function runTests(request, token) {

@@ -1,4 +1,4 @@
--- How the language server is started. `vim.g.mesh_lsp_path` is the path of meshc, if it is not on the path.
+-- Language server configuration. Set `vim.g.mesh_lsp_path` if meshc is not on PATH.
 return {
   cmd = function(dispatchers)
     return vim.lsp.rpc.start({ require("mesh").path(), "lsp" }, dispatchers)

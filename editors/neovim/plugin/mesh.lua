@@ -1,3 +1,3 @@
--- Files of Mesh, and its language server for them. Needs Neovim 0.11.
+-- Registers the Mesh file type and enables its language server. Requires Neovim 0.11.
 vim.filetype.add({ extension = { mpl = "mesh" } })
 vim.lsp.enable("mesh")

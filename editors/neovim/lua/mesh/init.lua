@@ -1,11 +1,11 @@
 local mesh = {}
 
--- Settings: `lsp_path` is the path of meshc.
+-- Configure the plugin. `settings.lsp_path` is the path to meshc.
 function mesh.setup(settings)
   vim.g.mesh_lsp_path = (settings or {}).lsp_path
 end
 
--- The meshc to start: the one of the settings, else that of the virtual environment, else the one on the path.
+-- Return the meshc executable: the configured path, else the active virtual environment's, else the one on PATH.
 function mesh.path()
   local environment = vim.env.VIRTUAL_ENV
   local inside = environment and environment .. "/bin/meshc"
