@@ -1,8 +1,8 @@
-"""The process in which inputs run, one after the other.
+"""The evaluator process, which runs REPL inputs in order.
 
-It is `self()` in each of them and lives as long as the session, with its mailbox, its links and
-what it has started. An exit signal ends the input that runs, and not the process; between two
-inputs, it is only told.
+This process is `self()` in every input. It lives as long as the session, and so do its mailbox and
+links. An exit signal aborts the current input but does not terminate the process. A signal that
+arrives between inputs is only reported.
 """
 
 from __future__ import annotations
@@ -26,18 +26,24 @@ from meshrt.values.panic import StartupFailure
 from meshrt.values.preemption_marks import preemptible_in_callback
 
 STOPPED: Final = Reason("custom", "stopped")
-"""The reason for which an input ends at Ctrl-C."""
+"""The exit reason that aborts an input on Ctrl-C."""
 
-MOST_TEXT: Final = 20_000
-"""How much of the text form of a value is given, in characters."""
+MAX_TEXT_LENGTH: Final = 20_000
+"""The maximum length of a printed value, in characters."""
 
 
 @dataclass(slots=True)
 class Job:
-    """An input to be run: all modules of the program, dependencies first, and module and name of
-    the function that it has become; both are empty if it only defines. `lets` are values of earlier
-    inputs that modules use: the module, its name for the value, the input, and which of its values
-    it is, -1 for the only one."""
+    """A compiled input.
+
+    Attributes:
+        codes: All modules of the program, dependencies first.
+        module: The module of the input's function, or "" if the input has only definitions.
+        function: The name of that function.
+        lets: The values to inject from earlier inputs. Each entry is the target module, the
+            variable, the source input, and the index in its result tuple (-1 for the whole result).
+        renewed: The modules to reload from scratch because their source changed.
+    """
 
     codes: Mapping[str, CodeType]
     module: str = ""
@@ -48,14 +54,14 @@ class Job:
 
 @dataclass(slots=True)
 class Outcome:
-    """How an input ended: with the text of its value, or why without one."""
+    """The result of an input. `text` is the formatted value or the reason for the failure."""
 
     kind: Literal["value", "panic", "exit", "signal"]
     text: str = ""
 
 
 class Evaluator:
-    """Runs jobs in a process. `live` is what that process does."""
+    """A queue of jobs and the process that runs them. `live` is the body of that process."""
 
     def __init__(self) -> None:
         self.process: Process | None = None
@@ -67,18 +73,18 @@ class Evaluator:
         self._closed = False
 
     def run(self, job: Job, done: Callable[[Outcome], object]) -> None:
-        """Run a job after those before it; `done(outcome)` is called then. From Trio's thread."""
+        """Queue a job, and call `done(outcome)` when it finishes. Call this in Trio's thread."""
         self._jobs.append((job, done))
         if self.process is not None and self._token is not None:
             self.process.answer(self._token, None)
 
     def interrupt(self) -> None:
-        """End the job that runs, if one does."""
+        """Abort the running job, if any."""
         if self.running and self.process is not None:
             self.process.interrupt(STOPPED)
 
     def close(self) -> None:
-        """The session is over, and its process ends."""
+        """Close the session and stop its process."""
         self._closed = True
         self._modules.close()
         if self.process is not None:
@@ -86,7 +92,7 @@ class Evaluator:
 
     @preemptible_in_callback
     def live(self, me: Process) -> Generator[Any, Any, None]:
-        """What the process does: it runs jobs until the program ends."""
+        """Run jobs until the session is closed or the program exits."""
         self.process = me
         while True:
             try:
@@ -97,8 +103,8 @@ class Evaluator:
                 if scheduler.ending or self._closed:
                     raise
                 if signal.reason is not STOPPED:
-                    write_error(f"Error: {_told(signal.reason)}\n", report=True)
-                _forgive(me)
+                    write_error(f"Error: {_describe_signal(signal.reason)}\n", report=True)
+                _recover(me)
             self._token = None
             if not self._jobs:
                 continue
@@ -117,8 +123,8 @@ class Evaluator:
             if scheduler.ending or self._closed:
                 raise
             reason = signal.reason
-            _forgive(me)
-            return Outcome("signal", "" if reason is STOPPED else _told(reason))
+            _recover(me)
+            return Outcome("signal", "" if reason is STOPPED else _describe_signal(reason))
         except StartupFailure:
             return Outcome("signal")
         except SystemExit as request:
@@ -147,13 +153,13 @@ class Evaluator:
             value = yield from value
         self._values[job.module] = value
         for module in self._values.keys() - job.codes.keys():
-            # No later input can name it.
+            # No later input can refer to this value.
             del self._values[module]
         return value
 
 
-def _forgive(me: Process) -> None:
-    """Let a process go on that has got an exit signal."""
+def _recover(me: Process) -> None:
+    """Reset a process's wait state so that it can continue after an exit signal."""
     me.pending = None
     me.awaiting = None
     me.waiting = False
@@ -162,15 +168,15 @@ def _forgive(me: Process) -> None:
         me.restore_skipped(list(me.passed))
 
 
-def _told(reason: Reason) -> str:
+def _describe_signal(reason: Reason) -> str:
     if reason.pid is not None:
-        return f"the linked process {reason.pid} ended: {reason.text}"
+        return f"the linked process {reason.pid} exited: {reason.text}"
     return f"exit signal: {reason.text}"
 
 
 @preemptible_in_callback
 def _text(value: object) -> str:
     text = shown(value)
-    if len(text) > MOST_TEXT:
-        return f"{text[:MOST_TEXT]}… ({len(text)} characters)"
+    if len(text) > MAX_TEXT_LENGTH:
+        return f"{text[:MAX_TEXT_LENGTH]}… ({len(text)} characters)"
     return text

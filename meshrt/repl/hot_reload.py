@@ -1,9 +1,9 @@
-"""Modules that are added to a running program, or replaced in it.
+"""Hot code loading: adding and replacing modules in a running program.
 
-A module that comes again with other code, since something new that calls it has to wait, say, is
-run again, but keeps its types and the values of its `let`s: values that exist stay what they are.
-Actors go on with the code that they were started with. A module whose text has changed is
-`renewed`: it keeps nothing.
+A module's compiled code can change without a change to its source, for example when a new caller
+needs a suspending version of a function. Such a module is executed again, but retains its types and
+top-level `let` values, so existing values stay valid. A module whose source has changed is
+`renewed` and retains nothing. Running actors continue with their original code.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ _PREFIX = PACKAGE + "."
 
 
 class Modules:
-    """The modules that a session has put into this program."""
+    """The modules that one session has loaded into this program."""
 
     def __init__(self) -> None:
         self._codes: dict[str, CodeType] = {}
@@ -28,14 +28,16 @@ class Modules:
         sys.meta_path.insert(0, self._finder)
 
     def close(self) -> None:
-        """Nothing more will come. What has come stays with those that use it."""
+        """Remove the import hook. Loaded modules remain available to their users."""
         if self._finder in sys.meta_path:
             sys.meta_path.remove(self._finder)
 
     def load(self, codes: Mapping[str, CodeType], renewed: Collection[str] = ()) -> list[str]:
-        """Run the modules that are new or have changed, and those that import them. `codes` has all
-        of the program, dependencies first. Gives the names of those that were run and keep
-        nothing."""
+        """Execute the new and changed modules, and the modules that import them.
+
+        `codes` holds the whole program, dependencies first. Return the names of the new and renewed
+        modules, which still need to be initialized.
+        """
         changed: set[str] = set()
         fresh: list[str] = []
         self._finder.add(codes)
@@ -55,7 +57,7 @@ class Modules:
 
 
 def _loaded_code(name: str) -> CodeType | None:
-    """The code of a module that the program had before, if it can be told."""
+    """Return the code of an already loaded module, if its loader provides it."""
     module = sys.modules.get(name)
     loader: Any = getattr(getattr(module, "__spec__", None), "loader", None)
     if not hasattr(loader, "get_code"):
@@ -75,6 +77,6 @@ def _run_again(name: str, before: ModuleType) -> None:
 
 
 def initialise(name: str) -> Any:
-    """Give the top-level `let`s of a module their values."""
+    """Evaluate the top-level `let`s of a module."""
     make = sys.modules[name].__dict__.get("__mesh_init__")
     return make() if make is not None else None

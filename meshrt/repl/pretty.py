@@ -1,7 +1,7 @@
-"""The text form of a value at the prompt: as a program would write it, where it can be written.
+"""Value printing for the REPL, in Mesh source syntax where possible.
 
-It differs from the Debug text of a value inside others: texts are in quotes there, too, a Float has
-a point, and an atom its colon.
+Unlike in Debug output, nested strings are quoted, floats always have a decimal point, and atoms
+have their colon.
 """
 
 from __future__ import annotations
@@ -12,13 +12,13 @@ from meshrt.system.terminal import is_control
 from meshrt.values import Atom, List, Map, Queue, Set, Struct, Variant, inspect
 from meshrt.values.preemption_marks import preemptible_in_callback
 
-# What lies deeper is shown as it shows itself.
+# Values that are nested more deeply fall back to `inspect`.
 _DEPTH: Final = 100
 
 
 @preemptible_in_callback
 def shown(value: Any, depth: int = 0) -> str:
-    """The text form of `value`."""
+    """Format `value` for the REPL."""
     cls = value.__class__
     if depth >= _DEPTH:
         return inspect(value)

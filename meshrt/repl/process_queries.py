@@ -1,4 +1,4 @@
-"""What a session asks of the program in which it runs: its processes and messages, as text."""
+"""The runtime side of the REPL's process commands, such as `:ps`, `:inbox` and `:kill`."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from meshrt.system.terminal import safe_line
 
 
 def answer(session: Process, tracer: Tracer, command: str, argument: str) -> str:
-    """The answer to a command: lines, or one that begins with `Error: `."""
+    """Run a command and return its output. An error is one line that starts with `Error: `."""
     if command == "ps":
         return _processes(session)
     if command == "inbox":
@@ -26,26 +26,26 @@ def answer(session: Process, tracer: Tracer, command: str, argument: str) -> str
         return str(_running(argument.split()))
     process = process_of(argument)
     if process is None:
-        return f"Error: there is no process '{argument}'; `:ps` lists them\n"
+        return f"Error: no such process '{argument}'; `:ps` lists all processes\n"
     if command == "links":
         return "".join(f"{pid}\n" for pid in sorted(map(str, process.links))) or "No links.\n"
     if command == "trace":
         traced = tracer.toggle(process)
         return f"{process} is {'traced' if traced else 'no longer traced'}.\n"
     if process is session:
-        return "Error: that is this session; :quit leaves it\n"
+        return "Error: cannot kill the session's own process; use :quit to exit\n"
     process.interrupt(KILLED)
     return f"Killed {process}\n"
 
 
 def process_of(text: str) -> Process | None:
-    """The process of a pid as it is shown, or of its number alone."""
+    """Look up a process by its printed pid or by its number alone."""
     number = text.strip("<>").rpartition(".")[2]
     return PROCESSES.get(int(number)) if number.isascii() and number.isdigit() else None
 
 
 def _processes(session: Process) -> str:
-    rows = [("pid", "name", "status", "mailbox", "place")]
+    rows = [("pid", "name", "status", "mailbox", "location")]
     for process in list(PROCESSES.values()):
         known = dict(information(process))
         place = f"{known['function']} {known['file']}:{known['line']}" if known["file"] else ""
@@ -58,7 +58,7 @@ def _processes(session: Process) -> str:
 
 
 def _running(modules: list[str]) -> int:
-    """How many processes run functions of these Python modules."""
+    """Return the number of processes that are running code from these Python modules."""
     count = 0
     for process in PROCESSES.values():
         carrier = getattr(process, "carrier", None)

@@ -1,7 +1,7 @@
-"""The last messages of one process, for `meshc observe`.
+"""Recording of a process's recent messages, for `meshc observe`.
 
-They may hold what is no operator's business, so a node shows them only where it allows sessions,
-and says so on its standard error.
+Messages may contain sensitive data. A node therefore exposes them only if it allows REPL sessions,
+and logs the start of each recording to standard error.
 """
 
 from __future__ import annotations
@@ -26,33 +26,38 @@ from meshrt.system.terminal import safe_line
 from meshrt.values import display
 from meshrt.values.preemption_marks import preemptible_in_callback
 
-_PATIENCE: Final = 10.0  # Seconds after the last question for which messages are kept.
-_MOST_TEXT: Final = 1000
+_RECORDING_SECONDS: Final = 10.0  # Recording stops this many seconds after the last request.
+_MAX_TEXT_LENGTH: Final = 1000
 
 _asked: dict[Process, float] = per_run({})
 
 
 async def messages(_tool: str, arguments: tuple[Any, ...]) -> str:
-    """What is known of a process, given by its pid or name, and its last messages, as JSON. Raises
-    ValueError if there is none."""
+    """Return the details and recent messages of a process as JSON.
+
+    The first argument is a pid or a registered name. Raises ValueError if the process does not
+    exist.
+    """
     match arguments:
         case (str(wanted), int()):
             process = NAMES.find(wanted) or process_of(wanted)
         case _:
-            raise ValueError("not a question of meshc observe")
+            raise ValueError("invalid meshc observe request")
     if process is None or not process.alive:
-        raise ValueError(f"there is no process {wanted}")
+        raise ValueError(f"no such process {wanted}")
     if process not in _asked:
-        write_error(f"Mesh observe: somebody looks at the messages of {process}\n", report=True)
+        write_error(
+            f"Mesh observe: a client is inspecting the messages of {process}\n", report=True
+        )
         keep(process)
         scheduler.nursery.start_soon(_forget_later, process)
     _asked[process] = trio.current_time()
     texts: list[str] = []
-    # The text forms of values are code of the program.
+    # Formatting a value can run user code, so do it in a separate process.
     writer = spawn(_write, list(RECORDS[process]), texts)
     ended = trio.Event()
     writer.at_exit(lambda _process: ended.set())
-    with trio.move_on_after(_PATIENCE / 2):
+    with trio.move_on_after(_RECORDING_SECONDS / 2):
         await ended.wait()
     writer.interrupt(KILLED)
     return json.dumps({"process": dict(information(process)), "messages": texts})
@@ -60,8 +65,8 @@ async def messages(_tool: str, arguments: tuple[Any, ...]) -> str:
 
 async def _forget_later(process: Process) -> None:
     try:
-        while process.alive and trio.current_time() < _asked[process] + _PATIENCE:
-            await trio.sleep_until(_asked[process] + _PATIENCE)
+        while process.alive and trio.current_time() < _asked[process] + _RECORDING_SECONDS:
+            await trio.sleep_until(_asked[process] + _RECORDING_SECONDS)
     finally:
         del _asked[process]
         forget(process)
@@ -71,4 +76,4 @@ async def _forget_later(process: Process) -> None:
 def _write(_me: Process, found: list[object], texts: list[str]) -> None:
     for message in found:
         text = display(message) if isinstance(message, Request) else shown(message)
-        texts.append(safe_line(text, _MOST_TEXT))
+        texts.append(safe_line(text, _MAX_TEXT_LENGTH))

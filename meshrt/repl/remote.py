@@ -1,9 +1,9 @@
-"""Sessions of other computers on this node: `meshc repl --node`.
+"""The server for remote REPL sessions (`meshc repl --node`).
 
-Only a node that was started with `MESH_REPL=allow` has them. Who asks has proved the cookie, like
-every tool (`meshrt.node.admin_server`); each question comes on a connection of its own. What the
-session's process prints goes back with the answer, and every input is a line on this node's
-standard error.
+A node accepts sessions only if it was started with `MESH_REPL=allow`. Like all tools, the client
+authenticates with the cookie (`meshrt.node.admin_server`), and sends each request on a new
+connection. Output of the session's process is returned in the responses. The node logs every input
+to standard error.
 """
 
 from __future__ import annotations
@@ -30,15 +30,15 @@ if TYPE_CHECKING:
     from meshrt.system.stdio import Writer
 
 ALLOWED: Final = "MESH_REPL"
-"""The variable that must be `allow` for a node to have sessions."""
+"""The environment variable that must be `allow` to enable remote sessions."""
 
-_HELD = 5.0  # Seconds that a question for the outcome waits for it.
-_IDLE = 600.0  # Seconds without a question after which a session ends.
-_MOST = 4
+_POLL_SECONDS = 5.0  # Seconds that a `result` request waits for the outcome (long polling).
+_IDLE = 600.0  # Idle timeout of a session, in seconds.
+_MAX_SESSIONS = 4
 
 
 def packed(job: Job) -> bytes:
-    """A job as bytes, for a node with the same version of Python."""
+    """Serialize a job for a node that runs the same Python version."""
     data = (dict(job.codes), job.module, job.function, job.lets, job.renewed)
     return MAGIC_NUMBER + zlib.compress(marshal.dumps(data), 1)
 
@@ -46,18 +46,18 @@ def packed(job: Job) -> bytes:
 def _unpacked(data: bytes) -> Job:
     if not data.startswith(MAGIC_NUMBER):
         version = ".".join(map(str, sys.version_info[:2]))
-        raise ValueError(f"this node runs on Python {version}: use the same for meshc repl")
+        raise ValueError(f"this node runs on Python {version}: use the same version for meshc repl")
     try:
         codes, module, function, lets, renewed = marshal.loads(
             zlib.decompress(data[len(MAGIC_NUMBER) :])
         )
     except (zlib.error, EOFError, TypeError) as error:
-        raise ValueError(f"not an input: {error}") from None
+        raise ValueError(f"malformed input: {error}") from None
     return Job(codes, module, function, lets, renewed)
 
 
 class _Session:
-    """One session, and what its process has printed since the last answer."""
+    """A remote session, which buffers its process's output until the next response."""
 
     def __init__(self) -> None:
         self.evaluator = Evaluator()
@@ -79,8 +79,8 @@ class _Session:
         self.ended.set()
 
     async def result(self) -> tuple[str, str, str]:
-        """What has been printed, and how the input has ended, if it has."""
-        with trio.move_on_after(_HELD):
+        """Return the buffered output, and the outcome's kind and text ("" while still running)."""
+        with trio.move_on_after(_POLL_SECONDS):
             await self.ended.wait()
         printed = "".join(self.output)
         self.output.clear()
@@ -93,7 +93,7 @@ _sessions: dict[str, _Session] = per_run({})
 
 
 def allow() -> None:
-    """Let this node have sessions, from now on."""
+    """Enable remote sessions on this node."""
     admin_server.CONVERSATIONS["repl"] = _converse
     admin_server.CONVERSATIONS["messages"] = messages
     for standard in (OUTPUT, ERROR):
@@ -101,7 +101,7 @@ def allow() -> None:
 
 
 def _returning(write: Writer) -> Writer:
-    """What a session's process prints is kept for its answer."""
+    """Wrap `write` so that the output of a session's process goes to that session's buffer."""
 
     def write_or_keep(stream: Any, text: str, report: bool) -> None:
         running = scheduler.running
@@ -115,19 +115,18 @@ def _returning(write: Writer) -> Writer:
 
 
 async def _converse(peer: str, arguments: tuple[Any, ...]) -> tuple[Any, ...]:
-    """The answer to a question: `(session, action, text, data)`. Raises ValueError for what cannot
-    be answered."""
+    """Handle a `(session, action, text, data)` request. Raises ValueError if it is invalid."""
     match arguments:
         case (str(name), str(action), str(text), bytes(data)):
             pass
         case _:
-            raise ValueError("not a question of meshc repl")
+            raise ValueError("invalid meshc repl request")
     session = _sessions.get(name)
     if session is None:
         if action != "open":
             raise ValueError("the session has ended")
-        if len(_sessions) >= _MOST:
-            raise ValueError(f"there are {_MOST} sessions on this node already")
+        if len(_sessions) >= _MAX_SESSIONS:
+            raise ValueError(f"this node already has the maximum of {_MAX_SESSIONS} sessions")
         write_error(f"Mesh repl {name}: opened by {text!r}\n", report=True)
         session = _sessions[name] = _Session()
         scheduler.nursery.start_soon(_watch, name, session)

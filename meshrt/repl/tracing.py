@@ -1,4 +1,4 @@
-"""The messages of a process as they come, for `:trace`."""
+"""Live tracing of the messages that a process receives, for `:trace`."""
 
 from __future__ import annotations
 
@@ -13,20 +13,20 @@ from meshrt.values.panic import Panic
 
 
 class Tracer:
-    """What one session traces. `tell` shows it a text, and waits for nothing."""
+    """The traced processes of one session. `tell` prints a line of output and must not block."""
 
     def __init__(self, tell: Callable[[str], object]) -> None:
         self.tell = tell
         self.processes: dict[Process, Callable[[object], object]] = {}
 
     def toggle(self, process: Process) -> bool:
-        """Begin to trace a process, or end that; whether it is traced now."""
+        """Start or stop tracing a process, and return whether it is now traced."""
         if process in self.processes:
             self._drop(process)
             return False
 
         def hear(message: object) -> None:
-            self.tell(f"{process} gets {safe_line(_text(message))}\n")
+            self.tell(f"{process} received {safe_line(_text(message))}\n")
 
         self.processes[process] = hear
         listen(process, hear)
@@ -34,7 +34,7 @@ class Tracer:
         return True
 
     def close(self) -> None:
-        """Trace nothing more."""
+        """Stop tracing all processes."""
         for process in [*self.processes]:
             self._drop(process)
 
@@ -45,7 +45,7 @@ class Tracer:
         if process in self.processes:
             reason = process.exit_reason
             text = "normal" if reason is None else safe_line(reason.text)
-            self.tell(f"{process} ended: {text}\n")
+            self.tell(f"{process} exited: {text}\n")
             self._drop(process)
 
 
@@ -56,4 +56,4 @@ def _text(message: object) -> str:
     try:
         return shown(message)
     except Panic as failure:
-        return f"a message whose text form fails: {failure}"
+        return f"a message that cannot be formatted: {failure}"

@@ -1,7 +1,7 @@
-"""Services that call one another in a circle, and so would wait for one another for ever.
+"""Static detection of deadlocks caused by cycles of synchronous service calls.
 
-A service answers one call after the other. If the handler of a call asks a service that asks, while
-it answers, the first one, neither ever goes on.
+A service handles one call at a time. If service A calls service B from a handler, and B calls A
+while handling that call, each blocks waiting for the other.
 """
 
 from __future__ import annotations
@@ -18,15 +18,15 @@ from meshc.tools.ide.workspace import Analysis
 from meshc.types.environment.refs import ClientRef, FunctionRef, MethodRef
 from meshc.types.typed import TypedModule
 
-HANGS = "H0003"
-"""The code of calls in a circle."""
+DEADLOCK = "H0003"
+"""The diagnostic code for a call cycle."""
 
 _Service = tuple[str, str]
 
 
 @dataclass(frozen=True, slots=True)
 class _CallSite:
-    """A place in what a service runs that calls another one, and waits for its answer."""
+    """A synchronous call from the service `of` to the service `other`."""
 
     of: _Service
     other: _Service
@@ -35,7 +35,7 @@ class _CallSite:
 
 
 def circular_calls(analysis: Analysis) -> list[Diagnostic]:
-    """The calls in services of a module that lead back to the same service."""
+    """Return a hint for each call in the module's services that is part of a call cycle."""
     if not analysis.typed.services:
         return []
     modules = modules_of(analysis)
@@ -43,26 +43,30 @@ def circular_calls(analysis: Analysis) -> list[Diagnostic]:
     for typed in modules:
         for service in typed.services:
             key = (typed.name, service.definition.name)
-            calls[key] = list(_asked(key, service.definition, typed, modules))
+            calls[key] = list(_service_calls(key, service.definition, typed, modules))
     found = []
     for typed_service in analysis.typed.services:
         key = (analysis.typed.name, typed_service.definition.name)
-        for asking in calls[key]:
-            circle = _way_back(asking, calls)
-            if circle is None or asking.source is not analysis.source:
+        for call_site in calls[key]:
+            cycle = _path_back(call_site, calls)
+            if cycle is None or call_site.source is not analysis.source:
                 continue
-            what = f"`{key[1]}` calls itself" if asking.other == key else _names([asking, *circle])
+            what = (
+                f"`{key[1]}` calls itself"
+                if call_site.other == key
+                else _names([call_site, *cycle])
+            )
             labels = [
                 Label(step.node.span, f"`{step.of[1]}` calls `{step.other[1]}` here", step.source)
-                for step in circle
+                for step in cycle
             ]
             found.append(
                 Diagnostic(
-                    HANGS,
-                    f"{what}, and waits for itself for ever",
+                    DEADLOCK,
+                    f"deadlock: {what}",
                     analysis.source,
-                    asking.node.span,
-                    "no answer can come while this waits",
+                    call_site.node.span,
+                    "this call can never get a reply",
                     labels,
                     severity="hint",
                 )
@@ -74,8 +78,8 @@ def _names(steps: list[_CallSite]) -> str:
     return ", ".join(f"`{step.of[1]}` calls `{step.other[1]}`" for step in steps)
 
 
-def _way_back(start: _CallSite, calls: dict[_Service, list[_CallSite]]) -> list[_CallSite] | None:
-    """The calls by which what `start` asks comes back to who asks; None if it does not."""
+def _path_back(start: _CallSite, calls: dict[_Service, list[_CallSite]]) -> list[_CallSite] | None:
+    """Return the shortest call chain from the callee of `start` back to its caller, or None."""
     if start.other == start.of:
         return []
     seen = {start.other}
@@ -91,10 +95,10 @@ def _way_back(start: _CallSite, calls: dict[_Service, list[_CallSite]]) -> list[
     return None
 
 
-def _asked(
+def _service_calls(
     key: _Service, service: tree.ServiceDef, typed: TypedModule, modules: list[TypedModule]
 ) -> Iterator[_CallSite]:
-    """What the handlers of a service ask, also in the functions that they call."""
+    """Yield the service calls that a service's handlers make, directly or through functions."""
     functions = {
         (module.name, function.name, function.arity): (function, module)
         for module in modules
@@ -116,7 +120,7 @@ def _asked(
         stack = [root]
         while stack:
             node = stack.pop()
-            # What is spawned or kept for later waits elsewhere.
+            # Spawned code and closures may run elsewhere, so they need not block this service.
             if isinstance(node, tree.Spawn | tree.Closure):
                 continue
             ref = module.refs.get(node)

@@ -1,4 +1,4 @@
-"""What a module has for its readers: definitions with their headers and comments."""
+"""Extraction of a module's documented definitions, with their headers and doc comments."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ _TYPES = (tree.StructDef, tree.SumDef, tree.AliasDef, tree.InterfaceDef)
 
 
 class DocItem(NamedTuple):
-    """A definition: `header` is Mesh, `doc` the text of the comment, empty without one."""
+    """A documented definition. `header` is Mesh source, and `doc` is its doc comment or ""."""
 
     name: str
     header: str
@@ -22,7 +22,7 @@ class DocItem(NamedTuple):
 
 
 def documented(module: TypedModule) -> Iterator[DocItem]:
-    """What is public in a module or has a `##` comment, in the order of the file."""
+    """Yield the definitions that are public or have a `##` comment, in source order."""
     functions = {clause: f for f in module.functions for clause in f.clauses[:1]}
     text = module.source.text
     for item in module.tree.items:
@@ -40,13 +40,13 @@ def documented(module: TypedModule) -> Iterator[DocItem]:
 
 
 def _first_line(text: str, item: tree.Node) -> str:
-    """The first line of a definition, without what begins its body."""
+    """Return the first line of a definition, without the `do` that opens its body."""
     line = text[item.span.start : item.span.end].partition("\n")[0]
     return re.sub(r" do( \|.*)?$", "", line.rstrip())
 
 
 def _header(function: Function) -> str:
-    """The function with the types of its parameters and its result, written or not."""
+    """Return a function's header with all parameter and result types, including inferred ones."""
     clauses = [definition.clause.params for definition in function.clauses]
     names = [
         next((p.pattern.name for p in params if isinstance(p.pattern, tree.PName)), f"arg{at}")

@@ -1,5 +1,4 @@
-"""What can stand behind a dot: members of modules, services and types, fields and methods of
-values."""
+"""Member lookup for completion after a dot: module members, variants, fields and methods."""
 
 from __future__ import annotations
 
@@ -20,7 +19,7 @@ from meshrt.library import LIBRARY
 
 
 class Member(NamedTuple):
-    """`kind` is `field`, `method`, `function` or `variant`."""
+    """A completion candidate. `kind` is `field`, `method`, `function` or `variant`."""
 
     name: str
     kind: str
@@ -29,7 +28,7 @@ class Member(NamedTuple):
 
 
 def members_of_module(analysis: Analysis, name: str) -> list[Member] | None:
-    """What a module, a service or a type has behind its name; None if the name is none of them."""
+    """Return the members of the module, service or type `name`, or None if it is none of these."""
     meanings = analysis.meanings
     found: list[Member] = []
     is_known = False
@@ -64,7 +63,7 @@ def _members(analysis: Analysis, symbol: Symbol, kind: str) -> Iterator[Member]:
 
 
 def library_members(module: str) -> list[Member]:
-    """The functions of a module of the library."""
+    """Return the functions of a standard library module."""
     found = []
     for name, function in LIBRARY.items():
         owner, _, short = name.rpartition(".")
@@ -75,7 +74,7 @@ def library_members(module: str) -> list[Member]:
 
 
 def members_of_value(analysis: Analysis, type_: Type | Scheme | None) -> list[Member]:
-    """The fields of a value, then its methods."""
+    """Return the fields of a type, followed by its methods."""
     known = prune(type_.type if isinstance(type_, Scheme) else type_) if type_ else None
     if known is None or isinstance(known, TVar):
         return []

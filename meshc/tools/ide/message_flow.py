@@ -1,8 +1,8 @@
-"""Which messages reach which `receive`: who sends a variant, and who takes it.
+"""Message flow analysis, which matches each `send` with the `receive` that can handle it.
 
-The types of pids tell: a message to a `Pid<Request>` goes to an actor or service that receives
-`Request`s. Which of several it is they do not tell, so that a message counts as taken when one of
-them takes it.
+Matching is based on pid types: a message sent to a `Pid<Request>` goes to an actor or service that
+receives `Request`. The type does not identify which one, so a message counts as handled if any of
+the candidates handles it.
 """
 
 from __future__ import annotations
@@ -21,13 +21,17 @@ from meshc.types.terms.term import Scheme, TCon, TFun, Type, prune
 from meshc.types.typed import TypedModule
 
 LOST = "H0002"
-"""The code of a message that nobody takes."""
+"""The diagnostic code for an unhandled message."""
 
 
 @dataclass(frozen=True, slots=True)
 class Mailbox:
-    """Where an actor, or the `receive` of a service, takes its messages. `takes` are the variants
-    that its arms name, `takes_all` says whether an arm is for any message."""
+    """The messages that an actor, or the `receive` block of a service, handles.
+
+    Attributes:
+        takes: The variants that its arms match.
+        takes_all: Whether it has a catch-all arm, or no `receive` of its own.
+    """
 
     definition: tree.ActorDef | tree.ServiceDef
     typed: TypedModule
@@ -39,7 +43,7 @@ class Mailbox:
 
 @dataclass(frozen=True, slots=True)
 class SendSite:
-    """A `send` of a variant: `variant` is the node that makes it."""
+    """A `send` whose message is a variant. `variant` is the constructor expression."""
 
     node: tree.Send
     typed: TypedModule
@@ -49,7 +53,7 @@ class SendSite:
 
 
 def mailboxes(typed: TypedModule) -> Iterator[Mailbox]:
-    """Those of a module."""
+    """Yield the mailboxes of a module's actors and services."""
     for actor in typed.interface.actors.values():
         message = _messages_of(actor.type)
         if message is not None:
@@ -62,7 +66,7 @@ def mailboxes(typed: TypedModule) -> Iterator[Mailbox]:
 
 
 def _messages_of(starting: Scheme | Type) -> Type | None:
-    """The type of the messages of what a function starts."""
+    """Return the message type of the pid that a start function returns."""
     type_ = prune(starting.type if isinstance(starting, Scheme) else starting)
     pid = prune(type_.result) if isinstance(type_, TFun) else type_
     return pid.args[0] if isinstance(pid, TCon) and pid.args else None
@@ -91,7 +95,7 @@ def _mailbox(
 
 
 def _variants(pattern: tree.Pattern, refs: dict[tree.Node, Ref]) -> Iterator[VariantRef]:
-    """The variants that a pattern takes apart at its head; none if it fits any."""
+    """Yield the variants that a pattern matches at the top level. A catch-all yields none."""
     if isinstance(pattern, tree.PAs):
         yield from _variants(pattern.pattern, refs)
     elif isinstance(pattern, tree.POr):
@@ -112,7 +116,7 @@ def _below(root: tree.Node) -> Iterator[tree.Node]:
 
 
 def send_sites(typed: TypedModule) -> Iterator[SendSite]:
-    """The places of a module that send a variant to somebody whose messages are known."""
+    """Yield each `send` in a module that sends a variant to a pid with a known message type."""
     sent = [node for node in typed.types if isinstance(node, tree.Send) and len(node.args) == 2]
     for node in sorted(sent, key=lambda node: node.span):
         pid = prune(typed.types.get(node.args[0]) or TCon(""))
@@ -124,13 +128,13 @@ def send_sites(typed: TypedModule) -> Iterator[SendSite]:
 
 
 def modules_of(analysis: Analysis) -> list[TypedModule]:
-    """The modules that a module can meet, itself included."""
+    """Return the modules known to an analysis, with its own module last."""
     others = [typed for name, typed in analysis.modules.items() if name != analysis.scope.name]
     return [*others, analysis.typed]
 
 
 def receivers(sending: SendSite, known: list[Mailbox]) -> list[Mailbox]:
-    """Those whose messages are of the type that is sent."""
+    """Return the mailboxes whose message type matches a `send`."""
     head = prune(sending.message)
     return [
         box
@@ -142,9 +146,9 @@ def receivers(sending: SendSite, known: list[Mailbox]) -> list[Mailbox]:
 
 
 def lost_messages(analysis: Analysis) -> list[Diagnostic]:
-    """Messages that would wait in a mailbox for ever."""
+    """Return a hint for each message that no receiver handles."""
     sent = list(send_sites(analysis.typed))
-    if not sent or analysis.mistakes:
+    if not sent or analysis.syntax_errors:
         return []
     known = [box for typed in modules_of(analysis) for box in mailboxes(typed)]
     found = []
@@ -156,7 +160,7 @@ def lost_messages(analysis: Analysis) -> list[Diagnostic]:
         labels = [
             Label(
                 box.receives[0].span,
-                f"`{box.definition.name}` takes its messages here",
+                f"`{box.definition.name}` receives its messages here",
                 box.typed.source,
             )
             for box in boxes
@@ -164,7 +168,7 @@ def lost_messages(analysis: Analysis) -> list[Diagnostic]:
         found.append(
             Diagnostic(
                 LOST,
-                f"nobody takes `{sending.ref.name}`: it waits in the mailbox for ever",
+                f"`{sending.ref.name}` is never received, so it stays in the mailbox forever",
                 analysis.source,
                 sending.variant.span,
                 f"{names} has no arm for it",
@@ -176,7 +180,7 @@ def lost_messages(analysis: Analysis) -> list[Diagnostic]:
 
 
 def senders(analysis: Analysis, modules: list[TypedModule]) -> dict[Symbol, list[SendSite]]:
-    """The places that send each variant."""
+    """Return the send sites in `modules`, grouped by variant."""
     found: dict[Symbol, list[SendSite]] = {}
     for typed in modules:
         for sending in send_sites(typed):

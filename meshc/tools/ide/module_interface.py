@@ -1,5 +1,8 @@
-"""What other modules can see of a module, as text: while it stays, they need not be checked
-again."""
+"""Module interface fingerprints.
+
+A fingerprint is a textual form of everything that other modules can observe. While it is unchanged,
+dependent modules need not be rechecked.
+"""
 
 from __future__ import annotations
 
@@ -17,9 +20,14 @@ _DECLARATIONS = (tree.StructDef, tree.SumDef, tree.AliasDef, tree.InterfaceDef, 
 
 
 class ModuleInterface(NamedTuple):
-    """`shape` are the interfaces and impls, `types` the types, which all modules meet; `values` the
-    functions, actors and services, which those meet that import the module. `lost` are names that
-    syntax errors hide: they explain errors of other modules, and mean nothing to those without."""
+    """The fingerprint of a module.
+
+    Attributes:
+        shape: Its interfaces and impls, which affect all modules.
+        types: Its types, which affect all modules.
+        values: Its functions, actors and services, which affect only its importers.
+        lost: Names hidden by syntax errors. They affect only modules that have errors.
+    """
 
     shape: tuple[str, ...]
     types: Declared
@@ -28,7 +36,7 @@ class ModuleInterface(NamedTuple):
 
 
 def interface_of(source: Source, module: tree.Module, interface: Interface) -> ModuleInterface:
-    """The face of a module that has been checked."""
+    """Return the fingerprint of a type-checked module."""
     text = source.text
     types, others = declared_types(
         (item for item in module.items if isinstance(item, _DECLARATIONS)), text

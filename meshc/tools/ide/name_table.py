@@ -29,9 +29,14 @@ DEFINITION, USE, IMPORT = "definition", "use", "import"
 
 @dataclass(frozen=True, slots=True)
 class Names:
-    """`occurrences` are all names of a module, in the order of the text; `scopes` the local names
-    that are known in a part of it, the outer ones first; `words` the tokens; `closures` the
-    patterns that are parameters of closures."""
+    """The name table of one module.
+
+    Attributes:
+        occurrences: All name occurrences, in source order.
+        scopes: The span and local names of each scope, outermost first.
+        words: The module's tokens.
+        closures: The patterns that are closure parameters.
+    """
 
     occurrences: list[Occurrence]
     scopes: list[tuple[Span, Scope]]
@@ -39,7 +44,7 @@ class Names:
     closures: set[tree.Node]
 
     def at(self, offset: int) -> Occurrence | None:
-        """The name at an offset, or right before it."""
+        """Return the occurrence that contains `offset` or ends at it."""
         last = bisect_right(self.occurrences, offset, key=lambda name: name.span.start)
         for name in reversed(self.occurrences[max(0, last - 2) : last]):
             if name.span.start <= offset <= name.span.end:
@@ -47,7 +52,7 @@ class Names:
         return None
 
     def local(self, offset: int) -> dict[str, Symbol]:
-        """The local names that are known at an offset."""
+        """Return the local names in scope at `offset`."""
         found: dict[str, Symbol] = {}
         for span, scope in self.scopes:
             if span.start <= offset <= span.end:
@@ -61,7 +66,7 @@ class Names:
         return found
 
     def _bound_before(self, name: str, begin: int, offset: int) -> Symbol | None:
-        """The last symbol of a name that is bound more than once, between two offsets."""
+        """Return the last binding of a rebound name between `begin` and `offset` still in scope."""
         for other in reversed(self.occurrences):
             symbol = other.symbol
             if symbol.name != name or other.role != DEFINITION or not symbol.is_local:
@@ -81,15 +86,17 @@ def names_of(
     paths: dict[str, str],
     words: TokenIndex,
 ) -> Names:
-    """Every name of a module, whose tokens are `words`. `paths` are the names of the project's
-    modules by the names that imports use."""
+    """Build the name table of a module.
+
+    `paths` maps import paths to module names, and `words` holds the module's tokens.
+    """
     walk = _Walk(typed, meanings, paths, words)
     for item in module.items:
         if isinstance(item, tree.Let):
             walk.top_let(item)
         else:
             walk.visit(item, {})
-    # Tests have copies of the setups around them.
+    # Remove duplicates: each test contains a copy of its enclosing setup blocks.
     unique = {(name.span, name.role): name for name in reversed(walk.found)}
     walk.scopes.sort(key=lambda scope: (scope[0].start, -scope[0].end))
     occurrences = sorted(unique.values(), key=lambda name: name.span)
@@ -97,7 +104,7 @@ def names_of(
 
 
 class _Walk:
-    """`found` collects the names; scopes are dictionaries that are copied where one begins."""
+    """AST visitor that collects occurrences in `found`. A new scope copies its parent's dict."""
 
     rules: dict[type, Any]
 
@@ -124,7 +131,7 @@ class _Walk:
             self.found.append(Occurrence(span, symbol, role, node))
 
     def visit(self, node: tree.Node | None, scope: Scope) -> None:
-        """Note the names below a node. What it binds is added to `scope`."""
+        """Record the names in a subtree, and add its bindings to `scope`."""
         if node is None:
             return
         rule = self.rules.get(node.__class__)
@@ -157,7 +164,7 @@ class _Walk:
     # ------------------------------------------------------------ definitions
 
     def header(self, node: Any, kind: str) -> None:
-        """The name of a definition, its type parameters, and what it derives."""
+        """Record the name of a top-level definition."""
         self.add(node.name_span, self.global_(kind, node.name), DEFINITION, node)
 
     def type_parameters(self, node: Any, scope: Scope) -> None:
@@ -288,7 +295,7 @@ class _Walk:
             self.visit(child.start, dict(scope))
 
     def top_let(self, node: tree.Let) -> None:
-        """What a `let` of the module binds is known everywhere."""
+        """Record a top-level `let`, whose bindings are global."""
         self.visit(node.value, {})
         self.visit(node.annotation, {})
         bound: Scope = {}
@@ -309,7 +316,7 @@ class _Walk:
     # ------------------------------------------------------------ types
 
     def type_path(self, offset: int, path: tuple[str, ...]) -> Symbol | None:
-        """A written type or interface name, with what stands before its dots."""
+        """Record a type or interface name and its module qualifiers, and return its symbol."""
         spans = self.words.path(offset)
         symbol = self.meanings.type_named(path)
         if spans:
@@ -337,7 +344,7 @@ class _Walk:
     def bind(
         self, name: str, span: Span, scope: Scope, kind: str = "variable", node: Any = None
     ) -> None:
-        """Enter a local name. The alternatives of a pattern bind one name together."""
+        """Bind a local name. All alternatives of an or-pattern share one symbol."""
         if span.end == span.start:
             return
         earlier = scope.get(f"|{name}")
@@ -406,7 +413,7 @@ class _Walk:
                 self.visit(statement, inner)
 
     def scoped(self, node: tree.Node, scope: Scope) -> None:
-        """A node whose bindings end with it."""
+        """Visit a node that introduces its own scope."""
         inner = dict(scope)
         self.scopes.append((node.span, inner))
         for child in children(node):
@@ -434,7 +441,7 @@ class _Walk:
             self.add(span, scope.get(ref.name.partition("/")[0]), USE, node)
             return
         if "." in self.words.text[span.start : span.end]:
-            # `Shapes.area` of an inline module is one name for the checker.
+            # The type checker treats `Shapes.area` from an inline module as a single name.
             spans = self.words.path(span.start)
             if len(spans) > 1 and spans[-1].end == span.end:
                 span = spans[-1]
@@ -444,7 +451,7 @@ class _Walk:
         self.add(span, symbol, USE, node)
 
     def unreferred(self, name: str) -> Symbol | None:
-        """What the checker makes no note of: names before a dot."""
+        """Resolve a qualifier before a dot, for which the type checker records no reference."""
         module = self.meanings.scope.qualifiers.get(name)
         if module is not None:
             return Symbol("module", module, module)

@@ -1,4 +1,4 @@
-"""The tree of supervisors: who starts and restarts whom."""
+"""Text rendering of the static supervision tree."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from meshc.types.typed import TypedModule
 
 
 def child_summary(child: tree.ChildSpec, text: str) -> str:
-    """`permanent, Till.start(0)`: how a child is restarted, and what starts it."""
+    """Return a child's restart policy and start expression, such as `permanent, Till.start(0)`."""
     restart = child.restart.name if child.restart is not None else "permanent"
     start = " ".join(text[slice(*child.start.span)].split()) if child.start is not None else "?"
     if isinstance(child.start, tree.Closure):
@@ -21,7 +21,7 @@ def child_summary(child: tree.ChildSpec, text: str) -> str:
 
 
 def render_tree(workspace: Workspace, symbol: Symbol) -> str:
-    """A supervisor with all that it starts, and what those that are supervisors start."""
+    """Render a supervisor and its children as a tree, including nested supervisors."""
     modules = {a.scope.name: a.typed for a in workspace.analyses().values()}
     lines = [f"supervisor {symbol.name}"]
     _draw(modules, (symbol.module, symbol.name), "", lines, set())
@@ -50,7 +50,7 @@ def _draw(
 
 
 def _started(typed: TypedModule, start: tree.Expr | None) -> tuple[str, str] | None:
-    """The supervisor that a child is, if it is one."""
+    """Return the module and name of the supervisor that `start` starts, or None."""
     stack: list[tree.Node] = [start] if start is not None else []
     while stack:
         node = stack.pop()

@@ -1,4 +1,4 @@
-"""What is said of a symbol: its header as the language writes it, and its documentation."""
+"""Signatures and documentation of symbols, for hover, completion and signature help."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ from meshrt.library import LIBRARY, LibraryFunction
 
 
 class Description(NamedTuple):
-    """`header` is Mesh, `doc` text with the markup of comments."""
+    """The description of a symbol. `header` is Mesh source, and `doc` is Markdown."""
 
     header: str
     doc: str = ""
 
 
 class Signature(NamedTuple):
-    """A function as its callers see it: `parameters` are names with their types."""
+    """A function signature. `parameters` holds (name, type) pairs."""
 
     name: str
     parameters: list[tuple[str, str]]
@@ -31,7 +31,7 @@ class Signature(NamedTuple):
 
 
 def describe(analysis: Analysis, name: Occurrence) -> Description | None:
-    """What is known of a name at its place; None of what means nothing."""
+    """Describe the symbol at an occurrence, or return None if it cannot be resolved."""
     symbol = name.symbol
     if symbol.is_local or symbol.kind == "global":
         if symbol.kind == "parameter_type":
@@ -64,13 +64,13 @@ def describe(analysis: Analysis, name: Occurrence) -> Description | None:
 
 
 def header_of(signature: Signature) -> str:
-    """`name(a :: A) -> R`."""
+    """Format a signature as `name(a :: A) -> R`."""
     listed = ", ".join(f"{name} :: {type_}" for name, type_ in signature.parameters)
     return f"{signature.name}({listed}) -> {signature.result}"
 
 
 def type_of_node(analysis: Analysis, node: tree.Node | None) -> Type | Scheme | None:
-    """The type of a name or expression, general if it is that of a function."""
+    """Return the type of a name or expression, or the type scheme of a nested function."""
     typed = analysis.typed
     if isinstance(node, tree.FunctionDef) and node in typed.nested:
         return typed.nested[node].scheme
@@ -80,7 +80,7 @@ def type_of_node(analysis: Analysis, node: tree.Node | None) -> Type | Scheme | 
 
 
 def _type_at(analysis: Analysis, name: Occurrence) -> str:
-    """The type of a local name. Where it is bound without a type of its own, a use has it."""
+    """Return the type of a local name. If its binding has no recorded type, take it from a use."""
     found = type_of_node(analysis, name.node)
     if found is None or isinstance(name.node, tree.For | tree.Handler | tree.Messages):
         uses = (
@@ -94,7 +94,7 @@ def _type_at(analysis: Analysis, name: Occurrence) -> str:
 
 
 def signatures(analysis: Analysis, symbol: Symbol) -> list[Signature]:
-    """A function for each number of its parameters, the fewest first."""
+    """Return one signature per overload, in order of increasing arity."""
     if symbol.is_of_library and symbol.kind == "function":
         return [library_signature(function) for function in library_functions(symbol.name)]
     interface = _interface(analysis, symbol.module)
@@ -159,7 +159,7 @@ def _plain(
 
 
 def _split(name: str, header: str, doc: str) -> Signature:
-    """A signature from `(a :: A, b :: B) -> R`."""
+    """Parse a header of the form `(a :: A, b :: B) -> R` into a signature."""
     parts: list[str] = []
     depth = start = at = 0
     for at, letter in enumerate(header):
@@ -177,11 +177,11 @@ def _split(name: str, header: str, doc: str) -> Signature:
     return Signature(name, named, header[at + 1 :].strip().removeprefix("-> "), doc)
 
 
-# ---------------------------------------------------------------- the library
+# ---------------------------------------------------------------- the standard library
 
 
 def library_functions(name: str) -> list[LibraryFunction]:
-    """The functions of a full name, one for each number of parameters."""
+    """Return the overloads of a standard library function, given its qualified name."""
     found = [LIBRARY[name]] if name in LIBRARY else []
     return found + [LIBRARY[full] for n in range(9) if (full := f"{name}/{n}") in LIBRARY]
 

@@ -1,4 +1,4 @@
-"""From what the checker knows of names to symbols."""
+"""Resolution of the type checker's references, and of names in source code, to symbols."""
 
 from __future__ import annotations
 
@@ -36,18 +36,21 @@ from meshrt.library_types import LIBRARY_TYPES
 
 
 class SymbolResolver:
-    """What names mean in one module: `scope` tells what its imports bring, `modules` are the
-    declarations of all that it may meet, its own included."""
+    """The symbol resolver for one module.
+
+    `scope` describes the module's imports. `modules` holds the interfaces of all modules that it
+    may refer to, including its own.
+    """
 
     def __init__(self, scope: ModuleScope, modules: Mapping[str, Interface]) -> None:
         self.scope = scope
         self.modules = modules
         self._methods: dict[tuple[str, str], Symbol] | None = None
 
-    # ------------------------------------------------------------ what the checker has noted
+    # ------------------------------------------------------------ type checker references
 
     def of_ref(self, ref: Ref | None) -> Symbol | None:
-        """The symbol of a reference; None of a local name, and of what has no name."""
+        """Return the symbol of a reference, or None if it is local or anonymous."""
         while ref.__class__ is MethodRef:
             ref = ref.target
         symbol = _SYMBOLS.get(ref.__class__)
@@ -62,12 +65,12 @@ class SymbolResolver:
         return Symbol("method", module, method, key)
 
     def _method(self, ref: FunctionRef) -> Symbol | None:
-        """The method that a function is an implementation of."""
+        """Return the interface method that a function implements, or None."""
         if self._methods is None:
             self._methods = dict(_implementations(self.modules.values()))
         return self._methods.get((ref.module, ref.name))
 
-    # ------------------------------------------------------------ written names
+    # ------------------------------------------------------------ names in source code
 
     def trait_by_key(self, key: str) -> TraitInfo | None:
         for interface in self.modules.values():
@@ -77,7 +80,7 @@ class SymbolResolver:
         return None
 
     def type_named(self, path: tuple[str, ...]) -> Symbol | None:
-        """What a written type, or an interface, is called by: see `find_type` of the checker."""
+        """Resolve the name of a type or interface, like the type checker's `find_type`."""
         name = path[-1]
         scope = self.scope
         if len(path) > 1:
@@ -104,7 +107,7 @@ class SymbolResolver:
         return None
 
     def imported(self, module: str, name: str) -> Symbol | None:
-        """What `from M import name` brings from a module of the project."""
+        """Resolve `from module import name` for a module of the project."""
         interface = self.modules.get(module)
         if interface is None:
             return None
@@ -117,7 +120,7 @@ class SymbolResolver:
         return _declared(interface, name)
 
     def service(self, name: str) -> Symbol | None:
-        """The service that a name means here."""
+        """Resolve a name to a service, or return None."""
         if name in self.modules[self.scope.name].services:
             return Symbol("service", self.scope.name, name)
         if name in self.scope.names:
@@ -130,7 +133,7 @@ class SymbolResolver:
         return None
 
     def type_info(self, type_: Type | Scheme | None) -> TypeInfo | None:
-        """The declaration of the type of a value."""
+        """Return the declaration of a named type, or None."""
         known = prune(type_.type if isinstance(type_, Scheme) else type_) if type_ else None
         if not isinstance(known, TCon):
             return None
@@ -140,7 +143,7 @@ class SymbolResolver:
         return interface.types.get(known.name) if interface is not None else None
 
     def type_symbol(self, type_: Type | Scheme | None) -> Symbol | None:
-        """The symbol of the type of a value."""
+        """Return the symbol of a named type, or None."""
         known = prune(type_.type if isinstance(type_, Scheme) else type_) if type_ else None
         if not isinstance(known, TCon):
             return None
@@ -148,7 +151,7 @@ class SymbolResolver:
         return Symbol(_kind(info) if info else "struct", known.module or "", known.name)
 
     def field(self, type_: Type | Scheme | None, name: str) -> Symbol | None:
-        """The field of a value of this type."""
+        """Return the symbol of a struct field, or None if the type is not a struct."""
         info = self.type_info(type_)
         if not isinstance(info, StructInfo):
             return None
@@ -171,7 +174,7 @@ def _declared(interface: Interface, name: str) -> Symbol | None:
 def _implementations(
     modules: Iterable[Interface],
 ) -> Iterable[tuple[tuple[str, str], Symbol]]:
-    """The functions of impls, and the defaults of interfaces, with the methods that they are."""
+    """Yield the (module, name) of each impl function and default method, with its method symbol."""
     for interface in modules:
         for impl in interface.impls:
             for name, functions in impl.methods.items():

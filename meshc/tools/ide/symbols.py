@@ -1,4 +1,4 @@
-"""What names mean, as keys that are the same in all files of a project."""
+"""Symbols, which identify definitions across all files of a project, and their occurrences."""
 
 from __future__ import annotations
 
@@ -9,11 +9,15 @@ from meshc.syntax import tree
 
 
 class Symbol(NamedTuple):
-    """Something that has a name.
+    """The identity of a named definition.
 
-    `kind` says what it is. `module` is the Mesh name of the module that defines it, empty for what
-    the library has. `owner` is the type of a field or variant, the interface of a method, the
-    service of a function; `place` tells apart what is local, by where it is bound."""
+    Attributes:
+        kind: The kind of definition, such as `function` or `field`.
+        module: The Mesh name of the defining module, or "" for the standard library.
+        owner: The type of a field or variant, the interface of a method, or the service of a client
+            function.
+        place: The offset of a local name's binding, or -1 for a name that is not local.
+    """
 
     kind: str
     module: str
@@ -23,7 +27,7 @@ class Symbol(NamedTuple):
 
     @property
     def is_local(self) -> bool:
-        """Whether only one function knows it."""
+        """Whether the symbol is local to a function."""
         return self.place >= 0
 
     @property
@@ -32,8 +36,12 @@ class Symbol(NamedTuple):
 
 
 class Occurrence(NamedTuple):
-    """A name in a text. `role` is `definition`, `use` or `import`; `node` what the type of the name
-    hangs on, if anything does."""
+    """An occurrence of a symbol in source code.
+
+    Attributes:
+        role: `definition`, `implementation`, `use`, `pattern` or `import`.
+        node: The AST node that carries the name's type, if any.
+    """
 
     span: Span
     symbol: Symbol
@@ -42,4 +50,4 @@ class Occurrence(NamedTuple):
 
 
 TYPES = frozenset({"struct", "sum", "alias", "interface"})
-"""Kinds of symbols that annotations name."""
+"""The symbol kinds that can appear in type annotations."""

@@ -1,4 +1,4 @@
-"""The tokens of a text, by their places: for names of which the tree keeps no span."""
+"""Token lookup by offset, for names whose spans the AST does not store."""
 
 from __future__ import annotations
 
@@ -14,8 +14,10 @@ _WORDS = frozenset({CODE["ID"], CODE["FROM"], *(CODE[word] for word in KEYWORDS)
 
 
 class TokenIndex:
-    """The tokens of one file, without comments and what stands in strings. They are `scanned`, if
-    that has been done."""
+    """The tokens of one file, excluding comments and string contents.
+
+    Pass `scanned` to reuse an existing lexer result.
+    """
 
     def __init__(self, source: Source, scanned: Scan | None = None) -> None:
         self.text = source.text
@@ -24,7 +26,7 @@ class TokenIndex:
         self.kinds, self.starts, self.ends = scanned
 
     def index(self, offset: int) -> int:
-        """The first token that begins at an offset or behind it."""
+        """Return the index of the first token that starts at or after `offset`."""
         return bisect_left(self.starts, offset)
 
     def span(self, index: int) -> Span:
@@ -37,7 +39,7 @@ class TokenIndex:
         return 0 <= index < len(self.kinds) and self.kinds[index] in _WORDS
 
     def path(self, offset: int) -> list[Span]:
-        """The names of `A.B.c`, which begins at an offset."""
+        """Return the span of each component of the dotted name that starts at `offset`."""
         at = self.index(offset)
         found: list[Span] = []
         while self.is_word(at):
@@ -48,7 +50,7 @@ class TokenIndex:
         return found
 
     def find(self, word: str, start: int, end: int) -> Span | None:
-        """The first token between two offsets that is this word."""
+        """Return the span of the first token between two offsets that equals `word`."""
         for at in range(self.index(start), len(self.starts)):
             if self.starts[at] >= end:
                 break
@@ -57,7 +59,9 @@ class TokenIndex:
         return None
 
     def listed(self, start: int, end: int, closing: str) -> list[Span]:
-        """The words from an offset to the next `closing` bracket."""
+        """Return the spans of the words from `start` up to the token `closing` or the offset
+        `end`.
+        """
         found: list[Span] = []
         for at in range(self.index(start), len(self.starts)):
             if self.starts[at] >= end or self.word(at) == closing:
@@ -67,8 +71,7 @@ class TokenIndex:
         return found
 
     def before(self, offset: int, count: int = 1) -> int:
-        """The index of the token that stands `count` places before the one at an offset, lines
-        not counted."""
+        """Return the index of the `count`th token before `offset`, not counting newlines."""
         at = self.index(offset)
         while at > 0 and count:
             at -= 1

@@ -1,6 +1,7 @@
-"""Names that nothing uses: imports, `let`s, private functions, parameters of closures.
+"""Lint for unused imports, variables, private functions and closure parameters.
 
-They are hints, no warnings: somebody is about to write the use. An editor shows them faded.
+These are hints rather than warnings, because the user may be about to write the use. Editors
+display the names faded.
 """
 
 from __future__ import annotations
@@ -15,13 +16,15 @@ from meshc.tools.ide.symbols import Occurrence, Symbol
 from meshc.tools.ide.workspace import Analysis
 
 UNUSED = "H0001"
-"""The code of these hints."""
+"""The diagnostic code for an unused name."""
 
 
 def unused_names(analysis: Analysis) -> list[Diagnostic]:
-    """The names of a module that nothing uses; none in a file that does not parse, where a use may
-    be what is missing."""
-    if analysis.mistakes or analysis.module.tree.lost:
+    """Return a hint for each unused name in a module.
+
+    A file with syntax errors gets no hints, because a use may be in the part that failed to parse.
+    """
+    if analysis.syntax_errors or analysis.module.tree.lost:
         return []
     names = analysis.names.occurrences
     used = {name.symbol for name in names if name.role not in (DEFINITION, IMPORT)}
@@ -40,8 +43,11 @@ def _hint(analysis: Analysis, name: Occurrence, what: str) -> Diagnostic:
 def _imports(
     analysis: Analysis, names: Iterable[Occurrence], used: set[Symbol]
 ) -> Iterator[Diagnostic]:
-    """An import of any name brings the types of its module along, and their variants: what they are
-    needed for is a use of the import."""
+    """Yield a hint for each unused import.
+
+    Importing any name also makes the module's types and variants visible, so a use of those counts
+    as a use of the import.
+    """
     owners = {(symbol.module, symbol.owner or symbol.name) for symbol in used}
     modules = {
         symbol.module for symbol in used if symbol.kind in ("variant", "field", "sum", "struct")

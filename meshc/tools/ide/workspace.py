@@ -1,10 +1,10 @@
-"""A project that is asked again and again while its texts change.
+"""The workspace: incremental analysis of a project whose files change.
 
-Texts go in, facts come out: what is wrong, what each name means and has for a type. A change costs
-what it touches. Items that are as they were keep their trees (`meshc.syntax.item_cache`); a module
-is checked again when its text has changed, or the interface of one that it may see
-(`module_interface`). Modules are checked one by one, so that whoever asks for a file need not wait
-for those that import it. What comes out is what a fresh workspace says of the same texts.
+A workspace computes the diagnostics, symbols and types of source files, and recomputes only the
+parts that a change affects. Unchanged top-level items reuse their ASTs (`meshc.syntax.item_cache`).
+A module is rechecked when its source or the interface of a visible module changes
+(`module_interface`). Modules are checked one at a time, so a query about a file need not wait for
+its importers. The results always equal those of a fresh workspace with the same sources.
 """
 
 from __future__ import annotations
@@ -44,48 +44,53 @@ from meshc.types.typed import TypedModule
 
 @dataclass(slots=True, eq=False)
 class _File:
-    """A file as it is now: `module` and its syntax errors are None and empty until it is parsed."""
+    """A file and its caches. `module` and the syntax errors are unset until it is parsed."""
 
     input: InputFile
     kept: ItemCache = field(default_factory=ItemCache)
     groups: InferenceCache = field(default_factory=InferenceCache)
     module: ProjectModule | None = None
-    mistakes: list[Diagnostic] = field(default_factory=list)
+    syntax_errors: list[Diagnostic] = field(default_factory=list)
 
 
 @dataclass(slots=True, eq=False)
 class Analysis:
-    """What is known of one module. `diagnostics` are its syntax errors and all others, in the order
-    of `meshc check`; `paths` the modules of the project by the names that imports use, `modules`
-    all of them."""
+    """The analysis result for one module.
+
+    Attributes:
+        diagnostics: All diagnostics, including syntax errors, in the order of `meshc check`.
+        syntax_errors: The syntax errors alone.
+        paths: The project's module names, keyed by import path.
+        modules: The project's typed modules, keyed by name.
+    """
 
     module: ProjectModule
     scope: ModuleScope
     typed: TypedModule
     diagnostics: list[Diagnostic]
-    mistakes: list[Diagnostic]
+    syntax_errors: list[Diagnostic]
     paths: dict[str, str]
     modules: dict[str, TypedModule]
     scanned: Scan | None = None
     _names: Names | None = None
-    _face: ModuleInterface | None = None
+    _fingerprint: ModuleInterface | None = None
 
     @property
     def source(self) -> Source:
         return self.module.source
 
-    def all_are_known(self, modules: dict[str, TypedModule]) -> None:
-        """All modules of the project are checked."""
+    def set_modules(self, modules: dict[str, TypedModule]) -> None:
+        """Set the complete set of modules, once all of them have been checked."""
         if self.modules.keys() != modules.keys():
             self._names = None
         self.modules = modules
 
     @property
-    def face(self) -> ModuleInterface:
-        """What other modules can see of it. Made when first asked for."""
-        if self._face is None:
-            self._face = interface_of(self.source, self.module.tree, self.typed.interface)
-        return self._face
+    def fingerprint(self) -> ModuleInterface:
+        """The fingerprint of the module's interface, computed on first use."""
+        if self._fingerprint is None:
+            self._fingerprint = interface_of(self.source, self.module.tree, self.typed.interface)
+        return self._fingerprint
 
     @property
     def meanings(self) -> SymbolResolver:
@@ -94,7 +99,7 @@ class Analysis:
 
     @property
     def names(self) -> Names:
-        """All names of the module. Made when first asked for."""
+        """The module's name table, computed on first use."""
         if self._names is None:
             with recursion_limit(TREE_LIMIT):
                 words = TokenIndex(self.source, self.scanned)
@@ -105,8 +110,11 @@ class Analysis:
 
 
 class _Needs(NamedTuple):
-    """All that the check of a module depends on besides its own text. `explained` are names that
-    other modules have, or hide behind syntax errors: they only matter to what is wrong."""
+    """The inputs of a module's type check, other than its own source.
+
+    `explained` holds names that other modules define or that their syntax errors hide. These names
+    affect only error messages.
+    """
 
     environment: tuple[object, ...]
     imported: Declared
@@ -115,7 +123,7 @@ class _Needs(NamedTuple):
 
 @dataclass(slots=True, eq=False)
 class _Checked:
-    """A module as it was checked, and what that depended on."""
+    """A cached analysis, with the inputs that it was computed from."""
 
     tree: object
     needs: _Needs
@@ -123,7 +131,7 @@ class _Checked:
     names: set[str] | None = None
 
     def holds(self, tree: object, needs: _Needs) -> bool:
-        """Whether the module would be checked with the same result."""
+        """Return whether the cached analysis is still valid for these inputs."""
         if self.tree is not tree or self.needs.environment != needs.environment:
             return False
         typed = self.analysis.typed
@@ -136,11 +144,14 @@ class _Checked:
 
 
 class Workspace:
-    """The files of one project, or one file by itself. Test files are programs of their own, whose
-    other modules are those of the project. One that is asked once need not be what `keeps`."""
+    """The files of one project, or a single standalone file.
 
-    def __init__(self, inputs: Inputs, *, keeps: bool = True) -> None:
-        self._keeps = keeps
+    Each test file is a separate program that can import the project's modules. Pass
+    `incremental=False` to disable caching in a workspace that is queried only once.
+    """
+
+    def __init__(self, inputs: Inputs, *, incremental: bool = True) -> None:
+        self._incremental = incremental
         self._unreadable: dict[str, str] = {}
         self.root = inputs.root
         self._single = inputs.single
@@ -155,20 +166,20 @@ class Workspace:
         self._open: set[str] = set()
         self.problem: str | None = None
 
-    # ------------------------------------------------------------ texts
+    # ------------------------------------------------------------ sources
 
     @property
     def files(self) -> list[str]:
-        """The paths of all files inside the project."""
+        """The project-relative paths of all files."""
         return list(self._files)
 
     def text(self, relative: str) -> str | None:
-        """The text of a file as the workspace has it."""
+        """Return the current source of a file, or None if it is not in the workspace."""
         file = self._files.get(relative)
         return file.input.data.decode("utf-8", "replace") if file is not None else None
 
     def change(self, relative: str, shown: str, text: str) -> None:
-        """A file has this text now, or is new. `shown` is its path for messages."""
+        """Add a file or replace its source. `shown` is its path in diagnostics."""
         data = text.encode("utf-8", "surrogatepass")
         file = self._files.get(relative)
         if file is None:
@@ -179,35 +190,39 @@ class Workspace:
             file.module = None
         else:
             return
-        self._begin_anew()
+        self._invalidate()
 
     def remove(self, relative: str) -> None:
-        """A file is gone."""
+        """Remove a file from the workspace."""
         if self._files.pop(relative, None) is not None:
             self._checked.pop(relative, None)
-            self._begin_anew()
+            self._invalidate()
 
-    def _begin_anew(self) -> None:
+    def _invalidate(self) -> None:
         self._steps, self._is_current, self._found = None, False, {}
 
-    # ------------------------------------------------------------ facts
+    # ------------------------------------------------------------ queries
 
     def analysis(self, relative: str) -> Analysis | None:
-        """What is known of a file, as soon as it is. What it tells of the modules that use it may
-        be as it was when all were last checked; `analyses` tells all."""
+        """Return the analysis of a file, checking only as many modules as necessary.
+
+        Its information about dependent modules may be stale. Call `analyses` to update everything.
+        """
         while (relative not in self._found or not self._typed) and self.advance():
             pass
         return self._found.get(relative)
 
     def analyses(self) -> dict[str, Analysis]:
-        """What is known of all files, by their paths in the project. `problem` is set to what has
-        no place in any of them."""
+        """Check all files and return their analyses, keyed by project-relative path.
+
+        An error that belongs to no file is stored in `problem`.
+        """
         while self.advance():
             pass
         return self._found
 
     def advance(self) -> bool:
-        """Check one more module. False if all are checked, or none can be after an exception."""
+        """Check one more module. Return False when done, or if an exception aborted the check."""
         if self._is_current:
             return False
         with recursion_limit(TREE_LIMIT):
@@ -216,17 +231,17 @@ class Workspace:
             self._is_current = next(self._steps, self) is self
         return not self._is_current
 
-    def taken_over(self, relative: str) -> int:
-        """How many groups of declarations of a file were taken over when it was checked last."""
+    def reused_groups(self, relative: str) -> int:
+        """Return the number of declaration groups that the last check of a file reused."""
         return self._files[relative].groups.taken
 
     def missing_main(self) -> str | None:
-        """Why the program cannot be started; None if it can."""
+        """Return an error message if the program has no valid `main`, otherwise None."""
         entries = [found.typed for found in self.analyses().values() if found.module.entry]
         return missing_main(entries[0]) if entries else None
 
     def trial(self, texts: Mapping[str, str]) -> Workspace:
-        """A workspace in which some files have other texts; this one stays as it is."""
+        """Return a copy of the workspace in which `texts` replace the sources of some files."""
         other = Workspace(Inputs(self.root, self._single, self._manifest, [], self._written_entry))
         other._files = {
             name: replace(file, kept=ItemCache(), groups=InferenceCache())
@@ -238,14 +253,14 @@ class Workspace:
         return other
 
     def occurrences(self, symbol: Symbol) -> Iterator[tuple[Analysis, Occurrence]]:
-        """All places of a project that have the name of a symbol."""
+        """Yield all occurrences of a symbol in the project."""
         for analysis in self.analyses().values():
             for name in analysis.names.occurrences:
                 if name.symbol == symbol:
                     yield analysis, name
 
     def _analyse(self) -> Iterator[None]:
-        """Check all modules, with a pause behind each."""
+        """Check all modules, yielding after each one."""
         self.problem = None
         tests = [name for name in self._files if is_test_file(name) and not self._single]
         files = [name for name in self._files if name not in tests]
@@ -259,7 +274,7 @@ class Workspace:
                 yield from self._check([*others, self._parsed(name, True)], shared, name)
 
     def _entry(self) -> str | None:
-        """The entry file. That there is none is a problem of the project, not of its modules."""
+        """Return the entry file. If it is missing, set `problem` and return None."""
         inputs = Inputs(
             self.root,
             self._single,
@@ -278,16 +293,16 @@ class Workspace:
     def _parsed(self, relative: str, is_entry: bool) -> ProjectModule:
         file = self._files[relative]
         if file.module is None or file.module.entry != is_entry:
-            kept = file.kept if self._keeps else None
+            kept = file.kept if self._incremental else None
             try:
                 parsed = parse_module(file.input, is_entry, self._single, kept)
             except ProjectError as problem:
-                # It is no UTF-8; what can be read of it counts.
+                # The file is not valid UTF-8. Analyze it with replacement characters.
                 self._unreadable[relative] = str(problem)
                 text = file.input.data.decode("utf-8", "replace").encode()
                 sound = InputFile(relative, file.input.shown, text)
                 parsed = parse_module(sound, is_entry, self._single, kept)
-            file.module, file.mistakes = parsed
+            file.module, file.syntax_errors = parsed
         return file.module
 
     def _check(
@@ -296,7 +311,10 @@ class Workspace:
         known: dict[str, TypedModule] | None = None,
         only: str | None = None,
     ) -> Iterator[None]:
-        """Check modules, each after those that it imports. With `only` the others are `known`."""
+        """Check modules in dependency order, yielding after each one.
+
+        If `only` is set, check just that file and take the other modules from `known`.
+        """
         ordered, by_name = self._ordered(modules)
         scopes, problems = resolve(Project(ordered, [], by_name))
         for problem in self._unreadable.values():
@@ -304,26 +322,26 @@ class Workspace:
         paths = {name: module.name for name, module in by_name.items()}
         typed: dict[str, TypedModule] = {}
         found: list[Analysis] = []
-        faces: dict[str, Analysis] = {}
+        analyzed: dict[str, Analysis] = {}
         for module, scope in zip(ordered, scopes, strict=True):
             if only is not None and module.relative != only:
                 typed[scope.name] = (known or {})[scope.name]
                 continue
             before = typed if only is None else {**(known or {})}
-            analysis = self._module(module, scope, dict(before), faces, problems, paths)
-            typed[scope.name], faces[scope.name] = analysis.typed, analysis
-            # Until the others are checked they are as they were.
+            analysis = self._module(module, scope, dict(before), analyzed, problems, paths)
+            typed[scope.name], analyzed[scope.name] = analysis.typed, analysis
+            # Use the previous results for modules that have not been rechecked yet.
             analysis.modules = {**self._typed.get(only, {}), **typed}
             found.append(analysis)
             self._found[module.relative] = analysis
             yield
         for analysis in found:
-            analysis.all_are_known(typed)
+            analysis.set_modules(typed)
         self._typed[only] = typed
 
     def _scanned(self, module: ProjectModule) -> Scan | None:
-        """The tokens of a module, if they are at hand."""
-        return self._files[module.relative].kept.scanned if self._keeps else None
+        """Return the cached tokens of a module, if any."""
+        return self._files[module.relative].kept.scanned if self._incremental else None
 
     def _ordered(
         self, modules: list[ProjectModule]
@@ -334,7 +352,7 @@ class Workspace:
             return dependency_order(modules, by_name), by_name
         except ProjectError as problem:
             self.problem = str(problem)
-        # Each is checked as far as it can be.
+        # Without a valid order, check each module as far as possible.
         by_name = {}
         return [
             by_name.setdefault(m.path_name, m) for m in modules if m.path_name not in by_name
@@ -345,12 +363,14 @@ class Workspace:
         module: ProjectModule,
         scope: ModuleScope,
         before: dict[str, TypedModule],
-        faces: dict[str, Analysis],
+        analyzed: dict[str, Analysis],
         problems: Iterable[Diagnostic],
         paths: dict[str, str],
     ) -> Analysis:
         own = [each for each in problems if each.source is module.source]
-        needs = _needs(scope, faces, before, self._open) if self._keeps else _Needs((), {}, ())
+        needs = (
+            _needs(scope, analyzed, before, self._open) if self._incremental else _Needs((), {}, ())
+        )
         last = self._checked.get(module.relative)
         if last is not None and last.holds(module.tree, needs):
             kept = last.analysis
@@ -361,17 +381,17 @@ class Workspace:
             groups = self._files[module.relative].groups
             groups.environment = (needs.environment, scope.unresolved, scope.incomplete)
             groups.imported = needs.imported
-            typed, wrong = infer(scope, before, groups if self._keeps else None)
+            typed, wrong = infer(scope, before, groups if self._incremental else None)
         except RecursionError:
             interface = Interface(scope.name, lost=scope.tree.lost)
             typed = TypedModule(scope.name, scope.source, scope.tree, interface)
             wrong = [too_deep(scope.source, deepest(scope.tree))]
-        mistakes = self._files[module.relative].mistakes
-        wrong = without_consequences(module.tree, mistakes, [*own, *wrong])
-        diagnostics = [*mistakes, *wrong]
+        syntax_errors = self._files[module.relative].syntax_errors
+        wrong = without_consequences(module.tree, syntax_errors, [*own, *wrong])
+        diagnostics = [*syntax_errors, *wrong]
         diagnostics.sort(key=lambda d: (d.severity == "warning", d.span))
         analysis = Analysis(
-            module, scope, typed, diagnostics, mistakes, paths, before, self._scanned(module)
+            module, scope, typed, diagnostics, syntax_errors, paths, before, self._scanned(module)
         )
         self._checked.pop(module.relative, None)
         self._open.discard(scope.name)
@@ -383,14 +403,27 @@ class Workspace:
 
 
 def _needs(
-    scope: ModuleScope, faces: dict[str, Analysis], before: dict[str, TypedModule], open_: set[str]
+    scope: ModuleScope,
+    analyzed: dict[str, Analysis],
+    before: dict[str, TypedModule],
+    open_: set[str],
 ) -> _Needs:
-    """What a module depends on. A module whose types its users decide is another one each time."""
+    """Collect the inputs of a module's type check.
+
+    A module in `open_` has types that its importers determine. It is compared by identity, so each
+    new check of it invalidates later modules.
+    """
     imported = {*scope.visible, *scope.qualifiers.values()}
-    closed = {name: faces[name].face for name in before if name in faces and name not in open_}
+    closed = {
+        name: analyzed[name].fingerprint
+        for name in before
+        if name in analyzed and name not in open_
+    }
     names: dict[str, str] = {}
-    for module, face in closed.items():
-        for meanings in (face.types, face.values) if module in imported else (face.types,):
+    for module, fingerprint in closed.items():
+        for meanings in (
+            (fingerprint.types, fingerprint.values) if module in imported else (fingerprint.types,)
+        ):
             for name, meaning in meanings.items():
                 names[name] = f"{names.get(name, '')}\n{module}: {meaning}"
     environment = (
@@ -404,4 +437,6 @@ def _needs(
             for name, module in before.items()
         ),
     )
-    return _Needs(environment, names, (scope.offers, *(face.lost for face in closed.values())))
+    return _Needs(
+        environment, names, (scope.offers, *(fingerprint.lost for fingerprint in closed.values()))
+    )

@@ -1,4 +1,4 @@
-"""From the methods of the protocol to what answers them."""
+"""Dispatch of LSP requests to their handlers."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from meshc.tools.lsp.protocol import INVALID_PARAMS, UNKNOWN_METHOD, ResponseErr
 
 
 class Request:
-    """The parameters of a request, and the file that it is about."""
+    """The parameters of a request, with access to the document that it refers to."""
 
     def __init__(self, projects: Projects, params: Any) -> None:
         self.params: dict[str, Any] = params if isinstance(params, dict) else {}
@@ -37,7 +37,7 @@ class Request:
         self._view: View | None = None
 
     def get(self, *path: str, of: type = dict) -> Any:
-        """A parameter by its path. Raises Refused if it is missing, or is no `of`."""
+        """Return a nested parameter. Raises ResponseError if it is missing or not of type `of`."""
         found: Any = self.params
         for name in path:
             found = found.get(name) if isinstance(found, dict) else None
@@ -79,7 +79,7 @@ def _symbols(request: Request) -> Any:
     return found
 
 
-_ANSWERS: dict[str, Callable[[Request], Any]] = {
+_HANDLERS: dict[str, Callable[[Request], Any]] = {
     "textDocument/completion": lambda r: completion(r.view, r.offset),
     "textDocument/hover": lambda r: hover(r.view, r.offset),
     "textDocument/definition": lambda r: definition(r.view, r.offset),
@@ -102,8 +102,8 @@ _ANSWERS: dict[str, Callable[[Request], Any]] = {
 
 
 def answer(projects: Projects, method: str, params: Any) -> Any:
-    """The result of a request. Raises Refused."""
-    found = _ANSWERS.get(method)
+    """Handle a request and return its result. Raises ResponseError."""
+    found = _HANDLERS.get(method)
     if found is None:
-        raise ResponseError(f"there is no method {method}", UNKNOWN_METHOD)
+        raise ResponseError(f"unknown method {method}", UNKNOWN_METHOD)
     return found(Request(projects, params))

@@ -1,7 +1,8 @@
-"""What lives of an actor or a service on a running node, for those who look at its name.
+"""Process statistics from a running node, for hovers over actors and services.
 
-A thread asks the node, so that no request waits for a network. Whoever wants to know waits for a
-moment at most, and only if the node has answered before; otherwise the next one to ask will know.
+A background thread queries the node, so LSP requests never block on the network. A request waits
+briefly for fresh data, and only if the previous query succeeded. Otherwise, the data becomes
+available to a later request.
 """
 
 from __future__ import annotations
@@ -14,15 +15,17 @@ from typing import Any, Final
 from meshrt.node.admin_client import AdminRequestError, ask_about
 from meshrt.node.wire.cookies import NoCookie, cookie_from, read_cookie
 
-_PATIENCE: Final = 0.07  # Seconds that a request may wait.
-_FRESH: Final = 1.0  # How old an answer may be without another question.
-_STALE: Final = 5.0  # How old it may be at all.
-_TIMEOUT: Final = 2.0  # Seconds that the node has for its answer.
+_MAX_WAIT: Final = 0.07  # Seconds that an LSP request waits for fresh data.
+_FRESH: Final = 1.0  # Age in seconds after which the data is refreshed.
+_STALE: Final = 5.0  # Age in seconds after which the data is no longer shown.
+_TIMEOUT: Final = 2.0  # Timeout of a query to the node, in seconds.
 
 
 class LiveNodeInfo:
-    """What the node `name` says of its processes. `cookie_file` may be empty: then the environment
-    has the cookie."""
+    """Cached process statistics of the node `name`.
+
+    If `cookie_file` is empty, the cookie comes from the environment.
+    """
 
     def __init__(self, name: str, cookie_file: str) -> None:
         self.name = name
@@ -32,28 +35,28 @@ class LiveNodeInfo:
         self._asked_at = self._answered_at = 0.0
         self._wanted = True
         self._is_over = False
-        Thread(target=self._live, name="life", daemon=True).start()
+        Thread(target=self._live, name="node_info", daemon=True).start()
 
     def close(self) -> None:
-        """Ask no more."""
+        """Stop the background thread."""
         with self._changed:
             self._is_over = True
             self._changed.notify_all()
 
     def of(self, module: str, name: str) -> str | None:
-        """A line about the processes of a definition; None if nothing is known in time."""
+        """Return a summary of a definition's processes, or None if there is no recent data."""
         now = monotonic()
         with self._changed:
             if now - self._answered_at > _FRESH:
                 self._wanted = True
                 self._changed.notify_all()
                 if self._known is not None:
-                    self._changed.wait_for(lambda: self._asked_at >= now, _PATIENCE)
+                    self._changed.wait_for(lambda: self._asked_at >= now, _MAX_WAIT)
             if self._known is None or now - self._answered_at > _STALE:
                 return None
             found = self._known.get(f"{module}.{name}", {"live": 0, "mailbox": 0, "restarts": 0})
         return (
-            f"On `{self.name}`: {found['live']} living, longest mailbox {found['mailbox']}, "
+            f"On `{self.name}`: {found['live']} running, longest mailbox {found['mailbox']}, "
             f"restarts {found['restarts']}"
         )
 

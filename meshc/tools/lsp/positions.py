@@ -1,5 +1,7 @@
-"""Between offsets in a text and the positions of the protocol: lines from 0, and units of UTF-16 or
-UTF-8 in a line."""
+"""Conversion between string offsets and LSP positions.
+
+An LSP position is a zero-based line and a column in UTF-16 or UTF-8 code units.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +14,7 @@ UTF_8, UTF_16 = "utf-8", "utf-16"
 
 
 class Positions:
-    """Positions in one text."""
+    """The position converter for one document."""
 
     def __init__(self, text: str, encoding: str = UTF_16) -> None:
         self.text = text
@@ -28,7 +30,7 @@ class Positions:
         return len(text.encode("utf-8", "surrogatepass"))
 
     def position(self, offset: int) -> dict[str, int]:
-        """The position of a character."""
+        """Convert an offset to an LSP position."""
         line = bisect_right(self._starts, offset) - 1
         return {"line": line, "character": self._units(self.text[self._starts[line] : offset])}
 
@@ -36,7 +38,7 @@ class Positions:
         return {"start": self.position(span[0]), "end": self.position(span[1])}
 
     def offset(self, position: dict[str, int]) -> int:
-        """The character at a position. Behind the end of a line, or of the text, it is the end."""
+        """Convert an LSP position to an offset, clamped to the end of the line or document."""
         line, units = position["line"], position["character"]
         if line >= len(self._starts):
             return len(self.text)

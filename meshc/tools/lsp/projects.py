@@ -1,4 +1,4 @@
-"""The texts that an editor has open, and the projects that they belong to."""
+"""The editor's open documents and the projects that they belong to."""
 
 from __future__ import annotations
 
@@ -19,19 +19,19 @@ if TYPE_CHECKING:
 
 
 def path_of(uri: str) -> str:
-    """The file of a URI; a text without a file is called by its URI."""
+    """Return the path of a `file:` URI. Any other URI is returned unchanged."""
     parts = urlsplit(uri)
     return unquote(parts.path) if parts.scheme == "file" else uri
 
 
 def _root(path: str) -> str | None:
-    """The directory of the project that a file is in. A text without a file is in none."""
+    """Return the root of a file's project, or None. A document without a path has no project."""
     return project_root(os.path.dirname(path)) if os.path.isabs(path) else None
 
 
 @dataclass(slots=True)
 class Document:
-    """A text as the editor has it."""
+    """An open document, including unsaved changes."""
 
     uri: str
     path: str
@@ -42,7 +42,7 @@ class Document:
 
 @dataclass(slots=True, eq=False)
 class Project:
-    """A workspace, and what could not be read of it. `root` is empty for a file by itself."""
+    """A workspace, with any error from loading it. `root` is empty for a standalone file."""
 
     root: str
     workspace: Workspace
@@ -55,7 +55,7 @@ class Project:
 
 @dataclass(slots=True, eq=False)
 class View:
-    """A file as a request sees it."""
+    """The context of a request: one file with its project, analysis and position converter."""
 
     projects: Projects
     project: Project
@@ -72,34 +72,37 @@ class View:
 
 
 class Projects:
-    """`encoding` is that of positions. Projects are found by their directories, and read once."""
+    """The open documents and their projects, which are loaded once and cached by root directory.
+
+    `encoding` is the negotiated position encoding.
+    """
 
     def __init__(self, encoding: str = UTF_16) -> None:
         self.encoding = encoding
         self.open: dict[str, Document] = {}
-        self.life: LiveNodeInfo | None = None
+        self.node_info: LiveNodeInfo | None = None
         self._projects: dict[str, Project] = {}
         self._changes = 0
         self._positions: dict[str, Positions] = {}
 
-    # ------------------------------------------------------------ texts
+    # ------------------------------------------------------------ documents
 
     def opened(self, uri: str, version: int | None, text: str) -> None:
-        """The editor shows a text."""
+        """Add a document that the editor has opened."""
         path = path_of(uri)
         self._changes += 1
         self.open[path] = Document(uri, path, version, text, self._changes)
         self._put(path, text)
 
     def changed(self, uri: str, version: int | None, text: str) -> None:
-        """The text of an open document is another one."""
+        """Replace the text of an open document."""
         document = self.open[path_of(uri)]
         self._changes += 1
         document.version, document.text, document.changed = version, text, self._changes
         self._put(document.path, text)
 
     def closed(self, uri: str) -> None:
-        """From now on the file counts, not the editor."""
+        """Close a document, and revert to the file's contents on disk."""
         path = path_of(uri)
         self.open.pop(path, None)
         project = self.project(path)
@@ -112,7 +115,7 @@ class Projects:
                 self._projects.pop(path, None)
 
     def reload(self) -> None:
-        """Files on disk have changed: read all projects again when they are next asked for."""
+        """Discard the cached projects after a change on disk. They are reloaded on demand."""
         self._projects = {}
         for document in self.open.values():
             self._put(document.path, document.text)
@@ -123,22 +126,25 @@ class Projects:
 
     # ------------------------------------------------------------ a running node
 
-    def look_at(self, node: object, cookie_file: object) -> None:
-        """The settings name a node to be asked what lives there, or none, and perhaps the file with
-        its cookie."""
-        if self.life is not None:
-            self.life.close()
-            self.life = None
+    def configure_node(self, node: object, cookie_file: object) -> None:
+        """Apply the editor's settings for the node to query and its cookie file. Both are
+        optional.
+        """
+        if self.node_info is not None:
+            self.node_info.close()
+            self.node_info = None
         if isinstance(node, str) and node:
             from meshc.tools.lsp.live_node_info import LiveNodeInfo
 
-            self.life = LiveNodeInfo(node, cookie_file if isinstance(cookie_file, str) else "")
+            self.node_info = LiveNodeInfo(node, cookie_file if isinstance(cookie_file, str) else "")
 
     # ------------------------------------------------------------ projects
 
     def project(self, path: str) -> Project:
-        """The project of a file, which need not be on disk yet. One that is in none is one by
-        itself."""
+        """Return the project of a file, which need not exist on disk yet.
+
+        A file outside any project gets a standalone project.
+        """
         root = _root(path)
         key = root or path
         project = self._projects.get(key)
@@ -187,16 +193,16 @@ class Projects:
                 project.workspace.change(relative, path, text)
 
     def all(self) -> list[Project]:
-        """The projects that have been asked for."""
+        """Return all loaded projects."""
         return list(self._projects.values())
 
     # ------------------------------------------------------------ views
 
     def view(self, uri: str) -> View:
-        """A file and what is known of it. Raises Refused if there is none."""
+        """Return the view of a file. Raises ResponseError if it is missing or in no program."""
         path = path_of(uri)
         if path not in self.open and not os.path.isfile(path):
-            raise ResponseError(f"there is no file {path}", INVALID_PARAMS)
+            raise ResponseError(f"file not found: {path}", INVALID_PARAMS)
         project = self.project(path)
         relative = project.relative(path)
         if project.workspace.text(relative) is None:
@@ -204,21 +210,21 @@ class Projects:
                 self._put(path, file.read().decode("utf-8", "replace"))
         analysis = project.workspace.analysis(relative)
         if analysis is None:
-            raise ResponseError(f"{path} is in no program", INVALID_PARAMS)
+            raise ResponseError(f"{path} is not part of any program", INVALID_PARAMS)
         return View(self, project, analysis, self.positions(analysis.source))
 
     def positions(self, source: Source) -> Positions:
-        """Positions in the text of a file."""
+        """Return the cached position converter for a source file."""
         known = self._positions.get(source.path)
         if known is None or known.text is not source.text:
             known = self._positions[source.path] = Positions(source.text, self.encoding)
         return known
 
     def uri_of(self, source: Source) -> str:
-        """The URI of a file, as the editor writes it if it has the file open."""
+        """Return the URI of a file, using the editor's spelling if the file is open."""
         document = self.open.get(source.path)
         return document.uri if document is not None else f"file://{quote(source.path)}"
 
     def location(self, source: Source, span: tuple[int, int]) -> dict[str, object]:
-        """A place in a file, for the editor."""
+        """Convert a span to an LSP location."""
         return {"uri": self.uri_of(source), "range": self.positions(source).range(span)}

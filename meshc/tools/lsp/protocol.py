@@ -1,10 +1,10 @@
-"""What the server says about itself, and the errors of the protocol."""
+"""Server capabilities and LSP error codes."""
 
 from __future__ import annotations
 
 from typing import Any
 
-NOT_INITIALISED = -32002
+NOT_INITIALIZED = -32002
 INVALID_REQUEST = -32600
 UNKNOWN_METHOD = -32601
 INVALID_PARAMS = -32602
@@ -19,7 +19,7 @@ TOKEN_TYPES = (
 
 
 class ResponseError(Exception):
-    """A request that gets an error for an answer."""
+    """An exception that the server sends to the client as an error response."""
 
     def __init__(self, message: str, code: int = REFUSED) -> None:
         super().__init__(message)
@@ -27,7 +27,7 @@ class ResponseError(Exception):
 
 
 def capabilities(encoding: str) -> dict[str, Any]:
-    """The answer to `initialize`; `encoding` is that of positions."""
+    """Return the response to `initialize`. `encoding` is the negotiated position encoding."""
     return {
         "capabilities": {
             "positionEncoding": encoding,
@@ -69,7 +69,7 @@ def capabilities(encoding: str) -> dict[str, Any]:
 
 
 def watching() -> dict[str, Any]:
-    """The request to tell the server of files that change on disk."""
+    """Return the request that registers file watchers with the client."""
     globs = [{"globPattern": pattern} for pattern in ("**/*.mpl", "**/mesh.toml", "**/mesh.lock")]
     wanted = {
         "id": "files",

@@ -1,9 +1,8 @@
-"""The loop of the language server.
+"""The main loop of the language server.
 
-All that has come is looked at together: changes are applied in their order, cancelled requests are
-dropped before they begin, the others are answered for the newest text, and diagnostics are sent
-when nothing else waits. So the server never works off a queue of what nobody wants to know any
-more.
+The server processes incoming messages in batches. It applies document changes in order, drops
+cancelled requests before starting them, and handles the other requests against the newest text. It
+publishes diagnostics only when idle. This prevents a backlog of obsolete work.
 """
 
 from __future__ import annotations
@@ -19,7 +18,7 @@ from meshc.tools.lsp.protocol import (
     INTERNAL_ERROR,
     INVALID_PARAMS,
     INVALID_REQUEST,
-    NOT_INITIALISED,
+    NOT_INITIALIZED,
     ResponseError,
     capabilities,
     watching,
@@ -34,13 +33,17 @@ _LOG = 4
 
 
 def serve(reading: int, writing: int) -> int:
-    """Answer an editor until it leaves; gives the exit status."""
+    """Run the server on two file descriptors until the client exits, and return the exit status."""
     return _Session(Transport(reading, writing)).run()
 
 
 class _Session:
-    """`backlog` are the messages that have come and are not dealt with; `dirty` says whether texts
-    have changed since the last diagnostics."""
+    """The state of one client connection.
+
+    Attributes:
+        backlog: Messages that have been received but not handled yet.
+        dirty: Whether documents have changed since diagnostics were last published.
+    """
 
     def __init__(self, transport: Transport) -> None:
         self.transport = transport
@@ -56,11 +59,11 @@ class _Session:
         self.sent: dict[str, str] = {}
 
     def run(self) -> int:
-        """The status: 0 after `shutdown`, else 1."""
+        """Run the main loop. Return 0 if the client sent `shutdown` before exiting, otherwise 1."""
         while True:
             if not self.backlog:
                 if not self.transport.has_more():
-                    self.rest()
+                    self.on_idle()
                 self.take(self.transport.receive())
                 continue
             message = self.backlog.pop(0)
@@ -70,7 +73,7 @@ class _Session:
             self.take(self.transport.waiting())
 
     def take(self, messages: list[Message | None]) -> None:
-        """Apply the changes among new messages at once, and note what is cancelled."""
+        """Apply document changes and cancellations immediately, and queue all other messages."""
         for message in messages:
             method = message.get("method", "") if message is not None else ""
             if message is not None and method == "$/cancelRequest":
@@ -81,8 +84,8 @@ class _Session:
             else:
                 self.backlog.append(message)
 
-    def rest(self) -> None:
-        """What is done when nothing waits."""
+    def on_idle(self) -> None:
+        """Do idle-time work: publish diagnostics and collect garbage."""
         if self.dirty:
             self.publish()
         if self.edits >= _EDITS_BETWEEN_COLLECTIONS:
@@ -97,7 +100,7 @@ class _Session:
             self.guarded(message)
             return
         if not isinstance(method, str):
-            # An answer: the server asks nothing.
+            # This is a response from the client, which the server does not need.
             return
         number = message["id"]
         try:
@@ -107,8 +110,8 @@ class _Session:
             self.transport.send(
                 {"id": number, "result": self.answer(method, message.get("params"))}
             )
-        except ResponseError as refused:
-            error = {"code": refused.code, "message": str(refused)}
+        except ResponseError as rejected:
+            error = {"code": rejected.code, "message": str(rejected)}
             self.transport.send({"id": number, "error": error})
         except Exception as failure:
             traceback.print_exc(file=sys.stderr)
@@ -116,19 +119,19 @@ class _Session:
             self.transport.send({"id": number, "error": error})
 
     def guarded(self, message: Message) -> None:
-        """Deal with a notification. Nobody gets an answer, so failures are logged."""
+        """Handle a notification. Errors are logged, because notifications have no response."""
         try:
             self.notice(str(message.get("method")), message.get("params"))
-        except ResponseError as refused:
-            sys.stderr.write(f"{message.get('method')}: {refused}\n")
+        except ResponseError as rejected:
+            sys.stderr.write(f"{message.get('method')}: {rejected}\n")
         except Exception:
             traceback.print_exc(file=sys.stderr)
 
     def answer(self, method: str, params: Any) -> Any:
         if method == "initialize":
-            return self.initialise(params)
+            return self.initialize(params)
         if not self.is_ready:
-            raise ResponseError("the server has not been initialised", NOT_INITIALISED)
+            raise ResponseError("the server has not been initialized", NOT_INITIALIZED)
         if self.is_shut_down:
             raise ResponseError("the server has been shut down", INVALID_REQUEST)
         if method == "shutdown":
@@ -138,8 +141,8 @@ class _Session:
 
         return answer(self.projects, method, params)
 
-    def initialise(self, params: Any) -> Any:
-        """The answer is made of constants; the compiler is loaded behind it."""
+    def initialize(self, params: Any) -> Any:
+        """Handle `initialize` without importing the compiler, so that the response is fast."""
         can = _part(params, "capabilities") if isinstance(params, dict) and params else {}
         if "utf-8" in (_inside(can, "general", "positionEncodings") or ()):
             self.encoding = "utf-8"
@@ -152,8 +155,11 @@ class _Session:
 
     @property
     def projects(self) -> Projects:
-        """What is known of the editor's projects. The first use loads the compiler and the library,
-        which live as long as the server."""
+        """The editor's projects.
+
+        The first access imports the compiler and the standard library. They stay alive until exit,
+        so they are excluded from garbage collection.
+        """
         if self.known is not None:
             return self.known
         from meshc.modules.exports import library_modules
@@ -173,7 +179,7 @@ class _Session:
             return
         projects = self.projects
         if method == "initialized":
-            log = {"type": _LOG - 1, "message": "the Mesh language server is initialised"}
+            log = {"type": _LOG - 1, "message": "the Mesh language server is initialized"}
             self.transport.send({"method": "window/logMessage", "params": log})
             if self.watches:
                 self.transport.send(watching())
@@ -198,14 +204,14 @@ class _Session:
             projects.reload()
         elif method == "workspace/didChangeConfiguration":
             settings = _inside(params, "settings", "mesh")
-            projects.look_at(_inside(settings, "node"), _inside(settings, "cookieFile"))
+            projects.configure_node(_inside(settings, "node"), _inside(settings, "cookieFile"))
             return
         else:
             return
         self.dirty = True
 
     def change(self, uri: str, version: int | None, changes: list[dict[str, Any]]) -> None:
-        """Apply changes one after the other."""
+        """Apply a document's content changes in order."""
         from meshc.tools.lsp.positions import Positions
         from meshc.tools.lsp.projects import path_of
 
@@ -225,9 +231,11 @@ class _Session:
     # ------------------------------------------------------------ diagnostics
 
     def publish(self) -> None:
-        """Send the diagnostics of all open files whose text, or diagnostics, are new. Newer
-        messages come first, and the text that was changed last: it is the one that somebody looks
-        at."""
+        """Publish the changed diagnostics of all open documents.
+
+        The most recently edited document goes first, because the user is probably viewing it.
+        Publishing stops early if a new message arrives.
+        """
         documents = sorted(self.projects.open.values(), key=lambda d: -d.changed)
         for document in documents[:1]:
             self.publish_one(document)
@@ -240,25 +248,25 @@ class _Session:
         self.dirty = False
 
     def checked(self, document: Document) -> bool:
-        """Check the project of a file, unless there is something newer to do."""
+        """Check a document's project. Return False if a new message interrupts the check."""
         workspace = self.projects.project(document.path).workspace
         try:
             while workspace.advance():
                 if self.transport.has_more():
                     return False
         except Exception:
-            # What is known of it is shown all the same.
+            # Log the error, and still publish the partial results.
             traceback.print_exc(file=sys.stderr)
         return True
 
     def publish_one(self, document: Document) -> None:
-        """Send what is known of a file, unless the editor has it."""
+        """Publish a document's diagnostics, unless they equal the last ones sent."""
         from meshc.tools.lsp.features.diagnostics import published
 
         try:
             found = published(self.projects.view(document.uri))
-        except ResponseError as refused:
-            sys.stderr.write(f"{document.uri}: {refused}\n")
+        except ResponseError as rejected:
+            sys.stderr.write(f"{document.uri}: {rejected}\n")
             return
         except Exception:
             traceback.print_exc(file=sys.stderr)
@@ -276,7 +284,7 @@ _CHANGES = frozenset(f"textDocument/{name}" for name in ("didOpen", "didChange",
 
 
 def _inside(value: Any, *path: str) -> Any:
-    """A part of a value that may lack it."""
+    """Return the value at `path` in nested dicts, or None if it is missing."""
     for name in path:
         value = value.get(name) if isinstance(value, dict) else None
     return value

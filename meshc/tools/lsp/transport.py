@@ -1,7 +1,7 @@
-"""Messages in and out: JSON with a header that tells its length, on two file descriptors.
+"""JSON-RPC transport with `Content-Length` framing, over two file descriptors.
 
-A thread of its own reads, so that the server sees at any time all that has come. It reads with
-`os.read`: a thread that waits in `sys.stdin.buffer` makes Python abort at its end.
+A dedicated thread reads the input, so the server can always see all pending messages. The thread
+uses `os.read`, because Python aborts at exit if a thread is blocked in `sys.stdin.buffer`.
 """
 
 from __future__ import annotations
@@ -15,11 +15,11 @@ from typing import Any
 Message = dict[str, Any]
 
 PARSE_ERROR = -32700
-_PIECE = 1 << 16
+_CHUNK_BYTES = 1 << 16
 
 
 class Transport:
-    """The connection with an editor."""
+    """The connection to an editor."""
 
     def __init__(self, reading: int, writing: int) -> None:
         self._reading = reading
@@ -28,13 +28,15 @@ class Transport:
         Thread(target=self._read, name="reader", daemon=True).start()
 
     def receive(self) -> list[Message | None]:
-        """All messages that have come, at least one; None stands for the end of the input."""
+        """Wait for at least one message, and return all pending ones. None marks the end of
+        input.
+        """
         found = [self._inbox.get()]
         found += self.waiting()
         return found
 
     def waiting(self) -> list[Message | None]:
-        """The messages that have come by now."""
+        """Return the pending messages without blocking."""
         found: list[Message | None] = []
         while True:
             try:
@@ -43,7 +45,7 @@ class Transport:
                 return found
 
     def has_more(self) -> bool:
-        """Whether further messages wait."""
+        """Return whether any messages are pending."""
         return not self._inbox.empty()
 
     def send(self, message: Message) -> None:
@@ -63,13 +65,13 @@ class Transport:
                 self._take(rest[:length])
                 continue
             try:
-                piece = os.read(self._reading, _PIECE)
+                chunk = os.read(self._reading, _CHUNK_BYTES)
             except OSError:
-                piece = b""
-            if not piece:
+                chunk = b""
+            if not chunk:
                 self._inbox.put(None)
                 return
-            buffer += piece
+            buffer += chunk
 
     def _take(self, body: bytes) -> None:
         try:
@@ -79,7 +81,7 @@ class Transport:
         if isinstance(message, dict):
             self._inbox.put(message)
         else:
-            error = {"code": PARSE_ERROR, "message": "this is no message"}
+            error = {"code": PARSE_ERROR, "message": "invalid JSON-RPC message"}
             self.send({"id": None, "error": error})
 
 

@@ -58,7 +58,9 @@ def _members(data: bytes) -> dict[str, File]:
             name = member.name.removeprefix("./")
             leaves = name.startswith("/") or ".." in name.split("/") or "\\" in name
             if leaves or not member.isreg() or member.issparse():
-                raise InvalidPackage(f"it has a member that is no file: {member.name}")
+                raise InvalidPackage(
+                    f"it has a member that is not a regular file inside the package: {member.name}"
+                )
             if len(tar.pax_headers) > _MAX_GLOBAL_HEADERS:
                 # tarfile copies them into every member.
                 raise InvalidPackage("it has too many global headers")

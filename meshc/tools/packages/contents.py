@@ -31,7 +31,7 @@ class File(NamedTuple):
 
 
 class Limits:
-    """Validator for the files of one package, to be asked before each file is read."""
+    """Validator for the files of one package. Call `admit` before reading each file."""
 
     def __init__(self, max_bytes: int) -> None:
         self._max_bytes = max_bytes
@@ -40,7 +40,9 @@ class Limits:
         self._directories: set[str] = set()
 
     def admit(self, path: str, size: int) -> None:
-        """Count a file of `size` bytes. Raises InvalidPackage for a bad path or a broken limit."""
+        """Count a file of `size` bytes. Raises InvalidPackage for a bad path or an exceeded
+        limit.
+        """
         parts = path.split("/")
         if len(parts) > MAX_DEPTH:
             raise InvalidPackage(f"it has directories that are nested more than {MAX_DEPTH} deep")

@@ -1,9 +1,9 @@
-"""Git dependencies: the files of one commit each, below `.mesh/deps`.
+"""Git dependencies, each installed as the files of one commit under `.mesh/deps`.
 
-A directory below `.mesh` may have come with a cloned project, and the configuration of a repository
-can name commands. Git therefore runs only on bare repositories that this module has just created.
-It reads an installed package's objects, but never its configuration. Git does not write the working
-tree either, so hooks, filters and submodules have no effect.
+A directory under `.mesh` may have come with a cloned project, and a repository's configuration can
+specify commands to run. Git therefore runs only on bare repositories that this module has just
+created. It reads an installed package's objects, but never its configuration. Git does not write
+the working tree either, so hooks, filters and submodules have no effect.
 """
 
 from __future__ import annotations
@@ -83,7 +83,7 @@ def fetch_commit(wish: Requirement, root: str, directory: str, locked: str | Non
             raise wish.refusal(
                 f"the package `{dependency.name}` cannot be fetched",
                 first,
-                *(f"git says: {line}" for line in others),
+                *(f"git: {line}" for line in others),
                 f"the repository is {dependency.source}",
             ) from None
         install(files, directory, scratch, git=repository.path)

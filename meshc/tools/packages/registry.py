@@ -1,4 +1,4 @@
-"""Package registry: a directory of archives, which any web server can offer.
+"""Package registry: a directory of archives, which any web server can serve.
 
 Each package has a directory with its name. It holds `VERSION.tar.gz` for every version, and their
 checksums in `SHA256SUMS`, in the format of `sha256sum`.
@@ -39,7 +39,7 @@ def publish(directory: str, registry: str) -> str:
     """
     manifest = manifest_in(directory)
     if manifest is None:
-        raise ProjectError(f"there is no {MANIFEST} in '{directory}'")
+        raise ProjectError(f"no {MANIFEST} found in '{directory}'")
     if not is_name(manifest.name) or not is_version(manifest.version):
         raise ProjectError(
             f"'{manifest.name}' {manifest.version} cannot be published: "
@@ -47,15 +47,15 @@ def publish(directory: str, registry: str) -> str:
         )
     for dependency in manifest.dependencies:
         if dependency.kind == "path":
-            message = f"others do not have the directory of `{dependency.name}`"
-            raise manifest.refusal(dependency.name, message, "publish it, and name its version")
+            message = f"a published package cannot have the path dependency `{dependency.name}`"
+            raise manifest.refusal(dependency.name, message, "publish it and depend on its version")
         if redact_url(dependency.source) != dependency.source:
             message = f"publishing would reveal the credentials in the URL of `{dependency.name}`"
             raise manifest.refusal(dependency.name, message, "use a git credential helper instead")
     path = writable(registry, manifest.name, f"{manifest.version}{ARCHIVE}")
     sums_path = writable(registry, manifest.name, SUMS)
     if os.path.exists(path):
-        raise ProjectError(f"'{path}' exists: a version is published once")
+        raise ProjectError(f"'{path}' already exists: a published version cannot be replaced")
     inputs = discover(directory, packages=False)
     assert inputs.manifest is not None
     data = pack({file.relative: file.data for file in inputs.files} | {MANIFEST: inputs.manifest})
@@ -107,13 +107,13 @@ def fetch_release(
     elif locked is not None and locked.source.endswith(f"/{path}"):
         registry = locked.source.removesuffix(path)
     else:
-        message = f"it is not said where `{name}` is published"
-        help_ = f"`meshc deps --registry URL` or {SETTING}: a directory, or the URL of one"
-        raise wish.refusal(message, "this is a published version", help_)
+        message = f"no registry is configured for `{name}`"
+        help_ = f"run `meshc deps --registry URL` or set {SETTING} to a URL or a directory"
+        raise wish.refusal(message, "this dependency needs a registry", help_)
     data = _read(wish, registry, path)
     if _checksum(data) != locked.sha256:
-        message = f"the archive of `{name}` {version} is not what was published"
-        raise wish.refusal(message, "its checksum differs", f"it came from {registry}")
+        message = f"the archive of `{name}` {version} does not match the published checksum"
+        raise wish.refusal(message, "checksum mismatch", f"it came from {registry}")
     files = unpack(data)
     with scratch_directory(root) as scratch:
         saved = os.path.join(scratch, "archive")
@@ -171,7 +171,9 @@ def _published_checksum(wish: Requirement, registry: str) -> str:
     }
     if version not in known:
         message = f"`{name}` has no version {version}"
-        raise wish.refusal(message, "not published", f"there are {', '.join(known)}")
+        raise wish.refusal(
+            message, "not published", f"the available versions are {', '.join(known)}"
+        )
     return known[version]
 
 
@@ -187,7 +189,7 @@ def _read(wish: Requirement, registry: str, path: str) -> bytes:
     except (OSError, ValueError, HTTPException) as error:
         reason = error.reason if isinstance(error, URLError) else getattr(error, "strerror", None)
         message = f"the package `{wish.dependency.name}` cannot be fetched: {reason or error}"
-        raise wish.refusal(message, "this one", f"it should be at {place}") from None
+        raise wish.refusal(message, "this package", f"it should be at {place}") from None
     if len(data) > MAX_BYTES:
         raise wish.refusal(f"'{place}' is too large", f"the limit is {MAX_BYTES} bytes")
     return data

@@ -1,8 +1,7 @@
-"""Compares the declarations of Python code in a program with what Python says:
-`meshc check --python`.
+"""`meshc check --python`: compare `@python` declarations with the actual Python signatures.
 
-Signatures can be wrong too, so findings are warnings (W0006). They are kept as long as the packages
-are those that they were found with.
+Signatures can be inaccurate too, so mismatches are only warnings (W0006). Results are cached until
+the packages change.
 """
 
 from __future__ import annotations
@@ -20,13 +19,13 @@ from meshc.build.cache import directory
 from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.source import Source
 from meshc.syntax import tree
-from meshc.tools.python_signatures.inspector_client import PATIENCE, ask
+from meshc.tools.python_signatures.inspector_client import TIMEOUT_SECONDS, ask
 from meshc.types.foreign.expressions import expression_of
 from meshc.types.typed import TypedModule
 
 
 class _Declared(NamedTuple):
-    """A declaration and the question about it."""
+    """A declaration and the inspector query that checks it."""
 
     source: Source
     code: tree.PythonCode
@@ -34,20 +33,24 @@ class _Declared(NamedTuple):
 
 
 class InspectionTimeout(Exception):
-    """Nothing can be said, because the packages are not imported in time, or end the process."""
+    """The inspector timed out or exited while importing the packages."""
 
     def __init__(self) -> None:
-        super().__init__(f"the Python packages could not be imported within {PATIENCE:.0f} seconds")
+        super().__init__(
+            f"the Python packages could not be imported within {TIMEOUT_SECONDS:.0f} seconds"
+        )
 
 
 def check_signatures(modules: list[TypedModule], root: str) -> list[Diagnostic]:
-    """A warning for everything that does not fit, in the order of the program. `root` is the
-    directory of the project. Raises `InspectionTimeout`."""
+    """Return a warning for each mismatch, in source order.
+
+    `root` is the project directory. Raises `InspectionTimeout`.
+    """
     declared = list(_declarations(modules))
     questions = [each.question for each in declared]
     if not questions:
         return []
-    path = _kept(questions, root)
+    path = _cache_path(questions, root)
     answers = _read(path)
     if answers is None:
         answers = ask(root, questions)
@@ -66,7 +69,7 @@ def _declarations(modules: list[TypedModule]) -> Iterator[_Declared]:
         types = [sum_.definition.python for sum_ in module.sums if sum_.definition.python]
         for code in sorted([*module.foreign, *types], key=lambda code: code.span):
             expression = expression_of(code)
-            # Parameters may have names that are words of Python.
+            # Rename the parameters, because their names may be Python keywords.
             names = {name: f"parameter{at}" for at, name in enumerate(code.parameters or ())}
             for part in ast.walk(expression):
                 if isinstance(part, ast.Name):
@@ -82,9 +85,8 @@ def _declarations(modules: list[TypedModule]) -> Iterator[_Declared]:
             yield _Declared(module.source, code, question)
 
 
-def _kept(questions: list[Any], root: str) -> str | None:
-    """The file that holds the answers, if they have been given: its name is made of the questions
-    and of the packages as they are now."""
+def _cache_path(questions: list[Any], root: str) -> str | None:
+    """Return the cache file for these queries and the current state of their packages, or None."""
     folder = directory()
     if folder is None:
         return None
@@ -100,7 +102,7 @@ def _kept(questions: list[Any], root: str) -> str | None:
 
 
 def _state_of(name: str, root: str) -> str:
-    """Changes when the package does: where it is, and since when."""
+    """Return a fingerprint of a package: its location and modification time."""
     own = os.path.join(root, f"{name}.py")
     origin: str | None = own
     if not os.path.exists(own):
@@ -134,5 +136,5 @@ def _write(path: str | None, answers: list[Any]) -> None:
             json.dump(answers, file)
         os.replace(temporary, path)
     except OSError:
-        # A cache that cannot be written is as good as none.
+        # The cache is optional, so ignore the error.
         return

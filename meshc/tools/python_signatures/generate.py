@@ -1,7 +1,7 @@
-"""A declaration to start from: `meshc python requests.get`.
+"""Generation of draft `@python` declarations, as in `meshc python requests.get`.
 
-It is text to be kept and edited. Types come from annotations, from the `.pyi` files beside a
-package, or from those that mypy brings for the standard library, where it is installed.
+The user is expected to copy and edit the output. Types come from annotations, from a package's
+`.pyi` files, or from mypy's copy of typeshed for the standard library if mypy is installed.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ _SCALARS = {
     "bytes": "Bytes",
     "datetime": "DateTime",
     "Decimal": "Decimal",
-    # As typeshed writes them.
+    # Protocols and aliases that typeshed uses.
     "SupportsFloat": "Float",
     "_SupportsFloatOrIndex": "Float",
     "SupportsIndex": "Int",
@@ -37,17 +37,17 @@ _COLLECTIONS = {
     **dict.fromkeys(("dict", "Dict", "Mapping", "MutableMapping"), "Map"),
     **dict.fromkeys(("set", "Set", "frozenset", "FrozenSet", "AbstractSet"), "Set"),
 }
-# Their names say what a value can do, and not what it is.
+# The classes in these modules are abstract protocols, not concrete types.
 _ABSTRACT = frozenset({"typing", "collections", "types", "abc"})
 _ITERATORS = frozenset({"Iterator", "Generator"})
 
 
 class Unknown(Exception):
-    """There is nothing of that name; the text says why."""
+    """The name cannot be resolved. The message explains why."""
 
 
 def propose(name: str, root: str) -> str:
-    """The lines of a declaration for a function, class or value of Python. Raises `Unknown`."""
+    """Return a declaration for a Python function, class or value. Raises `Unknown`."""
     answers = ask(root, [["propose", name]])
     if answers is None:
         raise Unknown(f"`{name.partition('.')[0]}` could not be imported in time")
@@ -58,7 +58,7 @@ def propose(name: str, root: str) -> str:
 
 
 class _Parameter(NamedTuple):
-    """A parameter by its Python name; `by_name`: it is not given by its place."""
+    """A parameter with its Python name and Mesh type. `by_name` means keyword-only."""
 
     name: str
     by_name: bool
@@ -66,13 +66,12 @@ class _Parameter(NamedTuple):
 
     @property
     def argument(self) -> str:
-        """How the call gives it."""
+        """The source of the argument in the Python call."""
         return f"{self.name}={_name(self.name)}" if self.by_name else _name(self.name)
 
 
 class _Proposal:
-    """The declaration while it is written. `types` are declarations that it needs, by their
-    names."""
+    """A declaration under construction. `types` holds the type declarations it needs, by name."""
 
     def __init__(self, found: dict[str, Any], root: str) -> None:
         self.found = found
@@ -80,7 +79,7 @@ class _Proposal:
         self.stub = _stub_of(found["module"], found["qualname"], [root, *sys.path])
 
     def text(self) -> str:
-        """The declaration, behind those of the types in it."""
+        """Return the declaration, preceded by the declarations of its types."""
         found = self.found
         owner, _, own = found["name"].rpartition(".")
         if found["parameters"] is None:
@@ -90,7 +89,7 @@ class _Proposal:
         called = found["name"]
         is_method = bool(parameters) and parameters[0].name == "self"
         if is_method:
-            # A method is called on its object.
+            # Call the method on its receiver.
             of = owner.rpartition(".")[2]
             receiver = _name(of)
             known_class = owner.removeprefix("builtins.") in ("str", "bytes", "int", "float")
@@ -111,14 +110,14 @@ class _Proposal:
         arrow = "" if result == "()" else f" -> {result}"
         declared = ", ".join(f"{_name(each.name)} :: {each.type}" for each in parameters)
         known = found["has_signature"] or self.stub is not None
-        remark = [] if known else ["# Python does not say what its parameters are."]
+        remark = [] if known else ["# Python provides no signature, so add the parameters by hand."]
         return self.lines(*remark, f'@python("{text}"{place}) fn {_name(own)}({declared}){arrow}')
 
     def lines(self, *lines: str) -> str:
         return "\n".join([*self.types.values(), *lines])
 
     def parameters(self) -> Iterator[_Parameter]:
-        """Those that have to be given."""
+        """Yield the required parameters."""
         found = self.found["parameters"]
         if not self.found["has_signature"] and self.stub is not None:
             arguments = self.stub.args
@@ -132,7 +131,7 @@ class _Proposal:
                 yield _Parameter(name.strip("_"), kind == "KEYWORD_ONLY", type_)
 
     def result(self, own: str) -> str:
-        """The result type; a class makes its instances."""
+        """Return the result type. For a class, this is the type of its instances."""
         found = self.found
         if found["is_type"]:
             return self.declared(found["name"], own)
@@ -142,7 +141,7 @@ class _Proposal:
         return self.mesh_type(written, result=True)
 
     def annotation(self, name: str) -> str | None:
-        """What a `.pyi` file says of a parameter."""
+        """Return a parameter's annotation from the `.pyi` file, if any."""
         if self.stub is None:
             return None
         arguments = self.stub.args
@@ -154,7 +153,7 @@ class _Proposal:
     # ------------------------------------------------------------------ types
 
     def mesh_type(self, written: str | None, *, result: bool) -> str:
-        """The Mesh type for an annotation; `Python`, which is any object, where nothing fits."""
+        """Convert an annotation to a Mesh type, falling back to the opaque type `Python`."""
         try:
             return self._of(ast.parse(written or "object", mode="eval").body, result)
         except SyntaxError:
@@ -176,14 +175,14 @@ class _Proposal:
             inner = "Python, Python" if _COLLECTIONS[name] == "Map" else "Python"
             return f"{_COLLECTIONS[name]}<{inner}>"
         known = full if "." in full else self.found["classes"].get(name)
-        # What is given may be of many classes; what comes back is of one.
+        # Use a specific class only for results, because parameters often accept many classes.
         is_class = (
             known is not None and name[0].isupper() and known.partition(".")[0] not in _ABSTRACT
         )
         return self.declared(known, name) if is_class and result else "Python"
 
     def _union(self, parts: list[ast.expr], result: bool) -> str:
-        """`T | None` is an option; of other unions nobody knows which it is."""
+        """Convert a union. `T | None` becomes an Option, but Mesh has no other union types."""
         flat: list[ast.expr] = []
         while parts:
             part = parts.pop(0)
@@ -193,7 +192,7 @@ class _Proposal:
                 flat.append(part)
         others = [part for part in flat if ast.unparse(part) != "None"]
         if len(others) != 1:
-            # What is given may be any of them.
+            # A parameter can use any member of the union, but a result must stay opaque.
             known = [self._of(part, result) for part in others]
             return (
                 "Python" if result else next((each for each in known if each != "Python"), "Python")
@@ -221,14 +220,14 @@ class _Proposal:
         return f"{kind}<{', '.join(self._of(item, result) for item in items)}>"
 
     def declared(self, full: str, name: str) -> str:
-        """An opaque type for a class, with its declaration."""
+        """Declare an opaque type for a Python class, and return its Mesh name."""
         own = "".join(part[:1].upper() + part[1:] for part in name.split("_"))
         self.types[own] = f'@python("{full}") type {own}'
         return own
 
 
 def _name(name: str) -> str:
-    """A Python name as one of a function or parameter."""
+    """Convert a Python name to a valid Mesh function or parameter name."""
     name = re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "_", name).lower()
     return f"{name}_" if name in KEYWORDS else name
 
@@ -236,7 +235,7 @@ def _name(name: str) -> str:
 def _stub_of(
     module: str, qualname: str, places: list[str]
 ) -> ast.FunctionDef | ast.AsyncFunctionDef | None:
-    """What a `.pyi` file says of a function, if there is one."""
+    """Return a function's definition from a `.pyi` file, or None."""
     for path in _stub_files(module, [place for place in places if place]):
         try:
             with open(path, encoding="utf-8") as file:
@@ -256,7 +255,7 @@ def _stub_of(
 
 
 def _stub_files(module: str, places: list[str]) -> list[str]:
-    """Where the stubs of a module may be."""
+    """Return the candidate paths of a module's stub file."""
     inside = module.replace(".", os.sep)
     package, _, rest = inside.partition(os.sep)
     roots = [os.path.join(path, name) for path in places for name in (package, f"{package}-stubs")]

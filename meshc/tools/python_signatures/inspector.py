@@ -1,11 +1,10 @@
-"""Looks at Python packages, in a process of its own, whose argument is the project's directory.
+"""The inspector: a subprocess that imports Python packages and inspects their signatures.
 
-It reads a question a line from standard input, as JSON, and answers each with a line. What packages
-print while they are imported is lost.
+Its argument is the project directory. It reads one JSON query per line from standard input and
+writes one JSON response per line. Output from the imported packages is discarded.
 
-A question is `["check", text, parameters, options, is_type]`, and the answer a list of what is
-wrong; or `["propose", name]`, and the answer what `describe` gives, or a text that says why there
-is nothing.
+The query `["check", text, parameters, options, is_type]` returns a list of problems. The query
+`["propose", name]` returns the result of `describe`, or an error message.
 """
 
 from __future__ import annotations
@@ -25,11 +24,11 @@ from meshrt.python.module_path import add_project
 
 
 class Missing(Exception):
-    """There is nothing of that name; the text says what there is not."""
+    """The name cannot be resolved. The message names the missing part."""
 
 
 def find(dotted: str) -> Any:
-    """What a dotted name means, as in a running program. Raises `Missing`."""
+    """Resolve a dotted name in the same way as a running program. Raises `Missing`."""
     first, *rest = dotted.split(".")
     if hasattr(builtins, first):
         found = getattr(builtins, first)
@@ -37,7 +36,9 @@ def find(dotted: str) -> Any:
         try:
             found = import_module(first)
         except ModuleNotFoundError as error:
-            raise Missing(f"there is no Python package `{error.name}` in {sys.prefix}") from None
+            raise Missing(
+                f"the Python package `{error.name}` is not installed in {sys.prefix}"
+            ) from None
         except (Exception, SystemExit) as error:
             raise Missing(f"cannot import `{first}`: {type(error).__name__}: {error}") from None
     path = first
@@ -56,7 +57,7 @@ def find(dotted: str) -> Any:
 
 
 def check(text: str, parameters: list[str], options: list[str], is_type: bool) -> Iterator[str]:
-    """What does not fit in a declaration, whose text has a call in it for what is called."""
+    """Yield the problems of a declaration. `text` is its Python expression with explicit calls."""
     expression = ast.parse(text, mode="eval").body
     called = {id(node.func): node for node in ast.walk(expression) if isinstance(node, ast.Call)}
     for node in _names(expression):
@@ -69,14 +70,14 @@ def check(text: str, parameters: list[str], options: list[str], is_type: bool) -
             yield str(missing)
             continue
         if is_type and not isinstance(found, type):
-            yield f"`{name}` is no class"
+            yield f"`{name}` is not a class"
         call = called.get(id(node))
         if call is not None:
             yield from _check_call(name, found, call, options)
 
 
 def _names(expression: ast.expr) -> Iterator[ast.expr]:
-    """The dotted names in an expression, as long as they are."""
+    """Yield the maximal dotted names in an expression."""
     waiting: list[ast.AST] = [expression]
     while waiting:
         node = waiting.pop()
@@ -106,12 +107,12 @@ def _signature(found: Any) -> inspect.Signature | None:
     try:
         return inspect.signature(found)
     except (ValueError, TypeError):
-        # Some functions of C code have none.
+        # Some C functions have no signature.
         return None
 
 
 def describe(name: str) -> dict[str, Any]:
-    """What a declaration of a function, a class or a value needs to know of it."""
+    """Return the information needed to declare a function, class or value."""
     found = find(name)
     module = getattr(found, "__module__", None) or name.partition(".")[0]
     described: dict[str, Any] = {
@@ -141,8 +142,10 @@ def describe(name: str) -> dict[str, Any]:
 
 
 def _classes(module: str, package: str) -> Iterator[tuple[str, str]]:
-    """The classes that annotations of a module may mean, by their names, with the shortest dotted
-    names."""
+    """Yield the name and import path of each class that a module's annotations may refer to.
+
+    The package's re-exports come last, so that their shorter paths take precedence.
+    """
     for source in (module, package):
         for name, found in list(vars(sys.modules.get(source, builtins)).items()):
             if isinstance(found, type) and not hasattr(builtins, name):
@@ -150,14 +153,14 @@ def _classes(module: str, package: str) -> Iterator[tuple[str, str]]:
 
 
 def _written(annotation: Any) -> str | None:
-    """An annotation as it stands in a source, with the modules of its names."""
+    """Format an annotation as source code with qualified names."""
     if annotation is inspect.Signature.empty:
         return None
     return annotation if isinstance(annotation, str) else inspect.formatannotation(annotation)
 
 
 def main() -> None:
-    """Answer the questions on standard input."""
+    """Respond to the queries on standard input."""
     answers = os.fdopen(os.dup(1), "w")
     with open(os.devnull, "w") as nothing:
         os.dup2(nothing.fileno(), 1)

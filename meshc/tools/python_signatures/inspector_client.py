@@ -1,4 +1,4 @@
-"""Questions to the process that looks at Python packages, and its answers."""
+"""The client of the inspector subprocess."""
 
 from __future__ import annotations
 
@@ -18,18 +18,25 @@ from meshc.tools.python_signatures.inspector import main
 main()
 """
 
-PATIENCE = 10.0
-"""Seconds for all answers together: to import a package may take long, or for ever."""
+TIMEOUT_SECONDS = 10.0
+"""The timeout for a whole batch of queries, because an import can be slow or hang."""
 
 
 def ask(root: str, questions: list[Any]) -> list[Any] | None:
-    """The answers, for a project in the directory `root`; None if there are none in time."""
-    # The current directory is not on its path: a `types.py` there is not the standard library's.
+    """Run queries for the project in `root`. Return the responses, or None on a timeout or
+    crash.
+    """
+    # With -P, a `types.py` in the current directory cannot shadow the standard library.
     command = [sys.executable, "-P", "-c", _START.format(path=_HOME), root]
     text = "".join(json.dumps(question) + "\n" for question in questions)
     try:
         done = subprocess.run(
-            command, input=text, capture_output=True, text=True, timeout=PATIENCE, check=False
+            command,
+            input=text,
+            capture_output=True,
+            text=True,
+            timeout=TIMEOUT_SECONDS,
+            check=False,
         )
     except subprocess.TimeoutExpired:
         return None

@@ -1,4 +1,4 @@
-"""Inputs that begin with a colon."""
+"""REPL commands, such as `:type` and `:load`."""
 
 from __future__ import annotations
 
@@ -23,30 +23,29 @@ from meshrt.system.terminal import CLEAR_SCREEN, escape_lines
 HELP = """\
 Mesh REPL: type an expression to see its value, or a definition to use it later.
 
-  :type E        the type of an expression, which is not evaluated
-  :doc NAME      the documentation of a function, module or definition
-  :time E        evaluate, and tell how long it took
-  :load FILE     add the definitions of a file
-  :reload        compile the changed modules of the project again
-  :edit          change the last input in $EDITOR
-  :save FILE     write what was entered to a file, which `meshc repl < FILE` enters again
-  :reset         forget all definitions and values
-  :ps            the processes, with their mailboxes and places
-  :inbox         the messages that wait for this session
-  :flush         drop them
-  :links PID     what a process is linked with
-  :trace PID     show the messages that it gets from now on; once more ends that
-  :kill PID      end a process
-  :connect NODE  let the next inputs run on a node, name@host:port; without NODE, here again
+  :type E        show the type of an expression without evaluating it
+  :doc NAME      show the documentation of a function, module or definition
+  :time E        evaluate an expression and show the elapsed time
+  :load FILE     load the definitions of a file
+  :reload        recompile and reload the project's changed modules
+  :edit          edit the last input in $EDITOR
+  :save FILE     save the session's inputs; replay them with `meshc repl < FILE`
+  :reset         discard all definitions and values
+  :ps            list the processes with their mailbox sizes and locations
+  :inbox         show the messages in this session's mailbox
+  :flush         discard the messages in this session's mailbox
+  :links PID     list the links of a process
+  :trace PID     start or stop printing the messages that a process receives
+  :kill PID      kill a process
+  :connect NODE  evaluate inputs on a node (name@host:port); omit NODE to switch back
   :clear         clear the screen
-  :quit          leave; so does Ctrl-D
-
-`it` is the last value. Ctrl-C ends what runs; actors that were started go on.
+  :quit          exit (or press Ctrl-D)
+`it` holds the last value. Ctrl-C interrupts the current input; spawned actors keep running.
 """
 
 
 async def command(shell: Shell, text: str) -> None:
-    """Do what an input says that begins with a colon. Raises `Quit`."""
+    """Run the command in `text`, which starts with a colon. Raises `Quit` for `:quit`."""
     name, _, argument = text[1:].partition(" ")
     action = _COMMANDS.get(name)
     if action is None:
@@ -71,7 +70,7 @@ async def _clear(shell: Shell, _argument: str) -> None:
 async def _reset(shell: Shell, _argument: str) -> None:
     shell.session.forget()
     shell.entered.clear()
-    write_out("All definitions and values are forgotten.\n")
+    write_out("Cleared all definitions and values.\n")
 
 
 async def _type(shell: Shell, argument: str) -> None:
@@ -116,7 +115,7 @@ async def _time(shell: Shell, argument: str) -> None:
 
 
 async def load(shell: Shell, argument: str) -> None:
-    """Let the definitions of a file join the session."""
+    """Load the definitions of a file into the session."""
     if not argument:
         shell.error("usage: :load FILE")
         return
@@ -153,13 +152,13 @@ async def _reload(shell: Shell, _argument: str) -> None:
     await shell.machine.run(job, ":reload")
     write_out(f"Reloaded {len(changed)} module{'s' * (len(changed) != 1)}.\n")
     if old != "0":
-        write_out(f"Processes that go on with old code: {old}\n")
+        write_out(f"Processes still running old code: {old}\n")
 
 
 async def _edit(shell: Shell, _argument: str) -> None:
     editor = os.environ.get("VISUAL") or os.environ.get("EDITOR")
     if not editor:
-        shell.error("set EDITOR to the editor that :edit is to start")
+        shell.error("set the EDITOR environment variable to use :edit")
         return
     with tempfile.NamedTemporaryFile("w+", suffix=".mpl", encoding="utf-8") as file:
         file.write(shell.last)
@@ -200,12 +199,14 @@ async def _connect(shell: Shell, argument: str) -> None:
         shell.report(failure)
         return
     if argument:
-        write_out(f"Inputs run on {argument} now. `:connect` leads back.\n")
+        write_out(f"Connected to {argument}. Type `:connect` to switch back.\n")
     else:
-        write_out("Inputs run where this session has begun.\n")
+        write_out("Switched back to the original session.\n")
 
 
-def _asked(name: str, *, of_process: bool = False) -> Callable[[Shell, str], Awaitable[None]]:
+def _process_command(
+    name: str, *, of_process: bool = False
+) -> Callable[[Shell, str], Awaitable[None]]:
     async def ask(shell: Shell, argument: str) -> None:
         if of_process and not argument:
             shell.error(f"usage: :{name} PID")
@@ -235,7 +236,7 @@ _COMMANDS: dict[str, Callable[[Shell, str], Awaitable[None]]] = {
     "clear": _clear,
     "quit": _quit,
     "q": _quit,
-    **{name: _asked(name) for name in ("ps", "inbox", "flush")},
-    **{name: _asked(name, of_process=True) for name in ("links", "kill", "trace")},
+    **{name: _process_command(name) for name in ("ps", "inbox", "flush")},
+    **{name: _process_command(name, of_process=True) for name in ("links", "kill", "trace")},
 }
 NAMES = tuple(f":{name}" for name in _COMMANDS if len(name) > 1)

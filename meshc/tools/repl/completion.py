@@ -1,4 +1,4 @@
-"""What the word before the cursor could become."""
+"""Tab completion for the REPL."""
 
 from __future__ import annotations
 
@@ -18,8 +18,10 @@ _WORD = re.compile(r"(?:(\w+)\.)?(\w*)$")
 
 
 def complete(session: Session, before: str) -> tuple[int, list[tuple[str, str]]]:
-    """How long the word is that the text ends with, and the words that begin with it, each with its
-    type or the like."""
+    """Return the length of the word at the end of `before`, and its completions.
+
+    Each completion is a pair of a name and a description, such as its type.
+    """
     command = re.fullmatch(r"\s*(:\w*)", before)
     if command is not None:
         return len(command[1]), [(name, "") for name in NAMES if name.startswith(command[1])]

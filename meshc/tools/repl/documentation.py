@@ -1,4 +1,4 @@
-"""What `:doc` says of the names that a session and its project have."""
+"""`:doc` for names defined in the session or its project."""
 
 from __future__ import annotations
 
@@ -11,9 +11,11 @@ _DEFINED = rb"\b(?:fn|def|struct|type|interface|actor|service|supervisor)\s+%s\b
 
 
 def documentation(session: Session, name: str) -> str:
-    """The page of a name: of something that was entered, of a module of the project, or of a
-    definition there, with or without its module before it. Empty if it is none of these. Raises
-    CompilationFailed and ProjectError."""
+    """Return the documentation of `name`, or "" if it is not found.
+
+    `name` may be a definition in the session, a project module, or a definition in such a module,
+    qualified or not. Raises CompilationFailed and ProjectError.
+    """
     known = session.names.get(name)
     if known is not None and known.module in session.modules:
         name = f"{known.module}.{known.name}".rstrip(".")

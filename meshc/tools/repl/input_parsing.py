@@ -1,4 +1,4 @@
-"""Inputs as texts: whether one is complete, and what it consists of."""
+"""Parsing of REPL inputs: completeness checks and splitting into statements."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from meshc.syntax.lexer import scan
 from meshc.types.declarations.declarations import continues
 
 SHOWN = "<repl>"
-"""The file name of all inputs."""
+"""The file name that diagnostics show for all inputs."""
 
 NAMED = (
     *(tree.FunctionDef, tree.StructDef, tree.SumDef, tree.AliasDef, tree.InterfaceDef),
@@ -21,12 +21,12 @@ NAMED = (
 )
 DEFINITIONS = (*NAMED, tree.ImplDef)
 
-# What is said of something that a later line can close.
+# Fragments of the error messages for constructs that a later line can close.
 _OPEN = ("is never closed", "unterminated")
 
 
 def is_complete(text: str) -> bool:
-    """Whether an input can be run, or has an error that no further line could mend."""
+    """Return whether an input is valid, or has an error that further lines cannot fix."""
     if text.lstrip().startswith(":"):
         return True
     _, found = parse(as_expression(Source(SHOWN, text)))
@@ -37,10 +37,12 @@ def is_complete(text: str) -> bool:
     return not (at_end or any(said in first.message for said in _OPEN))
 
 
-def goes_on(text: str, line: str) -> bool:
-    """Whether the line behind a complete input belongs to it: `|> f()` goes on with an expression,
-    and a function may have one more clause, if no empty line is in between. `text` ends with a
-    newline."""
+def is_continuation(text: str, line: str) -> bool:
+    """Return whether `line` continues the complete input `text`, which ends with a newline.
+
+    A line such as `|> f()` continues an expression. Another clause continues a function, unless an
+    empty line precedes it.
+    """
     if text.lstrip().startswith(":") or line.lstrip().startswith(":"):
         return False
     before, found = parse(Source(SHOWN, text))
@@ -55,7 +57,7 @@ def goes_on(text: str, line: str) -> bool:
 
 
 def is_next_clause(item: tree.Statement | None, following: tree.Statement) -> bool:
-    """Whether these are clauses of one function."""
+    """Return whether two statements are consecutive clauses of one function."""
     return (
         isinstance(item, tree.FunctionDef)
         and isinstance(following, tree.FunctionDef)
@@ -64,8 +66,9 @@ def is_next_clause(item: tree.Statement | None, following: tree.Statement) -> bo
 
 
 def as_expression(source: Source) -> Source:
-    """An input that begins with a closure, in parentheses: there `fn x -> …` defines no
-    function."""
+    """Parenthesize an input that is a closure, so that `fn x -> …` does not parse as a
+    definition.
+    """
     text = source.text.strip()
     if re.match(r"fn\b", text) and parse(source)[1]:
         closed = Source(source.path, f"({text})")
@@ -75,8 +78,10 @@ def as_expression(source: Source) -> Source:
 
 
 def parts_of(source: Source) -> tuple[list[tuple[tree.Statement, ...]], list[Diagnostic]]:
-    """What is run one after the other: definitions that stand together, each other statement by
-    itself; or the syntax errors."""
+    """Split an input into parts to run in order, and return them with any syntax errors.
+
+    Consecutive definitions form one part. Every other statement is a separate part.
+    """
     module, found = parse(source)
     parts: list[tuple[tree.Statement, ...]] = []
     for item in module.items:

@@ -1,10 +1,10 @@
-"""The names that a session knows, and its inputs as modules of a program.
+"""The REPL session, which tracks defined names and compiles each input as a module.
 
-Each input is a module of its own, `Repl1`, `Repl2` …, that imports the names that occur in it from
-the newest module that has them. So a later definition shadows an earlier one, and whatever uses the
-earlier one keeps it. An expression, or the value of a `let`, is the body of a function; a module
-that uses the value has a top-level `let` for it, which gives it its type, and whose value the
-runtime fills in.
+Each input becomes a module (`Repl1`, `Repl2`, …) that imports each name it mentions from the newest
+module that defines it. A later definition therefore shadows an earlier one without affecting
+existing uses. An expression, or the value of a `let`, becomes the body of a function. A module that
+uses such a value declares it in a top-level `let`, which provides its type. The runtime then fills
+in the saved value.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ from meshc.types.typed import TypedModule
 from meshrt.repl.evaluation import Job
 
 LAST = "it"
-"""The name of the last value."""
+"""The variable that holds the last value."""
 
 _ENTRY = "repl_session.mpl"
 _NOWHERE = tree.Span(0, 0)
@@ -40,10 +40,17 @@ _NOWHERE = tree.Span(0, 0)
 
 @dataclass(frozen=True, slots=True)
 class Known:
-    """What a name stands for: something that `module` exports, or, if `size` is not 0, one of so
-    many values of an input. `type` and `doc` are for people. What is not `is_defined` has come with
-    something else: a variant with its type, the last value. `members` can stand behind its dot;
-    `is_function`: it was written with `fn`."""
+    """A name defined in the session: either an export of `module` or a value bound by an input.
+
+    Attributes:
+        type: The type, formatted for display.
+        which: The index of the value among those that its input binds.
+        size: The number of values that its input binds, or 0 for an export.
+        doc: The doc comment.
+        is_defined: False for names that are introduced implicitly, such as variants and `it`.
+        members: The names that can follow a dot.
+        is_function: Whether it was defined with `fn`.
+    """
 
     module: str
     name: str
@@ -58,10 +65,15 @@ class Known:
 
 @dataclass(slots=True)
 class Prepared:
-    """An input that has no errors, and can be run. When it has been, `Session.accept` takes over
-    what it `defines`. `type` is that of the value, which is `shown` unless it is `()`, and `arity`
-    the number of its parameters if it is a function. `everywhere`: later inputs see it, whatever
-    they name."""
+    """A compiled input that is ready to run.
+
+    Attributes:
+        defines: The names that `Session.accept` adds after a successful run.
+        type: The type of the input's value.
+        shown: Whether to print the value. The results of `let` and `()` are not printed.
+        arity: The number of parameters, if the value is a function.
+        everywhere: Whether all later inputs import this one, as impls and interfaces require.
+    """
 
     job: Job
     defines: dict[str, Known]
@@ -74,8 +86,13 @@ class Prepared:
 
 
 class Session:
-    """What has been entered so far. `files` are the modules of a project that inputs may use.
-    Inputs are numbered from behind `first`: on a node they must not be those of another session."""
+    """The definitions and values entered so far.
+
+    Args:
+        files: The project modules that inputs may use.
+        first: The number after which input numbering starts. Sessions on the same node must use
+            different ranges.
+    """
 
     def __init__(self, files: Sequence[InputFile] = (), first: int = 0) -> None:
         self.names: dict[str, Known] = {}
@@ -87,8 +104,7 @@ class Session:
         self.project(files)
 
     def project(self, files: Sequence[InputFile]) -> tuple[str, ...]:
-        """Use these modules of a project from now on; gives the Python names of those that differ
-        from what they were."""
+        """Replace the project's modules, and return the Python names of those that changed."""
         known = {file.relative: file for file in getattr(self, "_project", ())}
         kept = [
             known[file.relative]
@@ -105,21 +121,23 @@ class Session:
         )
 
     def forget(self) -> None:
-        """Know nothing but the project."""
+        """Discard all definitions and values, but keep the project."""
         self.names.clear()
         self._files.clear()
         self._everywhere.clear()
 
     def parts(self, source: Source) -> list[tuple[tree.Statement, ...]]:
-        """What an input consists of, to be prepared and run one after the other. Raises
-        CompilationFailed for syntax errors."""
+        """Split an input into parts to prepare and run in order.
+
+        Raises CompilationFailed for syntax errors.
+        """
         parts, found = parts_of(source)
         if found:
             raise CompilationFailed(found)
         return parts
 
     def prepare(self, source: Source, part: tuple[tree.Statement, ...]) -> Prepared:
-        """Check and compile a part of an input. Raises CompilationFailed and ProjectError."""
+        """Check and compile one part of an input. Raises CompilationFailed and ProjectError."""
         first = part[0]
         if isinstance(first, DEFINITIONS):
             prepared = self._definitions(source, part)
@@ -132,26 +150,26 @@ class Session:
         return prepared
 
     def prepare_file(self, source: Source) -> Prepared:
-        """As `prepare`, for a file all of whose definitions are to join the session."""
+        """Check and compile all definitions of a file. Raises the same errors as `prepare`."""
         parts = self.parts(source)
         prepared = self._definitions(source, tuple(i for part in parts for i in part), is_file=True)
         prepared.warnings += unknown_escapes(source)
         return prepared
 
     def check_project(self) -> Job:
-        """All of the project, to be loaded. Raises CompilationFailed and ProjectError."""
+        """Return a job that loads the whole project. Raises CompilationFailed and ProjectError."""
         return self._compiled(self._importing(self.modules), {}).job
 
     def typed(self, names: Collection[str]) -> list[TypedModule]:
-        """These modules of the project. Raises as `check_project` does."""
+        """Type-check and return the named project modules. Raises like `check_project`."""
         return [m for m in self._importing(names).analysis.modules if m.name in names]
 
-    def _importing(self, names: Iterable[str]) -> _Made:
+    def _importing(self, names: Iterable[str]) -> _CheckedInput:
         imports = [_import(tuple(name.split("."))) for name in names]
         return self._analyse(Source(SHOWN, ""), imports, ())
 
     def accept(self, prepared: Prepared) -> None:
-        """An input has been run: what it defines is known from now on."""
+        """Add the definitions of a successfully evaluated input to the session."""
         self.names.update(prepared.defines)
         if prepared.everywhere:
             self._everywhere.append(self._shared.parsed[prepared.file][0].name)
@@ -159,8 +177,7 @@ class Session:
         self._drop_unused()
 
     def _drop_unused(self) -> None:
-        """Values and definitions that have been shadowed, and that nothing uses, are no longer
-        compiled."""
+        """Drop inputs that are shadowed and unused, so that they are no longer compiled."""
         needed = {known.module for known in self.names.values()} | set(self._everywhere)
         for file in reversed(self._files):
             module, _ = self._shared.parsed[file]
@@ -176,7 +193,7 @@ class Session:
     def _definitions(
         self, source: Source, items: tuple[tree.Statement, ...], *, is_file: bool = False
     ) -> Prepared:
-        # What a function is said to be stands at its first clause.
+        # Only the first clause of a function carries modifiers such as `pub`.
         first = [
             item
             for at, item in enumerate(items)
@@ -186,8 +203,7 @@ class Session:
         own = {str(item.name) for item in items if isinstance(item, NAMED)}
         used = self._used(source.text, own)
         if is_file:
-            # Its own `let`s are evaluated when it is loaded, and those of others would be with
-            # them.
+            # Loading a file evaluates its `let`s, which would also re-evaluate session values.
             used = {name: known for name, known in used.items() if not known.size}
         made = self._analyse(source, self._imports(source.text, used), public)
         defines: dict[str, Known] = {}
@@ -258,12 +274,12 @@ class Session:
     # ------------------------------------------------------------------- modules
 
     def _used(self, text: str, own: set[str]) -> dict[str, Known]:
-        """The names of the session that occur in a text, but for those that it defines."""
+        """Return the session's names that occur in `text`, except those in `own`."""
         words = set(re.findall(r"\w+", text)) - own
         return {name: known for name, known in sorted(self.names.items()) if name in words}
 
     def _imports(self, text: str, used: dict[str, Known]) -> list[tree.Statement]:
-        """Imports of names, and a `let` for each that is a value."""
+        """Return the imports that an input needs, and a `let` for each session value it uses."""
         words = set(re.findall(r"\w+", text))
         found = [
             _import(tuple(name.split(".")))
@@ -281,7 +297,7 @@ class Session:
 
     def _analyse(
         self, source: Source, needed: Sequence[tree.Statement], items: Iterable[tree.Statement]
-    ) -> _Made:
+    ) -> _CheckedInput:
         """Analyze the program with one more module, and an empty entry module that imports it.
 
         The project is left out until an input needs it. Loading a module runs its top-level `let`s
@@ -312,17 +328,17 @@ class Session:
             own = bool(found) and all(each.source is source for each in found)
             if own or len(used) == len(self._project):
                 raise
-            # What is wrong with the others is no matter of this input.
+            # Errors in unrelated project modules must not block this input.
             analysis = self._analysed([*used, *files])
         typed = next(module for module in analysis.modules if module.name == name)
-        return _Made(name, file, analysis, typed)
+        return _CheckedInput(name, file, analysis, typed)
 
     def _analysed(self, files: list[InputFile]) -> Analysis:
         inputs = Inputs(".", False, None, files, _ENTRY)
         return analyse_program(inputs, needs_main=False, shared=self._shared)
 
     def _used_modules(self, module: ProjectModule) -> list[InputFile]:
-        """The modules of the project that a new module and the session import, directly or not."""
+        """Return the project modules that `module` and the session import, transitively."""
         session = [module, *(self._shared.parsed[file][0] for file in self._files)]
         pending = [".".join(item.path) for each in session for item in each.imports()]
         used: set[InputFile] = set()
@@ -334,11 +350,11 @@ class Session:
         return [file for file in self._project if file in used]
 
     def _compiled(
-        self, made: _Made, defines: dict[str, Known], used: dict[str, Known] | None = None
+        self, made: _CheckedInput, defines: dict[str, Known], used: dict[str, Known] | None = None
     ) -> Prepared:
         codes = program_of(made.analysis, shared=self._shared).codes
         self._uses_project |= any(each.name in self.modules for each in made.analysis.modules)
-        # The program that runs has an entry module of its own.
+        # The running program already has an entry module.
         codes = {name: code for name, code in codes.items() if name != ENTRY_MODULE}
         names = plan(made.typed).names
         lets = [
@@ -356,8 +372,8 @@ class Session:
 
 
 @dataclass(slots=True)
-class _Made:
-    """An input as a module of a program without errors."""
+class _CheckedInput:
+    """An input that has been type-checked successfully as a module."""
 
     name: str
     file: InputFile
@@ -366,14 +382,14 @@ class _Made:
 
 
 def _public(item: tree.Statement) -> tree.Statement:
-    """A definition as later inputs can import it."""
+    """Return a public version of a definition, so that later inputs can import it."""
     if isinstance(item, tree.FunctionDef | tree.StructDef | tree.SumDef | tree.AliasDef):
         return replace(item, public=True)
     return item
 
 
 def _shown_type(type_: Scheme | Type) -> str:
-    """A type without the modules that inputs are."""
+    """Format a type without `ReplN.` qualifiers."""
     return re.sub(r"\bRepl\d+\.", "", show_scheme(type_))
 
 
@@ -405,7 +421,7 @@ def _import(path: tuple[str, ...], name: str | None = None) -> tree.Import:
 
 
 def _let(name: str, known: Known) -> tree.Let:
-    """`let name = Repl1.repl_input()`, or with a pattern `(_, name, _)`."""
+    """Build `let name = Repl1.repl_input()`, with a pattern like `(_, name, _)` for a tuple."""
     pattern: tree.Pattern = tree.PName(_NOWHERE, name)
     if known.size > 1:
         parts: list[tree.Pattern] = [tree.PWildcard(_NOWHERE) for _ in range(known.size)]

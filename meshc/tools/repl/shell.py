@@ -1,4 +1,4 @@
-"""The loop of a session: it reads an input, runs it, and shows what came of it."""
+"""The read-eval-print loop."""
 
 from __future__ import annotations
 
@@ -24,34 +24,44 @@ from meshrt.system.terminal import escape_lines, safe_line
 
 BANNER = "Mesh REPL v{} (type :help for commands)\n"
 _REPLACED = (
-    "  instead of the earlier `{}`; clauses of one function are one input, with `;` between them\n"
+    "  replaces the earlier `{}`; to define several clauses, separate them with `;` in one input\n"
 )
 
 
 class Backend(Protocol):
-    """Where inputs run: in this program, or on another node."""
+    """An evaluator for inputs, either in this OS process or on a remote node."""
 
     async def run(self, job: Job, text: str) -> Outcome:
-        """Run an input, whose text is for the log of a node."""
+        """Evaluate a compiled input. `text` is its source, which a remote node logs."""
 
     async def ask(self, command: str, argument: str) -> str:
-        """What `meshrt.repl.process_queries` answers there."""
+        """Run a query of `meshrt.repl.process_queries`, and return its output."""
 
     def interrupt(self) -> None:
-        """End the input that runs."""
+        """Interrupt the current evaluation."""
 
     async def close(self) -> None:
-        """No input will run there any more."""
+        """Release the backend after its last input."""
 
 
 class Quit(Exception):
-    """The session is to end."""
+    """Raised to exit the REPL."""
 
 
 class Shell:
-    """One session. `command` does what an input says that begins with a colon. `files` reads the
-    modules of its project again, `documentation` prints that of a name and tells whether there was
-    any, `connected` gives the machine that is a node, or raises ProjectError."""
+    """The read-eval-print loop of one session.
+
+    Args:
+        session: Compiles the inputs.
+        machine: Evaluates the inputs.
+        lines: Reads the inputs.
+        color: Whether diagnostics use colours.
+        files: Rereads the project's modules.
+        documentation: Prints a standard library name's documentation, and returns whether it
+            exists.
+        connected: Connects to a node and returns its backend, or raises ProjectError.
+        command: Runs an input that starts with a colon.
+    """
 
     def __init__(
         self,
@@ -80,8 +90,10 @@ class Shell:
         self._command = command
 
     async def run(self) -> int:
-        """Read and run inputs until there are no more: the exit status, which is 1 if an input
-        failed that did not come from a terminal."""
+        """Evaluate inputs until the end of input, and return the exit status.
+
+        The status is 1 if an input failed in a non-interactive session.
+        """
         while True:
             try:
                 text = await trio.to_thread.run_sync(self.lines.read, abandon_on_cancel=True)
@@ -103,7 +115,7 @@ class Shell:
             except Quit:
                 break
             except Exception as failure:
-                # What has been entered before is worth more than this input.
+                # An internal error must not destroy the session's state.
                 if os.environ.get("MESH_CRASH") == "full":
                     write_error(traceback.format_exc())
                 self.error(f"internal compiler error: {type(failure).__name__}: {failure}")
@@ -112,16 +124,18 @@ class Shell:
         return 1 if self.failed and not self.lines.interactive else 0
 
     def interrupt(self) -> None:
-        """End the input that is compiled or run."""
+        """Interrupt the input that is being compiled or evaluated."""
         self._stopped = True
         self.machine.interrupt()
 
     async def connect(self, node: str) -> None:
-        """Let the next inputs run on another node, where nothing has been entered yet; without a
-        name, where the session has begun. Raises ProjectError."""
+        """Switch to a new, empty session on `node`, or back to the original one if `node` is "".
+
+        Raises ProjectError.
+        """
         before = self.machine
         if node:
-            # On a node, the inputs of two sessions must not have the same numbers.
+            # A random start keeps module names unique among the sessions on a node.
             session = Session(self.files(), secrets.randbits(40))
             self.machine = await self._connected(node)
             self.session = session
@@ -131,12 +145,12 @@ class Shell:
             await before.close()
 
     async def close(self) -> None:
-        """The session is over, wherever it is."""
+        """Close the current backend and the original one."""
         await self.connect("")
         await self.machine.close()
 
     async def evaluate(self, text: str) -> bool:
-        """Run an input and show its value, or why it has none; whether it came to its end."""
+        """Evaluate an input and print its value or error. Return whether it succeeded."""
         source = as_expression(Source(SHOWN, text))
         self._stopped = False
         try:
@@ -155,8 +169,10 @@ class Shell:
         return True
 
     async def perform(self, prepared: Prepared, text: str, *, quiet: bool = False) -> bool:
-        """Run a part of an input; whether it came to its end. `quiet`: what it defines is not
-        told."""
+        """Run one prepared part of an input, and return whether it succeeded.
+
+        With `quiet`, do not print the names that it defines.
+        """
         for warning in prepared.warnings:
             write_error(render(warning, color=self._color) + "\n")
         outcome = await self.machine.run(prepared.job, text)
@@ -189,7 +205,7 @@ class Shell:
         write_error(f"Error: {safe_line(text)}\n")
 
     def report(self, failure: CompilationFailed | ProjectError) -> None:
-        """Show the errors of an input."""
+        """Print the errors of an input, and mark the session as failed."""
         if isinstance(failure, ProjectError):
             self.error(str(failure))
             return
@@ -199,6 +215,6 @@ class Shell:
 
 
 def seconds_of(start: float) -> str:
-    """How long ago that was, for people."""
+    """Format the time elapsed since `start`, a `time.perf_counter()` value."""
     passed = time.perf_counter() - start
     return f"{passed * 1000:.1f} ms" if passed < 1 else f"{passed:.2f} s"

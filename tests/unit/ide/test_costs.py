@@ -23,7 +23,7 @@ def test_only_the_function_that_changes_is_inferred(workspace: Make) -> None:
         name for name, item in trees.items() if item not in after["main.mpl"].module.tree.items
     ]
     assert changed == ["f5"]
-    assert made.taken_over("main.mpl") == FUNCTIONS
+    assert made.reused_groups("main.mpl") == FUNCTIONS
     assert after["other.mpl"].typed is before["other.mpl"].typed
 
 
@@ -59,7 +59,7 @@ def test_a_type_that_changes_costs_those_who_touch_it(workspace: Make) -> None:
     found = made.analyses()["main.mpl"].diagnostics
     assert [each.code for each in found] == ["E0009"]
     # `first`, `shown` and `weight`.
-    assert made.taken_over("main.mpl") == 3
+    assert made.reused_groups("main.mpl") == 3
 
 
 def test_importers_are_checked_again_when_a_face_changes(workspace: Make) -> None:

@@ -15,7 +15,7 @@ from typing import Any
 
 from meshc.source import Span
 from meshc.tools.ide.unused_names import UNUSED
-from meshc.tools.lsp.actions.code_action import ORGANISE, CodeAction, Edit, compiles
+from meshc.tools.lsp.actions.code_action import ORGANIZE_IMPORTS, CodeAction, Edit, compiles
 from meshc.tools.lsp.actions.quick_fixes import import_removals, quick_fixes
 from meshc.tools.lsp.actions.refactorings import rewriting
 from meshc.tools.lsp.features.diagnostics import findings
@@ -23,8 +23,10 @@ from meshc.tools.lsp.projects import View
 
 
 def actions(view: View, span: Span, context: dict[str, Any]) -> list[dict[str, Any]]:
-    """The changes for a place or a selection, quick fixes first. `context` may say which kinds are
-    wanted."""
+    """Return the code actions for a position or selection, quick fixes first.
+
+    `context["only"]` optionally restricts the kinds of actions.
+    """
     wanted = context.get("only")
     kinds = [kind for kind in wanted if isinstance(kind, str)] if isinstance(wanted, list) else None
     found: list[dict[str, Any]] = []
@@ -50,7 +52,7 @@ def _offers(view: View, span: Span, kinds: list[str] | None) -> Iterator[CodeAct
         unused = [d.span for d in said if d.code == UNUSED and d.message.startswith("import")]
         edits = import_removals(view, unused)
         if edits:
-            yield CodeAction("Remove unused imports", ORGANISE, edits)
+            yield CodeAction("Remove unused imports", ORGANIZE_IMPORTS, edits)
 
 
 def _shown(view: View, offer: CodeAction) -> dict[str, Any]:

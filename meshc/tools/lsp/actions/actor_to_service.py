@@ -1,4 +1,4 @@
-"""Actors that become services, and states of services that get a field."""
+"""Refactoring that converts an actor to a service."""
 
 from __future__ import annotations
 
@@ -17,22 +17,24 @@ from meshc.types.declarations.services import client_name
 
 
 def to_service(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAction]:
-    """An actor that only takes messages becomes a service, and all that is sent to it a call or
-    cast."""
+    """Offer to convert an actor whose body is a single `receive` to a service.
+
+    Each `send` to the actor becomes a call or a cast.
+    """
     actor = next((n for n in nodes if isinstance(n, tree.ActorDef)), None)
     if actor is None or span.start > actor.name_span.end:
         return
     edits = _Conversion(view, actor).edits()
     if edits is not None:
-        yield CodeAction(f"Make `{actor.name}` a service", REWRITE, edits)
+        yield CodeAction(f"Convert `{actor.name}` to a service", REWRITE, edits)
 
 
 class _NotPossible(Exception):
-    """The actor does something that services do in another way, or not at all."""
+    """The actor uses a construct that cannot be converted automatically."""
 
 
 class _Conversion:
-    """One actor and the program around it."""
+    """The conversion of one actor and of its uses in the same file."""
 
     def __init__(self, view: View, actor: tree.ActorDef) -> None:
         self.view = view
@@ -42,7 +44,7 @@ class _Conversion:
         self.handlers: dict[Symbol, _Handler] = {}
 
     def edits(self) -> list[Edit] | None:
-        """The changes of the file; None if there is no such service."""
+        """Return the edits to the file, or None if the actor cannot be converted."""
         try:
             service = self._service()
             edits = self._uses()
@@ -83,10 +85,10 @@ class _Conversion:
         members = "\n\n".join([*parts, self.text[end : receive.span.end - len("end")].strip()])
         return f"service {self.name} do\n{members}\nend\n"
 
-    # ------------------------------------------------------------ who uses it
+    # ------------------------------------------------------------ the call sites
 
     def _uses(self) -> list[Edit]:
-        """What starts the actor, and what sends to it."""
+        """Return the edits for each `spawn` of the actor and each `send` to it."""
         names = self.view.analysis.names.occurrences
         module = self.view.analysis.scope.name
         here = Symbol("actor", module, self.actor.name)
@@ -120,13 +122,13 @@ class _Conversion:
             return
         open_.discard(found.span)
         args = list(message.args) if isinstance(message, tree.Call) else []
-        if handler.customer is None:
+        if handler.reply_index is None:
             yield statement.span, handler.call(pid, args)
             return
         receive = following[0] if following else None
-        customer = args.pop(handler.customer)
+        reply_to = args.pop(handler.reply_index)
         if (
-            not isinstance(customer, tree.SelfPid)
+            not isinstance(reply_to, tree.SelfPid)
             or not isinstance(receive, tree.Receive)
             or receive.timeout is not None
         ):
@@ -147,7 +149,7 @@ class _Conversion:
             yield head, f"case {call}"
 
     def _message_type(self, edits: list[Edit]) -> Iterator[Edit]:
-        """The type of the messages goes if nothing else is left that names it."""
+        """Yield an edit that deletes the message type if it has no remaining uses."""
         gone = [self.actor.span, *(span for span, _ in edits)]
         for item in self.view.analysis.module.tree.items:
             if not isinstance(item, tree.SumDef) or item.public or item.doc:
@@ -168,14 +170,17 @@ class _Conversion:
 
 
 class _Handler:
-    """What an arm of the `receive` becomes. `customer` is the place of the pid, in the message,
-    that gets an answer."""
+    """The service handler generated from one `receive` arm.
+
+    `reply_index` is the position of the reply pid among the message's arguments, or None for a
+    cast.
+    """
 
     def __init__(self, conversion: _Conversion, arm: tree.Arm, state: list[str]) -> None:
         self.conversion = conversion
         self.arm = arm
         self.state = state
-        self.customer: int | None = None
+        self.reply_index: int | None = None
         pattern = arm.pattern
         if arm.guard is not None or not isinstance(pattern, tree.PConstructor | tree.PName):
             raise _NotPossible
@@ -198,22 +203,22 @@ class _Handler:
             }
             own = {n for n in sends if n.args[0].span in uses}
             if own and len(own) == len(uses):
-                self.customer, self.answers = at, own
+                self.reply_index, self.answers = at, own
                 break
 
     def call(self, pid: tree.Expr, args: list[tree.Expr]) -> str:
-        """The call of its client function."""
+        """Return the source of a call to the handler's client function."""
         conversion = self.conversion
         listed = ", ".join(map(conversion.written, (pid, *args)))
         return f"{conversion.name}.{client_name(self.symbol.name)}({listed})"
 
     def text(self) -> str:
-        """The handler."""
+        """Return the source of the handler."""
         written = self.conversion.written
         typed = self.conversion.view.analysis.typed
         params = []
         for at, arg in enumerate(self.args):
-            if at != self.customer:
+            if at != self.reply_index:
                 type_ = written_type(typed.types.get(arg))
                 params.append(f"{written(arg)} :: {type_}" if type_ else written(arg))
         edits: list[Edit] = []
@@ -222,7 +227,7 @@ class _Handler:
         if left:
             raise _NotPossible
         kind, result = "cast", ""
-        if self.customer is not None:
+        if self.reply_index is not None:
             kind = "call"
             first = min(self.answers, key=lambda n: n.span)
             type_ = written_type(typed.types.get(first.args[1]))
@@ -242,8 +247,9 @@ class _Handler:
     def _finish(
         self, block: tree.Block, reply: str | None, edits: list[Edit], left: set[tree.Send]
     ) -> None:
-        """Let a block give the new state, and the reply, instead of going on with the actor's own
-        call."""
+        """Rewrite a block to return the new state and any reply in place of the actor's tail
+        call.
+        """
         written = self.conversion.written
         if not block.statements:
             raise _NotPossible
@@ -270,7 +276,7 @@ class _Handler:
             isinstance(last, tree.Call)
             and isinstance(last.callee, tree.Name)
             and last.callee.name == self.conversion.actor.name
-            and (reply is None) == (self.customer is None)
+            and (reply is None) == (self.reply_index is None)
         ):
             state = _tuple([written(arg) for arg in last.args])
             edits.append((last.span, state if reply is None else f"({state}, {reply})"))
@@ -279,7 +285,7 @@ class _Handler:
 
 
 def _statements(block: tree.Block) -> Span:
-    """The place of the statements of a block, without its `do` and `end`."""
+    """Return the span of a block's statements, excluding `do` and `end`."""
     if not block.statements:
         raise _NotPossible
     return Span(block.statements[0].span.start, block.statements[-1].span.end)

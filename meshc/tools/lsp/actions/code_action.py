@@ -1,4 +1,4 @@
-"""A change that an editor can make, and whether its result compiles."""
+"""The code action type, and the trial compilation that validates an action."""
 
 from __future__ import annotations
 
@@ -17,32 +17,38 @@ QUICK_FIX, EXTRACT, INLINE, REWRITE = (
     *("quickfix", "refactor.extract"),
     *("refactor.inline", "refactor.rewrite"),
 )
-ORGANISE = "source.organizeImports"
+ORGANIZE_IMPORTS = "source.organizeImports"
 NOT_WRITTEN = 'panic("not written yet")'
 
 
 @dataclass(slots=True)
 class CodeAction:
-    """`edits` are for the file that is looked at, `others` for further files by their paths in the
-    project. `mends` is the diagnostic that will be gone."""
+    """A change that the editor can offer to the user.
+
+    Attributes:
+        edits: The edits to the current file.
+        resolves: The diagnostic that the action fixes, if any.
+        others: The edits to other files, keyed by project-relative path.
+    """
 
     title: str
     kind: str
     edits: Sequence[Edit]
-    mends: Diagnostic | None = None
+    resolves: Diagnostic | None = None
     others: dict[str, Sequence[Edit]] = field(default_factory=dict)
 
 
 def edited(text: str, edits: Sequence[Edit]) -> str:
-    """A text after edits, none of which touches another."""
+    """Apply non-overlapping edits to `text`, and return the result."""
     for span, new in sorted(edits, key=lambda edit: edit[0], reverse=True):
         text = text[: span.start] + new + text[span.end :]
     return text
 
 
 def compiles(view: View, offer: CodeAction) -> bool:
-    """Whether the result has no errors that are not there already, and less of them if it is to
-    mend one."""
+    """Return whether an action introduces no new errors. A fix for an error must also remove
+    one.
+    """
     texts = {view.analysis.module.relative: edited(view.text, offer.edits)}
     for relative, edits in offer.others.items():
         texts[relative] = edited(view.project.workspace.text(relative) or "", edits)
@@ -50,7 +56,7 @@ def compiles(view: View, offer: CodeAction) -> bool:
     before, after = (
         _errors(space.analyses().values()) for space in (workspace, workspace.trial(texts))
     )
-    if offer.mends is not None and offer.mends.severity == "error":
+    if offer.resolves is not None and offer.resolves.severity == "error":
         return after < before
     return after <= before
 
@@ -65,7 +71,7 @@ def _errors(analyses: Iterable[Analysis]) -> Counter[tuple[str, str]]:
 
 
 def indent_at(text: str, offset: int) -> str:
-    """The blanks at the beginning of the line of an offset."""
+    """Return the indentation of the line that contains `offset`."""
     start = text.rfind("\n", 0, offset) + 1
     end = start
     while end < len(text) and text[end] in " \t":

@@ -1,4 +1,4 @@
-"""Nodes around a place, below a node, and those that give a block its value."""
+"""AST queries for code actions."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from meshc.tools.ide.workspace import Analysis
 
 
 def nodes_at(analysis: Analysis, span: Span) -> list[tree.Node]:
-    """The nodes around a place, the innermost first."""
+    """Return the nodes that enclose a span, innermost first."""
     found: list[tree.Node] = []
     stack: list[tree.Node] = list(analysis.module.tree.items)
     while stack:
@@ -23,7 +23,7 @@ def nodes_at(analysis: Analysis, span: Span) -> list[tree.Node]:
 
 
 def below(*roots: tree.Node) -> Iterator[tree.Node]:
-    """All nodes in the order of the text, each before those in it."""
+    """Yield `roots` and their descendants in pre-order."""
     stack = list(reversed(roots))
     while stack:
         node = stack.pop()
@@ -32,7 +32,7 @@ def below(*roots: tree.Node) -> Iterator[tree.Node]:
 
 
 def results(block: tree.Block) -> Iterator[tree.Node]:
-    """The expressions whose values a block may have."""
+    """Yield the expressions in tail position of a block."""
     stack: list[tree.Node] = [block]
     while stack:
         node = stack.pop()

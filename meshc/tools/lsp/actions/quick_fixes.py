@@ -1,4 +1,4 @@
-"""Quick fixes: what mends a diagnostic."""
+"""Quick fixes for diagnostics."""
 
 from __future__ import annotations
 
@@ -20,16 +20,16 @@ from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, prune
 
 
 def quick_fixes(view: View, found: Diagnostic) -> Iterator[CodeAction]:
-    """The changes that may mend a diagnostic, the likeliest first."""
+    """Yield candidate fixes for a diagnostic, the most likely first."""
     for fix in found.fixes:
         yield CodeAction(fix.title, QUICK_FIX, fix.edits, found)
-    yield from _advised(view, found)
+    yield from _suggested(view, found)
     for rule in _RULES.get(found.code, ()):
         yield from rule(view, found)
 
 
-def _advised(view: View, found: Diagnostic) -> Iterator[CodeAction]:
-    """What the help of a diagnostic says, done."""
+def _suggested(view: View, found: Diagnostic) -> Iterator[CodeAction]:
+    """Yield the replacements that a diagnostic's hints suggest."""
     written = view.text[slice(*found.span)]
     for advice in found.helps:
         if isinstance(advice, Replacement):
@@ -38,23 +38,23 @@ def _advised(view: View, found: Diagnostic) -> Iterator[CodeAction]:
                 new = new.replace(f"({written}).", f"{written}.")
             yield CodeAction(f"Replace with `{new}`", QUICK_FIX, [(found.span, new)], found)
             if advice is TAKE_OUT:
-                yield from _taken_out(view, found, written)
+                yield from _unwrap(view, found, written)
 
 
-def _taken_out(view: View, found: Diagnostic, written: str) -> Iterator[CodeAction]:
-    """The value in an Option or a Result, by a `case`; one of them compiles."""
+def _unwrap(view: View, found: Diagnostic, written: str) -> Iterator[CodeAction]:
+    """Offer to unwrap an Option or a Result with `case`. Only the matching variant will compile."""
     indent = indent_at(view.text, found.span.start)
     for has, has_none in (("Some(value)", "None"), ("Ok(value)", "Err(_)")):
         arms = f"{indent}  {has} -> value\n{indent}  {has_none} -> {NOT_WRITTEN}\n"
         new = f"case {written} do\n{arms}{indent}end"
-        yield CodeAction("Take the value out with `case`", QUICK_FIX, [(found.span, new)], found)
+        yield CodeAction("Unwrap with `case`", QUICK_FIX, [(found.span, new)], found)
 
 
-# ---------------------------------------------------------------- names that are not known
+# ---------------------------------------------------------------- unknown names
 
 
 def _import(view: View, found: Diagnostic) -> Iterator[CodeAction]:
-    """What another module exports under the name."""
+    """Offer to import the name from each module that exports it."""
     name = view.text[slice(*found.span)]
     analysis = view.analysis
     for path, module in analysis.paths.items():
@@ -67,7 +67,7 @@ def _import(view: View, found: Diagnostic) -> Iterator[CodeAction]:
 
 
 def _write_function(view: View, found: Diagnostic) -> Iterator[CodeAction]:
-    """The function that a call takes for granted, behind the one that calls it."""
+    """Offer to create a stub for an undefined function, after the calling function."""
     nodes = nodes_at(view.analysis, found.span)
     call = next(
         (n for n in nodes if isinstance(n, tree.Call) and n.callee.span == found.span), None
@@ -86,12 +86,12 @@ def _write_function(view: View, found: Diagnostic) -> Iterator[CodeAction]:
     text = f"\n\nfn {call.callee.name}({params}){arrow} do\n  {NOT_WRITTEN}\nend"
     end = around.span.end
     yield CodeAction(
-        f"Write function `{call.callee.name}`", QUICK_FIX, [(Span(end, end), text)], found
+        f"Create function `{call.callee.name}`", QUICK_FIX, [(Span(end, end), text)], found
     )
 
 
 def _wanted(view: View, nodes: list[tree.Node], call: tree.Call) -> str | None:
-    """The type that the place of a call wants, as it is written there."""
+    """Return the annotation that specifies the expected type of a call, if any."""
     for node in nodes:
         if isinstance(node, tree.Let) and node.value is call and node.annotation is not None:
             return view.text[slice(*node.annotation.span)]
@@ -103,7 +103,7 @@ def _wanted(view: View, nodes: list[tree.Node], call: tree.Call) -> str | None:
 
 
 def _names_for(args: tuple[tree.Expr, ...]) -> list[str]:
-    """Names for parameters: those of the arguments, if they have any."""
+    """Choose parameter names, reusing the names of arguments that are variables."""
     found: list[str] = []
     for at, arg in enumerate(args):
         name = (
@@ -116,7 +116,7 @@ def _names_for(args: tuple[tree.Expr, ...]) -> list[str]:
 
 
 def written_type(type_: Type | None) -> str | None:
-    """A type as an annotation; None where part of it is not known."""
+    """Format a type as an annotation, or return None if it is not fully inferred."""
     if type_ is None:
         return None
     stack = [type_]
@@ -134,7 +134,7 @@ def written_type(type_: Type | None) -> str | None:
 
 
 def _write_handler(view: View, found: Diagnostic) -> Iterator[CodeAction]:
-    """The handler that a call of a service takes for granted."""
+    """Offer to create a stub for an undefined service handler."""
     nodes = nodes_at(view.analysis, found.span)
     call = next((n for n in nodes if isinstance(n, tree.Call)), None)
     if call is None or not isinstance(call.callee, tree.Field):
@@ -156,14 +156,14 @@ def _write_handler(view: View, found: Diagnostic) -> Iterator[CodeAction]:
     result = f" :: {wanted}" if wanted else ""
     text = f"\n  call {name}({params}){result} do |state|\n    (state, {NOT_WRITTEN})\n  end\n"
     end = service.span.end - len("end")
-    yield CodeAction(f"Write handler `{name}`", QUICK_FIX, [(Span(end, end), text)], found)
+    yield CodeAction(f"Create handler `{name}`", QUICK_FIX, [(Span(end, end), text)], found)
 
 
-# ---------------------------------------------------------------- declarations that lack something
+# ---------------------------------------------------------------- incomplete declarations
 
 
 def _write_methods(view: View, found: Diagnostic) -> Iterator[CodeAction]:
-    """All methods that an impl lacks, with the types of the interface."""
+    """Offer to add stubs for the required methods that an impl is missing."""
     analysis = view.analysis
     for impl in analysis.typed.interface.impls:
         if impl.header != found.span:
@@ -183,7 +183,7 @@ def _write_methods(view: View, found: Diagnostic) -> Iterator[CodeAction]:
         text = "\n".join(methods)
         if view.text[view.text.rfind("\n", 0, end) + 1 : end].strip():
             text = "\n" + text
-        yield CodeAction("Write the missing methods", QUICK_FIX, [(Span(end, end), text)], found)
+        yield CodeAction("Add the missing methods", QUICK_FIX, [(Span(end, end), text)], found)
 
 
 _ZEROS = {
@@ -198,7 +198,7 @@ _ZEROS = {
 
 
 def _write_fields(view: View, found: Diagnostic) -> Iterator[CodeAction]:
-    """The fields that a struct literal lacks."""
+    """Offer to add the missing fields to a struct literal."""
     analysis = view.analysis
     literal = next(
         (n for n in nodes_at(analysis, found.span) if isinstance(n, tree.StructLiteral)), None
@@ -223,7 +223,7 @@ def _write_fields(view: View, found: Diagnostic) -> Iterator[CodeAction]:
 
 
 def _add_pub(view: View, found: Diagnostic) -> Iterator[CodeAction]:
-    """`pub` at the definition that is private, in its own file."""
+    """Offer to add `pub` to a private definition in another file."""
     name = view.text[slice(*found.span)]
     for relative, analysis in view.project.workspace.analyses().items():
         for item in analysis.module.tree.items:
@@ -235,7 +235,7 @@ def _add_pub(view: View, found: Diagnostic) -> Iterator[CodeAction]:
 
 
 def _derive(view: View, found: Diagnostic) -> Iterator[CodeAction]:
-    """The trait that a type of the file would have if it derived it."""
+    """Offer to derive a missing trait for a type defined in this file."""
     said = " ".join([found.message, found.label, *found.helps])
     match = re.search(r"\b(Json|Eq|Ord|Display|Debug|Hash|Row|Schema)\b", said)
     if match is None:
@@ -258,7 +258,7 @@ def _derive(view: View, found: Diagnostic) -> Iterator[CodeAction]:
 
 
 def _remove_arm(view: View, found: Diagnostic) -> Iterator[CodeAction]:
-    """An arm that nothing reaches."""
+    """Offer to remove an unreachable arm."""
     nodes = nodes_at(view.analysis, found.span)
     arm = next((n for n in nodes if isinstance(n, tree.Arm)), None)
     if arm is not None:
@@ -268,7 +268,7 @@ def _remove_arm(view: View, found: Diagnostic) -> Iterator[CodeAction]:
 
 
 def whole_lines(text: str, span: Span) -> Span:
-    """The lines of a place, if nothing else stands in them."""
+    """Extend a span to whole lines, if those lines contain nothing else."""
     start = text.rfind("\n", 0, span.start) + 1
     end = text.find("\n", span.end)
     end = len(text) if end < 0 else end
@@ -278,7 +278,7 @@ def whole_lines(text: str, span: Span) -> Span:
 
 
 def _handle_message(view: View, found: Diagnostic) -> Iterator[CodeAction]:
-    """An arm for a message that nobody takes, which goes on with the actor's own call."""
+    """Offer to add a `receive` arm for an unhandled message. The arm continues the actor's loop."""
     name = view.text[slice(*found.span)]
     for item in view.analysis.module.tree.items:
         if not isinstance(item, tree.ActorDef):
@@ -311,7 +311,7 @@ def _remove_import(view: View, found: Diagnostic) -> Iterator[CodeAction]:
 
 
 def import_removals(view: View, unused: list[Span]) -> list[tuple[Span, str]]:
-    """The edits that take names, or whole modules, out of the imports."""
+    """Return the edits that remove the `unused` names or modules from the imports."""
     edits: list[tuple[Span, str]] = []
     for item in view.analysis.module.tree.items:
         if not isinstance(item, tree.Import):

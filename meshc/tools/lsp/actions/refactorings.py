@@ -1,4 +1,4 @@
-"""Other ways to write what is written."""
+"""General refactorings."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from meshc.types.terms.term import Scheme, TFun, prune
 
 
 def rewriting(view: View, span: Span) -> Iterator[CodeAction]:
-    """What can be written in another way at a place, or of what is selected."""
+    """Yield the refactorings that apply at a position or selection."""
     nodes = nodes_at(view.analysis, span)
     for rule in (
         _write_types,
@@ -36,7 +36,7 @@ def rewriting(view: View, span: Span) -> Iterator[CodeAction]:
         _from_pipe,
         _to_interpolation,
         _inline,
-        _time_limit,
+        _add_timeout,
         _supervise,
         to_service,
         add_state_field,
@@ -56,14 +56,14 @@ def _write_types(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[Cod
         return
     edits = _types_of(view, here)
     if edits:
-        yield CodeAction("Write down the types", REWRITE, edits)
+        yield CodeAction("Add type annotations", REWRITE, edits)
     everywhere = [edit for function in functions for edit in _types_of(view, function)]
     if len(everywhere) > len(edits):
-        yield CodeAction("Write down the types of all functions", REWRITE, everywhere)
+        yield CodeAction("Add type annotations to all functions", REWRITE, everywhere)
 
 
 def _types_of(view: View, node: tree.FunctionDef) -> list[Edit]:
-    """The types of a function that are inferred, at the places where they can be written."""
+    """Return edits that annotate a function with its inferred parameter and result types."""
     functions = view.analysis.typed.interface.functions.get(node.name)
     overload = functions.overloads.get(len(node.clause.params)) if functions is not None else None
     if overload is None or overload.clauses != (node,) or node.name == "main":
@@ -87,11 +87,11 @@ def _types_of(view: View, node: tree.FunctionDef) -> list[Edit]:
     return edits
 
 
-# ---------------------------------------------------------------- pipes and texts
+# ---------------------------------------------------------------- pipes and strings
 
 
 def _to_pipe(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAction]:
-    """`h(g(x), 1)` becomes `g(x) |> h(1)`."""
+    """Offer to convert `h(g(x), 1)` to `x |> g() |> h(1)`."""
     call = next((n for n in nodes if isinstance(n, tree.Call)), None)
     if call is None or not call.args or call.trailing or call.keywords:
         return
@@ -112,7 +112,7 @@ def _to_pipe(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAct
 
 
 def _from_pipe(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAction]:
-    """`x |> h(1)` becomes `h(x, 1)`."""
+    """Offer to convert `x |> h(1)` to `h(x, 1)`."""
     pipes = [n for n in nodes if isinstance(n, tree.Pipe)]
     if pipes and pipes[-1].slot == 1:
         text = _called(view.text, pipes[-1])
@@ -135,7 +135,7 @@ def _called(text: str, node: tree.Expr) -> str | None:
 
 
 def _to_interpolation(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAction]:
-    """`"n = " <> n.to_string()` becomes `"n = ${n}"`."""
+    """Offer to convert `"n = " <> n.to_string()` to `"n = ${n}"`."""
     joins = [n for n in nodes if isinstance(n, tree.Binary) and n.op == "<>"]
     if not joins:
         return
@@ -171,7 +171,7 @@ def _joined(node: tree.Expr) -> list[tree.Expr]:
 
 
 def _inline(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAction]:
-    """`let a = f()`, used once, by the next statement."""
+    """Offer to inline a variable whose only use is in the next statement."""
     name = view.analysis.names.at(span.start)
     if name is None or name.symbol.kind != "variable":
         return
@@ -200,8 +200,10 @@ def _inline(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeActi
 
 
 def _runs_before(statement: tree.Statement, use: Span, text: str) -> bool:
-    """Whether something is called in a statement before a name in it is read, or the name is read
-    later or more than once."""
+    """Return whether inlining at `use` could reorder, delay or repeat side effects.
+
+    That is the case if a call precedes the use, or if the use is inside a closure or a loop.
+    """
     stack: list[tree.Node] = [statement]
     while stack:
         node = stack.pop()
@@ -217,7 +219,7 @@ def _runs_before(statement: tree.Statement, use: Span, text: str) -> bool:
 
 
 def _extract(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAction]:
-    """A variable, or a function, for the expression that is selected."""
+    """Offer to extract the selected expression into a variable or a function."""
     text = view.text
     start = span.start + len(text[slice(*span)]) - len(text[slice(*span)].lstrip())
     end = span.end - (len(text[slice(*span)]) - len(text[slice(*span)].rstrip()))
@@ -262,7 +264,7 @@ def _extract(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAct
 
 
 def _needed(view: View, span: Span) -> dict[Symbol, tree.Node | None]:
-    """The local names that an expression reads and does not bind, in their order."""
+    """Return the free local variables of an expression, in order of first use."""
     found: dict[Symbol, tree.Node | None] = {}
     for name in view.analysis.names.occurrences:
         symbol = name.symbol
@@ -275,8 +277,8 @@ def _needed(view: View, span: Span) -> dict[Symbol, tree.Node | None]:
 # ---------------------------------------------------------------- actors
 
 
-def _time_limit(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAction]:
-    """An `after` for a `receive` that waits for ever."""
+def _add_timeout(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAction]:
+    """Offer to add an `after` clause to a `receive` without a timeout."""
     receive = next((n for n in nodes if isinstance(n, tree.Receive)), None)
     if receive is None or receive.timeout is not None or not receive.arms:
         return
@@ -285,18 +287,18 @@ def _time_limit(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[Code
     if "\n" not in view.text[receive.span.start : last.span.start]:
         return
     actor = next((n for n in nodes if isinstance(n, tree.ActorDef)), None)
-    again = 'panic("nothing came in time")'
+    again = 'panic("receive timed out")'
     if actor is not None and signatures(
         view.analysis, Symbol("actor", view.analysis.scope.name, actor.name)
     ):
         names = [p.pattern.name for p in actor.params if isinstance(p.pattern, tree.PName)]
         again = f"{actor.name}({', '.join(names)})"
     edit = (Span(last.span.end, last.span.end), f"\n{indent}after 5000 -> {again}")
-    yield CodeAction("Add a time limit", REWRITE, [edit])
+    yield CodeAction("Add a timeout", REWRITE, [edit])
 
 
 def _supervise(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAction]:
-    """A process that a statement starts becomes a child of a supervisor of the module."""
+    """Offer to move a statement that starts a process into a supervisor of the same module."""
     starting = next((n for n in nodes if isinstance(n, tree.Spawn | tree.Call)), None)
     supervisors = view.analysis.typed.supervisors
     if starting is None or not supervisors:
@@ -321,7 +323,7 @@ def _supervise(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeA
 
 
 def _started_name(view: View, node: tree.Spawn | tree.Call) -> str | None:
-    """What a call starts, as the name of a child."""
+    """Return a child name for the actor or service that `node` starts, or None."""
     if isinstance(node, tree.Spawn):
         return node.target.name if isinstance(node.target, tree.Name) else None
     ref = view.analysis.typed.refs.get(node.callee)

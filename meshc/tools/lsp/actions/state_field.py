@@ -1,4 +1,4 @@
-"""A further field for the state of a service: in `init` and every handler."""
+"""Refactoring that adds a field to a service's state, and updates `init` and every handler."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _STATE = "state"
 
 
 def add_state_field(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[CodeAction]:
-    """`added :: Int`, with 0 at the beginning. A state that is no struct becomes one."""
+    """Offer to add the field `added :: Int`, initially 0. A non-struct state becomes a struct."""
     service = next((n for n in nodes if isinstance(n, tree.ServiceDef)), None)
     if service is None or not _is_about_state(service, span):
         return
@@ -37,7 +37,7 @@ def add_state_field(view: View, span: Span, nodes: list[tree.Node]) -> Iterator[
 
 
 def _is_about_state(service: tree.ServiceDef, span: Span) -> bool:
-    """Whether a place is in the first line of a service, at `init` or at a name of the state."""
+    """Return whether a span is at the service's name, at `init` or at a state parameter."""
     places = [init.name_span for init in service.functions]
     places += [part.state_span for part in _parts(service) if part.state_span is not None]
     return span.start <= service.name_span.end or any(
@@ -46,16 +46,16 @@ def _is_about_state(service: tree.ServiceDef, span: Span) -> bool:
 
 
 def _parts(service: tree.ServiceDef) -> list[tree.Handler | tree.Messages]:
-    """All that is given the state."""
+    """Return the parts of a service that receive the state."""
     messages = [service.messages] if service.messages is not None else []
     return [*service.handlers, *messages]
 
 
-# ---------------------------------------------------------------- a state that is a struct
+# ---------------------------------------------------------------- struct states
 
 
 def _more_fields(view: View, service: tree.ServiceDef, struct: tree.StructDef) -> list[Edit]:
-    """One more field in the definition, and wherever such a struct is written out."""
+    """Return edits that add a field to a struct's definition and to all its literals."""
     if not struct.fields:
         return []
     taken = {field.name for field in struct.fields}
@@ -85,13 +85,13 @@ def _is_called(node: tree.Expr, name: str) -> bool:
     return isinstance(node, tree.Name) and node.name == name
 
 
-# ---------------------------------------------------------------- a state that is none
+# ---------------------------------------------------------------- other states
 
 
 def _as_struct(
     view: View, service: tree.ServiceDef, values: list[tree.Node], type_: str | None
 ) -> list[Edit]:
-    """A struct of what the state was, and the new field."""
+    """Return edits that wrap the old state and the new field in a new struct."""
     parts = _parts(service)
     if type_ is None or any(part.state is None for part in parts):
         return []
@@ -135,7 +135,7 @@ def _around(node: tree.Node, before: str, after: str) -> list[Edit]:
 
 
 def _beginning(text: str, offset: int) -> int:
-    """Where the comment above a definition begins, or the definition."""
+    """Return the offset at which a definition starts, including its leading comment."""
     start = text.rfind("\n", 0, offset) + 1
     while start:
         above = text.rfind("\n", 0, start - 1) + 1

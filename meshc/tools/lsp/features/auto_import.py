@@ -1,4 +1,4 @@
-"""Where an import goes."""
+"""Automatic insertion of imports."""
 
 from __future__ import annotations
 
@@ -8,8 +8,11 @@ from meshc.tools.ide.workspace import Analysis
 
 
 def import_edit(analysis: Analysis, path: str, name: str) -> tuple[Span, str]:
-    """What to write where, so that a file imports a name from a module: into the list of that
-    module if there is one, else behind the last import, or at the top."""
+    """Return the edit that imports `name` from the module `path`.
+
+    The edit extends an existing import list for that module. Otherwise, it adds a line after the
+    last import or at the top of the file.
+    """
     written = analysis.module.written or analysis.module.tree
     imports = [item for item in written.items if isinstance(item, tree.Import)]
     for item in imports:

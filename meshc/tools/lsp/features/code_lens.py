@@ -1,4 +1,4 @@
-"""Lines above the code that say who sends to an actor, and who takes what is sent."""
+"""Code lenses that link the senders and receivers of messages."""
 
 from __future__ import annotations
 
@@ -10,8 +10,7 @@ from meshc.types.environment.refs import VariantRef
 
 
 def lenses(view: View) -> list[dict[str, Any]]:
-    """At each arm of an actor's `receive` its senders, at each `send` the actors that it may be
-    for."""
+    """Return lenses with the senders of each `receive` arm and the receivers of each `send`."""
     modules = [analysis.typed for analysis in view.project.workspace.analyses().values()]
     sent = senders(view.analysis, modules)
     known = [box for typed in modules for box in mailboxes(typed)]
@@ -44,7 +43,7 @@ def lenses(view: View) -> list[dict[str, Any]]:
 def _lens(
     view: View, span: tuple[int, int], title: str, places: list[dict[str, object]]
 ) -> dict[str, Any]:
-    """`editor.action.showReferences` is what editors call the list of places."""
+    """Build a lens. VS Code maps `mesh.showPlaces` to `editor.action.showReferences`."""
     start = view.positions.position(span[0])
     command: dict[str, Any] = {"title": title, "command": ""}
     if places:

@@ -1,7 +1,7 @@
-"""What may stand at a place.
+"""Code completion.
 
-Everything is read from the tree and the types that are there: what is half typed has kept its place
-in them (`meshc.syntax.recovery.repairs`).
+Completion uses the existing AST and types. Error recovery (`meshc.syntax.recovery.repairs`)
+preserves incomplete code in both.
 """
 
 from __future__ import annotations
@@ -42,7 +42,7 @@ _KINDS = {"field": _FIELD, "method": _METHOD, "variant": _VARIANT}
 
 
 def completion(view: View, offset: int) -> list[dict[str, Any]]:
-    """The items for a place; the editor keeps those that fit what is typed."""
+    """Return the completion items at `offset` that match the text typed so far."""
     words = view.analysis.names.words
     start = offset
     while start > 0 and (view.text[start - 1].isalnum() or view.text[start - 1] == "_"):
@@ -57,13 +57,13 @@ def completion(view: View, offset: int) -> list[dict[str, Any]]:
 
 
 def _fits(typed: str, label: str) -> bool:
-    """Whether the letters that are typed are in a name, in their order."""
+    """Return whether `typed` is a case-insensitive subsequence of `label`."""
     letters = iter(label.lower())
     return all(letter in letters for letter in typed.lower())
 
 
 def _is_text(words: TokenIndex, offset: int) -> bool:
-    """Whether an offset is in a string or a comment."""
+    """Return whether `offset` is inside a string or a comment."""
     at = words.index(offset) - 1
     if at >= 0 and words.kinds[at] in _STRINGS and offset < words.ends[at]:
         return True
@@ -109,7 +109,7 @@ def _item(label: str, kind: int, rank: int, detail: str = "", doc: str = "") -> 
     return found
 
 
-# ---------------------------------------------------------------- behind a dot
+# ---------------------------------------------------------------- after a dot
 
 
 def _member(member: Member) -> dict[str, Any]:
@@ -118,7 +118,7 @@ def _member(member: Member) -> dict[str, Any]:
 
 
 def _members(view: View, words: TokenIndex, dot: int) -> Iterable[Member]:
-    """Those of the value, module, service or type before a dot."""
+    """Return the members of the value, module, service or type before a dot."""
     analysis = view.analysis
     place = words.starts[dot]
     node = next((n for n in _around(analysis.module.tree, place) if _is_object(n, place)), None)
@@ -133,14 +133,14 @@ def _members(view: View, words: TokenIndex, dot: int) -> Iterable[Member]:
 
 
 def _is_object(node: tree.Node, dot: int) -> bool:
-    """Whether a node is what a dot belongs to."""
+    """Return whether `node` is the field access that contains the dot at offset `dot`."""
     return (
         isinstance(node, tree.Field) and node.object.span.end <= dot and node.name_span.start > dot
     )
 
 
 def _around(root: tree.Node, offset: int) -> Iterator[tree.Node]:
-    """All nodes that an offset is in, or at the end of."""
+    """Yield all nodes that contain `offset` or end at it."""
     stack: list[tree.Node] = [root]
     while stack:
         node = stack.pop()
@@ -153,7 +153,7 @@ def _around(root: tree.Node, offset: int) -> Iterator[tree.Node]:
 
 
 def _imports(view: View, line: str) -> Iterator[dict[str, Any]]:
-    """Modules, or what the module exports whose import list this is."""
+    """Yield module names, or a module's exports inside its import list."""
     parts = line.split()
     if parts[0] == "from" and len(parts) > 2:
         path = parts[1]
@@ -173,7 +173,7 @@ def _imports(view: View, line: str) -> Iterator[dict[str, Any]]:
 def _missing_fields(
     view: View, words: TokenIndex, start: int, before: int
 ) -> Iterator[dict[str, Any]] | None:
-    """The fields that a struct literal still lacks, where the name of one may stand."""
+    """Return the missing fields of a struct literal, or None if no field name is expected here."""
     at = before
     while at >= 0 and words.kinds[at] == _NL:
         at -= 1
@@ -204,7 +204,9 @@ def _field_item(view: View, info: StructInfo, name: str) -> dict[str, Any]:
 
 
 def _variants_left(view: View, start: int, before: int) -> Iterator[dict[str, Any]]:
-    """At the beginning of an arm, the variants that no other arm takes."""
+    """Yield the variants that a `case` does not cover yet, if the cursor is at the start of an
+    arm.
+    """
     analysis = view.analysis
     line = view.text[view.text.rfind("\n", 0, start) + 1 : start]
     if line.strip():
@@ -253,7 +255,7 @@ def _locals(view: View, offset: int) -> Iterator[dict[str, Any]]:
 
 
 def _module(view: View) -> Iterator[dict[str, Any]]:
-    """What the module defines, and what it imports."""
+    """Yield the names that the module defines or imports."""
     analysis = view.analysis
     interface = analysis.typed.interface
     name = interface.name
@@ -311,7 +313,7 @@ def _library(view: View) -> Iterator[dict[str, Any]]:
 
 
 def _elsewhere(view: View) -> Iterator[dict[str, Any]]:
-    """What other modules export, which brings its import along."""
+    """Yield the exports of other modules, each with an edit that adds its import."""
     analysis = view.analysis
     known = {*analysis.scope.names, *analysis.typed.interface.functions}
     for path, name in analysis.paths.items():

@@ -1,4 +1,4 @@
-"""Diagnostics as the editor takes them."""
+"""Conversion of compiler diagnostics to LSP diagnostics."""
 
 from __future__ import annotations
 
@@ -20,14 +20,14 @@ _PAGES = Path(catalogue.__file__).parent / "pages"
 
 
 def findings(view: View) -> list[Diagnostic]:
-    """All that is to be said of a file."""
+    """Return the errors, warnings and hints of a file."""
     analysis = view.analysis
     hints = [*unused_names(analysis), *lost_messages(analysis), *circular_calls(analysis)]
     return [*analysis.diagnostics, *hints]
 
 
 def published(view: View) -> list[dict[str, Any]]:
-    """The diagnostics of a file; what is wrong with its project is told at its beginning."""
+    """Return a file's LSP diagnostics. A project-level error is placed at the start of the file."""
     found = [_diagnostic(view, each) for each in findings(view)]
     problem = view.project.problem or view.project.workspace.problem
     if problem is not None:

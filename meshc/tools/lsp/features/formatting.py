@@ -1,4 +1,4 @@
-"""Formatting as edits of the lines that change, so that cursor and folds stay."""
+"""Document formatting. Only changed lines are edited, which preserves the cursor and folds."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from meshc.tools.lsp.projects import View
 
 
 def formatted(view: View) -> list[dict[str, Any]] | None:
-    """The edits that format a file; None if it does not parse, or is formatted already."""
+    """Return the edits that format a file, or None if it is formatted or has syntax errors."""
     found = edits(view.analysis.source)
     return [
         {

@@ -1,4 +1,4 @@
-"""What is shown of the name under the pointer."""
+"""Hover information."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from meshc.tools.lsp.projects import View
 
 
 def hover(view: View, offset: int) -> dict[str, Any] | None:
-    """Type and documentation of the name at an offset."""
+    """Return the type and documentation of the name at `offset`."""
     name = view.analysis.names.at(offset)
     if name is None:
         return None
@@ -24,9 +24,9 @@ def hover(view: View, offset: int) -> dict[str, Any] | None:
     text = code_block(header, "mesh")
     if found.doc:
         text += f"\n\n{safe_markdown(found.doc)}"
-    life = view.projects.life
-    if life is not None and name.symbol.kind in ("actor", "service", "supervisor"):
-        known = life.of(name.symbol.module, name.symbol.name)
+    node_info = view.projects.node_info
+    if node_info is not None and name.symbol.kind in ("actor", "service", "supervisor"):
+        known = node_info.of(name.symbol.module, name.symbol.name)
         text += f"\n\n{safe_markdown(known)}" if known else ""
     return {
         "contents": {"kind": "markdown", "value": text},

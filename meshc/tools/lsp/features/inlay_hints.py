@@ -1,4 +1,4 @@
-"""Types that nobody wrote, beside the names that have them."""
+"""Inlay hints for inferred types."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from meshc.types.environment.functions import Functions
 from meshc.types.terms.print import show
 from meshc.types.terms.term import Scheme, TFun, prune
 
-_PLAIN = (
+_LITERALS = (
     *(tree.Int, tree.Float, tree.String, tree.Interpolation, tree.Bool, tree.Atom, tree.Unit),
     *(tree.StructLiteral, tree.Regex, tree.Json),
 )
@@ -20,7 +20,7 @@ _TYPE = 1
 
 
 def inlay_hints(view: View, within: Span) -> list[dict[str, Any]]:
-    """The type of each `let` whose value does not show it, and the result of each function."""
+    """Return type hints for unannotated function results and non-literal `let` values."""
     found = []
     stack: list[tree.Node] = [
         item
@@ -35,7 +35,7 @@ def inlay_hints(view: View, within: Span) -> list[dict[str, Any]]:
             found.append(_result(view, node))
         stack.extend(children(node))
     hints = [hint for hint in found if hint is not None]
-    # Tests have copies of the setups around them.
+    # Remove duplicates: each test contains a copy of its enclosing setup blocks.
     unique = {(h["position"]["line"], h["position"]["character"]): h for h in hints}
     return [unique[place] for place in sorted(unique)]
 
@@ -46,7 +46,11 @@ def _hint(view: View, offset: int, label: str) -> dict[str, Any]:
 
 def _let(view: View, node: tree.Let) -> dict[str, Any] | None:
     type_ = view.analysis.typed.types.get(node.pattern)
-    if not isinstance(node.pattern, tree.PName) or isinstance(node.value, _PLAIN) or type_ is None:
+    if (
+        not isinstance(node.pattern, tree.PName)
+        or isinstance(node.value, _LITERALS)
+        or type_ is None
+    ):
         return None
     text = show(type_)
     if "?" in text or "<error>" in text:
@@ -70,7 +74,7 @@ def _result(view: View, node: tree.FunctionDef) -> dict[str, Any] | None:
 
 
 def _end_of_parameters(text: str, node: tree.FunctionDef) -> int:
-    """Behind the closing parenthesis of the parameters, or behind the name without any."""
+    """Return the offset after the parameter list, or after the name if there is no list."""
     params = node.clause.params
     at = params[-1].span.end if params else node.name_span.end
     closing = text.find(")", at, node.clause.body.span.start)

@@ -1,4 +1,4 @@
-"""From a name to where it is defined and used."""
+"""Navigation: go to definition, find references, document highlights and workspace symbols."""
 
 from __future__ import annotations
 
@@ -34,13 +34,13 @@ _WRITE, _READ = 3, 2
 
 
 def definition(view: View, offset: int) -> list[dict[str, Any]] | None:
-    """Where the name at an offset is defined."""
+    """Return the definition of the name at `offset`."""
     name = view.analysis.names.at(offset)
     return _locations(view, name.symbol) if name is not None else None
 
 
 def type_definition(view: View, offset: int) -> list[dict[str, Any]] | None:
-    """Where the type of the value at an offset is defined."""
+    """Return the definition of the type of the value at `offset`."""
     name = view.analysis.names.at(offset)
     if name is None:
         return None
@@ -63,7 +63,7 @@ def _locations(view: View, symbol: Symbol) -> list[dict[str, Any]] | None:
 
 
 def places(view: View, symbol: Symbol) -> Iterator[tuple[Analysis, Occurrence]]:
-    """All names of a project that mean this; those of one file if it is local to that."""
+    """Yield all occurrences of a symbol. For a local symbol, search only the current file."""
     if symbol.is_local:
         found = (name for name in view.analysis.names.occurrences if name.symbol == symbol)
         yield from ((view.analysis, name) for name in found)
@@ -72,7 +72,7 @@ def places(view: View, symbol: Symbol) -> Iterator[tuple[Analysis, Occurrence]]:
 
 
 def references(view: View, offset: int, *, with_definition: bool) -> list[dict[str, Any]] | None:
-    """All places of the name at an offset, in tests too."""
+    """Return all references to the name at `offset`, including those in tests."""
     name = view.analysis.names.at(offset)
     if name is None:
         return None
@@ -85,7 +85,7 @@ def references(view: View, offset: int, *, with_definition: bool) -> list[dict[s
 
 
 def highlights(view: View, offset: int) -> list[dict[str, Any]] | None:
-    """The places in the same file."""
+    """Return the occurrences of the name at `offset` within the same file."""
     name = view.analysis.names.at(offset)
     if name is None:
         return None
@@ -100,7 +100,7 @@ def highlights(view: View, offset: int) -> list[dict[str, Any]] | None:
 
 
 def workspace_symbols(projects: Projects, project: Project, query: str) -> list[dict[str, Any]]:
-    """The definitions of a project with a part of their names."""
+    """Return the project's definitions whose names contain `query`, ignoring case."""
     found = []
     for analysis in project.workspace.analyses().values():
         for name in analysis.names.occurrences:
@@ -120,7 +120,7 @@ def workspace_symbols(projects: Projects, project: Project, query: str) -> list[
 
 
 def _documentation(symbol: Symbol) -> list[dict[str, Any]] | None:
-    """The page of a library function, as a file of its module."""
+    """Return the location of a standard library symbol in a generated documentation file."""
     if not symbol.is_of_library or symbol.kind not in ("function", "module"):
         return None
     module = symbol.name if symbol.kind == "module" else symbol.name.rpartition(".")[0]

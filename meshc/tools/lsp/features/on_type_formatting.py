@@ -1,4 +1,4 @@
-"""Where the `end` or `else` belongs that has just been typed, also in a text with errors."""
+"""On-type formatting: re-indent `end` and `else`, even in files with syntax errors."""
 
 from __future__ import annotations
 
@@ -12,13 +12,15 @@ from meshc.syntax.token_kinds import NAME
 from meshc.tools.lsp.projects import View
 
 CLOSING = ("end", "else")
-"""By their last letters an editor asks: `meshc.tools.lsp.protocol` has them."""
+"""The words to re-indent. `meshc.tools.lsp.protocol` registers their last letters as triggers."""
 _BEFORE_CONDITION = ("if", "while", "case", "match", "for")
 
 
 def indented(view: View, offset: int) -> list[dict[str, Any]] | None:
-    """The edit that puts the word before `offset` below the line that it closes; None if it is no
-    such word, is not alone in its line, or stands there already."""
+    """Return the edit that aligns the `end` or `else` before `offset` with its opening line.
+
+    Return None if the line contains anything else before `offset`, or is already aligned.
+    """
     start = view.text.rfind("\n", 0, offset) + 1
     line = view.text[start:offset]
     word = line.lstrip()
@@ -59,7 +61,6 @@ def _open_block(text: str) -> int | None:
 
 
 def _is_named(text: str, names: list[str], starts: Sequence[int], at: int) -> bool:
-    """Whether an `fn` defines a function, as `fn area(…)` does, and `fn Some(n) -> n end` does
-    not."""
+    """Return whether an `fn` starts a definition like `fn area(…)` rather than a closure."""
     following = names[at + 1 : at + 3]
     return following[:1] == ["ID"] and following[1] in "(<" and text[starts[at + 1]].islower()

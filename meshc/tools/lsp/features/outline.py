@@ -1,4 +1,4 @@
-"""The symbols of a file as a tree, and what can be folded."""
+"""Document symbols and folding ranges."""
 
 from __future__ import annotations
 
@@ -30,7 +30,9 @@ _IMPL, _CONSTANT, _FIELD, _TEST = 19, 13, 8, 12
 
 
 def document_symbols(view: View) -> list[dict[str, Any]]:
-    """The definitions of a file, tests in their groups, handlers in services, variants in types."""
+    """Return a file's outline. Tests nest in groups, handlers in services, and variants in
+    types.
+    """
     written = view.analysis.module.written or view.analysis.module.tree
     return list(_symbols(view, written.items))
 
@@ -91,7 +93,7 @@ def _members(node: tree.Node) -> Iterable[tree.Node]:
 
 
 def folding_ranges(view: View) -> list[dict[str, Any]]:
-    """Blocks of several lines, runs of imports and of comments."""
+    """Return folding ranges for multi-line blocks and for consecutive imports or comments."""
     written = view.analysis.module.written or view.analysis.module.tree
     found: dict[int, dict[str, Any]] = {}
 

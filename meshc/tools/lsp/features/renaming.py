@@ -1,4 +1,4 @@
-"""New names, in all files at once."""
+"""Project-wide renaming of symbols."""
 
 from __future__ import annotations
 
@@ -17,25 +17,25 @@ _UPPER = TYPES | {"variant", "service", "supervisor", "parameter_type"}
 
 
 def prepare_rename(view: View, offset: int) -> dict[str, Any]:
-    """The place of the name that would be renamed. Raises Refused if there is none."""
+    """Return the range of the name to rename. Raises ResponseError if it cannot be renamed."""
     name = _name(view, offset)
     text = view.text[slice(*name.span)]
     return {"range": view.positions.range(name.span), "placeholder": text}
 
 
 def rename(view: View, offset: int, new: str) -> dict[str, Any]:
-    """The edits that give what is at an offset another name, tests and imports included."""
+    """Return the edits that rename the symbol at `offset`, including in tests and imports."""
     name = _name(view, offset)
     symbol = name.symbol
     old = view.text[slice(*name.span)]
     if not re.fullmatch(r"[A-Za-z_]\w*", new):
-        raise ResponseError(f"`{new}` is no name")
+        raise ResponseError(f"`{new}` is not a valid name")
     if new in KEYWORDS:
         raise ResponseError(f"`{new}` is a reserved word")
     is_handler = symbol.kind == "client" and old[:1].isupper()
     if (symbol.kind in _UPPER or is_handler) != new[:1].isupper():
         wanted = "an upper-case" if symbol.kind in _UPPER or is_handler else "a lower-case"
-        raise ResponseError(f"this name begins with {wanted} letter")
+        raise ResponseError(f"the new name must begin with {wanted} letter")
     view.projects.with_tests(view.project)
     found = list(places(view, symbol))
     _check_free(found, symbol, client_name(new) if is_handler else new)
@@ -46,7 +46,7 @@ def rename(view: View, offset: int, new: str) -> dict[str, Any]:
         if symbol.kind == "client":
             text = _pascal(new) if written[:1].isupper() else client_name(new)
         elif written != old:
-            # `self`, or `x` of an inline module under its full name.
+            # Skip other spellings: `self`, or the qualified name of an inline module's member.
             continue
         changes.setdefault(view.projects.uri_of(analysis.source), []).append(
             {"range": view.projects.positions(analysis.source).range(place.span), "newText": text}
@@ -57,16 +57,18 @@ def rename(view: View, offset: int, new: str) -> dict[str, Any]:
 def _name(view: View, offset: int) -> Occurrence:
     name = view.analysis.names.at(offset)
     if name is None:
-        raise ResponseError("there is no name here")
+        raise ResponseError("there is no name to rename here")
     symbol = name.symbol
     if symbol.is_of_library:
-        raise ResponseError(f"`{symbol.name}` is of the library")
+        raise ResponseError(
+            f"`{symbol.name}` is part of the standard library and cannot be renamed"
+        )
     if symbol.kind in ("keyword", "module", "derived", "unknown"):
         raise ResponseError(f"`{symbol.name}` cannot be renamed")
     if symbol.kind == "client" and symbol.name == "start":
-        raise ResponseError("the function that starts a service is always `start`")
+        raise ResponseError("a service's `start` function cannot be renamed")
     if symbol.kind == "function" and symbol.name == "main":
-        raise ResponseError("a program begins in `main`")
+        raise ResponseError("`main` is the entry point and cannot be renamed")
     return name
 
 
@@ -77,7 +79,7 @@ def _pascal(name: str) -> str:
 
 
 def _check_free(found: list[tuple[Analysis, Occurrence]], symbol: Symbol, new: str) -> None:
-    """Refuse a name that means something else where it would stand."""
+    """Raise ResponseError if the new name conflicts with another name at any occurrence."""
     if symbol.kind in ("field", "client", "method"):
         taken = {
             name.symbol.name
@@ -86,7 +88,9 @@ def _check_free(found: list[tuple[Analysis, Occurrence]], symbol: Symbol, new: s
             if name.symbol.kind == symbol.kind and name.symbol.owner == symbol.owner
         }
         if new in taken:
-            raise ResponseError(f"`{new}` is taken: `{symbol.owner.rpartition('.')[2]}` has one")
+            raise ResponseError(
+                f"`{new}` is already defined in `{symbol.owner.rpartition('.')[2]}`"
+            )
         return
     for analysis in {id(a): a for a, _ in found}.values():
         interface = analysis.typed.interface
@@ -97,17 +101,17 @@ def _check_free(found: list[tuple[Analysis, Occurrence]], symbol: Symbol, new: s
             for name in analysis.names.occurrences
         )
         if is_taken:
-            raise ResponseError(f"`{new}` is taken in {analysis.scope.name}")
+            raise ResponseError(f"`{new}` is already defined in {analysis.scope.name}")
     for analysis, place in found:
         if new in analysis.names.local(place.span.start):
-            raise ResponseError(f"`{new}` is taken in that scope")
+            raise ResponseError(f"`{new}` is already defined in that scope")
         if symbol.is_local and any(
             name.symbol.name == new and name.symbol.is_local and _reaches(analysis, name, place)
             for name in analysis.names.occurrences
         ):
-            raise ResponseError(f"`{new}` is taken in that scope")
+            raise ResponseError(f"`{new}` is already defined in that scope")
 
 
 def _reaches(analysis: Analysis, other: Occurrence, place: Occurrence) -> bool:
-    """Whether another local name is bound where the one at `place` is known."""
+    """Return whether the local name at `place` is in scope at `other`."""
     return analysis.names.local(other.span.start).get(place.symbol.name) == place.symbol

@@ -1,4 +1,4 @@
-"""Colours that need to know what names mean."""
+"""Semantic tokens: syntax highlighting based on name resolution."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _NUMBERS = {kind: TOKEN_TYPES.index(name) for kind, name in _TYPES.items()}
 
 
 def semantic_tokens(view: View) -> dict[str, Any]:
-    """All names, each relative to the one before it."""
+    """Return a token for each name in a file, in the protocol's delta encoding."""
     data: list[int] = []
     line = character = 0
     end = 0

@@ -1,4 +1,4 @@
-"""The function that is being called, and which argument comes next."""
+"""Signature help: the signature of the current call and its active parameter."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _BEGINS = kind_set("do end let fn")
 
 
 def signature_help(view: View, offset: int) -> dict[str, Any] | None:
-    """The signature of the innermost call around an offset."""
+    """Return the signature of the innermost call around `offset`."""
     words = view.analysis.names.words
     call = _call(words, offset)
     if call is None:
@@ -52,7 +52,7 @@ def signature_help(view: View, offset: int) -> dict[str, Any] | None:
 
 
 def _call(words: TokenIndex, offset: int) -> tuple[int, int] | None:
-    """The token of the function that is called at an offset, and the commas before that."""
+    """Return the token index of the enclosing call's callee, and the number of commas so far."""
     depth = commas = 0
     at = words.index(offset) - 1
     while at >= 0:
@@ -75,7 +75,7 @@ def _call(words: TokenIndex, offset: int) -> tuple[int, int] | None:
 
 
 def _is_piped(words: TokenIndex, callee: int) -> bool:
-    """Whether a pipe gives the call its first argument."""
+    """Return whether a pipe supplies the call's first argument."""
     at = callee
     while at > 1 and words.word(at - 1) == ".":
         at -= 2

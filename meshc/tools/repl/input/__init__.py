@@ -15,18 +15,21 @@ PROMPT = "mesh> "
 MORE = "  ... "
 
 Complete = Callable[[str], tuple[int, list[tuple[str, str]]]]
-"""For the text before the cursor: how many characters belong to the word there, and what it could
-become, each with a few words about it."""
+"""A completion function. It takes the text before the cursor, and returns the length of the last
+word and a list of (completion, description) pairs.
+"""
 
 
 class Lines(Protocol):
-    """A source of inputs. `interactive`: somebody types them."""
+    """A source of inputs. `interactive` is True if a user types them at a terminal."""
 
     interactive: bool
 
     def read(self) -> str:
-        """The next input, of one or more lines. Raises EOFError when there are no more, and
-        KeyboardInterrupt when one was given up. Called in a thread."""
+        """Return the next input, which may have several lines. This runs in a worker thread.
+
+        Raises EOFError at the end of input, and KeyboardInterrupt if the user cancels the input.
+        """
 
     def close(self) -> None:
-        """Nothing more will be read."""
+        """Clean up at the end of the session."""

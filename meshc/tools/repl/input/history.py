@@ -1,5 +1,4 @@
-"""What was entered in earlier sessions: a file with a JSON text on each line, since an input may
-have several lines."""
+"""The REPL history file. Each line is a JSON string, because an input may have several lines."""
 
 from __future__ import annotations
 
@@ -7,11 +6,11 @@ import json
 import os
 from contextlib import suppress
 
-MOST = 2000
+MAX_ENTRIES = 2000
 
 
 class History:
-    """`entries`, the oldest first."""
+    """The input history. `entries` is ordered from oldest to newest."""
 
     def __init__(self, path: str) -> None:
         self._path = path
@@ -21,15 +20,17 @@ class History:
                 self.entries.append(_entry(line.rstrip("\n")))
 
     def add(self, text: str) -> None:
-        """Remember an input, unless it is the last one again."""
+        """Append an input, unless it is empty or repeats the previous one."""
         if text.strip() and self.entries[-1:] != [text]:
             self.entries.append(text)
 
     def save(self) -> None:
-        """Write them for later sessions. Where that cannot be, they are lost."""
-        lines = [json.dumps(text, ensure_ascii=False) + "\n" for text in self.entries[-MOST:]]
+        """Write the history file, ignoring I/O errors."""
+        lines = [
+            json.dumps(text, ensure_ascii=False) + "\n" for text in self.entries[-MAX_ENTRIES:]
+        ]
         with suppress(OSError):
-            # An input may have a password in it.
+            # Inputs may contain passwords, so only the owner can read the file.
             descriptor = os.open(self._path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
             with open(descriptor, "w", encoding="utf-8") as file:
                 file.writelines(lines)
@@ -44,5 +45,5 @@ def _entry(line: str) -> str:
 
 
 def history_path() -> str:
-    """`~/.mesh_repl_history`."""
+    """Return the path of `~/.mesh_repl_history`."""
     return os.path.join(os.path.expanduser("~"), ".mesh_repl_history")

@@ -26,14 +26,14 @@ from prompt_toolkit.utils import is_dumb_terminal
 
 from meshc.tools.repl.input import MORE, PROMPT, Complete
 from meshc.tools.repl.input.history import History
-from meshc.tools.repl.input_parsing import goes_on, is_complete
+from meshc.tools.repl.input_parsing import is_continuation, is_complete
 from meshrt.system.stdio import write_out
 
 _EXIT_HINT = "(use :quit or Ctrl-D to exit)"
 
 
 class InteractiveInput:
-    """Read inputs from a terminal, with history and completion."""
+    """An input source for terminals, with history and completion."""
 
     interactive = True
 
@@ -72,7 +72,7 @@ class InteractiveInput:
                     raise
                 self._ended = True
                 break
-            if complete and not goes_on(text + "\n", line):
+            if complete and not is_continuation(text + "\n", line):
                 self._ahead = line
                 break
             text += "\n" + line

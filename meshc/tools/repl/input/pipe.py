@@ -1,29 +1,32 @@
-"""Inputs from a file or another program: no prompts, and an empty line ends nothing."""
+"""Non-interactive input. There are no prompts, and an empty line does not submit an input."""
 
 from __future__ import annotations
 
-from meshc.tools.repl.input_parsing import goes_on, is_complete
+from meshc.tools.repl.input_parsing import is_continuation, is_complete
 from meshrt.line_reader import STANDARD_INPUT, readable
 
 
 class Pipe:
-    """Reads standard input, as `IO.read_line()` does in an input: that gets the line behind it."""
+    """An input source that reads standard input.
+
+    It shares its reader with `IO.read_line()`, so a call in an input consumes the following line.
+    """
 
     interactive = False
 
     def read(self) -> str:
-        """The next input."""
+        """Return the next input. Raises EOFError at the end of input."""
         text = ""
         while (line := STANDARD_INPUT.next()) is not None:
             text += readable(line) + "\n"
             if text.strip() and is_complete(text):
-                # Who waits for an answer before writing on gets it.
+                # Peek without blocking: the writer may be waiting for this input's result.
                 ahead = STANDARD_INPUT.ahead()
-                if ahead is None or not goes_on(text, ahead):
+                if ahead is None or not is_continuation(text, ahead):
                     return text
         if text.strip():
             return text
         raise EOFError
 
     def close(self) -> None:
-        """There is nothing to put in order."""
+        """Do nothing: a pipe needs no cleanup."""

@@ -1,8 +1,8 @@
-"""Whose turn it is to read the terminal: that of the prompt, or of the input that runs.
+"""Arbitration of terminal input between the prompt and the running evaluation.
 
-A thread that waits in a read cannot be stopped: after Ctrl-C it would take the next line from the
-prompt. So a program's read waits until there is something *and* an input runs. What a thread reads
-that nobody waits for any more is kept for the next `IO.read_line()`.
+A thread that is blocked in a read cannot be cancelled, so after Ctrl-C it would steal the next line
+from the prompt. The program therefore reads only when data is available *and* an input is running.
+Data from an abandoned read is buffered for the next `IO.read_line()`.
 """
 
 from __future__ import annotations
@@ -14,7 +14,9 @@ from typing import Final
 
 
 class Foreground:
-    """In `with FOREGROUND:` the program reads the terminal, and else the prompt does."""
+    """The terminal lock. The program owns the terminal inside `with FOREGROUND:`, and the prompt
+    owns it otherwise.
+    """
 
     def __init__(self) -> None:
         self._given = Event()
@@ -28,13 +30,14 @@ class Foreground:
             self._given.clear()
 
     def read(self, size: int) -> bytes:
-        """At most `size` bytes of what has been typed for the program; b"" at Ctrl-D. Called in a
-        thread."""
+        """Read up to `size` bytes for the program, or b"" at Ctrl-D. This runs in a worker
+        thread.
+        """
         while True:
             select.select([0], [], [])
             self._given.wait()
             with self._reading:
-                # Meanwhile the prompt may have read it, or have been given the turn again.
+                # Check again: the prompt may have consumed the data or regained the terminal.
                 if self._given.is_set() and select.select([0], [], [], 0)[0]:
                     return os.read(0, size)
 
