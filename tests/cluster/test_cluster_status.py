@@ -102,7 +102,8 @@ def test_what_people_read(pair: tuple[Member, Member]) -> None:
         "queue",
         "round",
         "trip",
-        "silent",
+        "last",
+        "heard",
     ]
     assert re.fullmatch(rf"  {re.escape(a.name)}  ready .* B .* ms .* s", lines[10])
     assert lines[11] == "names:"
@@ -210,7 +211,7 @@ def test_watching(pair: tuple[Member, Member]) -> None:
 
 def test_what_others_have_named_does_nothing_to_the_terminal() -> None:
     """Global names are any text, and a node may say anything about its peers."""
-    hostile = "\x1b[2J\x1b]0;owned\x07\nstrangers: 0\u202e"
+    hostile = "\x1b[2J\x1b]0;owned\x07\nunauthenticated connections: 0\u202e"
     status = {
         "name": hostile,
         "creation": 1,
@@ -236,4 +237,6 @@ def test_what_others_have_named_does_nothing_to_the_terminal() -> None:
     }
     lines = as_text("a@h", status).splitlines()
     assert all(line.isprintable() and len(line) < 1000 for line in lines)
-    assert [line for line in lines if line.startswith("strangers")] == ["strangers: 3"]
+    assert [line for line in lines if line.startswith("unauthenticated")] == [
+        "unauthenticated connections: 3"
+    ]

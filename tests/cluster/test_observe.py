@@ -126,7 +126,7 @@ def test_what_people_read(shop: tuple[Program, str]) -> None:
     lines = done.stdout.splitlines()
     assert lines[0].startswith(f"{node}: ") and " processes, " in lines[0]
     assert lines[1].split() == [
-        *("pid", "process", "status", "mailbox", "time", "restarts", "place"),
+        *("pid", "process", "status", "mailbox", "time", "restarts", "location"),
     ]
     words = lines[2].split()
     assert words[1:5] == ["clerk", "(clerk)", "receiving", "2"] and "main.mpl:22" in words[-1]
@@ -142,7 +142,7 @@ def test_the_last_messages_of_a_process(shop: tuple[Program, str]) -> None:
     found = observed(node, "clerk")
     assert found["process"]["mailbox"] == "2"
     assert found["messages"] == ['"one"', '"two"']
-    program.error("Mesh observe: somebody looks at the messages of <0")
+    program.error("Mesh observe: a client is inspecting the messages of <0")
     program.write("three")
     program.expect("sent")
     pid = found["process"]["pid"]
@@ -211,4 +211,4 @@ def test_a_small_screen_leaves_out_processes_first() -> None:
     found = {"total": 30, "runnable": 0, "processes": [process] * 30, "supervisors": [tree]}
     lines = fitted(overview_lines(found, "n@h"), 20, 15)
     assert len(lines) == 14 and max(map(len, lines)) == 20
-    assert lines[-3:] == ["S <0.2> (one_for_one", "├─ b does not run (p", "└─ … 7 more"]
+    assert lines[-3:] == ["S <0.2> (one_for_one", "├─ b not running (pe", "└─ … 7 more"]

@@ -100,14 +100,14 @@ n
         )
         assert done.stdout.splitlines() == [
             "Defined: n :: Int",
-            f"Inputs run on {node} now. `:connect` leads back.",
+            f"Connected to {node}. Type `:connect` to switch back.",
             f'"{node}" :: String',
             "Defined: clerk :: Pid",
             "Defined: n :: Int",
             "<0.2> is traced.",
-            '<0.2> gets "tea"',
+            '<0.2> received "tea"',
             "15 :: Int",
-            "Inputs run where this session has begun.",
+            "Switched back to the original session.",
             "1 :: Int",
             "1 :: Int",
         ]

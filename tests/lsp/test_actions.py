@@ -58,17 +58,17 @@ CASES = {
         '"a" <> n.to_string()',
     ),
     "Replace with `2.0`": ("fn f(n :: Float) = n\n\nfn g() = f(¦2)", "fn g() = f(2.0)"),
-    "Write function `subtract`": (
+    "Create function `subtract`": (
         "fn f(n :: Int) -> Int do\n  sub¦tract(n, 2)\nend",
         '\nfn subtract(n :: Int, b :: Int) -> Int do\n  panic("not written yet")\nend',
     ),
-    "Write the missing methods": (
+    "Add the missing methods": (
         "interface Shown do\n  fn shown(self, n :: Int) -> String\nend\n\n"
         "struct Item do\n  n :: Int\nend\n\n"
         "im¦pl Shown for Item do\nend",
         '  fn shown(self, arg1) -> String do\n    panic("not written yet")\n  end\nend',
     ),
-    "Write down the types": (
+    "Add type annotations": (
         "fn a¦dd(a, b) do\n  a + b + 1\nend",
         "fn add(a :: Int, b :: Int) -> Int do",
     ),
@@ -111,7 +111,7 @@ CASES = {
         "fn f() = send(spawn(clerk, 0), ¦Ask)",
         "    Ask -> clerk(sum)\n",
     ),
-    "Write handler `Refund`": (
+    "Create handler `Refund`": (
         "service Till do\n  fn init(n :: Int) = n\nend\n\n"
         "fn f(till) do\n  let left :: Int = Till.ref¦und(till, 5)\n  left\nend",
         "  call Refund(a :: Int) :: Int do |state|\n",
@@ -121,7 +121,7 @@ CASES = {
         "fn h() -> Int!String do\n  g(¦f())\nend",
         "  g(f()?)\n",
     ),
-    "Take the value out with `case`": (
+    "Unwrap with `case`": (
         "fn f(n :: Int) -> Int? = Some(n)\n\nfn g() -> Int do\n  ¦f(1)\nend",
         "  case f(1) do\n    Some(value) -> value\n"
         '    None -> panic("not written yet")\n  end\nend',
@@ -134,7 +134,7 @@ CASES = {
         "    restart: permanent\n  end\nend\n\n"
         "fn f() do\n  println",
     ),
-    "Add a time limit": (
+    "Add a timeout": (
         "actor clerk(sum :: Int) do\n  rec¦eive do\n    n -> clerk(sum + n)\n  end\nend",
         "    n -> clerk(sum + n)\n    after 5000 -> clerk(sum)\n",
     ),

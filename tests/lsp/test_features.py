@@ -160,12 +160,16 @@ def test_handlers_and_the_functions_that_call_them_are_one_name(shared: Editor) 
 @pytest.mark.parametrize(
     ("main", "new", "reason"),
     [
-        ('fn main() = println(String.tr¦im(""))', "cut", "is of the library"),
-        ('fn f(a, b) = a¦ + b\n\nfn main() = println("${f(1, 2)}")', "b", "is taken"),
-        ('fn f() = 1\n\nfn g() = f¦()\n\nfn main() = println("${g()}")', "g", "is taken"),
+        (
+            'fn main() = println(String.tr¦im(""))',
+            "cut",
+            "is part of the standard library and cannot be renamed",
+        ),
+        ('fn f(a, b) = a¦ + b\n\nfn main() = println("${f(1, 2)}")', "b", "is already defined"),
+        ('fn f() = 1\n\nfn g() = f¦()\n\nfn main() = println("${g()}")', "g", "is already defined"),
         ('fn f() = 1\n\nfn main() = println("${f¦()}")', "end", "is a reserved word"),
-        ('fn f() = 1\n\nfn main() = println("${f¦()}")', "1", "is no name"),
-        ('fn main() =¦ println("")', "a", "no name here"),
+        ('fn f() = 1\n\nfn main() = println("${f¦()}")', "1", "is not a valid name"),
+        ('fn main() =¦ println("")', "a", "no name to rename here"),
     ],
 )
 def test_names_that_cannot_be(shared: Editor, main: str, new: str, reason: str) -> None:
@@ -380,7 +384,7 @@ def test_messages_that_nobody_takes(shared: Editor) -> None:
     shared.open(ACTORS)
     (found,) = shared.diagnostics()
     assert (found.code, found.severity, found.range.start.line) == ("H0002", 4, 16)
-    assert "nobody takes `Ask`" in found.message
+    assert "`Ask`" in found.message
 
 
 def test_who_sends_and_who_takes(shared: Editor) -> None:

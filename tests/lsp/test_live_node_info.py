@@ -56,7 +56,7 @@ def test_how_many_live(editor: Editor, tmp_path: Path) -> None:
         look_at(editor, node, tmp_path / "cookie")
         while (shown := hover(editor, place)) == plain:
             pass
-        assert shown == f"{plain}\n\nOn `{node}`: 2 living, longest mailbox 1, restarts 0"
+        assert shown == f"{plain}\n\nOn `{node}`: 2 running, longest mailbox 1, restarts 0"
         program.kill()
         while hover(editor, place) != plain:
             pass

@@ -101,7 +101,7 @@ def output(editor: Editor) -> str:
 
 
 def test_an_actor_becomes_a_service(shared: Editor) -> None:
-    assert make(shared, BANK, "Make `account` a service") == SERVICE
+    assert make(shared, BANK, "Convert `account` to a service") == SERVICE
     assert output(shared) == "out\ngot 30\n90\n"
 
 
@@ -121,7 +121,7 @@ def test_an_actor_becomes_a_service(shared: Editor) -> None:
 )
 def test_what_no_service_can_do(shared: Editor, before: str, after: str) -> None:
     assert before in BANK
-    assert "Make `account` a service" not in offered(shared, BANK.replace(before, after))
+    assert "Convert `account` to a service" not in offered(shared, BANK.replace(before, after))
 
 
 COUNTER = """\

@@ -121,7 +121,7 @@ def test_the_first_todo_of_a_cluster(tmp_path: Path, postgres: str) -> None:
             MESH_CLUSTER_PORT=str(port),
             MESH_NODE_NAME=f"todos@localhost:{port}",
         )
-        program.error("the first todo is there: look around")
+        program.error("created the first todo: look around")
 
 
 def create(api: Api) -> None:
@@ -150,7 +150,7 @@ def change(api: Api) -> None:
     assert api.get("/todos/2/tags") == (200, {"tags": ["kitchen"]})
     # An exact route comes before one with a parameter.
     assert api.get("/todos/tags") == (200, {"kitchen": 1})
-    assert api.get("/todos/two") == (400, {"error": "'two' is no id"})
+    assert api.get("/todos/two") == (400, {"error": "'two' is not a valid id"})
     assert api.delete("/todos/1") == (204, None)
     assert api.delete("/todos/1") == (404, {"error": "no todo 1"})
     assert api.get("/todos/1") == (404, {"error": "no todo 1"})
@@ -160,7 +160,7 @@ def change(api: Api) -> None:
 
 def refuse(api: Api) -> None:
     """Texts that no database keeps, and those that are missing."""
-    unfit = "has a character that cannot be kept"
+    unfit = "must not contain NUL characters"
     assert api.post("/todos", {"title": "t\0"}) == (400, {"error": f"title {unfit}"})
     assert api.post("/todos", {"title": "t", "due": "\0"}) == (400, {"error": f"due {unfit}"})
     assert api.post("/todos/2/tags", {"tag": "\0"}) == (400, {"error": f"tag {unfit}"})

@@ -20,7 +20,7 @@ def requirements_of(manifest: Manifest, *, is_dependency: bool) -> tuple[str, ..
     """Return the Python requirements of a manifest, after validating them against PEP 508.
 
     Raises ProjectError for any other text, which pip could take for an option or a path. Only the
-    project itself may give a URL: a dependency could use one to replace the project's packages.
+    project itself may specify a URL: a dependency could use one to replace the project's packages.
     """
     for index, text in enumerate(manifest.requires):
         place = "python", "requires", str(index)
@@ -38,8 +38,8 @@ def requirements_of(manifest: Manifest, *, is_dependency: bool) -> tuple[str, ..
             raise manifest.error_at(
                 place,
                 f"the package `{manifest.name}` requires a Python package from a URL",
-                "only the project's own manifest may give a URL",
-                "require the package by name here, and give the URL in the project's manifest",
+                "only the project's own manifest may specify a URL",
+                "require the package by name here, and specify the URL in the project's manifest",
             )
     return manifest.requires
 

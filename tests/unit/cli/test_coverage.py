@@ -85,11 +85,11 @@ def test_the_reports(shop: Path) -> None:
     assert (result.returncode, result.stderr) == (0, "")
     assert result.stdout.endswith(TABLE)
     page = next((shop / "pages").glob("*shop*.html")).read_text()
-    assert "line 11 never went on at line 13" in page
+    assert "line 11 never jumped to line 13" in page
     lcov = (shop / "lcov.info").read_text()
     assert "SF:shop.mpl\n" in lcov
     assert "DA:3,0\nDA:4,0\nDA:6,1\n" in lcov
-    assert "BRDA:24,0,go on at line 25,1\nBRDA:24,0,go on at line 26,0\n" in lcov
+    assert "BRDA:24,0,jump to line 25,1\nBRDA:24,0,jump to line 26,0\n" in lcov
 
 
 def test_path_with_a_link_and_a_bracket(shop: Path) -> None:
@@ -126,11 +126,11 @@ def test_failures_and_files_that_cannot_be_written(shop: Path) -> None:
     (shop / "wrong.test.mpl").write_text("nonsense(\n")
     result = meshc_test(shop, "--coverage", "--lcov", "shop.mpl/lcov.info")
     assert result.returncode == 1
-    assert "error: Failed to write a report of coverage: " in result.stderr
+    assert "error: Failed to write the coverage report: " in result.stderr
     assert "Traceback" not in result.stderr
     result = meshc_test(shop, "--coverage", "wrong.test.mpl")
     assert result.returncode == 1
-    assert result.stdout.endswith("There is no module to measure.\n")
+    assert result.stdout.endswith("No modules to measure.\n")
 
 
 def test_an_interrupt_ends_it_quietly(shop: Path) -> None:

@@ -154,14 +154,14 @@ def test_published_packages(tmp_path: Path, registry: tuple[Path, str]) -> None:
         )
         archive = f"{directory}/ann/shapes/{version}.tar.gz"
         assert said(source, "publish", "--registry", str(directory)) == f"  Published: {archive}\n"
-    assert "published once" in said(source, "publish", "--registry", str(directory), status=1)
+    assert "cannot be replaced" in said(source, "publish", "--registry", str(directory), status=1)
     listing = subprocess.check_output(["tar", "tzf", archive], text=True).split()
     assert listing == ["main.mpl", "mesh.toml", "shapes/area.mpl"]
     subprocess.run(["sha256sum", "--check", "SHA256SUMS"], cwd=directory / "ann/shapes", check=True)
 
     app = project(tmp_path / "app", '"ann/shapes" = "1.0.0"')
     assert "the package `ann/shapes` 1.0.0 is not installed" in said(app, "run", ".", status=1)
-    assert "it is not said where `ann/shapes` is published" in said(app, "deps", status=1)
+    assert "no registry is configured for `ann/shapes`" in said(app, "deps", status=1)
     fetched = "  Fetching ann/shapes {}\nResolved 1 dependencies\n"
     assert said(app, "deps", "--registry", url) == fetched.format("1.0.0")
     assert said(app, "run", ".") == "6\n"
@@ -175,17 +175,31 @@ def test_published_packages(tmp_path: Path, registry: tuple[Path, str]) -> None:
     assert said(app, "deps") == fetched.format("1.1.0")
     shutil.rmtree(app / ".mesh")
     Path(archive).write_bytes(b"else")
-    assert "is not what was published" in said(app, "deps", status=1)
+    assert "does not match the published checksum" in said(app, "deps", status=1)
     project(app, '"ann/shapes" = "2.0.0"')
-    assert "there are 1.0.0, 1.1.0" in said(app, "deps", "--registry", url, status=1)
+    assert "the available versions are 1.0.0, 1.1.0" in said(
+        app, "deps", "--registry", url, status=1
+    )
 
 
 @pytest.mark.parametrize(
     ("name", "kind", "message"),
     [
-        ("../../../evil.mpl", tarfile.REGTYPE, "has a member that is no file: ../../../evil.mpl"),
-        ("/evil.mpl", tarfile.REGTYPE, "has a member that is no file: /evil.mpl"),
-        ("evil.mpl", tarfile.SYMTYPE, "has a member that is no file: evil.mpl"),
+        (
+            "../../../evil.mpl",
+            tarfile.REGTYPE,
+            "has a member that is not a regular file inside the package: ../../../evil.mpl",
+        ),
+        (
+            "/evil.mpl",
+            tarfile.REGTYPE,
+            "has a member that is not a regular file inside the package: /evil.mpl",
+        ),
+        (
+            "evil.mpl",
+            tarfile.SYMTYPE,
+            "has a member that is not a regular file inside the package: evil.mpl",
+        ),
         ("", b"", "cannot be unpacked"),
     ],
 )
@@ -225,7 +239,7 @@ def test_packages_whose_files_have_been_changed(tmp_path: Path) -> None:
     area = inside / "deps" / "shapes" / "shapes" / "area.mpl"
     volume = inside / "packages" / "ann" / "forms@1.0.0" / "shapes" / "volume.mpl"
     for changed, name in ((area, "shapes"), (volume, "ann/forms")):
-        restored = f"  Restoring {name}, which is not as it was fetched\nResolved 2 dependencies\n"
+        restored = f"  Restoring {name}, which was modified locally\nResolved 2 dependencies\n"
         assert said(app, "deps") == "Dependencies up to date\n"
         changed.write_text("pub fn area(w :: Int, h :: Int) = 0\n")
         assert said(app, "deps") == restored
@@ -252,9 +266,7 @@ def test_packages_that_nothing_needs_any_more(tmp_path: Path) -> None:
     said(app, "deps")
     assert said(app, "run", ".") == "6\n"
     project(app)
-    assert said(app, "deps") == (
-        "  Removed shapes, which nothing needs any more\nNo dependencies\n"
-    )
+    assert said(app, "deps") == ("  Removed shapes, which is no longer needed\nNo dependencies\n")
     assert "E0031" in said(app, "run", ".", status=1)
     assert not [path for path in (app / ".mesh").rglob("*") if path.is_file()]
     assert said(app, "deps") == "No dependencies\n"
@@ -292,5 +304,5 @@ def test_a_package_with_a_path_cannot_be_published(tmp_path: Path) -> None:
     source = package(tmp_path / "shapes", "shapes", 'other = { path = "../other" }')
     package(tmp_path / "other", "other")
     said_ = said(source, "publish", "--registry", str(tmp_path / "r"), status=1)
-    assert "others do not have the directory of `other`" in said_
+    assert "a published package cannot have the path dependency `other`" in said_
     assert not (tmp_path / "r").exists()

@@ -102,7 +102,7 @@ def test_a_file_with_errors_is_left_alone(project: Path) -> None:
     assert "[P0001] Error: Parse error" in err
     assert "./a.mpl:1:9" in err
     assert "error: './b.mpl' is not valid UTF-8 (line 1, byte 9)\n" in err
-    assert err.endswith("Formatted 2 file(s)\nerror: 2 file(s) left as they are\n")
+    assert err.endswith("Formatted 2 file(s)\nerror: 2 file(s) could not be formatted\n")
     assert (project / "a.mpl").read_text() == BROKEN
     assert (project / "main.mpl").read_text() == GOOD
     assert fmt("--check", ".", cwd=project)[2] == 1
@@ -145,7 +145,7 @@ def test_standard_input_and_a_file_are_a_mistake_in_the_command_line(tmp_path: P
     out, err, status = fmt("-", "a.mpl", cwd=tmp_path)
     assert (out, status) == ("", 2)
     assert err.startswith(
-        "error: '-' stands for standard input and goes with no other path\n\nusage: meshc fmt"
+        "error: '-' (standard input) cannot be combined with other paths\n\nusage: meshc fmt"
     )
 
 

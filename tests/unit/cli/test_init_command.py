@@ -91,7 +91,7 @@ def test_names(name: str, tmp_path: Path) -> None:
 
 
 def test_a_name_that_no_package_can_have(tmp_path: Path) -> None:
-    assert "no other project can depend on a package called 'my shop'" in (
+    assert "other projects cannot depend on a package named 'my shop'" in (
         meshc("init", "my shop", cwd=tmp_path).stderr
     )
 
@@ -103,11 +103,11 @@ def test_a_name_that_no_package_can_have(tmp_path: Path) -> None:
         (["main.mpl"], "a project cannot be called 'main.mpl'"),
         (["target"], "a project cannot be called 'target'"),
         (["storage", "--template", "todo-api"], "a project cannot be called 'storage'"),
-        (["a\x7fb"], "the name 'a\\x7fb' has characters that cannot be shown"),
-        (["a\udcffb"], "the name 'a\\udcffb' has characters that cannot be shown"),
+        (["a\x7fb"], "the name 'a\\x7fb' contains unprintable characters"),
+        (["a\udcffb"], "the name 'a\\udcffb' contains unprintable characters"),
         (["there"], "Directory 'there' already exists"),
         (["file/app"], "Failed to write 'file/app': Not a directory"),
-        (["app", "--template", "blog"], "there is no template 'blog'; there is todo-api"),
+        (["app", "--template", "blog"], "unknown template 'blog'; the only template is todo-api"),
         (["app", "--db", "sqlite"], "`--db` is only supported with `--template todo-api`"),
         (["app", "--db", "sqlite"], "sqlite stays the local default"),
         (

@@ -82,7 +82,7 @@ def project(tmp_path: Path) -> Project:
 
 def test_up_down_and_status(project: Project) -> None:
     assert project.migrate("up")[2] == [
-        "No migrations/ directory: `meshc migrate generate NAME` makes the first migration"
+        "No migrations/ directory: create the first migration with `meshc migrate generate NAME`"
     ]
     project.add("notes", "no migration")
     assert project.migrate("up")[2] == ["No migration files found in migrations/"]
@@ -116,7 +116,7 @@ def test_up_down_and_status(project: Project) -> None:
     assert project.migrate("down") == (
         1,
         "",
-        ["error: meshc migrate: there is no file for migration 9 in migrations/"],
+        ["error: meshc migrate: no file found for migration 9 in migrations/"],
     )
 
 
@@ -195,7 +195,7 @@ def test_a_migration_without_its_functions(project: Project, text: str, lacking:
     project.add("1_half", text)
     status, _, lines = project.migrate("up")
     assert status == 1
-    assert lines[2:] == [f"error: meshc migrate: migrations/1_half.mpl lacks {lacking}"]
+    assert lines[2:] == [f"error: meshc migrate: migrations/1_half.mpl must define {lacking}"]
 
 
 @pytest.mark.parametrize("text", [f"{UP} = Ok(nothing)", f"{UP} do\n  Ok(0)"])
@@ -287,7 +287,7 @@ WRONG = [
     (["generate"], "error: meshc migrate: the migration needs a name"),
     (
         ["generate", "AddUsers"],
-        "error: meshc migrate: 'AddUsers' is no name for a migration: use a-z, 0-9 and _ only",
+        "error: meshc migrate: 'AddUsers' is not a valid migration name: use a-z, 0-9 and _ only",
     ),
     (["status"], "error: meshc migrate: DATABASE_URL environment variable is required"),
     (

@@ -62,7 +62,7 @@ def test_failed(project: Path, cache: dict[str, str]) -> None:
     # The whole file had failed.
     assert names(meshc_test(project, "--failed", env=cache).stdout) == ["price", "first"]
     result = meshc_test(project, "--failed", env=cache)
-    assert (result.returncode, result.stdout) == (0, "No test failed the last time.\n")
+    assert (result.returncode, result.stdout) == (0, "No tests failed in the last run.\n")
 
 
 def test_slowest(project: Path, cache: dict[str, str]) -> None:
@@ -84,7 +84,7 @@ def test_watch(project: Path, cache: dict[str, str]) -> None:
         (project / "b.test.mpl").write_text(B.replace("30", "3"))
         assert names(_until_it_waits(running)) == ["alone"]
         (project / "main.mpl").write_text("fn main() = nothing\n")
-        assert "No test depends on that.\n" in _until_it_waits(running)
+        assert "No tests are affected.\n" in _until_it_waits(running)
         (project / "prices.mpl").write_text("pub fn price() = nonsense\n")
         _until_it_waits(running)
         (project / "prices.mpl").write_text("pub fn price() = 1 + 2\n")
@@ -108,11 +108,13 @@ def test_watch_sees_changes_of_packages(project: Path, cache: dict[str, str]) ->
 
 def test_check_watch(project: Path, cache: dict[str, str]) -> None:
     with watching(project, "check", cache, ".") as running:
-        assert _until_it_waits(running) == "\nNo errors. Waiting for changes; Ctrl-C ends.\n"
+        assert (
+            _until_it_waits(running) == "\nNo errors. Waiting for changes; press Ctrl-C to stop.\n"
+        )
         (project / "taxes.mpl").write_text("pub fn tax() = nonsense\n")
         out = _until_it_waits(running)
         assert out.startswith("\nChanged: taxes.mpl\n[E0004] Error: undefined variable: nonsense")
-        assert out.endswith("\nWaiting for changes; Ctrl-C ends.\n")
+        assert out.endswith("\nWaiting for changes; press Ctrl-C to stop.\n")
         (project / "mesh.toml").write_text("nonsense")
         assert "[CFG0002]" in _until_it_waits(running)
         (project / "mesh.toml").unlink()

@@ -143,7 +143,7 @@ def test_snapshots_of_a_test_file_that_is_gone(tmp_path: Path) -> None:
     output_of(tmp_path, TEXT, "--update", "-k", "other")
     assert meshc_test(tmp_path, "x.test.mpl", "--update").returncode == 0
     assert gone.exists()
-    removed = "  Removed: deep/gone.test.snap, whose tests are gone\n"
+    removed = "  Removed: deep/gone.test.snap, whose test file no longer exists\n"
     assert meshc_test(tmp_path, "--update").stderr == removed
     assert not gone.exists()
     assert other.exists()

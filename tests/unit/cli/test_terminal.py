@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 PROGRAM = "fn main() do\n  println(totl)\nend\n"
-HINT = "`meshc explain E0004` tells more about such an error."
+HINT = "`meshc explain E0004` for more information."
 
 
 def on_terminal(path: Path, *options: str, **environment: str) -> str:

@@ -205,7 +205,7 @@ def test_the_lock_file_cannot_override_the_registry(app: Path, run: Run) -> None
     edit(app / "mesh.lock", good, evil)
     assert "different checksums" in run("deps", "--registry", "../good", status=1)
     edit(app / "mesh.lock", "1.0.0.tar.gz", "0.9.0.tar.gz")
-    assert "not said where" in run("deps", status=1)
+    assert "no registry is configured" in run("deps", status=1)
     edit(app / "mesh.lock", 'revision = "1.0.0"', 'revision = "--option"')
     assert "invalid name, version or revision" in run("deps", status=1)
     assert (app / ".mesh/packages/shapes@1.0.0/shapes/area.mpl").read_text() == AREA
@@ -229,7 +229,10 @@ def tar_of(names: list[str], size: int = 0, **headers: str) -> bytes:
         (tar_of(["a/" * 10 + "b"]), "more than 10 files"),
         (tar_of(["a/" * 70 + "b"]), "nested more than"),
         (tar_of(["a"], comment="1" * 5000), "oversized header"),
-        (tar_of(["a"], **{"GNU.sparse.map": "0,0", "GNU.sparse.size": "9" * 12}), "no file"),
+        (
+            tar_of(["a"], **{"GNU.sparse.map": "0,0", "GNU.sparse.size": "9" * 12}),
+            "not a regular file",
+        ),
         (tar_of(["a"], **{"GNU.sparse.map": "x"}), "damaged"),
         (tar_of(["a", "a"]), "duplicate"),
         (tar_of(["a/.GIT/config"]), "forbidden path"),
@@ -301,7 +304,7 @@ def test_prompt_of_pip_is_shown_before_its_line_ends() -> None:
 def test_every_line_of_a_git_error_is_shown(app: Path, run: Run) -> None:
     (app.parent / "shapes").mkdir()
     project(app, f'shapes = {{ git = "file://{app.parent}/shapes" }}')
-    assert "git says: fatal: Could not read from remote repository" in run("deps", status=1)
+    assert "git: fatal: Could not read from remote repository" in run("deps", status=1)
 
 
 def test_path_dependency_is_found_through_a_link_to_the_project(app: Path, run: Run) -> None:

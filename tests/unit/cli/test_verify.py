@@ -55,8 +55,7 @@ def test_annotations(project: Path) -> None:
     write_files(project, {"main.mpl": text, "prices.mpl": "pub fn price() = 4\n"})
     _, _, err = verify(project, **inside)
     assert [line for line in err.splitlines() if line.startswith("::")] == [
-        "::error file=app/main.mpl,line=3::this is not the standard "
-        "form, which `meshc fmt` gives it",
+        "::error file=app/main.mpl,line=3::this file is not formatted; run `meshc fmt`",
         "::error file=app/a.test.mpl,line=4::price: assert_eq failed%0A  left:  4%0A  right: 3",
     ]
     (project / "prices.mpl").write_text("pub fn price() = nonsense\n")

@@ -131,6 +131,6 @@ def test_the_command_knows_no_such_code() -> None:
     done = meshc_explain("E0099")
     assert (done.returncode, done.stdout) == (1, "")
     assert done.stderr == (
-        "error: there is no code 'E0099'; did you mean `E0009`? `meshc explain` lists all codes\n"
+        "error: unknown code 'E0099'; did you mean `E0009`? `meshc explain` lists all codes\n"
     )
     assert "did you mean" not in meshc_explain("help").stderr

@@ -46,7 +46,7 @@ def test_a_manifest_that_lists_something_else() -> None:
 
 def test_installing(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> None:
     assert install(str(tmp_path)) == 1
-    assert f"there is no mesh.toml in '{tmp_path}'" in capfd.readouterr().err
+    assert f"no mesh.toml found in '{tmp_path}'" in capfd.readouterr().err
     (tmp_path / "mesh.toml").write_text(MANIFEST.format("[]"))
     assert install(str(tmp_path)) == 0
     assert capfd.readouterr().err == "No dependencies\n"

@@ -73,8 +73,8 @@ def test_declarations_against_signatures(project: Path) -> None:
         "3: `shop.prices(names: list[str], tax: float = 0.19) -> dict[str, float]`: "
         "got an unexpected keyword argument 'taxes'",
         "4: `shop.order` is an async function: declare it with `:asyncio` or `:trio`",
-        "7: `shop.pay` is no class",
-        f"11: there is no Python package `nosuch` in {checking.sys.prefix}",
+        "7: `shop.pay` is not a class",
+        f"11: the Python package `nosuch` is not installed in {checking.sys.prefix}",
     ]
 
 

@@ -200,8 +200,8 @@ def test_a_function_that_replaces_another_says_so(tmp_path: Path) -> None:
         "Defined: f :: (Int) -> Int",
         "1 :: Int",
         "Defined: f :: (A) -> A",
-        "  instead of the earlier `f`; "
-        "clauses of one function are one input, with `;` between them",
+        "  replaces the earlier `f`; to define several clauses, separate them with `;` in one "
+        "input",
         "Defined: g :: (Int) -> Int",
     ]
 
@@ -263,14 +263,14 @@ send(pid, 2)
     assert done.stdout.splitlines()[3:] == [
         "<0.2> is traced.",
         "<0.3> is traced.",
-        "<0.2> gets 1",
-        "<0.3> gets Counter.next(5)",
+        "<0.2> received 1",
+        "<0.3> received Counter.next(5)",
         "0 :: Int",
         "<0.3> is no longer traced.",
         "5 :: Int",
-        "<0.2> gets 2",
+        "<0.2> received 2",
         "3",
-        "<0.2> ended: normal",
+        "<0.2> exited: normal",
     ]
 
 
@@ -341,7 +341,7 @@ def test_reloading_while_processes_run(tmp_path: Path) -> None:
         assert ask("gross(4)") == "8 :: Int\n"
         module.write_text(text.replace("* 2", "* 3"))
         assert ask(":reload") == "Reloaded 1 module.\n"
-        assert session.stdout.readline() == "Processes that go on with old code: 1\n"
+        assert session.stdout.readline() == "Processes still running old code: 1\n"
         assert ask("gross(4)") == "12 :: Int\n"
         session.stdin.close()
         assert session.wait(30) == 0

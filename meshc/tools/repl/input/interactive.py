@@ -26,7 +26,7 @@ from prompt_toolkit.utils import is_dumb_terminal
 
 from meshc.tools.repl.input import MORE, PROMPT, Complete
 from meshc.tools.repl.input.history import History
-from meshc.tools.repl.input_parsing import is_continuation, is_complete
+from meshc.tools.repl.input_parsing import is_complete, is_continuation
 from meshrt.system.stdio import write_out
 
 _EXIT_HINT = "(use :quit or Ctrl-D to exit)"

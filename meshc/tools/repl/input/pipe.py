@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshc.tools.repl.input_parsing import is_continuation, is_complete
+from meshc.tools.repl.input_parsing import is_complete, is_continuation
 from meshrt.line_reader import STANDARD_INPUT, readable
 
 
