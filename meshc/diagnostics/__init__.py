@@ -1,4 +1,4 @@
-"""Errors and warnings as data, and their two written forms."""
+"""Compiler diagnostics, and their text and JSON renderers."""
 
 from __future__ import annotations
 

@@ -1,26 +1,27 @@
-"""The catalogue of codes: what every code of a diagnostic means.
+"""Catalogue of diagnostic codes and their explanation pages.
 
-Each code has a page, `pages/CODE.md`, and nothing else lists the codes. A page is Markdown:
+Each code has a Markdown page, `pages/CODE.md`. The pages are the only list of codes. A page has
+this format:
 
     # CODE: title
 
-    What is wrong, for somebody who meets it for the first time.
+    An explanation for a reader who has not seen the error before.
 
     ## Wrong
 
     ```mesh
-    a program that gets exactly this code
+    a program that triggers exactly this code
     ```
 
     ## Right
 
     ```mesh
-    the program as it should be
+    the corrected program
     ```
 
-Further files of an example are named behind `mesh`. A code that the compiler does not give
-says so instead of showing examples. `meshc explain` prints pages, `docs/reference/errors.md` is all of
-them, and the tests compile the examples.
+An additional file of an example has its path after `mesh`. If the compiler never emits a code, the
+page states this and has no examples. `meshc explain` prints the pages, `docs/reference/errors.md`
+is generated from them, and the tests compile the examples.
 """
 
 from __future__ import annotations
@@ -42,35 +43,34 @@ _RULE = "─"
 
 @dataclass(frozen=True, slots=True)
 class Page:
-    """What there is to say about one code; `text` is Markdown, without the heading."""
+    """The explanation page for one code. `text` is the Markdown body, without the heading."""
 
     code: str
     title: str
     text: str
 
     def example(self, name: str) -> dict[str, str]:
-        """The files of the example `Wrong` or `Right`, by path; none if there is no such
-        example."""
+        """Return the files of the `Wrong` or `Right` example by path, or an empty dict."""
         _, heading, rest = self.text.partition(f"## {name}\n")
         section = rest.partition("\n## ")[0] if heading else ""
         return {path or "main.mpl": text for path, text in _FENCE.findall(section)}
 
     @property
     def given(self) -> bool:
-        """Whether a program with a mistake can get the code."""
+        """Whether the page has an example program that triggers the code."""
         return bool(self.example("Wrong"))
 
 
 @cache
 def codes() -> tuple[str, ...]:
-    """All codes: errors, warnings, then the codes of other findings."""
+    """Return all codes in order: errors, warnings, then the other categories."""
     found = [path.stem for path in _PAGES.glob("*.md")]
     return tuple(sorted(found, key=lambda code: (_ORDER.index(code.rstrip("0123456789")), code)))
 
 
 @cache
 def page(code: str) -> Page:
-    """The page of a code. Raises KeyError when there is none."""
+    """Return the page for `code`. Raise KeyError if the code is unknown."""
     if code not in codes():
         raise KeyError(code)
     heading, _, text = (_PAGES / f"{code}.md").read_text(encoding="utf-8").partition("\n")
@@ -79,7 +79,7 @@ def page(code: str) -> Page:
 
 
 def find(written: str) -> str | None:
-    """The code that somebody means who writes `E0012`, `e12` or `12`."""
+    """Normalize user input such as `E0012`, `e12` or `12` to a code. Return None if unknown."""
     parts = re.fullmatch(r"([a-z]*)0*([0-9]{1,4})", written.strip("[] ").lower())
     if parts is None:
         return None
@@ -88,21 +88,21 @@ def find(written: str) -> str | None:
 
 
 def nearest(written: str) -> str | None:
-    """The code that looks most like what was written, if any does."""
+    """Return the code that is most similar to `written`, or None if no code is close."""
     return suggest(written.upper(), codes())
 
 
-# ---------------------------------------------------------------- written forms
+# ---------------------------------------------------------------- rendering
 
 
 def listing() -> str:
-    """All codes with their titles, one a line."""
+    """Return all codes with their titles, one per line."""
     width = max(map(len, codes()))
     return "".join(f"{code:<{width}}  {plain(page(code).title)}\n" for code in codes())
 
 
 def for_terminal(of: Page, color: bool) -> str:
-    """The page as a terminal shows it: examples indented, headings set off."""
+    """Render a page for the terminal, with indented examples and highlighted headings."""
     bold, dim, code_style = ("1", "38;5;246", "36") if color else ("", "", "")
     title = f"{of.code}: {plain(of.title)}"
     lines = [styled(title, bold), styled(_RULE * len(title), dim)]
@@ -123,16 +123,16 @@ def for_terminal(of: Page, color: bool) -> str:
 
 
 def plain(text: str) -> str:
-    """A title without Markdown."""
+    """Strip the Markdown backticks from a title."""
     return text.replace("`", "")
 
 
 def document() -> str:
-    """All pages as one Markdown document."""
+    """Return all pages as one Markdown document."""
     parts = [
         "# Errors and warnings\n",
-        "What `meshc explain CODE` says about each code. This file is made of the pages in",
-        "`meshc/diagnostics/pages`; a test keeps the two the same.\n",
+        "The explanations that `meshc explain CODE` prints. This file is generated from",
+        "`meshc/diagnostics/pages`, and a test checks that it is up to date.\n",
         *(f"- [{code}](#{code.lower()}): {page(code).title}" for code in codes()),
     ]
     for code in codes():

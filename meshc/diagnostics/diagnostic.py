@@ -1,4 +1,4 @@
-"""What every pass reports: errors and warnings as data."""
+"""Data model for the errors, warnings and hints that compiler passes report."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from meshc.source import Source, Span
 
 @dataclass(slots=True)
 class Label:
-    """A second place in the same or another file, with its own text."""
+    """A secondary span with its own text, in the same file or in another file."""
 
     span: Span
     text: str
@@ -19,8 +19,7 @@ class Label:
 
 @dataclass(slots=True)
 class Fix:
-    """A change of the diagnostic's own file that mends what is wrong: each place gets a new
-    text."""
+    """An automatic fix: a list of (span, replacement) edits to the diagnostic's own file."""
 
     title: str
     edits: list[tuple[Span, str]]
@@ -28,13 +27,18 @@ class Fix:
 
 @dataclass(slots=True)
 class Diagnostic:
-    """One finding.
+    """An error, warning or hint.
 
-    `code` is an entry of the catalogue (`E0001`, `W0001`, `P0001` …), `message` the
-    headline without the code, `span` the primary place, `label` the text at it. `labels`
-    are further places, `helps` and `notes` whole lines of advice. `fix` is the text of the
-    JSON form's `fix` member if that is not the first of `helps`; `fixes` are those that a tool can
-    make.
+    Attributes:
+        code: The catalogue code, such as `E0001`, `W0001` or `P0001`.
+        message: The headline, without the code.
+        span: The primary span.
+        label: The text shown at the primary span.
+        labels: The secondary spans.
+        notes: Lines of additional information.
+        helps: Lines that suggest a correction.
+        fix: The `fix` member of the JSON output. Defaults to the first of `helps`.
+        fixes: Edits that a tool can apply automatically.
     """
 
     code: str
@@ -51,13 +55,15 @@ class Diagnostic:
 
 
 def too_deep(source: Source, span: Span) -> Diagnostic:
-    """The error for what a pass over the program cannot get to the end of; `span` is where
-    the program is nested most deeply."""
+    """Return the error for a program whose nesting exceeds a pass's recursion limit.
+
+    `span` is the most deeply nested part of the program.
+    """
     return Diagnostic(
         "P0001",
         "the program is nested too deeply",
         source,
         span,
-        label="this stands inside too many others",
-        helps=["give parts of it names with `let`"],
+        label="nesting limit exceeded here",
+        helps=["extract subexpressions into `let` bindings"],
     )

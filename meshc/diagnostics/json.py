@@ -1,4 +1,4 @@
-"""Diagnostics for programs: one JSON object a line."""
+"""JSON renderer for diagnostics, with one object per line."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from meshrt.system.terminal import escape_controls, hide_passwords
 
 
 def render_json(diagnostic: Diagnostic) -> str:
-    """The diagnostic as one line of JSON, without a newline.
+    """Render a diagnostic as one line of JSON, without a trailing newline.
 
-    `start` and `end` are UTF-8 byte offsets, end exclusive; lines and columns count
-    characters from 1. The primary span comes first. A label in another file names it. `fix`
-    is the first line of advice, if there is any and the diagnostic does not say otherwise.
+    `start` and `end` are UTF-8 byte offsets, and `end` is exclusive. Lines and columns are 1-based,
+    and columns count characters. The primary span comes first. A span in another file has a `file`
+    member. `fix` defaults to the first help line.
     """
     d = diagnostic
     spans = [_span(d.source, d.span, d.label)]

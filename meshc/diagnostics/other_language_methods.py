@@ -1,4 +1,4 @@
-"""What functions and methods of other languages' libraries are called in Mesh."""
+"""Suggestions that map library function names from other languages to their Mesh equivalents."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from functools import cache
 
 from meshc.diagnostics.suggest import change, normalized, suggestion_for
 
-# What is meant by a name: the first of these that a module has.
+# Foreign name -> Mesh candidates. The first candidate that the module defines is suggested.
 _MEANINGS: dict[str, tuple[str, ...]] = {
     **dict.fromkeys(("len", "count", "size", "length"), ("length", "size")),
     **dict.fromkeys(("push", "push_back", "add"), ("append", "add", "push", "put")),
@@ -51,29 +51,35 @@ _MEANINGS: dict[str, tuple[str, ...]] = {
     **dict.fromkeys(("kill", "stop", "terminate"), ("exit", "stop")),
 }
 
-# What is a function of another module, or is written otherwise.
+# Operations that Mesh provides in another module or through dedicated syntax.
 _ELSEWHERE: dict[tuple[str, str], str] = {
-    ("IO", "println"): "it is `println`, without a module",
-    ("IO", "print"): "it is `print`, without a module",
-    ("IO", "write"): "it is `print`, without a module",
-    ("Int", "parse"): "`String.to_int` reads a number",
-    ("Int", "from_string"): "`String.to_int` reads a number",
-    ("Float", "parse"): "`String.to_float` reads a number",
-    ("Float", "from_string"): "`String.to_float` reads a number",
-    ("Decimal", "parse"): "`String.to_decimal` reads a number",
-    ("Decimal", "new"): "`String.to_decimal` reads a number, `Decimal.from` takes an Int",
-    ("String", "concat"): "strings are joined with `<>`",
-    ("String", "append"): "strings are joined with `<>`",
-    ("List", "push"): "`xs.append(x)` puts an element behind, `x :: xs` before",
+    ("IO", "println"): "call `println` without a module name",
+    ("IO", "print"): "call `print` without a module name",
+    ("IO", "write"): "call `print` without a module name",
+    ("Int", "parse"): "use `String.to_int` to parse a number",
+    ("Int", "from_string"): "use `String.to_int` to parse a number",
+    ("Float", "parse"): "use `String.to_float` to parse a number",
+    ("Float", "from_string"): "use `String.to_float` to parse a number",
+    ("Decimal", "parse"): "use `String.to_decimal` to parse a number",
+    (
+        "Decimal",
+        "new",
+    ): "use `String.to_decimal` to parse a number, or `Decimal.from` to convert an Int",
+    ("String", "concat"): "use `<>` to concatenate strings",
+    ("String", "append"): "use `<>` to concatenate strings",
+    ("List", "push"): "use `xs.append(x)` to append an element, or `x :: xs` to prepend one",
     ("List", "each"): "write `for x in xs do … end`",
     ("List", "for_each"): "write `for x in xs do … end`",
     ("List", "foreach"): "write `for x in xs do … end`",
-    ("Process", "send"): "it is `send(pid, message)`, without a module",
-    ("Process", "spawn"): "it is `spawn(actor, …)`, without a module",
-    ("Pid", "send"): "it is `send(pid, message)`, without a dot",
-    ("Process", "sleep"): "`Timer.sleep` waits",
-    ("Http", "put"): "`Http.build(:put, url)` makes such a request, and `Http.send` sends it",
-    ("Http", "delete"): "`Http.build(:delete, url)` makes such a request, and `Http.send` sends it",
+    ("Process", "send"): "call `send(pid, message)` without a module name",
+    ("Process", "spawn"): "call `spawn(actor, …)` without a module name",
+    ("Pid", "send"): "`send` is not a method: call `send(pid, message)`",
+    ("Process", "sleep"): "use `Timer.sleep`",
+    ("Http", "put"): "build the request with `Http.build(:put, url)` and send it with `Http.send`",
+    (
+        "Http",
+        "delete",
+    ): "build the request with `Http.build(:delete, url)` and send it with `Http.send`",
     **{
         (owner, name): f"did you mean `Math.{name}`?"
         for owner in ("Int", "Float")
@@ -82,8 +88,8 @@ _ELSEWHERE: dict[tuple[str, str], str] = {
 }
 
 
-# What of the library is called otherwise elsewhere, whatever the module.
-_ELSEWHERE_CALLED = """
+# Standard library functions and their names in other languages, regardless of module.
+_FUNCTION_ALIASES = """
 List.frequencies: count_by counter tally histogram most_common
 List.group_by: groupby bucket
 List.uniq: unique distinct remove_duplicates
@@ -142,7 +148,7 @@ Json.find: pointer dig get_in
 Regex.find_all: scan findall matches find_iter
 """
 
-# What others call the modules of the library.
+# Standard library modules and their names in other languages.
 _MODULES = """
 List: enum seq array vec slices itertools
 Map: dict hashmap hash keyword counter
@@ -160,7 +166,7 @@ Command: subprocess shell port
 """
 
 
-# What is meant by a function with another number of arguments than it has.
+# (function, wrong argument count) -> the function that the user probably intended.
 _WITH_OTHER_COUNT = {
     ("List.count", 1): "List.length",
     ("String.split", 1): "String.words",
@@ -172,10 +178,10 @@ _WITH_OTHER_COUNT = {
 }
 
 
-_TAKEN_APART = {
-    "Option": "`case` takes it apart: `Some(x) -> …` and `None -> …`",
-    "Result": "`case` takes it apart: `Ok(x) -> …` and `Err(e) -> …`; `?` hands an error on",
-    "Tuple": "take a tuple apart with a pattern: `let (a, b) = …`",
+_DESTRUCTURING_HELP = {
+    "Option": "match on it with `case`: `Some(x) -> …` and `None -> …`",
+    "Result": "match on it with `case`: `Ok(x) -> …` and `Err(e) -> …`; `?` propagates errors",
+    "Tuple": "destructure the tuple with a pattern: `let (a, b) = …`",
 }
 
 
@@ -186,7 +192,7 @@ def _folded_meanings() -> dict[str, tuple[str, ...]]:
 
 @cache
 def _table(text: str) -> dict[str, list[str]]:
-    """What is meant by each word behind the colons, which are folded."""
+    """Parse `mesh_name: alias …` lines into a map from normalized alias to Mesh names."""
     meant: dict[str, list[str]] = {}
     for line in text.strip().splitlines():
         ours, _, words = line.partition(": ")
@@ -196,35 +202,39 @@ def _table(text: str) -> dict[str, list[str]]:
 
 
 def advice_on_module(module: str, member: str, exists: Callable[[str], bool]) -> list[str]:
-    """The line of advice about `module.member` where there is no such module, if others call one
-    so. `exists` tells whether the library has a function."""
+    """Return help for `module.member` if `module` is a module name from another language.
+
+    `exists` tests whether the standard library defines a function.
+    """
     if normalized(module) in ("genserver", "agent"):
-        return ["a process with a state is a `service`"]
+        return ["use a `service` for a stateful process"]
     owners = _table(_MODULES).get(normalized(module), [])
     if not owners:
         return []
-    names = [f"{owner}.{member}" for owner in owners] + _table(_ELSEWHERE_CALLED).get(
+    names = [f"{owner}.{member}" for owner in owners] + _table(_FUNCTION_ALIASES).get(
         normalized(member), []
     )
     near = next((name for name in names if exists(name)), owners[0])
     return [suggestion_for(near)]
 
 
-def meant_with_count(function: str, arguments: int) -> str | None:
-    """The function of the library that is meant by `function` with so many arguments, if that has
-    not so many and others have it so."""
+def suggest_for_arity(function: str, arguments: int) -> str | None:
+    """Return the function to suggest for a call with the wrong argument count, or None.
+
+    This covers calls whose argument count would be valid in other languages.
+    """
     return _WITH_OTHER_COUNT.get((function, arguments))
 
 
 def listing(owner: str, names: Sequence[str]) -> str:
-    """`owner` has these names."""
+    """Return a help line that lists up to eight members of `owner`."""
     shown = ", ".join(f"`{name}`" for name in names[:8])
     return f"`{owner}` has {shown}{', …' if len(names) > 8 else ''}"
 
 
 def advice_on_contents(owner: str) -> list[str]:
-    """How the parts of a value of the type `owner` are got at, if that is by a pattern."""
-    return [_TAKEN_APART[owner]] if owner in _TAKEN_APART else []
+    """Return help on destructuring a value of type `owner`, if that requires a pattern."""
+    return [_DESTRUCTURING_HELP[owner]] if owner in _DESTRUCTURING_HELP else []
 
 
 def advice_on_member(
@@ -234,14 +244,20 @@ def advice_on_member(
     prefix: str = "",
     exists: Callable[[str], bool] | None = None,
 ) -> list[str]:
-    """The line of advice about `name`, which the type or module `owner` does not have, if it is
-    what others call something here; `known` are the names that `owner` has, which are shown with
-    the prefix. `exists` tells whether the library has a function: one of another module may be
-    meant."""
+    """Return help for a missing member whose name is common in other languages.
+
+    Args:
+        owner: The type or module that lacks the member.
+        name: The missing member.
+        known: The members of `owner`.
+        prefix: Text to show before a suggested member.
+        exists: Tests whether the standard library defines a function. If set, functions from other
+            modules can be suggested.
+    """
     elsewhere = _ELSEWHERE.get((owner, name))
     if elsewhere is not None:
         return [elsewhere]
-    called = _table(_ELSEWHERE_CALLED).get(normalized(name), [])
+    called = _table(_FUNCTION_ALIASES).get(normalized(name), [])
     own = [ours.partition(".")[2] for ours in called if ours.startswith(f"{owner}.")]
     for ours in (*own, *(_MEANINGS.get(name, ()) or _folded_meanings().get(normalized(name), ()))):
         if ours in known and ours != name:

@@ -1,4 +1,4 @@
-"""What words of other languages are called in Mesh."""
+"""Suggestions that map names, types and keywords from other languages to Mesh."""
 
 from __future__ import annotations
 
@@ -6,14 +6,14 @@ from functools import lru_cache
 
 from meshc.diagnostics.suggest import suggest
 
-_PRINT = "text is printed with `println(text)`"
+_PRINT = "use `println(text)` to print a string"
 _LENGTH = "write `List.length(items)`, `String.length(text)` or `Map.size(map)`"
-_TEXT = 'the text of any value is `"${value}"`'
-_NULL = "a value that may be missing is an Option: `Some(value)` or `None`"
-_FAILURE = "there are no exceptions: return `Err(reason)`, or stop with `panic(message)`"
-_WAITING = "a function that waits looks like any other; `spawn` starts a process"
-_INPUT = "a line of input is `IO.next_line()`"
-_SHELL = "a list is `[a, b]`, a map `%{key => value}`"
+_TEXT = 'use interpolation to convert a value to a string: `"${value}"`'
+_NULL = "use an Option for a value that may be missing: `Some(value)` or `None`"
+_FAILURE = "Mesh has no exceptions: return `Err(reason)`, or call `panic(message)`"
+_WAITING = "Mesh has no async syntax: call the function directly, or use `spawn` for concurrency"
+_INPUT = "use `IO.next_line()` to read a line of input"
+_SHELL = "write `[a, b]` for a list, or `%{key => value}` for a map"
 
 # Values and functions.
 _NAMES: dict[str, str] = {
@@ -27,15 +27,15 @@ _NAMES: dict[str, str] = {
     **dict.fromkeys(("async", "await", "go"), _WAITING),
     **dict.fromkeys(("input", "gets", "read_line", "readline", "getLine"), _INPUT),
     **dict.fromkeys(("list", "array", "Array", "vec", "dict", "hash_map"), _SHELL),
-    "this": "in a method the value itself is `self`",
-    "int": "`String.to_int(text)` gives an Option, `Float.to_int(x)` a number",
-    "parse_int": "`String.to_int(text)` gives an Option",
-    "float": "`String.to_float(text)` gives an Option, `Int.to_float(n)` a number",
+    "this": "the receiver of a method is called `self`",
+    "int": "use `String.to_int(text)`, which returns an Option, or `Float.to_int(x)`",
+    "parse_int": "use `String.to_int(text)`, which returns an Option",
+    "float": "use `String.to_float(text)`, which returns an Option, or `Int.to_float(n)`",
     "range": "a range is written `a..b`",
     "sleep": "write `Timer.sleep(milliseconds)`",
     "lambda": "a closure is written `fn x -> … end`",
-    "new": "a struct is made with `Name { field: value }`",
-    "push": "write `List.append(items, item)`, which gives a new list",
+    "new": "create a struct with `Name { field: value }`",
+    "push": "write `List.append(items, item)`, which returns a new list",
     "Just": "the variant is called `Some`",
     "Nothing": "the variant is called `None`",
     "Right": "the variant is called `Ok`",
@@ -60,7 +60,7 @@ _TYPES: dict[str, str] = {
     **dict.fromkeys(("Process", "Actor", "ActorRef"), "Pid<M>"),
 }
 
-# Words that begin a definition or a statement, and the keyword to write instead.
+# Keywords that start a definition or statement in other languages, and their Mesh equivalents.
 _KEYWORDS: dict[str, str] = {
     **dict.fromkeys(("class", "record", "structure", "object"), "struct"),
     **dict.fromkeys(("enum", "union", "data", "variant", "newtype", "typedef"), "type"),
@@ -82,24 +82,26 @@ _KEYWORDS: dict[str, str] = {
 
 
 def advice_on_name(name: str) -> list[str]:
-    """What to write instead of a name that other languages have."""
+    """Return help for a value or function name from another language, if it is recognized."""
     advice = _NAMES.get(name)
     return [advice] if advice else []
 
 
 def advice_on_type(name: str) -> list[str]:
-    """What a type of other languages is called."""
+    """Return help for a type name from another language, if it is recognized."""
     here = _TYPES.get(name)
     return [f"the type is called `{here}`"] if here else []
 
 
 def keyword_for(word: str) -> str | None:
-    """The keyword that a word of another language stands for."""
+    """Return the Mesh equivalent of a keyword from another language, or None."""
     return _KEYWORDS.get(word)
 
 
 @lru_cache(maxsize=4096)
 def misspelt_keyword(word: str, keywords: tuple[str, ...]) -> str | None:
-    """The one of `keywords` that `word` is a misspelling of. Short words must be nearer, for
-    many of them are names."""
+    """Return the keyword that `word` is probably a misspelling of, or None.
+
+    Short words must match more closely, because many of them are valid identifiers.
+    """
     return suggest(word, keywords, 1 if len(word) < 6 else 2)

@@ -1,4 +1,4 @@
-"""Suggestions for misspelt names."""
+""" "Did you mean" suggestions for misspelled names."""
 
 from __future__ import annotations
 
@@ -6,12 +6,11 @@ from collections.abc import Iterable
 
 
 def suggest(name: str, candidates: Iterable[str], limit: int = 2) -> str | None:
-    """The candidate that looks most like `name`.
+    """Return the candidate that is most similar to `name`, or None if no candidate is close.
 
-    One that differs in upper and lower case and underscores alone comes first, then the one
-    with the fewest edits, then one with the same letters in another order, then the one
-    that comes first. None when the best needs more than `limit` edits, or more than one for
-    three letters: `name` is no misspelt `case`.
+    A candidate that differs only in case and underscores wins. Otherwise the smallest edit distance
+    wins, with ties broken in favor of anagrams and then of earlier candidates. The distance must
+    not exceed `limit`, or about one edit per three letters, so `case` is not suggested for `name`.
     """
     best: str | None = None
     furthest = min(limit, (len(name) + 1) // 3)
@@ -34,39 +33,45 @@ def suggest(name: str, candidates: Iterable[str], limit: int = 2) -> str | None:
 
 
 class Replacement(str):
-    """Advice that a tool can follow: the text at the place of the diagnostic becomes `template`, in
-    which `{}` stands for what is there."""
+    """A help line with an edit that tools can apply.
+
+    The edit replaces the diagnostic's primary span with `template`, in which `{}` represents the
+    original text.
+    """
 
     template: str
 
 
 def change(advice: str, template: str) -> str:
-    """A line of advice, and what it makes of the text that it is about."""
+    """Return the help line `advice` with the replacement `template` attached."""
     made = Replacement(advice)
     made.template = template
     return made
 
 
 def suggestion_for(near: str) -> str:
-    """The advice to write another name."""
+    """Return a "did you mean" help line that replaces the primary span with `near`."""
     return change(f"did you mean `{near}`?", near)
 
 
 def did_you_mean(name: str, candidates: Iterable[str]) -> list[str]:
-    """The line of advice with the candidate that looks like `name`, if one does."""
+    """Return a list with a help line for the closest candidate, or an empty list."""
     near = suggest(name, candidates)
     return [suggestion_for(near)] if near is not None else []
 
 
 def normalized(name: str) -> str:
-    """The name without what `camelCase` and `snake_case` differ in."""
+    """Remove case and underscores, so that `camelCase` and `snake_case` names compare equal."""
     return name.replace("_", "").lower()
 
 
 def edit_distance(a: str, b: str) -> int:
-    """How many insertions, deletions, substitutions and swaps of neighbours lead from `a` to
-    `b`, no part of the text being edited twice (optimal string alignment; after F. Damerau,
-    A technique for computer detection and correction of spelling errors, 1964)."""
+    """Return the optimal string alignment distance between `a` and `b`.
+
+    This is the number of insertions, deletions, substitutions and adjacent transpositions, with no
+    substring edited twice. See F. Damerau, "A technique for computer detection and correction of
+    spelling errors", 1964.
+    """
     before: list[int] = []
     row = list(range(len(b) + 1))
     for i, x in enumerate(a, 1):

@@ -1,12 +1,10 @@
-"""Diagnostics for people: a headline and a box with the source lines.
+"""Text renderer for diagnostics: a headline and an annotated source excerpt.
 
-The layout follows the boxes of the ariadne library, which the language specification
-prescribes. A report is made of rows; a row is a list of pieces (style, text), so that one
-piece becomes one run of colour. Within a row, *cells* are the columns behind the gutter.
+The layout follows the ariadne library. A report is a list of rows. A row is a list of (style, text)
+segments, each drawn in one colour. A *cell* is a terminal column to the right of the gutter.
 
-Columns in the heading count characters. Under the source text they count cells: tabs are
-expanded to multiples of four, wide East Asian characters take two cells, combining
-characters none.
+Column numbers in the header count characters. Underlines are measured in cells: tabs expand to
+multiples of four, wide East Asian characters take two cells, and combining characters take none.
 """
 
 from __future__ import annotations
@@ -20,7 +18,7 @@ from meshc.source import Source, Span
 from meshrt.system.terminal import escape_controls, hide_passwords, is_control, styled
 
 _TAB = 4
-_BAR_WIDTH = 4  # of the column in which labels over several lines are drawn
+_BAR_WIDTH = 4  # Width of the column for multi-line labels.
 
 _RED, _YELLOW, _BLUE = "31", "33", "34"
 _MARGIN, _GUTTER, _SOURCE, _HELP = "38;5;246", "38;5;240", "38;5;249", "38;5;115"
@@ -31,7 +29,7 @@ _Row = list[tuple[str, str]]
 
 @dataclass(slots=True)
 class _Label:
-    """A label placed in its file: 1-based lines, cells from 0, `end` exclusive."""
+    """A label with its display position. Lines are 1-based, cells 0-based, `end` exclusive."""
 
     first: int
     start: int
@@ -51,9 +49,9 @@ class _Label:
 
 
 def clamp(span: Span, text: str) -> Span:
-    """A span inside the text, of at least one character if the text has any.
+    """Clamp `span` to `text`, and widen it to one character if it is empty.
 
-    An empty span becomes the character it stands before, at the end the last character.
+    An empty span covers the next character, or the last character at the end of the text.
     """
     size = len(text)
     start = min(max(span.start, 0), size)
@@ -105,7 +103,7 @@ def _expand(line: str) -> tuple[str, list[int]]:
 
 
 class _Report:
-    """Draws one diagnostic."""
+    """Renderer for one diagnostic."""
 
     def __init__(self, diagnostic: Diagnostic) -> None:
         self.diagnostic = diagnostic
@@ -120,7 +118,7 @@ class _Report:
     # ------------------------------------------------------------ labels
 
     def grouped_labels(self) -> list[tuple[Source, list[_Label]]]:
-        """The labels of every file, the diagnostic's own first, each by position."""
+        """Return the labels grouped by file and sorted by position, primary file first."""
         d = self.diagnostic
         parse_error = d.code.startswith("P")
         own = _PLAIN if parse_error else self.colour
@@ -130,7 +128,7 @@ class _Report:
             groups.append((d.source, [_place(d.source, d.span, d.label, own)]))
             styles = [other] * len(d.labels)
         else:
-            # The labels speak for the whole construct; the first one counts as primary.
+            # The primary span has no text, so the first secondary label takes its style.
             styles = [own] + [other] * (len(d.labels) - 1)
         for label, style in zip(d.labels, styles, strict=True):
             source = label.source or d.source
@@ -179,14 +177,14 @@ class _Report:
         return d.source.position(clamp(d.span, d.source.text).start)
 
     def row(self, *pieces: tuple[str, str], bar: str = "│") -> None:
-        """A row without a line number."""
+        """Append a row without a line number."""
         self.rows.append([(_GUTTER, " " * (self.width + 2) + f"{bar} "), *pieces])
 
     def gutter(self) -> None:
         self.row((_PLAIN, " " * _BAR_WIDTH)) if self.bar_column else self.row()
 
     def draw_lines(self, source: Source, labels: list[_Label]) -> None:
-        """The lines that carry labels, with their labels."""
+        """Draw the source lines that have labels, together with those labels."""
         lines = sorted({label.first for label in labels} | {label.last for label in labels})
         previous = None
         for line in lines:
@@ -231,20 +229,20 @@ class _Report:
             self.row((ending.style, arrow), (_PLAIN, f" {ending.text}" if ending.text else ""))
 
     def draw_labels(self, labels: list[_Label], bar: _Row) -> None:
-        """The underlines and arrows of the labels on one line, ordered by anchor."""
+        """Draw the underlines and arrows for one line. `labels` must be sorted by anchor."""
         length = max(label.end for label in labels) + 2
         underline = [(_PLAIN, " ")] * length
         for label in labels:
             for cell in range(label.start, label.end):
                 underline[cell] = (label.style, "─")
-        speaking = [label for label in labels if label.text]
-        for label in speaking:
+        with_text = [label for label in labels if label.text]
+        for label in with_text:
             underline[label.anchor] = (label.style, "┬")
         self.row(*bar, *underline)
-        for index, label in enumerate(speaking):
+        for index, label in enumerate(with_text):
             if index:
                 waiting = [(_PLAIN, " ")] * length
-                for later in speaking[index:]:
+                for later in with_text[index:]:
                     waiting[later.anchor] = (later.style, "│")
                 self.row(*bar, *waiting)
             arrow = "╰" + "─" * (length - label.anchor - 1)
@@ -271,7 +269,7 @@ def _place(source: Source, span: Span, text: str, style: str) -> _Label:
     first, column = source.position(start)
     last, end_column = source.position(end)
     if end_column == 1 and last > first:
-        # The span includes a line end: it ends behind the text of the line before.
+        # The span ends with a newline, so end the label on the previous line.
         last -= 1
         end_column = len(source.line_text(last)) + 1
     start_cell = _cell(source, first, column - 1)
@@ -287,8 +285,10 @@ def _cell(source: Source, line: int, column: int) -> int:
 
 
 def _separate(labels: list[_Label]) -> None:
-    """Labels over several lines share one column, so those that overlap an earlier one
-    mark their first line only."""
+    """Shrink each multi-line label that overlaps an earlier one to its first line.
+
+    Multi-line labels share a single column, so they cannot overlap.
+    """
     busy_until = 0
     for label in labels:
         if not label.several_lines:
@@ -302,7 +302,7 @@ def _separate(labels: list[_Label]) -> None:
 def _coloured(
     text: str, single: list[_Label], starting: _Label | None, ending: _Label | None
 ) -> _Row:
-    """The source text in runs of one colour."""
+    """Split a source line into segments of one colour each."""
     row: _Row = []
     at = 0
     for char in text:
@@ -336,10 +336,10 @@ def _written(row: _Row, color: bool) -> str:
 
 
 def render(diagnostic: Diagnostic, color: bool = False) -> str:
-    """The report of one diagnostic, of several lines, without a final newline.
+    """Render a diagnostic as multi-line text, without a trailing newline.
 
-    The primary span is marked, unless it has no label text and there are other labels: then
-    these mark its parts, and the primary span gives the position in the heading only.
-    `color` adds SGR escape sequences; without it the text contains none.
+    The primary span is underlined, unless it has no label text and there are secondary labels. In
+    that case it only determines the position in the header. The output contains SGR escape
+    sequences only if `color` is true.
     """
     return "\n".join(_written(row, color) for row in _Report(diagnostic).draw())

@@ -1,11 +1,12 @@
-"""What was inferred of a module before it changed.
+"""Incremental type inference: a cache of the results from a module's previous check.
 
-A group of declarations that are inferred together (`declarations.call_graph`) is taken over from
-the last time when its trees are the same objects, what it mentions prints the same types, and
-nothing else that it could meet is different: the declared types that it touches, all interfaces and
-impls, and what imports bring. A group about which anything is to be reported is inferred anew, and
-so is one whose types later uses decide, or that has something to ask of its callers. Reports are
-then the same as of a module that is seen for the first time.
+The unit of caching is the binding group (`declarations.call_graph`). A group is reused if its AST
+nodes are the same objects, the types of its dependencies print the same, and its environment is
+unchanged. The environment consists of the declared types that the group uses, all interfaces and
+impls, and the imported names.
+
+A group is always inferred again if it has diagnostics, if later uses determine its types, or if its
+types have bounds. The diagnostics are therefore identical to those of an uncached check.
 """
 
 from __future__ import annotations
@@ -43,16 +44,15 @@ _SETS = ("open_sends", "time_limits", "bodies")
 _GROUPED = (tree.FunctionDef, tree.ActorDef, tree.ServiceDef, tree.Let)
 
 Subject = Overload | ActorInfo | ServiceInfo
-"""What can be taken over."""
+"""A declaration whose inference results can be cached."""
 
 _Place = tuple[int, int, int]
-"""A span in one of the definitions of a group: its number, and offsets from its start."""
+"""A span relative to a definition in a group: (definition index, start offset, end offset)."""
 
 
 @dataclass(slots=True, eq=False)
 class _Known:
-    """The types of one declaration, as they were when its group was done, and the places that
-    decided them."""
+    """The inferred types of one declaration, and the spans that determined them."""
 
     types: list[Scheme | Type]
     dictionaries: list[Dictionary]
@@ -71,8 +71,11 @@ class _Group:
     names: set[str] | None = None
 
     def touches(self, changed: set[str], text: str) -> bool:
-        """Whether a group can tell that declarations with these names are not as they were: it
-        writes one of them, or has a value of such a type. `text` is that of the module."""
+        """Return whether the group depends on a declaration in `changed`.
+
+        It does if its source contains the name, or if it has a value of that type. `text` is the
+        module's source.
+        """
         if self.names is None:
             self.names = type_names(self.tables["types"].values())
             for root in self.roots:
@@ -81,8 +84,10 @@ class _Group:
 
 
 class InferenceCache:
-    """The groups of one module. `environment` and the `imported` names are all that they could meet
-    of other modules; whoever checks the module says what that is."""
+    """The cached binding groups of one module.
+
+    The caller sets `environment` and `imported` to describe all dependencies on other modules.
+    """
 
     def __init__(self) -> None:
         self.environment: object = None
@@ -97,7 +102,9 @@ class InferenceCache:
         self.taken = 0
 
     def begin(self, cx: Context) -> None:
-        """A module is checked, whose declarations are known."""
+        """Start a check, and drop invalidated groups. The declarations must already be
+        collected.
+        """
         text, items = cx.source.text, cx.scope.tree.items
         types, others = declared_types(
             (item for item in items if not isinstance(item, _GROUPED)), text
@@ -121,7 +128,7 @@ class InferenceCache:
         self._earlier = bodies
 
     def mentioned(self, roots: Sequence[tree.Node]) -> set[Mention]:
-        """What the code of a declaration mentions."""
+        """Return the free names in a declaration, cached per AST node."""
         found: set[Mention] = set()
         for root in roots:
             known = self._earlier.get(root)
@@ -131,7 +138,7 @@ class InferenceCache:
             found |= known
         return found
 
-    # ------------------------------------------------------------ one group after the other
+    # ------------------------------------------------------------ per-group caching
 
     def infer(
         self,
@@ -141,8 +148,11 @@ class InferenceCache:
         outer: Iterable[int],
         infer: Callable[[], None],
     ) -> None:
-        """Take a group over, or let `infer` do it. `numbers` are those of its members in the graph,
-        `outer` those of what it depends on."""
+        """Restore a group from the cache, or call `infer` on a cache miss.
+
+        `numbers` are the members' indexes in the dependency graph, and `outer` are their
+        dependencies.
+        """
         subjects = [member for member in members if isinstance(member, Subject)]
         if len(subjects) < len(members):
             infer()
@@ -155,11 +165,11 @@ class InferenceCache:
         )
         group = self._groups.get(roots[0]) if roots else None
         if group is not None and group.roots == roots and group.needs == needs:
-            self._take_over(cx, group, subjects)
+            self._restore(cx, group, subjects)
         else:
             errors = cx.errors + len(cx.diagnostics)
             infer()
-            group = _noted(roots, needs, subjects)
+            group = _cache_entry(roots, needs, subjects)
             if group is not None and cx.errors + len(cx.diagnostics) == errors:
                 self._pending.append(group)
         if group is None:
@@ -168,12 +178,12 @@ class InferenceCache:
             shown = [*group.shown]
         self._shown.update(zip(numbers, shown, strict=True))
 
-    def _take_over(self, cx: Context, group: _Group, subjects: Sequence[Subject]) -> None:
+    def _restore(self, cx: Context, group: _Group, subjects: Sequence[Subject]) -> None:
         self.taken += 1
         typed = cx.typed
         for name, table in group.tables.items():
             if name == "types":
-                # They are resolved: `end` adds them to the others.
+                # These types are already resolved, so `end` merges them in after resolution.
                 self._types.append(table)
             else:
                 getattr(typed, name).update(table)
@@ -200,7 +210,7 @@ class InferenceCache:
                 )
 
     def end(self, cx: Context) -> None:
-        """The module is done, and all its types are resolved."""
+        """Finish a check and update the cache. All types in the module must be resolved."""
         wrong = [found.span.start for found in cx.diagnostics if found.source is cx.source]
         typed = cx.typed
         kept = {group.roots[0]: group for group in self._groups.values()}
@@ -244,8 +254,10 @@ def _below(roots: Iterable[tree.Node]) -> list[tree.Node]:
 
 
 def _shown(subject: Subject) -> object:
-    """All that the users of a declaration can tell of its type, as text; something that is like
-    nothing else if they may decide the type."""
+    """Return a fingerprint of a declaration's type as its users see it.
+
+    If later uses can refine the type, return a unique object, which never compares equal.
+    """
     texts = []
     for type_ in _types(subject):
         known = set(type_.variables) if isinstance(type_, Scheme) else set()
@@ -255,15 +267,15 @@ def _shown(subject: Subject) -> object:
         bounds = type_.bounds if isinstance(type_, Scheme) else ()
         kinds = [type(bound).__name__ for _, bound in bounds]
         texts.append(f"{show_signature(type_)}{show_result(type_)}{show_scheme(type_)}{kinds}")
-    told = len(subject.dictionaries) if isinstance(subject, Overload) else 0
+    dictionaries = len(subject.dictionaries) if isinstance(subject, Overload) else 0
     names = list(subject.clients) if isinstance(subject, ServiceInfo) else _roots(subject)[0].name  # type: ignore[attr-defined]
-    return f"{names}{texts}{told}"
+    return f"{names}{texts}{dictionaries}"
 
 
-def _noted(
+def _cache_entry(
     roots: tuple[tree.Node, ...], needs: tuple[object, ...], subjects: Sequence[Subject]
 ) -> _Group | None:
-    """A group that has just been inferred; None if it cannot be taken over."""
+    """Return the cache entry for a newly inferred group, or None if it is not cacheable."""
     shown = [_shown(subject) for subject in subjects]
     texts = [text for text in shown if isinstance(text, str)]
     if len(texts) < len(shown):
@@ -294,13 +306,13 @@ def _noted(
             if where is None and span is not None:
                 return None
             because.append(where)
-        told = subject.dictionaries if isinstance(subject, Overload) else []
-        known.append(_Known(types, told, because, reasons))
+        dictionaries = subject.dictionaries if isinstance(subject, Overload) else []
+        known.append(_Known(types, dictionaries, because, reasons))
     return _Group(roots, needs, texts, known)
 
 
 def _decided(types: Sequence[Scheme | Type]) -> list[TVar]:
-    """The variables in types that know what decided them."""
+    """Return the variables in `types` that record the span that bound them."""
     found: dict[TVar, None] = {}
     seen: set[int] = set()
     stack: list[Type] = [type_.type if isinstance(type_, Scheme) else type_ for type_ in types]

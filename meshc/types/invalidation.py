@@ -1,7 +1,8 @@
-"""Which declarations are others than before, told by their names, and who can tell.
+"""Name-based cache invalidation for incremental type inference.
 
-Code meets a declaration in two ways: it writes its name, or that of a field or variant, or it has a
-value of a type. Both are seen without looking at what the code means.
+Code depends on a type declaration in two ways: it mentions the name of the type or one of its
+fields or variants, or it has a value of that type. Both can be detected without further semantic
+analysis.
 """
 
 from __future__ import annotations
@@ -13,8 +14,7 @@ from meshc.syntax import tree
 from meshc.types.terms.term import TCon, Type, children, prune
 
 Declared = Mapping[str, str]
-"""What some names mean, as text: when that is the same, so is all that code can tell of it. Those
-of fields and variants begin with a dot."""
+"""Map from a name to a fingerprint of its definition. Field and variant names start with a dot."""
 
 _WORD = re.compile(r"\w+")
 
@@ -22,8 +22,10 @@ _WORD = re.compile(r"\w+")
 def declared_types(
     items: Iterable[tree.Statement], text: str
 ) -> tuple[dict[str, str], list[tree.Statement]]:
-    """What the types among some items bring, and the items that are none, or bring more than names
-    tell."""
+    """Return the fingerprints of the type declarations in `items`, and the remaining items.
+
+    The remaining items include types whose dependents cannot be detected by name.
+    """
     names: dict[str, str] = {}
     others: list[tree.Statement] = []
     for item in items:
@@ -48,8 +50,10 @@ def declared_types(
 
 
 def changed_names(before: Declared, now: Declared) -> set[str]:
-    """The names that mean something else, and those of declarations that mention one of them.
-    Whoever has to do with a field or variant can tell by its type what that mentions."""
+    """Return the names whose definitions changed, and the declarations that depend on them.
+
+    Fields and variants are not propagated, because their users see the dependency in their types.
+    """
     if before == now:
         return set()
     names = {name for name in {**before, **now} if before.get(name) != now.get(name)}
@@ -58,17 +62,17 @@ def changed_names(before: Declared, now: Declared) -> set[str]:
     while size < len(names):
         size = len(names)
         names |= {name for name, written in mentioned if not written.isdisjoint(names)}
-    # A type inside a function has the name of that before its own.
+    # A local type is prefixed with its function's name, so add the unqualified name too.
     return names | {name.rpartition(".")[2] for name in names}
 
 
 def words(text: str) -> set[str]:
-    """All names, and other words, in a text."""
+    """Return the set of words in `text`, which includes all identifiers."""
     return set(_WORD.findall(text))
 
 
 def type_names(types: Iterable[Type]) -> set[str]:
-    """The names of all types in some types."""
+    """Return the names of all type constructors in `types`."""
     found: set[str] = set()
     seen: set[int] = set()
     stack = list(types)

@@ -1,4 +1,4 @@
-"""Where a program begins."""
+"""Check that the entry module has a valid `main` function."""
 
 from __future__ import annotations
 
@@ -16,5 +16,5 @@ def missing_main(entry: TypedModule) -> str | None:
         line, column = entry.source.position(mains[0].clauses[0].name_span.start)
         return f"{shown}:{line}:{column}: `main` must not take parameters"
     if is_test_file(shown):
-        return f"'{shown}' has no tests; one begins with `test(\"what it shows\") do`"
+        return f"'{shown}' has no tests; define one with `test(\"description\") do … end`"
     return f"Entry file '{shown}' does not define a function `main`"

@@ -1,9 +1,9 @@
-"""Private functions that are used at one type only are of that type for those who emit code.
+"""Specialization of private generic functions that are used at only one type.
 
     fn dot(xs, ys) = xs.zip(ys).map(fn ((x, y)) -> x * y end).sum()
 
-could be called with Ints or with Floats. In a module that calls it with Ints alone, `x * y` need
-not look at `x` first.
+This function accepts Ints or Floats. If its module calls it only with Ints, the code generator can
+emit `x * y` without a run-time type test.
 """
 
 from __future__ import annotations
@@ -23,8 +23,7 @@ _BUILT_IN = frozenset(
 
 
 def specialised(typed: TypedModule) -> TypedModule:
-    """The module with the types that its private functions are used at. It is equal in all else,
-    and shares that."""
+    """Return a shallow copy of the module with its private functions' types specialized."""
     known = _known(typed, _candidates(typed))
     types = typed.types
     if known:
@@ -35,7 +34,7 @@ def specialised(typed: TypedModule) -> TypedModule:
 def _decided(
     refs: Mapping[tree.Node, Ref], types: Mapping[tree.Node, Type]
 ) -> Iterator[tuple[tree.Node, Ref]]:
-    """The methods that were left to the class of a value whose type has become known."""
+    """Yield static targets for dynamically dispatched methods whose receiver type is now known."""
     for node, ref in refs.items():
         match node, ref:
             case tree.Field(object=receiver), MethodRef(
@@ -48,7 +47,7 @@ def _decided(
 
 
 def _candidates(typed: TypedModule) -> set[TVar]:
-    """The type variables of functions all of whose uses are in the module."""
+    """Return the type variables of functions that are used only within this module."""
     started = {remote.target for remote in typed.remote_starts.values()}
     private: set[TVar] = set()
     others: set[TVar] = set()
@@ -71,10 +70,10 @@ def _is_built_in(type_: Type | None) -> TypeGuard[Type]:
 
 
 def _known(typed: TypedModule, candidates: set[TVar]) -> dict[TVar, Type]:
-    """What the variables are, if they are the same in all uses."""
+    """Return a substitution for the `candidates` that have the same built-in type in every use."""
     known: dict[TVar, Type] = {}
     while candidates:
-        # Functions that others use have to be known before those that they use.
+        # Iterate to a fixed point, because a callee's types depend on those of its callers.
         given: dict[TVar, Type | None] = {}
         for mapping in typed.instances.values():
             for variable in candidates & mapping.keys():

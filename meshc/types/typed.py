@@ -1,8 +1,8 @@
-"""What type inference hands to effect analysis and lowering.
+"""The typed module: the output of type inference, used by effect analysis and lowering.
 
-The tree itself is unchanged; facts hang on its nodes in side tables keyed by node
-identity. Types are fully resolved (`meshc.types.terms.term`): no unification variable that was
-bound remains; one that stayed free means "any type".
+The AST is unchanged. Results are stored in side tables keyed by node identity. Types are fully
+resolved (`meshc.types.terms.term`), so they contain no bound unification variables. A free variable
+means "any type".
 """
 
 from __future__ import annotations
@@ -30,8 +30,10 @@ from meshc.types.terms.term import Scheme, TCon, TFun, TVar, Type
 
 @dataclass(slots=True, eq=False)
 class Function:
-    """All clauses of one top-level or nested function, in order. `dictionaries` are the parameters
-    that it has behind those that the program writes."""
+    """A top-level or local function, with its clauses in order.
+
+    `dictionaries` are its hidden parameters, which follow the declared ones.
+    """
 
     name: str
     arity: int
@@ -42,13 +44,13 @@ class Function:
 
     @property
     def is_private(self) -> bool:
-        """Whether nothing calls it that its module does not hand it to."""
+        """Whether the function is reachable only through its own module."""
         return not (self.public or self.clauses[0].cluster is not None or self.name == "main")
 
 
 @dataclass(slots=True, eq=False)
 class GenericLet:
-    """A name that a `let` binds to a function, as `Function`."""
+    """A `let` binding of a generic function, with the same attributes as in `Function`."""
 
     scheme: Scheme
     dictionaries: tuple[Dictionary, ...] = ()
@@ -56,9 +58,13 @@ class GenericLet:
 
 @dataclass(slots=True, eq=False)
 class Impl:
-    """An impl as later passes see it: `target` is the type that it is for, `methods` the function
-    that answers to each method of the trait, inherited defaults included. `passed` is what the
-    functions that have dictionary parameters get for them when they are looked up by class."""
+    """A checked impl.
+
+    Attributes:
+        target: The implementing type.
+        methods: The function for each trait method, including inherited defaults.
+        passed: The dictionary arguments for each method when it is dispatched dynamically.
+    """
 
     trait: str
     target: TCon
@@ -76,7 +82,7 @@ class Actor:
 
 @dataclass(slots=True, eq=False)
 class Handler:
-    """A `call` or `cast` handler, and the client function made for it."""
+    """A `call` or `cast` handler, and its generated client function."""
 
     definition: syntax.Handler
     client: ClientRef
@@ -84,10 +90,15 @@ class Handler:
 
 @dataclass(slots=True, eq=False)
 class Service:
-    """`init` are the clauses of the initialiser, none if there is none; `start` is the
-    client function that runs it and starts the service. `begins_apart`: `init` runs in the new
-    process, because that takes messages, or because objects of Python's belong to the process that
-    made them."""
+    """A checked service.
+
+    Attributes:
+        init: The clauses of `init`, or an empty tuple.
+        start: The client function that runs `init` and starts the service.
+        begins_apart: Whether `init` runs in the new process. It does if the service receives
+            messages, or if its state contains Python objects, which belong to the process that
+            creates them.
+    """
 
     definition: syntax.ServiceDef
     init: tuple[syntax.FunctionDef, ...]
@@ -112,27 +123,35 @@ class Sum:
 
 @dataclass(slots=True, eq=False)
 class TypedModule:
-    """`types`: the type of every expression and pattern node. `refs`: what every Name, Field
-    callee/value, PName, PConstructor, PStruct and StructLiteral node means (a PName without an
-    entry is a binding; a Field without an entry is a struct field access). `nested`: the clause
-    groups of functions defined inside blocks, keyed by the first FunctionDef of the group.
-    `generic_lets`: the names that a `let` binds to functions that have dictionary parameters.
-    `dictionaries`: what each use of a function with such parameters passes for them; the use is a
-    name, or what calls the function without naming it. `interpolated`: for each interpolated
-    expression whose text form a function of the program gives, that function. `conversions`: for
-    each `?` that converts its error, the function that does. `endings`: for each end of a function
-    whose `()` counts as the success that a `?` makes the function give, the variant (`Ok` or
-    `Some`). `remote_starts`: for each call of Node.spawn, Node.spawn_link, Node.call or
-    Node.call_within, what is started; `clustered_routes`: for each call of HTTP.clustered, what it
-    wraps; `linked_spawns`: for each call of `spawn_link`, the `spawn`
-    that it is but for the link. `open_sends` are those whose message has a type that only the
-    running program knows; `near_sends` those with an object of Python's in the message, each with
-    the name of its class: no other node can get it. `time_limits`: the client functions in calls
-    that have a time limit. `bodies`: expressions that are an HttpResponse and stand for its body.
-    `instances`: what the type variables of a function of the module are in each use of it.
-    `foreign`: the declared type of each function that is Python code.
-    `globals` are top-level lets in order. `errors` counts what is wrong, also what is not reported
-    because something else explains it. `interface` is what checking the importing modules needs."""
+    """A type-checked module.
+
+    Attributes:
+        interface: The declarations needed to check importing modules.
+        globals: The top-level `let` bindings, in order.
+        types: The type of every expression and pattern node.
+        refs: The target of every Name, Field, PName, PConstructor, PStruct and StructLiteral node.
+            A PName without an entry is a binding. A Field without an entry is a struct field
+            access.
+        nested: The local functions, keyed by their first clause.
+        generic_lets: The `let` bindings of functions that have dictionary parameters.
+        remote_starts: The target of each `Node.spawn`, `Node.spawn_link`, `Node.call` and
+            `Node.call_within` call.
+        clustered_routes: The handler of each `HTTP.clustered` call.
+        dictionaries: The dictionary arguments at each use of a function. The key is a name, or a
+            node that calls the function implicitly.
+        interpolated: The impl method that formats each interpolated expression, if it has one.
+        conversions: The conversion function for each `?` that converts its error.
+        endings: The variant (`Ok` or `Some`) for each exit point whose `()` is implicitly wrapped.
+        errors: The number of errors, including follow-on errors that were not reported.
+        linked_spawns: The equivalent `spawn` node for each `spawn_link` call.
+        open_sends: The sends whose message type is known only at run time.
+        near_sends: The sends whose message contains a Python object, with its class name. They
+            cannot go to another node.
+        time_limits: The callees of service calls that have a timeout.
+        bodies: The HttpResponse expressions that are coerced to their body.
+        instances: The type arguments at each use of a generic function.
+        foreign: The declared type of each `@python` function.
+    """
 
     name: str
     source: Source
@@ -168,14 +187,17 @@ class TypedModule:
 
 
 Manner = Literal["spawn", "spawn_link", "call", "call_within"]
-"""The functions of `Node` that start something on another node."""
+"""The names of the `Node` functions that run code on another node."""
 
 
 @dataclass(frozen=True, slots=True)
 class RemoteStart:
-    """`Node.spawn(node, target, args…)` and its like; `manner` is the name of the library
-    function. `signature` is the printed parameter list, e.g. `(String, Int)`, and for a call
-    `result` the printed result, that both nodes must agree on."""
+    """A remote spawn or call, such as `Node.spawn(node, target, args…)`.
+
+    `manner` is the name of the library function. `signature` is the printed parameter list, such as
+    `(String, Int)`, and `result` is the printed result type of a call. Both nodes must agree on
+    them.
+    """
 
     target: ActorRef | FunctionRef
     signature: str

@@ -10,7 +10,7 @@ from meshc.types.environment.refs import LibraryRef
 from meshc.types.terms.term import TCon, children, prune
 from meshc.types.typed import TypedModule
 
-# Without type arguments, these types say nothing about the values behind them.
+# Without type arguments, these types do not describe the values that they refer to.
 _UNTYPED = (TCon("Pid"), TCon("Ptr"), TCon("Any"))
 
 # Another node may run a different build, so its messages and arguments can have any type.

@@ -92,7 +92,7 @@ def test_panics(kinds: Any) -> None:
 
 def test_what_has_no_value_in_python_is_left_out(kinds: Any) -> None:
     assert not hasattr(kinds, "queue")
-    assert "queue: Queue<Int>: Python has nothing like it" in kinds.__doc__
+    assert "queue: Queue<Int>: this type has no Python equivalent" in kinds.__doc__
     assert importlib.import_module("kinds.aio").find is kinds.find
 
 

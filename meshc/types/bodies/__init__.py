@@ -1,1 +1,1 @@
-"""The bodies of impls, services and supervisors."""
+"""Type checking for the bodies of impls, services and supervisors."""

@@ -1,9 +1,8 @@
-"""The functions of impls, and the default methods of interfaces, as bodies to be checked.
+"""Signatures of impl methods and interface default methods, prepared for checking their bodies.
 
-An impl's method has the types that it writes down; where it writes none, those of the
-interface. A default method is a function for every type that has the trait: `self` is of a
-type that is unknown but for that, and calls of the trait's own methods on it are decided
-when the program runs.
+An impl method uses its own annotations, and falls back to the interface's types where it has none.
+A default method is generic over all types that implement the trait: `self` is a type variable with
+that trait bound, and calls to the trait's methods on it are dispatched at run time.
 """
 
 from __future__ import annotations
@@ -21,8 +20,13 @@ from meshc.types.terms.term import TFun, TVar, Type, free_variables, substitute
 
 
 class MethodChecking(FunctionState):
-    """A method: `name` is what calls mention, `settled` whether its type is known before
-    its body is looked at; `impl` is None for a default method."""
+    """Inference state of a method.
+
+    Attributes:
+        name: The name that calls use.
+        impl: The enclosing impl, or None for a default method.
+        settled: Whether the type is fully known before the body is checked.
+    """
 
     def __init__(
         self,
@@ -45,8 +49,7 @@ class MethodChecking(FunctionState):
 
 
 def method_bodies(cx: Context) -> list[MethodChecking]:
-    """Everything that the module's interfaces and impls define, with its type as far as it
-    is written down."""
+    """Return the module's default methods and impl methods, with their declared types."""
     cx.level = 1
     found: list[MethodChecking] = []
     for trait in cx.world.own.traits.values():
@@ -79,7 +82,7 @@ def _default(cx: Context, trait: TraitInfo, name: str) -> MethodChecking:
     signature = substitute(method.type, mapping)
     assert isinstance(signature, TFun)
     if method.has_self or own in free_variables([signature]):
-        bound.hang(cx, own, method.span)
+        bound.attach(cx, own, method.span)
     names = {key: substitute(type_, mapping) for key, type_ in trait_params(trait).items()}
     frame = Frame("function", signature.result, type_params=names, level=cx.level)
     frame.declared = overload.clauses[0].result
@@ -119,7 +122,7 @@ def _method(cx: Context, impl: ImplInfo, name: str, overload: Overload) -> Metho
 
 
 def _wanted(impl: ImplInfo, name: str) -> TFun | None:
-    """The type that the interface gives a method, for the type of the impl."""
+    """Return the interface's type for a method, instantiated for `impl`, or None if undeclared."""
     trait = impl.trait
     method = trait.methods.get(name)
     if method is None:

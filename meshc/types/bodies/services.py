@@ -1,10 +1,12 @@
-"""The bodies of services: `init` gives the state, handlers take it and give the next one.
+"""Type inference for services.
 
-The state has one type for the whole service. It does not occur in the types of the client
-functions, so it must not be generalised with them: what is unknown in it belongs to level 0.
+`init` returns the initial state, and each handler takes the state and returns the next one. The
+state has a single type for the whole service. It does not occur in the types of the client
+functions, so it must not be generalized with them, and its type variables are created at level 0.
 
-A service with a `receive` has a message type, found as that of an actor is; others take no
-messages but calls and casts, so their pids are `Pid<()>`, and in them `self()` is untyped.
+A service with a `receive` block has a message type, which is inferred as for an actor. Other
+services accept only calls and casts. Their pids have type `Pid<()>`, and `self()` is untyped inside
+them.
 """
 
 from __future__ import annotations
@@ -15,7 +17,7 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.errors import labelled
 from meshc.types.constraints.solver import Context
 from meshc.types.declarations.annotations import written_type
-from meshc.types.dictionaries.type_evidence import keep_for_all_uses
+from meshc.types.dictionaries.type_evidence import keep_monomorphic
 from meshc.types.environment.declarations import ClientInfo, ServiceInfo
 from meshc.types.environment.scopes import Env, Frame
 from meshc.types.expressions.blocks import infer_block, tail_span
@@ -28,7 +30,7 @@ from meshc.types.expressions.functions import (
     require_bounds,
 )
 from meshc.types.expressions.patterns import check_pattern
-from meshc.types.expressions.try_operator import settle_ends
+from meshc.types.expressions.try_operator import settle_exits
 from meshc.types.resolution.sendable import holds_python_objects
 from meshc.types.terms.term import (
     ERROR,
@@ -47,7 +49,7 @@ from meshc.types.typed import Handler, Service
 
 
 class ServiceChecking:
-    """One service of a group that is being inferred."""
+    """Inference state of one service in a binding group."""
 
     def __init__(self, cx: Context, service: ServiceInfo) -> None:
         self.service = service
@@ -77,7 +79,7 @@ class ServiceChecking:
             client.type = TFun((self._pid, *params), result)
 
     def _frame(self, cx: Context) -> Frame:
-        """The frame of a body that runs in the process of the service."""
+        """Create the frame for a body that runs in the service's process."""
         return Frame("handler", cx.fresh(), knows_self=True, message=self.message, level=cx.level)
 
     def _declare_start(self, cx: Context, client: ClientInfo) -> None:
@@ -85,7 +87,7 @@ class ServiceChecking:
         if self.service.init:
             frame = self._frames["start"] = function_frame(cx, self.service.init[0], None)
             frame.kind = "init"
-            # It runs in the process of the service only if that takes messages.
+            # `init` is certain to run in the service's process only if there is a `receive`.
             frame.knows_self, frame.message = self.message is not None, self.message
             signature = declare_signature(cx, frame, self.service.init)
             cx.unify(self.state, frame.result, self.service.init[0].name_span)
@@ -93,7 +95,7 @@ class ServiceChecking:
         client.type = TFun(params, self._pid)
 
     def infer_body(self, cx: Context) -> None:
-        """Check `init` first, since it says what the state is."""
+        """Check all bodies, starting with `init` because it determines the state type."""
         service = self.service
         cx.deferred.append(lambda: self._choose_process(cx))
         if service.init:
@@ -121,17 +123,17 @@ class ServiceChecking:
         failure = cx.unify(frame.result, found, handler.body.span)
         if failure is None:
             frame.returned = span
-        settle_ends(cx, frame)
+        settle_exits(cx, frame)
         if failure is None:
             return
         labels = self._state_label()
         if handler.result is not None:
             labels.append(labelled(handler.result.span, "the reply is declared as {}", reply))
-        helps = ["a `cast` handler gives the new state"]
+        helps = ["a `cast` handler must return the new state"]
         if handler.kind == "call":
-            helps = ["a `call` handler gives the new state and the reply: `(state, reply)`"]
+            helps = ["a `call` handler must return the new state and the reply: `(state, reply)`"]
         if handler.state is None:
-            helps.append("the state has a name if that stands between bars: `do |state|`")
+            helps.append("to access the state, name it between bars: `do |state|`")
         cx.mismatch(failure, frame.result, found, span, "this has type {found}", labels, helps)
 
     def _messages(self, cx: Context, messages: tree.Messages) -> None:
@@ -148,10 +150,10 @@ class ServiceChecking:
             if failure is None:
                 frame.returned = span
                 continue
-            helps = ["each arm of a service's `receive` gives the new state"]
+            helps = ["each arm of a service's `receive` must return the new state"]
             label = "this has type {found}"
             cx.mismatch(failure, self.state, found, span, label, self._state_label(), helps)
-        settle_ends(cx, frame)
+        settle_exits(cx, frame)
 
     def _state_label(self) -> list[Label]:
         known = prune(self.state)
@@ -160,37 +162,40 @@ class ServiceChecking:
         span: Span = self.service.definition.name_span
         if self.service.init:
             span = self.service.init[0].name_span
-            return [labelled(span, "the state that this makes has type {}", known)]
+            return [labelled(span, "the initial state has type {}", known)]
         return [labelled(span, "without `init` the state has type {}", known)]
 
     def _choose_process(self, cx: Context) -> None:
-        """Say where `init` runs, when the type of the state is known."""
+        """Decide which process runs `init`. The state type must be known."""
         service = self.service
         service.begins_apart = bool(service.init) and (
             self.message is not None or holds_python_objects(cx.world, self.state)
         )
 
     def require_bounds(self, cx: Context) -> None:
-        """The `where` clause of `init`."""
+        """Apply the `where` clause of `init`."""
         if self.service.init:
             require_bounds(cx, self._frames["start"], self.service.init[0])
 
-    def keep_for_all_uses(self, cx: Context) -> None:
-        """A request carries values only, so a handler that has to know more of a type than their
-        classes tell serves one type: its uses decide. To be called before any function of the
-        group is generalised, because types may be shared."""
+    def keep_monomorphic(self, cx: Context) -> None:
+        """Prevent generalization of type variables that need type evidence.
+
+        A request carries only values, so a handler cannot receive evidence. Such a handler is
+        monomorphic, and its call sites determine its type. Call this before generalizing any
+        function in the group, because they may share type variables.
+        """
         for client in self.service.clients.values():
             assert not isinstance(client.type, Scheme)
-            keep_for_all_uses(client.type, cx.level)
+            keep_monomorphic(client.type, cx.level)
 
     def generalise(self, cx: Context) -> None:
-        """Make the client functions ready for use by others."""
+        """Generalize the types of the client functions."""
         for client in self.service.clients.values():
             client.type = cx.generalise(client.type)  # type: ignore[arg-type]
 
 
 def typed_service(service: ServiceInfo) -> Service:
-    """What later passes get of a checked service."""
+    """Return the representation of a checked service that later passes use."""
     handlers = tuple(
         Handler(client.handler, client.ref)
         for client in service.clients.values()

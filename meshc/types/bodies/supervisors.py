@@ -1,7 +1,7 @@
-"""Supervisor definitions: what their settings may be, and what starts a child.
+"""Validation of supervisor definitions and their child specifications.
 
-E0018 a start function that gives no pid; E0019 an unknown strategy, or a child's name used
-twice; E0020 an unknown kind of restart; E0021 a time for shutting down that is none.
+Reports E0018 (start function does not return a pid), E0019 (unknown strategy or duplicate child
+name), E0020 (invalid restart type) and E0021 (invalid shutdown value).
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ def check_supervisor(cx: Context, definition: tree.SupervisorDef) -> None:
             label="not a strategy",
             helps=[
                 *([f"did you mean `{near}`?"] if near else []),
-                f"the strategies are {', '.join(STRATEGIES)}",
+                f"valid strategies are {', '.join(STRATEGIES)}",
             ],
         )
     names: dict[str, Span] = {}
@@ -45,7 +45,7 @@ def check_supervisor(cx: Context, definition: tree.SupervisorDef) -> None:
                 child.name_span,
                 label="defined again here",
                 labels=[Label(first, "first definition")],
-                helps=["give each child a name of its own"],
+                helps=["use a unique name for each child"],
             )
         _check_child(cx, child)
 
@@ -58,10 +58,10 @@ def _check_child(cx: Context, child: tree.ChildSpec) -> None:
             "E0020",
             f"invalid restart type `{restart.name}`",
             restart.span,
-            label="not a kind of restart",
+            label="not a restart type",
             helps=[
                 *([f"did you mean `{near}`?"] if near else []),
-                f"the kinds are {', '.join(RESTARTS)}",
+                f"valid restart types are {', '.join(RESTARTS)}",
             ],
         )
     if shutdown is not None and not (
@@ -72,13 +72,13 @@ def _check_child(cx: Context, child: tree.ChildSpec) -> None:
             "E0021",
             f"invalid shutdown value `{value}`",
             shutdown.span,
-            label="not a time to wait",
+            label="not a valid timeout",
             helps=["write a positive number of milliseconds, or `brutal_kill`"],
         )
     if child.start is None:
         cx.error(
             "E0018",
-            f"start function of child `{child.name}` must return Pid: there is none",
+            f"start function of child `{child.name}` must return Pid, but `start` is missing",
             child.name_span,
             label="this child has no `start`",
             helps=["add `start: fn -> spawn(actor, arguments…) end`"],
@@ -105,8 +105,13 @@ def _check_start(cx: Context, name: str, start: tree.Expr) -> None:
             "E0018",
             f"start function of child `{name}` must return Pid, found {shown}",
             start.span,
-            label=f"this {'is' if failure is not None else 'gives'} {shown}",
-            helps=["start the child in it: `start: fn -> spawn(actor, arguments…) end`"],
+            label=f"this {'has type' if failure is not None else 'returns'} {shown}",
+            helps=[
+                (
+                    "spawn the child in the start function: `start: fn -> spawn(actor, arguments…) "
+                    "end`"
+                )
+            ],
         )
 
 

@@ -1,4 +1,7 @@
-"""What functions of the library take that work on bytes: a String stands for its UTF-8."""
+"""The "String or Bytes" constraint on standard library functions that operate on bytes.
+
+A String argument is treated as its UTF-8 encoding.
+"""
 
 from __future__ import annotations
 
@@ -13,12 +16,12 @@ _DATA = {name for name, type_ in LIBRARY_TYPES.items() if "Data" in type_.traits
 
 
 class DataBound(Obligation):
-    """The type must be String or Bytes."""
+    """Constraint that a type is String or Bytes."""
 
     __slots__ = ()
 
     def reason(self) -> str:
-        return "its bytes are needed here"
+        return "String or Bytes is required here"
 
     def replaced(self, change: Callable[[Type], Type]) -> DataBound:
         return DataBound(None)
@@ -38,11 +41,13 @@ class DataBound(Obligation):
             cx.mismatch(failure, STRING, type_, at)
 
 
-def take_text_unless_known(
+def default_to_string(
     cx: Context, function: Scheme, mapping: Mapping[TVar, Type], span: Span
 ) -> None:
-    """Where a function of the library takes either, and nothing tells which it is, it is a String.
-    `mapping` has the types of its parameters in this use."""
+    """Default each "String or Bytes" type parameter to String if inference leaves it unknown.
+
+    `mapping` is the instantiation of `function` at this use.
+    """
     for variable, bound in function.bounds:
         if isinstance(bound, DataBound):
             _prefer_text(cx, mapping[variable], span)

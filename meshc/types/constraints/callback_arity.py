@@ -1,4 +1,4 @@
-"""Functions that the library calls with more or fewer arguments, as the program likes."""
+"""Constraint for standard library callbacks that may have one of several arities."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from meshc.types.terms.term import ERROR, TCon, TFun, Type
 
 
 class CallbackBound(Obligation):
-    """The type must be one of these functions, which have different numbers of parameters."""
+    """Constraint that a type is one of the function types in `options`, which differ in arity."""
 
     __slots__ = ("options",)
 
@@ -47,5 +47,5 @@ class CallbackBound(Obligation):
             "E0001",
             f"expected {shown}, found {show(type_)}",
             at,
-            label="a function of another kind is needed here",
+            label="this is not one of the accepted function types",
         )

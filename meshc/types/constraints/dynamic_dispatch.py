@@ -1,8 +1,8 @@
-"""Methods of values whose type is a parameter, where several types have them.
+"""Dynamic dispatch for method calls on a receiver of generic type.
 
-In `fn size(x) = x.length()` nothing says whether `x` is a string or a list, or of a type with an
-impl that has a `length`. The function then works for every type with such a method: its parameter
-gets a bound, each call checks it, and the running program goes by the value's class
+In `fn size(x) = x.length()`, `x` could be a string, a list, or any type with an impl that defines
+`length`. The function is generic over all of them. Its parameter gets a `MethodBound`, which is
+checked at each call site, and the method is selected at run time by the receiver's class
 (`DynamicMethodRef`).
 """
 
@@ -18,7 +18,7 @@ from meshc.types.constraints.solver import Context, Obligation
 from meshc.types.constraints.stdlib_signatures import library_function, trait_method
 from meshc.types.constraints.traits import require
 from meshc.types.environment.declarations import LibraryInfo
-from meshc.types.environment.name_priority import comes_last
+from meshc.types.environment.name_priority import is_low_priority
 from meshc.types.environment.refs import DynamicMethodRef, TraitRef
 from meshc.types.environment.traits import TraitInfo
 from meshc.types.terms.print import show
@@ -26,22 +26,24 @@ from meshc.types.terms.term import ANYTHING, ERROR, Scheme, TCon, TFun, TTuple, 
 from meshrt.library_types import LIBRARY_TYPES
 
 RECEIVERS = tuple(name for name, type_ in LIBRARY_TYPES.items() if type_.is_receiver)
-"""The types of the library that a method may be of whose receiver is of a type that is a
-parameter."""
+"""The standard library types that can be the receiver of a dynamically dispatched method."""
 
 
 def open_method(
     cx: Context, name: str, arity: int, traits: Sequence[TraitInfo] = ()
 ) -> DynamicMethodRef | None:
-    """What has a method `name` that takes `arity` arguments, the receiver included: functions of
-    the library, and `traits`, which are the program's own. None unless there are several."""
+    """Return the dispatch candidates for a method, or None if there are fewer than two.
+
+    The candidates are standard library functions and methods of the user-defined `traits`. `arity`
+    includes the receiver.
+    """
     is_own = is_field(cx, name)
     found = [
         (owner, info.function)
         for owner in RECEIVERS
         if (info := _function(owner, name, arity)) is not None
         and not info.function.suspends
-        and not (is_own and comes_last(info.function.name))
+        and not (is_own and is_low_priority(info.function.name))
     ]
     refs = [
         TraitRef(trait.key, name, arity)
@@ -57,12 +59,15 @@ def open_method(
 
 
 def common_result(cx: Context, ref: DynamicMethodRef) -> list[Type]:
-    """The type that all functions of a method give, if they give one and the same. Where traits of
-    the program have the method, the library's later functions have no say."""
+    """Return the result type that all candidates share as a one-element list, or an empty list.
+
+    Low-priority library functions (`is_low_priority`) are ignored if a user-defined trait has the
+    method.
+    """
     functions = [
         _function(owner, ref.name, ref.arity)
         for owner, function in ref.functions
-        if not (ref.traits and comes_last(function.name))
+        if not (ref.traits and is_low_priority(function.name))
     ]
     if ref.otherwise is not None:
         functions.append(library_function(ref.otherwise.name))
@@ -76,7 +81,7 @@ def common_result(cx: Context, ref: DynamicMethodRef) -> list[Type]:
 
 
 def results_of_methods(cx: Context, name: str, arity: int) -> list[Type]:
-    """What the methods `name` of all types give, those of the library first."""
+    """Return the result types of all methods called `name`, standard library methods first."""
     functions = (_function(owner, name, arity) for owner in RECEIVERS)
     traits = cx.world.traits.by_method.get(name, ())
     return [
@@ -101,13 +106,13 @@ def _function(owner: str, name: str, arity: int) -> LibraryInfo | None:
     if info is None or arity == 0 or _arity(info) != arity:
         return None
     first = prune(_signature(info).params[0])
-    # The functions of Iter take whatever has items; as methods they are those of an iterator.
+    # `Iter` functions accept any iterable, but as methods they apply only to iterators.
     own = owner == "Iter" if isinstance(first, TVar) else getattr(first, "name", "") == owner
     return info if own else None
 
 
 class MethodBound(Obligation):
-    """The type must have the method `ref`, from `arguments` to `result`."""
+    """Constraint that a type has the method `ref`, with these `arguments` and this `result`."""
 
     __slots__ = ("arguments", "ref", "result")
 
@@ -150,8 +155,8 @@ class MethodBound(Obligation):
             ]
             message, label = f"no method `{name}` on type {show(type_)}", "no such method"
             if _function(head, name, self.ref.arity) is not None:
-                # Whose values are of the same class as those of another type.
-                message = f"`{name}` of {head} is found only where the receiver's type is known"
+                # The method exists, but this type shares its run-time class with another type.
+                message = f"method `{name}` of {head} requires the receiver's type to be known"
                 label = f"this is a {head}"
                 helps = [f"annotate the receiver where the method is called: `:: {head}`"]
             cx.error(
@@ -171,7 +176,7 @@ class MethodBound(Obligation):
             cx.mismatch(failure, found, wanted, at, label, self.labels(), [])
 
     def _method_of(self, cx: Context, type_: Type, at: Span) -> Type | None:
-        """The type of the method of a value of a known type, the receiver left out."""
+        """Return the type of the method on `type_` without its receiver parameter, or None."""
         name = self.ref.name
         field = field_type(cx, type_, name)
         if field is not None:
@@ -181,29 +186,38 @@ class MethodBound(Obligation):
             traits = " and ".join(sorted({trait_name(impl.trait.key) for impl in impls}))
             cx.error(
                 "E0027",
-                f"ambiguous method `{name}` for {show(type_)}: more than one impl has it",
+                f"ambiguous method `{name}` for {show(type_)}: more than one impl defines it",
                 at,
-                label=f"{traits} offer{'s' * (' and ' not in traits)} this method",
+                label=f"{traits} define{'s' * (' and ' not in traits)} this method",
                 labels=self.labels(),
-                helps=["annotate the receiver where the method is called, and say which one"],
+                helps=[
+                    (
+                        "annotate the receiver where the method is called, and qualify the call "
+                        "with the trait"
+                    )
+                ],
             )
             return ERROR
         if impls:
             overload = impls[0].method(name, self.ref.arity)
-            return self._serving(cx, overload.type, type_, at) if overload is not None else None
+            return (
+                self._without_receiver(cx, overload.type, type_, at)
+                if overload is not None
+                else None
+            )
         offered = trait_method(name) if self.ref.otherwise is not None else None
         if offered is not None:
             if not require(cx, type_, offered[0], at, self.origin):
                 return ERROR
-            return self._serving(cx, offered[1].type, type_, at)
+            return self._without_receiver(cx, offered[1].type, type_, at)
         owner = "Tuple" if isinstance(type_, TTuple) else ""
         if isinstance(type_, TCon) and type_.module is None:
             owner = type_.name
         info = _function(owner, name, self.ref.arity) if owner in RECEIVERS else None
-        return self._serving(cx, info.type, type_, at) if info is not None else None
+        return self._without_receiver(cx, info.type, type_, at) if info is not None else None
 
-    def _serving(self, cx: Context, method: Scheme | Type, type_: Type, at: Span) -> Type:
-        """The type of a method that serves `type_`, the receiver left out."""
+    def _without_receiver(self, cx: Context, method: Scheme | Type, type_: Type, at: Span) -> Type:
+        """Instantiate `method` for the receiver `type_`, and drop the receiver parameter."""
         known = prune(cx.instance(method))
         if not isinstance(known, TFun) or not known.params:
             return ERROR

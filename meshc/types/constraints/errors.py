@@ -15,8 +15,11 @@ from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, prune
 
 
 class Origin(NamedTuple):
-    """A place that a type came from, to be shown in case of a clash; `{}` in `text` stands
-    for the printed type. `advice` is what helps then, if it is anything special."""
+    """The source of an expected type, shown as a secondary label on a type mismatch.
+
+    `{}` in `text` is replaced by the printed type. `advice` holds help lines specific to this
+    origin.
+    """
 
     span: Span
     text: str
@@ -28,7 +31,7 @@ class Origin(NamedTuple):
 
 
 def labelled(span: Span, text: str, type_: Type) -> Label:
-    """A second label; `{}` in `text` stands for the printed type."""
+    """Create a secondary label, replacing `{}` in `text` with the printed type."""
     return Label(span, text.format(show(type_)))
 
 
@@ -37,24 +40,25 @@ def count(number: int, noun: str) -> str:
 
 
 def arity_advice(source: Source, expected: TFun, found: tree.Node | None) -> str | None:
-    """What helps when a function takes the parts of a tuple where it is given the tuple, or the
-    other way round."""
+    """Return help for a function that takes separate parameters instead of a tuple, or vice
+    versa.
+    """
     tuple_ = prune(expected.params[0]) if len(expected.params) == 1 else None
     parts = len(tuple_.items) if isinstance(tuple_, TTuple) else 0
     if isinstance(found, tree.Name) and parts:
         names = ", ".join("abcdefgh"[:parts])
-        return f"take the tuple apart: `fn (({names})) -> {found.name}({names}) end`"
+        return f"destructure the tuple: `fn (({names})) -> {found.name}({names}) end`"
     if not isinstance(found, tree.Closure):
         return None
     patterns: Sequence[tree.Node] = [param.pattern for param in found.clauses[0].params]
     if len(patterns) == parts:
         names = _listed(source, patterns)
-        return f"the argument is one tuple: write `fn (({names})) -> …`"
+        return f"the function receives a single tuple: write `fn (({names})) -> …`"
     if len(patterns) == 1 and isinstance(patterns[0], tree.PTuple):
         patterns = patterns[0].items
         if len(patterns) == len(expected.params):
             names = _listed(source, patterns)
-            return f"the arguments are no tuple: write `fn {names} -> …`"
+            return f"the function receives separate arguments: write `fn {names} -> …`"
     return None
 
 
@@ -63,7 +67,7 @@ def _listed(source: Source, nodes: Sequence[tree.Node]) -> str:
 
 
 def number_advice(expected: Type, text: str) -> list[str]:
-    """How a number that is written as `text` is written as one of the `expected` type."""
+    """Return help on rewriting the number literal `text` as a literal of the `expected` type."""
     whole, dot, fraction = text.removeprefix("-").replace("_", "").partition(".")
     type_ = prune(expected)
     if not whole.isdecimal() or not isinstance(type_, TCon):
@@ -75,20 +79,22 @@ def number_advice(expected: Type, text: str) -> list[str]:
     return []
 
 
-READ_DECIMAL = "a Decimal is read from a text: `String.to_decimal(text)` gives an Option"
-TAKE_OUT = change("take the value out with `case`, with `?`, or with `unwrap_or(…)`", "{}?")
-"""Advice where an Option or a Result is in the place of the value in it."""
+READ_DECIMAL = (
+    "parse a Decimal from a string with `String.to_decimal(text)`, which returns an Option"
+)
+TAKE_OUT = change("unwrap the value with `case`, `?` or `unwrap_or(…)`", "{}?")
+"""Help for an Option or Result that is used without being unwrapped."""
 
 
 def conversion_advice(expected: Type, found: Type) -> list[str]:
-    """What may turn a `found` value into an `expected` one."""
+    """Return help on converting a value of type `found` to type `expected`."""
     expected, found = prune(expected), prune(found)
     if isinstance(expected, TTuple) and not expected.items:
-        return ["where no value is needed, write `()` on a line after it"]
+        return ["to discard the value, add `()` on the next line"]
     if not isinstance(expected, TCon):
         return []
     if isinstance(found, TTuple) and not found.items:
-        return ["this gives no value: `println`, loops, and an `if` without `else` have none"]
+        return ["this evaluates to `()`, as do `println`, loops, and `if` without `else`"]
     if expected.name == "Option" and expected.args and _alike(expected.args[0], found):
         return [change("wrap the value in `Some(...)`", "Some({})")]
     if expected.name == "Result" and expected.args and _alike(expected.args[0], found):
@@ -107,9 +113,9 @@ def conversion_advice(expected: Type, found: Type) -> list[str]:
         case "Int", "Float":
             return [change("use Int conversion: `Float.to_int(x)`", "Float.to_int({})")]
         case "List", "Iter":
-            return [change("make a list of it: `List.collect(…)`", "List.collect({})")]
+            return [change("collect it into a list: `List.collect(…)`", "List.collect({})")]
         case "String", "Regex":
-            return ["a function of `Regex` takes it: `Regex.split(rx, text)`, `Regex.replace(…)`"]
+            return ["use a `Regex` function, such as `Regex.split(rx, text)` or `Regex.replace(…)`"]
         case "String", "Int" | "Float" | "Bool":
             return [change('use `to_string()`, or interpolation: `"${…}"`', "({}).to_string()")]
         case "String", _:
@@ -120,7 +126,7 @@ def conversion_advice(expected: Type, found: Type) -> list[str]:
 
 
 def _alike(left: Type, right: Type) -> bool:
-    """Whether two types have one head, or one is unknown."""
+    """Return whether two types have the same head constructor, or either is unknown."""
     left, right = prune(left), prune(right)
     if isinstance(left, TVar) or isinstance(right, TVar):
         return True

@@ -1,4 +1,4 @@
-"""Struct fields: their types in an instance, and access on types not yet known."""
+"""Struct field types, and the constraint for field access on a type that is not yet known."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from meshc.types.terms.term import (
 
 
 class FieldBound(Obligation):
-    """The type must be a struct with field `name` of type `type`."""
+    """Constraint that a type is a struct with a field `name` of type `type`."""
 
     __slots__ = ("name", "type")
 
@@ -61,7 +61,7 @@ class FieldBound(Obligation):
             label = f"field `{self.name}` has type {{found}}"
             cx.mismatch(failure, self.type, declared, at, label, self.labels(), [])
 
-    def hang(self, cx: Context, variable: TVar, span: Span | None) -> None:
+    def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
         for bound in variable.bounds or ():
             if isinstance(bound, FieldBound) and bound.name == self.name:
                 at = self.span or span or Span(0, 0)
@@ -72,11 +72,11 @@ class FieldBound(Obligation):
                     labels = [label for label in shown if label is not None]
                     cx.mismatch(failure, bound.type, self.type, at, label, labels, [])
                 return
-        super().hang(cx, variable, span)
+        super().attach(cx, variable, span)
 
 
 def is_field(cx: Context, name: str) -> bool:
-    """Whether any struct has a field of that name."""
+    """Return whether any struct has a field called `name`."""
     return any(
         isinstance(info, StructInfo) and name in info.fields
         for interface in cx.world.modules.values()
@@ -85,7 +85,7 @@ def is_field(cx: Context, name: str) -> bool:
 
 
 def field_type(cx: Context, type_: Type, name: str) -> Type | None:
-    """The type of field `name` of a struct type; None when there is no such field."""
+    """Return the type of field `name` in a struct type, or None if there is no such field."""
     type_ = prune(type_)
     if not isinstance(type_, TCon):
         return None
@@ -113,7 +113,7 @@ def readable_field_type(cx: Context, type_: Type, name: str) -> Type | None:
 
 
 def arguments(cx: Context, con: TCon, info: StructInfo) -> tuple[Type, ...]:
-    """The type arguments of a struct type; a bare name of a generic type takes any."""
+    """Return the type arguments of a struct type, or fresh variables if they were omitted."""
     if len(con.args) == len(info.variables):
         return con.args
     return tuple(cx.fresh() for _ in info.variables)
@@ -124,8 +124,7 @@ def _name_of(type_: Type) -> str:
 
 
 def _library_method(owner: str, name: str) -> list[str]:
-    """What to write where the library's module of the type has such a function, which takes a value
-    of the type first."""
+    """Return help if `name` is a standard library method of `owner` that is used as a field."""
     function = library().get(f"{owner}.{name}")
     if function is None or not function.signature.startswith(f"({owner}"):
         return []
@@ -140,7 +139,7 @@ def report_no_field(
     labels: Sequence[Label] = (),
     helps: Sequence[str] = (),
 ) -> None:
-    """E0009: access to an absent field. `helps` is advice better than a similar name."""
+    """Report access to an unknown field (E0009). `helps` overrides the default suggestions."""
     type_ = prune(type_)
     info = cx.world.struct(type_) if isinstance(type_, TCon) else None
     if not helps and info is not None:

@@ -1,4 +1,4 @@
-"""Finding traits by name, and impls by type."""
+"""Lookup of traits by name and of impls by type."""
 
 from __future__ import annotations
 
@@ -23,8 +23,11 @@ from meshc.types.terms.term import (
 
 
 def find_trait(cx: Context, path: Sequence[str]) -> TraitInfo | None:
-    """The trait of a written name: the module's own, one imported by name, one of an imported
-    module, one of any other module, one of the language."""
+    """Resolve a trait name, or return None.
+
+    The search order is: this module, names imported explicitly, imported modules, all other
+    modules, built-in traits.
+    """
     name = path[-1]
     world = cx.world
     if len(path) > 1:
@@ -48,12 +51,12 @@ def find_trait(cx: Context, path: Sequence[str]) -> TraitInfo | None:
 
 
 def trait_name(key: str) -> str:
-    """The name of a trait as a program writes it."""
+    """Return the source-level name for a trait key."""
     return key.rpartition(".")[2]
 
 
 def fits(pattern: Type, type_: Type) -> bool:
-    """Whether two types may be one type, unknown parts being anything. Binds nothing."""
+    """Return whether two types could unify, without binding any variables."""
     stack = [(pattern, type_)]
     while stack:
         left, right = stack.pop()
@@ -83,7 +86,7 @@ def fits(pattern: Type, type_: Type) -> bool:
 
 
 def impls_for(cx: Context, key: str, type_: Type) -> list[ImplInfo]:
-    """The impls of a trait that are for `type_`, a type whose constructor is known."""
+    """Return the impls of trait `key` that match `type_`, whose constructor must be known."""
     head = head_of(type_)
     if head is None:
         return []
@@ -92,8 +95,10 @@ def impls_for(cx: Context, key: str, type_: Type) -> list[ImplInfo]:
 
 
 def impl_with(cx: Context, key: str, type_: Type, args: Sequence[Type]) -> ImplInfo | None:
-    """The impl of a trait with arguments `args` for a type; None when there is no such impl,
-    or more than one."""
+    """Return the only impl of trait `key` with arguments `args` for `type_`.
+
+    Return None if no impl or more than one impl matches.
+    """
     found = impls_for(cx, key, type_)
     if args:
         found = [i for i in found if all(map(fits, i.args, args))]
@@ -101,7 +106,7 @@ def impl_with(cx: Context, key: str, type_: Type, args: Sequence[Type]) -> ImplI
 
 
 def instance(cx: Context, impl: ImplInfo, type_: Type, span: Span) -> dict[TVar, Type]:
-    """What the variables of an impl stand for when it serves `type_`."""
+    """Instantiate `impl` for `type_`, and return the substitution for its type variables."""
     mapping: dict[TVar, Type] = {}
     for variable in free_variables(impl.variables):
         mapping[variable] = cx.fresh()
@@ -112,7 +117,7 @@ def instance(cx: Context, impl: ImplInfo, type_: Type, span: Span) -> dict[TVar,
 def associated_type(
     cx: Context, impl: ImplInfo, mapping: dict[TVar, Type], name: str
 ) -> Type | None:
-    """The choice of an impl for an associated type, declared or implied (`TraitInfo`)."""
+    """Return an impl's definition of a declared or implied associated type (see `TraitInfo`)."""
     chosen = impl.associated.get(name)
     if chosen is not None:
         return substitute(chosen, mapping)
@@ -120,7 +125,7 @@ def associated_type(
         return substitute(impl.target, mapping)
     method, colon, place = name.partition(":")
     overload = impl.method(method) if colon else None
-    # Default methods without annotations that call one another ask for each other's types.
+    # Avoid infinite recursion between unannotated default methods that call each other.
     if overload is None or (impl, name) in cx.relating:
         return None
     type_ = prune(cx.instance(overload.type))
@@ -144,14 +149,16 @@ def relate(
     associated: dict[str, Type],
     span: Span,
 ) -> None:
-    """Make the arguments and associated types that go with a bound those of the type's
-    impl. The type is known to have the trait."""
+    """Unify a bound's trait arguments and associated types with those of the matching impl.
+
+    `type_` must already be known to implement the trait.
+    """
     impl = impl_with(cx, key, type_, args)
     if impl is None:
         for name, wanted in associated.items():
             found = _built_in(key, prune(type_), name)
             if found is not None:
-                _agree(cx, key, name, wanted, found, span)
+                _expect_type(cx, key, name, wanted, found, span)
         return
     mapping = instance(cx, impl, type_, span)
     for wanted, arg in zip(args, impl.args, strict=False):
@@ -159,10 +166,10 @@ def relate(
     for name, wanted in associated.items():
         found = associated_type(cx, impl, mapping, name)
         if found is not None:
-            _agree(cx, key, name, wanted, found, span)
+            _expect_type(cx, key, name, wanted, found, span)
 
 
-def _agree(cx: Context, key: str, name: str, wanted: Type, found: Type, span: Span) -> None:
+def _expect_type(cx: Context, key: str, name: str, wanted: Type, found: Type, span: Span) -> None:
     failure = cx.unify(wanted, found, span)
     if failure is None:
         return
@@ -170,14 +177,14 @@ def _agree(cx: Context, key: str, name: str, wanted: Type, found: Type, span: Sp
     if not colon:
         what = f"`{name}` of {trait_name(key)} is {{found}} here, but {{expected}} is needed"
     elif place == "result":
-        what = f"`{method}` gives {{found}} here, but {{expected}} is needed"
+        what = f"`{method}` returns {{found}} here, but {{expected}} is needed"
     else:
-        what = f"`{method}` takes {{found}} here, but is given {{expected}}"
+        what = f"`{method}` takes {{found}} here, but the argument has type {{expected}}"
     cx.mismatch(failure, wanted, found, span, what, helps=[])
 
 
 def _built_in(key: str, type_: Type, name: str) -> Type | None:
-    """An associated type of a built-in type's own implementation of a known trait."""
+    """Return an associated type from a built-in implementation of a built-in trait, or None."""
     if name == "Output":
         return type_
     if key == "Iterable" and name == "Item" and isinstance(type_, TCon):
@@ -186,8 +193,7 @@ def _built_in(key: str, type_: Type, name: str) -> Type | None:
 
 
 def element(con: TCon) -> Type | None:
-    """What a `for` with one variable goes through; None when the type is not built in or
-    cannot be gone through."""
+    """Return the type of a single `for` variable, or None if `con` is not a built-in iterable."""
     if con.module is not None:
         return None
     if con.name in ("List", "Set", "Map", "Iter") and con.args:

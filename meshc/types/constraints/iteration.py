@@ -1,7 +1,7 @@
-"""What can be gone through, item by item, and what the items are.
+"""Iterable types and their item types.
 
-`item_type` is the one place that knows: `for` loops and the library's `Iterable<T>` bounds
-(`Iter.map`, `List.collect`) ask it. At run time the same is said by Python's own iteration
+`item_type` is the single definition, used by `for` loops and by the standard library's
+`Iterable<T>` bounds (`Iter.map`, `List.collect`). Its run-time counterpart is Python iteration
 (`meshrt.values.collections.iter.cursor_of`).
 """
 
@@ -20,8 +20,10 @@ _OF_ONE_TYPE = frozenset({"List", "Set", "Queue", "Iter"})
 
 
 def item_type(cx: Context, type_: Type) -> Type | None:
-    """The type of the items of a value of a known, pruned type, a map's being pairs; None
-    when there are no items to go through."""
+    """Return the item type of a known, pruned type, or None if the type is not iterable.
+
+    The items of a map are key-value pairs.
+    """
     if not isinstance(type_, TCon):
         return None
     if type_.name in ANYTHING:
@@ -43,7 +45,7 @@ def item_type(cx: Context, type_: Type) -> Type | None:
 
 
 class ItemBound(Obligation):
-    """The type must be one whose items have type `item`."""
+    """Constraint that a type is iterable, with items of type `item`."""
 
     __slots__ = ("item",)
 
@@ -52,7 +54,7 @@ class ItemBound(Obligation):
         self.item = item
 
     def reason(self) -> str:
-        return "items are taken from it here"
+        return "it is iterated over here"
 
     def replaced(self, change: Callable[[Type], Type]) -> ItemBound:
         return ItemBound(change(self.item), None, self.origin)
@@ -71,7 +73,7 @@ class ItemBound(Obligation):
                 "E0001",
                 f"expected an iterator or a collection, found {show(type_)}",
                 at,
-                label=f"a value of type {show(type_)} has no items to go through",
+                label=f"{show(type_)} is not iterable",
                 labels=self.labels(),
             )
             cx.unify(self.item, ERROR, at)
@@ -81,13 +83,13 @@ class ItemBound(Obligation):
             text = "its items have type {found}, expected {expected}"
             cx.mismatch(failure, self.item, item, at, text, self.labels(), [])
 
-    def hang(self, cx: Context, variable: TVar, span: Span | None) -> None:
+    def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
         for bound in variable.bounds or ():
             if isinstance(bound, ItemBound):
                 at = self.span or span or Span(0, 0)
                 failure = cx.unify(bound.item, self.item, at)
                 if failure is not None:
-                    text = "items of type {found} are needed here, of {expected} elsewhere"
+                    text = "the items must have type {found} here, but {expected} elsewhere"
                     cx.mismatch(failure, bound.item, self.item, at, text, (), [])
                 return
-        super().hang(cx, variable, span)
+        super().attach(cx, variable, span)

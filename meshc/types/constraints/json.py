@@ -1,8 +1,8 @@
-"""Which types have a JSON form: the traits `ToJson` and `FromJson` that `deriving(Json)`
-stands for, and `JsonKey`, which the keys of a Map need.
+"""JSON serializability: the traits `ToJson`, `FromJson` and `JsonKey`.
 
-Encoding takes everything that a value in a `json { … }` literal may be; decoding the same
-without `()`. Type arguments have to be encodable like everything else.
+`deriving(Json)` implements `ToJson` and `FromJson`. The keys of a Map require `JsonKey`. Every type
+that is allowed in a `json { … }` literal can be encoded, and all of them except `()` can be
+decoded. Type arguments must be serializable too.
 """
 
 from __future__ import annotations
@@ -15,8 +15,10 @@ JSON_TRAITS = frozenset({"ToJson", "FromJson", "JsonKey"})
 
 
 def json_parts(cx: Context, type_: TCon | TTuple, trait: str) -> list[tuple[Type, str]] | None:
-    """What has to have which trait for a known type to have `trait`, one of JSON_TRAITS; None
-    when it cannot have it."""
+    """Return the (type, trait) requirements for `type_` to implement a trait in `JSON_TRAITS`.
+
+    Return None if the type cannot implement the trait.
+    """
     if isinstance(type_, TTuple):
         return [] if trait == "ToJson" and not type_.items else None
     derives = cx.world.derives(type_)
@@ -31,12 +33,12 @@ def json_parts(cx: Context, type_: TCon | TTuple, trait: str) -> list[tuple[Type
 
 
 def json_advice(cx: Context, type_: Type) -> list[str]:
-    """What helps where a type has no JSON form."""
+    """Return help for a type that is not JSON-serializable."""
     if isinstance(type_, TCon) and cx.world.derives(type_) is not None:
         return [f"add `Json` to the `deriving(…)` clause of `{type_.name}`"]
     if isinstance(type_, TCon) and type_.name == "Map":
-        return ["the keys of a JSON object are Strings"]
+        return ["the keys of a JSON object must be Strings"]
     return [
-        "JSON has a form for Int, Float, Decimal, Bool, String, DateTime, Json, Option<T>, "
-        "List<T>, Map<String, T> and types with `deriving(Json)`"
+        "the JSON-serializable types are Int, Float, Decimal, Bool, String, DateTime, Json, "
+        "Option<T>, List<T>, Map<String, T> and types with `deriving(Json)`"
     ]

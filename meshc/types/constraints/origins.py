@@ -1,9 +1,9 @@
-"""Where the types of a clash come from: the further labels of a mismatch.
+"""Type provenance: secondary labels that show where the types in a mismatch were inferred.
 
-Two sources are asked, and only after a clash, so that correct programs pay next to nothing.
-A type variable remembers which place bound it (`meshc.types.terms.unify`). And the expression at
-the marked place may be a name, a call or a field: then its definition is looked up in the
-tree, outwards from the place, as a reader would.
+There are two sources, and both are consulted only after a mismatch, so correct programs pay almost
+nothing. First, each type variable records the span that bound it (`meshc.types.terms.unify`).
+Second, if the mismatched expression is a name, a call or a field access, its definition is found by
+searching the AST outwards from the expression.
 """
 
 from __future__ import annotations
@@ -23,12 +23,12 @@ from meshc.types.terms.print import show
 from meshc.types.terms.term import TCon, TFun, TVar, Type, prune
 from meshc.types.terms.unify import Failure, reason
 
-# More further labels than these make a report hard to read.
-_MOST = 3
+# More secondary labels than this make a diagnostic hard to read.
+_MAX_LABELS = 3
 
 
 class Origins:
-    """Answers for one module: `types` and `refs` are what inference knows so far."""
+    """Provenance lookup for one module. `types` and `refs` are the inference results so far."""
 
     def __init__(
         self,
@@ -46,8 +46,10 @@ class Origins:
     def labels(
         self, failure: Failure, found: Type, span: Span, given: Sequence[Label]
     ) -> list[Label]:
-        """`given` and what else can be shown of a clash at `span`. `given` is what the rule
-        that found the clash knows about the expected type."""
+        """Return `given` plus provenance labels for a mismatch at `span`.
+
+        `given` holds the labels that the typing rule supplied for the expected type.
+        """
         labels = list(given)
         if not labels and failure.expected_because is not None:
             text = f"expected {show(failure.left)} because of this"
@@ -66,7 +68,9 @@ class Origins:
     # ------------------------------------------------------------ definitions
 
     def _definition(self, span: Span) -> Label | None:
-        """What gives the expression at `span` its type, when that is a definition."""
+        """Return a label for the definition that determines the type of the expression at
+        `span`.
+        """
         path = self._path(span)
         node = path[-1] if path else None
         if node is None or node.span != span:
@@ -84,12 +88,12 @@ class Origins:
         return self._of_field(node) if isinstance(node, tree.Field) else None
 
     def expression(self, span: Span) -> tree.Node | None:
-        """The innermost node that is just what stands at `span`."""
+        """Return the innermost node whose span is exactly `span`, or None."""
         path = self._path(span)
         return path[-1] if path and path[-1].span == span else None
 
     def _path(self, span: Span) -> list[tree.Node]:
-        """The nodes around and at `span`, outermost first; of several at one place, all."""
+        """Return all nodes that contain `span`, outermost first."""
         items = self._module.items
         if self._starts is None:
             self._starts = [item.span.start for item in items]
@@ -113,7 +117,7 @@ class Origins:
         return None
 
     def _bound_in(self, outer: tree.Node, inner: tree.Node, name: str) -> Label | None:
-        """Where `outer` binds `name` for its part `inner`, if it does."""
+        """Return a label for the binding of `name` that `outer` provides to its child `inner`."""
         if isinstance(outer, tree.Block):
             at = next(i for i, statement in enumerate(outer.statements) if statement is inner)
             return self._bound_by(outer.statements[:at], name)
@@ -133,7 +137,7 @@ class Origins:
         return None
 
     def _bound_by(self, statements: Iterable[tree.Statement], name: str) -> Label | None:
-        """Where the last of `statements` that binds `name` does so."""
+        """Return a label for the last binding of `name` in `statements`, or None."""
         for statement in reversed(tuple(statements)):
             if not isinstance(statement, tree.Let):
                 continue
@@ -195,7 +199,7 @@ class Origins:
 
 
 def overload_of(world: GlobalEnv, ref: object) -> Overload | None:
-    """The declaration of a project function."""
+    """Return the declaration of the project function that `ref` refers to, or None."""
     if not isinstance(ref, FunctionRef):
         return None
     own = world.own
@@ -205,7 +209,7 @@ def overload_of(world: GlobalEnv, ref: object) -> Overload | None:
 
 
 def reasons(type_: TFun) -> tuple[Span | None, ...]:
-    """The places that decided each parameter type and the result type of a function."""
+    """Return the spans that determined each parameter type and the result type of a function."""
     return tuple(reason(part) for part in (*type_.params, type_.result))
 
 
@@ -214,8 +218,8 @@ def _within(span: Span, outer: Span) -> bool:
 
 
 def _add(labels: list[Label], span: Span, label: Label | None) -> None:
-    """Add a label that shows a place not yet shown."""
-    if label is None or len(labels) >= _MOST:
+    """Append `label`, unless its span is already shown or the limit is reached."""
+    if label is None or len(labels) >= _MAX_LABELS:
         return
     if label.source is None and _within(span, label.span):
         return

@@ -1,8 +1,8 @@
-"""Columns of rows that `Repo.preload` gives: a text, a row or a list of rows.
+"""Column types of `Repo.preload` rows, whose values are strings, rows or lists of rows.
 
-Such a row is a `Map<String, Any>`. What `Map.get` gives there has the type that the context
-demands, which the running program checks (`meshrt.sql.row_decoding.loaded_column`). Nothing else is
-known of an `Any`, so it can only be printed and compared.
+Such a row has type `Map<String, Any>`. The result of `Map.get` on it takes the type that the
+context requires, and is checked at run time (`meshrt.sql.row_decoding.loaded_column`). A value that
+remains `Any` can only be printed and compared.
 """
 
 from __future__ import annotations
@@ -15,14 +15,14 @@ from meshc.types.terms.term import ANYTHING, STRING, TCon, TVar, Type, list_of, 
 
 ANY = TCon("Any")
 
-_WORDS = (
-    "a column is a String, a row is a Map<String, String> or, with loaded rows inside, a "
-    "Map<String, Any>"
+_COLUMN_HELP = (
+    "a column is a String, and a row is a Map<String, String>, or a Map<String, Any> if it has "
+    "preloaded associations"
 )
 
 
 def column_type(cx: Context, declared: Type, span: Span) -> Type:
-    """The type of a value taken out of a map whose values have the type `declared`."""
+    """Return the type of a value read from a map whose value type is `declared`."""
     if prune(declared) != ANY:
         return declared
     found = cx.fresh()
@@ -31,8 +31,10 @@ def column_type(cx: Context, declared: Type, span: Span) -> Type:
 
 
 def shape(type_: Type | None) -> tuple[str, ...] | None:
-    """What the running program compares a column of that type with, from the outside in; None if
-    the type is that of no column."""
+    """Return the type names for the run-time check of a column, outermost first.
+
+    Return None if `type_` is not a valid column type.
+    """
     known = prune(type_) if type_ is not None else None
     if known in (STRING, ANY):
         return (known.name,)
@@ -43,7 +45,7 @@ def shape(type_: Type | None) -> tuple[str, ...] | None:
 
 
 def _decide(cx: Context, type_: Type, span: Span) -> None:
-    """Demand that a type be that of a column, and that all of it be decided."""
+    """Require `type_` to be a valid column type, and schedule defaults for its unknown parts."""
     known = prune(type_)
     if isinstance(known, TVar):
         waiting = Deferred(
@@ -65,12 +67,12 @@ def _decide(cx: Context, type_: Type, span: Span) -> None:
             "E0001",
             f"expected String, Map or List, found {show(known)}",
             span,
-            label=f"no column has type {show(known)}",
-            helps=[_WORDS],
+            label=f"{show(known)} is not a valid column type",
+            helps=[_COLUMN_HELP],
         )
 
 
 def _default(cx: Context, variable: TVar, span: Span) -> None:
-    """Whatever is gone through is a list of rows."""
+    """Default an unknown column type to a list of rows if it is iterated over, or else to `Any`."""
     rows = any(isinstance(bound, ItemBound) for bound in variable.bounds or ())
     cx.unify(variable, list_of(map_of(STRING, cx.fresh())) if rows else ANY, span)

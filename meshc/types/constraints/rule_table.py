@@ -1,10 +1,10 @@
-"""The rule of each kind of expression, found by node class.
+"""Registry of typing rules, keyed by AST node class.
 
-The rules live in several modules and call one another through `infer`; each registers
-itself with `@rule(tree.If)`. A rule gets the context, the local scope, the node, and the
-type expected there as a *hint* (None when nothing is known): it may use it to type a
-closure's parameters early, but never relies on it, for the caller unifies afterwards. Two hints
-say instead what becomes of the value (`meshc.types.expressions.unused_values`).
+The rules are spread over several modules. Each registers itself with a decorator such as
+`@rule(tree.If)`, and recurses through `infer`. A rule receives the context, the local scope, the
+node and a *hint*, which is the expected type or None. A rule may use the hint to type a closure's
+parameters early, but must not rely on it, because the caller unifies afterwards. Two special hints
+describe how the value is used instead (`meshc.types.expressions.unused_values`).
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ _RULES: dict[type, Rule] = {}
 
 
 def rule(*classes: type) -> Callable[[R], R]:
-    """Register the decorated function as the rule of these node classes."""
+    """Register the decorated function as the typing rule for `classes`."""
 
     def register(function: R) -> R:
         for cls in classes:
@@ -35,7 +35,7 @@ def rule(*classes: type) -> Callable[[R], R]:
 
 
 def infer(cx: Context, env: Env, node: tree.Expr, hint: Type | None = None) -> Type:
-    """The type of an expression; records it."""
+    """Infer, record and return the type of an expression."""
     type_ = _RULES[node.__class__](cx, env, node, hint)
     cx.types[node] = type_
     return type_

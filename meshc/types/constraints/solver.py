@@ -1,14 +1,14 @@
-"""The state of checking one module, and how what is asked of unknown types is settled.
+"""Type checker context and constraint solver.
 
-A bound hangs on a `TVar`. Binding the variable settles it: at a concrete type it is checked,
-at another variable it moves there. A bound that *blocks* keeps its variable from being
-generalised, because what it decides (which function a method call means, say) has to be one
-decision; such a bound has a default for when the enclosing top-level function is done and
-nothing has decided.
+A constraint (a *bound*) is attached to a `TVar`. When the variable is bound to a concrete type, the
+constraint is checked. When it is bound to another variable, the constraint moves to that variable.
+A *blocking* constraint prevents generalization, because it represents a decision that must be the
+same for all uses, such as the target of a method call. If it is still unsolved at the end of the
+enclosing top-level function, its default applies.
 
-Rules call `unify(expected, found, span)`; on failure they report with `mismatch`, which
-picks the code by the kind of failure and words the headline. After a report, the faulty expression
-has the type `ERROR`, which unifies with everything, so that each error is reported once.
+Typing rules call `unify(expected, found, span)` and report a failure with `mismatch`, which selects
+the code and headline. An erroneous expression then has type `ERROR`, which unifies with every type
+and so prevents cascading errors.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from meshc.syntax import tree
 from meshc.syntax.tree import Span
 from meshc.types.constraints.errors import arity_advice, conversion_advice, count, number_advice
 from meshc.types.constraints.origins import Origins
-from meshc.types.constraints.to_string_hints import advice_on_text
+from meshc.types.constraints.to_string_hints import to_string_help
 from meshc.types.environment.declarations import ActorInfo, GlobalInfo, ServiceInfo, Value
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.global_env import GlobalEnv
@@ -32,27 +32,33 @@ from meshc.types.terms import unify as unification
 from meshc.types.terms.print import show_inside, show_pair
 from meshc.types.terms.schemes import generalise, instantiate
 from meshc.types.terms.term import Bound, Scheme, TCon, TFun, TVar, Type, prune
-from meshc.types.terms.unify import Failure, Woken, lower_level
+from meshc.types.terms.unify import Failure, Triggered, lower_level
 from meshc.types.typed import TypedModule
 
 _LOADED = TCon("Any")
-"""The type of what is in a row that `Repo.preload` gives."""
+"""The value type of a row that `Repo.preload` returns."""
 
 
 class Context:
-    """`level` is the current `let` depth. `values` are the module-level names in scope
-    without the library's prelude, `services` the services in scope. `open` lists the work that
-    waits for a type to become known, `deferred` what is done when all types of the module are.
-    `owner` is the function that is being checked: a top-level one, a method, or one in
-    a block or a `let`, which `local_functions` has by the identity of its type; `group` those that
-    are inferred together with it, `group_uses` their uses inside the group
-    (`meshc.types.dictionaries.passing`); `relating` the implied associated types that are being
-    looked up; `local_runs` the functions that stand one after another in a block, each with its
-    clauses, by the first clause of all; `defining` the names that the `let`s around the current
-    place will bind to closures.
+    """Mutable state for type checking one module.
 
-    `garbled_lines` contain a misspelt keyword that was already reported, so their names mean
-    nothing."""
+    Attributes:
+        level: The current `let` depth.
+        values: The module-level names in scope, excluding the prelude.
+        services: The services in scope.
+        open: Constraints that are waiting for a type to become known.
+        deferred: Checks to run after all types in the module are known.
+        owner: The function being checked: a top-level function, a method or a local function.
+        local_functions: Functions defined in a block or `let`, keyed by the `id` of their type.
+        group: The binding group that is inferred together with `owner`.
+        group_uses: Uses of group members within the group (`meshc.types.dictionaries.passing`).
+        relating: The implied associated types whose lookup is in progress.
+        local_runs: Runs of adjacent functions in a block, each function as a tuple of clauses,
+            keyed by the first clause of the run.
+        defining: The names that the enclosing `let` statements will bind to closures.
+        garbled_lines: Lines with an already reported misspelled keyword. Unknown names on these
+            lines are not reported.
+    """
 
     def __init__(self, scope: ModuleScope, typed: TypedModule, world: GlobalEnv) -> None:
         self.source = scope.source
@@ -100,8 +106,7 @@ class Context:
         warning: bool = False,
         everywhere: bool = False,
     ) -> None:
-        """Report something once: at each place, or in the whole module if it is the same
-        mistake `everywhere`."""
+        """Report a diagnostic once per span, or once per module if `everywhere` is true."""
         key = (code, message, None if everywhere else span)
         if key in self._reported:
             self.errors += everywhere
@@ -135,9 +140,11 @@ class Context:
         labels: Iterable[Label] = (),
         helps: Iterable[str] | None = None,
     ) -> None:
-        """Report why `expected` and `found` do not unify: E0001, E0002 or E0003. In `label`,
-        `{expected}` and `{found}` stand for the printed types. `helps` is the advice for a
-        mismatch where turning one type into the other is not what helps."""
+        """Report a unification failure as E0001, E0002 or E0003.
+
+        In `label`, `{expected}` and `{found}` are replaced by the printed types. `helps` overrides
+        the default conversion suggestions.
+        """
         wanted, got = show_pair(expected, found)
         if failure.kind != "infinite":
             labels = self.origins.labels(failure, found, span, list(labels))
@@ -172,8 +179,8 @@ class Context:
         advice = list(helps) if helps is not None else self.advice(expected, found, span)
         if _LOADED in (prune(failure.left), prune(failure.right)):
             advice = [
-                "a row with others loaded inside has values of several types: where it is a "
-                "parameter, write `row :: Map<String, Any>`"
+                "a row with preloaded associations has values of several types; declare such a "
+                "parameter as `row :: Map<String, Any>`"
             ]
         self.error(
             "E0001",
@@ -186,19 +193,19 @@ class Context:
         )
 
     def advice(self, expected: Type, found: Type, span: Span) -> list[str]:
-        """What may turn the value at `span` into an `expected` one."""
+        """Return help on converting the value at `span` to the `expected` type."""
         written = self.source.text[span.start : span.end]
         return (
-            advice_on_text(self.world, expected, found, written)
+            to_string_help(self.world, expected, found, written)
             or number_advice(expected, written)
             or conversion_advice(expected, found)
         )
 
     def unavailable(self, what: str, span: Span, instead: str = "") -> None:
-        """P0002: a construct that this version does not compile."""
+        """Report a construct that this version does not support (P0002)."""
         self.error(
             "P0002",
-            f"{what} are not part of this version of meshc",
+            f"{what} are not supported by this version of meshc",
             span,
             label="not supported",
             helps=[instead] if instead else [],
@@ -216,34 +223,38 @@ class Context:
         return generalise(type_, self.level, self.source)
 
     def unify(self, expected: Type, found: Type, span: Span) -> Failure | None:
-        """Make two types equal and settle the bounds that this decides; `span` is to blame
-        for a bound that has no place of its own."""
-        woken: Woken = []
-        failure = unification.unify(expected, found, woken, span)
-        if woken:
-            self._settle(woken, span)
+        """Unify two types, and solve the constraints on the variables that become bound.
+
+        Errors from constraints without their own span are reported at `span`.
+        """
+        triggered: Triggered = []
+        failure = unification.unify(expected, found, triggered, span)
+        if triggered:
+            self._settle(triggered, span)
         return failure
 
-    def _settle(self, woken: Woken, span: Span) -> None:
-        for bounds, type_ in woken:
+    def _settle(self, triggered: Triggered, span: Span) -> None:
+        for bounds, type_ in triggered:
             for bound in bounds:
                 target = prune(type_)
                 if target.__class__ is TVar:
-                    bound.hang(self, target, span)
+                    bound.attach(self, target, span)
                 else:
                     bound.settle(self, target, span)
 
     def bound(self, type_: Type, bound: Constraint, span: Span) -> None:
-        """Put a bound on a type, or settle it at once if the type is known."""
+        """Attach a constraint to a type variable, or solve it immediately if the type is known."""
         target = prune(type_)
         if target.__class__ is TVar:
-            bound.hang(self, target, span)
+            bound.attach(self, target, span)
         else:
             bound.settle(self, target, span)
 
     def wait(self, waiting: Deferred, result: TVar, span: Span) -> None:
-        """Do the work now if its receiver is known, or else when it becomes known. `result`
-        is a type that the work will decide."""
+        """Run `waiting` now if its receiver type is known, or else when it becomes known.
+
+        `result` is the type variable that the deferred work will determine.
+        """
         receiver = prune(waiting.receiver)
         if receiver.__class__ is TVar:
             self.open.append(waiting)
@@ -253,7 +264,9 @@ class Context:
             waiting.settle(self, receiver, span)
 
     def settle_open(self) -> None:
-        """Decide by default what is still waiting: no more will become known."""
+        """Apply the defaults of all pending constraints. Call this when inference can learn no
+        more.
+        """
         late: list[Deferred] = []
         for waiting in self.open:
             if waiting.late:
@@ -267,14 +280,17 @@ class Context:
             self.settle_open()
 
     def settle_deferred(self) -> None:
-        """Do what was deferred, also what that defers."""
+        """Run the deferred checks, including any that they defer in turn."""
         for check in self.deferred:
             check()
         self.deferred = []
 
     def settle_local(self, level: int) -> None:
-        """Decide by default what waits for types that only the local function that has just
-        been checked can decide, those deeper than `level`, where that decision is general."""
+        """Apply defaults to pending constraints that belong to the local function just checked.
+
+        This affects only constraints on variables deeper than `level` whose default is valid for
+        every instantiation.
+        """
         kept: list[Deferred] = []
         waiting_now, self.open = self.open, []
         for waiting in waiting_now:
@@ -293,29 +309,31 @@ class Context:
 
 
 class Constraint(Bound):
-    """A bound that the solver knows to deal with."""
+    """Base class of the bounds that the solver handles."""
 
     __slots__ = ()
 
     def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
-        """Check the bound at a known, pruned type. `span` is what made it known."""
+        """Check the constraint against a known, pruned type. `span` is where it became known."""
         raise AssertionError(type(self).__name__)
 
-    def hang(self, cx: Context, variable: TVar, span: Span | None) -> None:
-        """Put the bound on an unbound variable. `span` is what made the two meet."""
+    def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
+        """Attach the constraint to an unbound variable. `span` is the code that caused this."""
         for type_ in self.types():
             lower_level(type_, variable.level)
         if variable.bounds is None:
             variable.bounds = [self]
         else:
-            # A new list: the old one may be shared with a variable that is being settled.
+            # Copy the list, because a variable that is being solved may share it.
             variable.bounds = [*variable.bounds, self]
 
 
 class Obligation(Constraint):
-    """A bound that some place in the program asks for. `span` is that place; None means: report at
-    whatever makes the type known (an argument, say), and show `origin`, the place inside the
-    function that was called."""
+    """A constraint that a specific expression requires.
+
+    `span` locates that expression. If it is None, an error is reported where the type becomes
+    known, such as at an argument, and `origin` labels the requirement inside the called function.
+    """
 
     __slots__ = ("origin", "span")
 
@@ -324,11 +342,13 @@ class Obligation(Constraint):
         self.origin = origin
 
     def reason(self) -> str:
-        """What the place asks for, as a label beside it."""
+        """Return the label text that explains the requirement."""
         raise AssertionError(type(self).__name__)
 
     def shown(self, source: Source | None) -> Label | None:
-        """The label for an instance of the function that the place is in."""
+        """Return the label to show for this requirement at a call site of the enclosing
+        function.
+        """
         return self.origin if self.span is None else Label(self.span, self.reason(), source)
 
     def labels(self) -> list[Label]:
@@ -344,13 +364,17 @@ class Obligation(Constraint):
 
 
 class Deferred(Constraint):
-    """Work that needs to know a type: `resume` is called once, with the pruned type.
+    """A constraint that postpones work until the type `receiver` is known.
 
-    `default` is called instead when the type stays unknown; it usually decides on a type,
-    or reports; that of `late` work only after all other defaults. `involved` are the types that
-    the work will constrain. The work is done on behalf of `owner`, the function that was being
-    checked when it began to wait. `is_general` tells of a type that stays unknown whether the
-    default serves every type that it can be: then a local function may be general in it.
+    Attributes:
+        resume: Called once, with the pruned type.
+        default: Called instead if the type stays unknown. It usually picks a type or reports an
+            error.
+        late: Whether `default` runs only after the defaults of all other constraints.
+        involved: The types that the work will constrain.
+        owner: The function being checked when the work was postponed. The work runs in its context.
+        is_general: Tests whether the default is valid for every instantiation of an unknown type.
+            If so, a local function may be generalized over that type.
     """
 
     __slots__ = (
@@ -395,15 +419,15 @@ class Deferred(Constraint):
             self._for_owner(cx, lambda: self._resume(type_))
 
     def settle_by_default(self, cx: Context) -> None:
-        """Decide, since nothing else will."""
+        """Apply the default, unless the constraint is already solved."""
         if not self.done:
             self._for_owner(cx, self.default)
             self.done = True
 
-    def hang(self, cx: Context, variable: TVar, span: Span | None) -> None:
+    def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
         if not self.waits:
             self.waits, self.owner = True, cx.owner
-        super().hang(cx, variable, span)
+        super().attach(cx, variable, span)
 
     def _for_owner(self, cx: Context, work: Callable[[], None]) -> None:
         if not self.waits:
@@ -417,7 +441,7 @@ class Deferred(Constraint):
 
 
 class Pin(Constraint):
-    """Keeps a variable from being generalised while `waiting` may still decide it."""
+    """Constraint that blocks generalization of a variable while `waiting` may still bind it."""
 
     __slots__ = ("_waiting",)
 
@@ -431,6 +455,6 @@ class Pin(Constraint):
     def settle(self, cx: Context, type_: Type, span: Span | None) -> None:
         pass
 
-    def hang(self, cx: Context, variable: TVar, span: Span | None) -> None:
+    def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
         if self.blocks:
-            super().hang(cx, variable, span)
+            super().attach(cx, variable, span)

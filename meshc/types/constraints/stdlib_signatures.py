@@ -1,11 +1,11 @@
-"""The types of library functions, parsed from their signatures on first use.
+"""Types of standard library functions, parsed lazily from their signature strings.
 
     signature := type ["where" bound {"," bound}]
     bound     := variable ":" (trait | "Iterable" "<" type ">" | function {"or" function})
     type      := function | "(" [type {"," type}] ")" | name ["<" type {"," type} ">"]
     function  := ["Fun"] "(" [type {"," type}] ")" "->" type
 
-A name of one upper-case letter is a type variable; one type in parentheses is that type.
+A single uppercase letter is a type variable. Parentheses around a single type only group it.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from meshc.types.constraints.callback_arity import CallbackBound
 from meshc.types.constraints.iteration import ItemBound
 from meshc.types.constraints.traits import TraitBound
 from meshc.types.environment.declarations import LibraryInfo
-from meshc.types.environment.name_priority import comes_last
+from meshc.types.environment.name_priority import is_low_priority
 from meshc.types.terms.term import (
     GENERIC,
     Bound,
@@ -37,7 +37,8 @@ _TRAIT_MODULES = (
     *("Add", "Sub", "Mul", "Div", "Mod", "Neg", "Not"),
 )
 
-# Their functions have no flat names; nor have the `collect` functions and `String.from`.
+# Modules without flat aliases such as `string_length`. The `collect` functions and `String.from`
+# have no aliases either.
 _WITHOUT_FLAT_NAMES = frozenset(
     {
         *("Int", "Float", "Math", "Iter", "Job", "Timer", "Process", "Node", "Global", "Ws"),
@@ -45,7 +46,7 @@ _WITHOUT_FLAT_NAMES = frozenset(
     }
 )
 
-# Library functions that the language's manual shows without their modules.
+# Standard library functions that can also be called without their module name.
 _BARE_NAMES = {"monitor": "Process.monitor"}
 
 _loaded = False
@@ -55,11 +56,11 @@ _names: dict[str, list[str]] = {}
 
 
 class SignatureError(Exception):
-    """A library signature that is not a Mesh type: a mistake in the library."""
+    """A standard library signature is malformed, which is a bug in the library."""
 
 
 def library() -> dict[str, LibraryFunction]:
-    """All library functions by their full names."""
+    """Return all standard library functions, keyed by qualified name."""
     global _loaded
     if not _loaded:
         load()
@@ -68,8 +69,10 @@ def library() -> dict[str, LibraryFunction]:
 
 
 def library_function(name: str, arity: int | None = None) -> LibraryInfo | None:
-    """The library function of a full name (`String.length`, `println`), of several with that
-    name the one with `arity` parameters."""
+    """Look up a function by qualified name (`String.length`, `println`), or return None.
+
+    `arity` selects among overloads.
+    """
     functions = library()
     function = functions.get(name)
     if arity is not None:
@@ -78,12 +81,12 @@ def library_function(name: str, arity: int | None = None) -> LibraryInfo | None:
 
 
 def in_library(name: str) -> bool:
-    """Whether the library has a function of that full name."""
+    """Return whether the standard library has a function with this qualified name."""
     return name in library()
 
 
 def flat_alias(name: str) -> LibraryInfo | None:
-    """The function of a lower-case flat name: `string_length` is `String.length`."""
+    """Resolve a flat alias, such as `string_length` for `String.length`, or return None."""
     if "_" not in name:
         return library_function(_BARE_NAMES[name]) if name in _BARE_NAMES else None
     if not _flat:
@@ -91,7 +94,7 @@ def flat_alias(name: str) -> LibraryInfo | None:
             module, dot, short = full.partition(".")
             if not dot or "/" in short or short == "collect" or full == "String.from":
                 continue
-            if comes_last(full):
+            if is_low_priority(full):
                 continue
             if module not in _TRAIT_MODULES and module not in _WITHOUT_FLAT_NAMES:
                 _flat.setdefault(f"{module.lower()}_{short}", function)
@@ -100,9 +103,9 @@ def flat_alias(name: str) -> LibraryInfo | None:
 
 
 def library_module(module: str) -> list[str]:
-    """The names of a library module's functions; empty when there is no such module."""
+    """Return the function names in a standard library module, or an empty list if it is unknown."""
     if not _names:
-        # In the same order whatever was imported first.
+        # Sort so that the result does not depend on import order.
         for full in sorted(library(), key=lambda full: LIBRARY[full].python_module):
             owner, _, short = full.rpartition(".")
             if "/" not in short:
@@ -111,13 +114,13 @@ def library_module(module: str) -> list[str]:
 
 
 def library_modules() -> list[str]:
-    """The names of the library's modules."""
+    """Return the names of the standard library modules."""
     library_module("")
     return [name for name in _names if name and name not in _TRAIT_MODULES]
 
 
 def trait_method(name: str) -> tuple[str, LibraryInfo] | None:
-    """The built-in trait that offers method `name`, with the library's function for it."""
+    """Return the built-in trait that declares method `name` and its library function, or None."""
     for trait in _TRAIT_MODULES:
         info = library_function(f"{trait}.{name}")
         if info is not None:
@@ -133,7 +136,7 @@ def _info(function: LibraryFunction) -> LibraryInfo:
 
 
 def parse_signature(text: str) -> Scheme | Type:
-    """The type that a signature describes. Raises SignatureError."""
+    """Parse a signature into a type. Raise SignatureError if it is malformed."""
     return _Signature(text).parse()
 
 

@@ -1,4 +1,4 @@
-"""What gives the text of a value for which interpolation has none."""
+"""Suggestions for converting a value that does not support string interpolation."""
 
 from __future__ import annotations
 
@@ -6,29 +6,31 @@ from meshc.types.environment.global_env import GlobalEnv
 from meshc.types.environment.traits import head_of
 from meshc.types.terms.term import STRING, TCon, Type, children, prune
 
-_LONGEST = 30
+_MAX_LENGTH = 30
 
 
-def advice_on_text(world: GlobalEnv, expected: Type, found: Type, written: str) -> list[str]:
-    """What makes a String of a `found` value that is `written` so, where its types of the program
-    derive neither Display nor Debug."""
+def to_string_help(world: GlobalEnv, expected: Type, found: Type, written: str) -> list[str]:
+    """Return help on converting a value to a String if its type lacks Display and Debug.
+
+    `written` is the source text of the value.
+    """
     if prune(expected) != STRING:
         return []
     declared = _declared(found)
-    silent = [con for con in declared if not _has_text(world, con)]
-    if not silent:
+    unprintable = [con for con in declared if not _has_text(world, con)]
+    if not unprintable:
         return []
     if all("Json" in (world.derives(con) or ()) for con in declared):
-        shown = written if len(written) <= _LONGEST and "\n" not in written else "…"
-        return [f"`Json.encode({shown})` gives its JSON"]
-    names = " and ".join(f"`{name}`" for name in dict.fromkeys(con.name for con in silent))
+        shown = written if len(written) <= _MAX_LENGTH and "\n" not in written else "…"
+        return [f"use `Json.encode({shown})` to convert it to JSON"]
+    names = " and ".join(f"`{name}`" for name in dict.fromkeys(con.name for con in unprintable))
     return [
         f'add `Display` to the `deriving(…)` clause of {names}, and use interpolation: `"${{…}}"`'
     ]
 
 
 def _declared(type_: Type) -> list[TCon]:
-    """The types of the program that a type consists of."""
+    """Return the user-defined types that occur in `type_`."""
     known = prune(type_)
     own = [known] if isinstance(known, TCon) and known.module is not None else []
     return own + [con for part in children(known) for con in _declared(part)]

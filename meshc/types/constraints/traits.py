@@ -1,9 +1,9 @@
-"""Which types have which of the built-in traits.
+"""Trait constraints, and the rules for which types implement the built-in traits.
 
-Those of the library have what `meshrt.library_types` says: the language specification's table,
-widened where that is safe. Equality and hashing are structural and exist for all immutable data,
-the order of tuples, Options and Results is structural too, and there are text forms for everything
-but functions. User types have what they derive.
+`meshrt.library_types` lists the traits of the standard library types. Equality and hashing are
+structural and apply to all immutable data. Tuples, Options and Results are also ordered
+structurally. Every type except functions has a string representation. User-defined types implement
+the traits that they derive.
 """
 
 from __future__ import annotations
@@ -35,16 +35,22 @@ BUILT_IN = frozenset().union(*(type_.traits for type_ in LIBRARY_TYPES.values())
 
 
 ZERO = "<zero>"
-"""What `Map.get` and `Iter.sum` ask of the type that they give. Every type has it: the bound only
-lets those who call a generic function know that it may need the zero of Int, Float or Bool."""
+"""Pseudo-trait on the result type of `Map.get` and `Iter.sum`.
+
+Every type satisfies it. It only signals to the callers of a generic function that the function may
+need the zero value of Int, Float or Bool.
+"""
 ZEROS: dict[str, int | float | bool] = {"Int": 0, "Float": 0.0, "Bool": False}
 SUMMED = frozenset({*ZEROS, "Decimal"})
-"""The types with a zero. That of Decimal is for sums alone: a missing key never gives it."""
+"""The types that have a zero value. Decimal's is used only for sums, never for a missing key."""
 
 
 class TraitBound(Obligation):
-    """The type must implement `trait`, a key. `args` and `associated` are the types that go by the
-    trait's arguments and associated types, as far as anything asks for them."""
+    """Constraint that a type implements the trait with key `trait`.
+
+    `args` and `associated` hold the trait arguments and associated types that are constrained so
+    far.
+    """
 
     __slots__ = ("args", "associated", "trait")
 
@@ -66,7 +72,7 @@ class TraitBound(Obligation):
         return made
 
     def text(self, subject: str, show: Callable[[Type], str]) -> str:
-        """`A: Container<Item = B>`. What the interface leaves open has no name to be shown by."""
+        """Format the bound as in `A: Container<Item = B>`, omitting implied associated types."""
         if self.trait == ZERO:
             return ""
         given = [show(type_) for type_ in self.args]
@@ -90,10 +96,10 @@ class TraitBound(Obligation):
             and "Output" not in self.associated
             and impls_for(cx, self.trait, type_)
         ):
-            # The operation was taken to give the type of its operands.
+            # Inference assumed that the operator returns its operand type, so verify that.
             relate(cx, type_, self.trait, (), {"Output": type_}, at)
 
-    def hang(self, cx: Context, variable: TVar, span: Span | None) -> None:
+    def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
         for bound in variable.bounds or ():
             if (
                 isinstance(bound, TraitBound)
@@ -102,7 +108,7 @@ class TraitBound(Obligation):
             ):
                 self._merge(cx, bound, variable, self.span or span or Span(0, 0))
                 return
-        super().hang(cx, variable, span)
+        super().attach(cx, variable, span)
 
     def _merge(self, cx: Context, bound: TraitBound, variable: TVar, span: Span) -> None:
         for type_ in self.types():
@@ -119,17 +125,17 @@ class TraitBound(Obligation):
 
 
 def trait_bound(cx: Context, variable: TVar, trait: str, span: Span) -> TraitBound:
-    """The bound of a trait on an unbound variable, put there if need be."""
+    """Return the bound for `trait` on an unbound variable, adding it if necessary."""
     for bound in variable.bounds or ():
         if isinstance(bound, TraitBound) and bound.trait == trait:
             return bound
     bound = TraitBound(trait, span)
-    bound.hang(cx, variable, span)
+    bound.attach(cx, variable, span)
     return bound
 
 
 def bound_names(variable: TVar) -> list[str]:
-    """The traits that a type is known to have."""
+    """Return the names of the traits that `variable` is constrained to implement."""
     names = [
         trait_name(bound.trait)
         for bound in variable.bounds or ()
@@ -139,9 +145,11 @@ def bound_names(variable: TVar) -> list[str]:
 
 
 def require(cx: Context, type_: Type, trait: str, span: Span, origin: Label | None = None) -> bool:
-    """Demand that `type_` implements `trait`; E0006 at `span` when it does not. On parts
-    that are still unknown the demand is left as a bound."""
-    found = part_without(cx, type_, trait, span, origin)
+    """Require `type_` to implement `trait`, or report E0006 at `span` and return False.
+
+    Type variables inside `type_` get the requirement as a bound.
+    """
+    found = find_missing_trait(cx, type_, trait, span, origin)
     if found is None:
         return True
     lacking, key = found
@@ -150,7 +158,10 @@ def require(cx: Context, type_: Type, trait: str, span: Span, origin: Label | No
             "E0001",
             f"expected Int or Ordering, found {show(lacking)}",
             span,
-            label="a comparison gives a negative Int, 0 or a positive one, or an Ordering",
+            label=(
+                "a comparison function must return an Int (negative, zero or positive) or an "
+                "Ordering"
+            ),
         )
         return False
     name = trait_name(key)
@@ -158,7 +169,9 @@ def require(cx: Context, type_: Type, trait: str, span: Span, origin: Label | No
         "E0006",
         f"{show(lacking)} does not implement {name}",
         span,
-        label=f"this needs {name}" if key != "Concat" else "only strings and lists join",
+        label=f"this needs {name}"
+        if key != "Concat"
+        else "only strings and lists can be concatenated",
         labels=[origin] if origin is not None else [],
         helps=json_advice(cx, lacking) if key in JSON_TRAITS else _advice(cx, lacking, name),
     )
@@ -166,16 +179,19 @@ def require(cx: Context, type_: Type, trait: str, span: Span, origin: Label | No
 
 
 def note_zero(cx: Context, name: str, function: Type, span: Span) -> None:
-    """Note a use of the library function `name` at a type: those whose result may be the zero of
-    its type put the bound on it."""
+    """Add the `ZERO` bound to the result type if library function `name` can return a zero
+    value.
+    """
     known = prune(function)
     if name in GIVING_ZERO and isinstance(known, TFun):
         require(cx, known.result, ZERO, span)
 
 
 def declare_bound(cx: Context, type_: Type, trait: str, span: Span) -> None:
-    """Demand what a `where` clause demands, and show the clause to those who fail to meet
-    it, rather than an operator that demands the same."""
+    """Apply a bound from a `where` clause.
+
+    Errors at call sites then point to the clause, not to an operator that requires the same trait.
+    """
     require(cx, type_, trait, span)
     variable = prune(type_)
     if isinstance(variable, TVar):
@@ -184,13 +200,14 @@ def declare_bound(cx: Context, type_: Type, trait: str, span: Span) -> None:
                 bound.span = span
 
 
-def part_without(
+def find_missing_trait(
     cx: Context, type_: Type, trait: str, span: Span | None, origin: Label | None = None
 ) -> tuple[Type, str] | None:
-    """The part of `type_` that lacks `trait`, with the trait that it lacks: another one when
-    an impl asks for that of a type's arguments. None when nothing lacks it. With a `span`,
-    demands on unknown parts are left as bounds; without one, unknown parts count as having
-    the trait."""
+    """Return the component of `type_` that violates `trait` and the trait it lacks, or None.
+
+    The returned trait differs from `trait` if an impl has bounds on its type arguments. If `span`
+    is set, type variables get the requirement as a bound. Otherwise they are assumed to satisfy it.
+    """
     stack = [(type_, trait)]
     seen: set[tuple[int, str]] = set()
     while stack:
@@ -201,11 +218,11 @@ def part_without(
         seen.add((id(part), trait))
         if part.__class__ is TVar:
             if span is not None:
-                TraitBound(trait, span, origin).hang(cx, part, span)
+                TraitBound(trait, span, origin).attach(cx, part, span)
         elif trait == ZERO:
             continue
         elif trait in JSON_TRAITS:
-            lacking = _part_without_json(cx, part, trait, span, origin)
+            lacking = _find_missing_json(cx, part, trait, span, origin)
             if lacking is not None:
                 return lacking
         elif part.__class__ is TCon:
@@ -213,7 +230,7 @@ def part_without(
                 continue
             impls = impls_for(cx, trait, part)
             if impls:
-                stack.extend(_asked(impls[0], part))
+                stack.extend(_required_bounds(impls[0], part))
                 continue
             if not _has(cx, part, trait):
                 return part, trait
@@ -229,11 +246,11 @@ def part_without(
     return None
 
 
-def _part_without_json(
+def _find_missing_json(
     cx: Context, type_: Type, trait: str, span: Span | None, origin: Label | None
 ) -> tuple[Type, str] | None:
-    """`part_without` for the traits of JSON, which ask different things of a type's parts."""
-    # Each type still to be looked at: with its trait, and the Map whose key it is.
+    """Implement `find_missing_trait` for the JSON traits, whose requirements vary by component."""
+    # Entries are (type, required trait, enclosing Map if the type is a key).
     stack: list[tuple[Type, str, Type | None]] = [(type_, trait, None)]
     seen: set[tuple[int, str]] = set()
     while stack:
@@ -244,7 +261,7 @@ def _part_without_json(
         seen.add((id(part), wanted))
         if isinstance(part, TVar):
             if span is not None:
-                TraitBound(wanted, span, origin).hang(cx, part, span)
+                TraitBound(wanted, span, origin).attach(cx, part, span)
         elif isinstance(part, TFun):
             return part, trait
         elif not (isinstance(part, TCon) and part.name in ANYTHING):
@@ -256,28 +273,28 @@ def _part_without_json(
     return None
 
 
-def _asked(impl: ImplInfo, con: TCon) -> list[tuple[Type, str]]:
-    """What an impl for a generic type asks of the arguments of `con`."""
+def _required_bounds(impl: ImplInfo, con: TCon) -> list[tuple[Type, str]]:
+    """Return the (type, trait) requirements that a generic impl puts on the arguments of `con`."""
     target = prune(impl.target)
-    asked: list[tuple[Type, str]] = []
+    required: list[tuple[Type, str]] = []
     if isinstance(target, TCon) and len(target.args) == len(con.args):
         for parameter, arg in zip(target.args, con.args, strict=True):
             variable = prune(parameter)
             if isinstance(variable, TVar):
                 for bound in variable.bounds or ():
                     if isinstance(bound, TraitBound):
-                        asked.append((arg, bound.trait))
-    return asked
+                        required.append((arg, bound.trait))
+    return required
 
 
 def _has(cx: Context, con: TCon, trait: str) -> bool:
-    """Whether the constructor has the trait, its arguments left aside."""
+    """Return whether the type constructor implements `trait`, ignoring its arguments."""
     derives = cx.world.derives(con)
     return trait in (LIBRARY_TYPES[con.name].traits if derives is None else derives)
 
 
-def implements_by_itself(con: TCon, trait: str) -> bool:
-    """Whether a type of the library implements a trait in a way that no impl may replace."""
+def has_builtin_impl(con: TCon, trait: str) -> bool:
+    """Return whether a library type has a built-in implementation that no impl may override."""
     return trait in LIBRARY_TYPES[con.name].fixed
 
 
@@ -294,15 +311,15 @@ def _advice(cx: Context, type_: Type, trait: str) -> list[str]:
     if isinstance(type_, TFun):
         return ["functions cannot be compared, ordered or printed"] if trait in _BASIC else []
     if trait == "Add" and name == "String":
-        return ["strings are joined with `<>`"]
+        return ["use `<>` to concatenate strings"]
     if trait == "Div" and name == "Decimal":
-        return ["`Decimal.div(a, b, places)` divides, and rounds to so many decimal places"]
+        return ["use `Decimal.div(a, b, places)`, which rounds to `places` decimal places"]
     if trait == "Ord" and name == "Bool":
-        return ["to sort by a flag, make a number of it: `if flag do 1 else 0 end`"]
+        return ["to sort by a Bool, convert it to a number: `if flag do 1 else 0 end`"]
     if trait == "Number":
-        return ["numbers are of type Int, Float or Decimal"]
+        return ["the numeric types are Int, Float and Decimal"]
     if trait == "Concat":
-        return ['use interpolation: `"${…}"` gives the text of any value']
+        return ['use interpolation to convert a value to a string: `"${…}"`']
     if isinstance(type_, TCon) and type_.module is not None and trait in DERIVABLE:
         return [f"add `{trait}` to the `deriving(…)` clause of `{type_.name}`"]
     if trait in BUILT_IN and not (isinstance(type_, TCon) and type_.module is not None):

@@ -1,9 +1,9 @@
-"""The components of tuples that `Tuple.first`, `second` and `nth` take out.
+"""Component types for `Tuple.first`, `Tuple.second` and `Tuple.nth`.
 
-What they give has the type of that component, also where the tuple is a parameter of the function
-around, or the function of the library is itself a value: what stands for the tuple then has a
-bound, as the receiver of a field has. So has a parameter that is declared as `Tuple`: its function
-takes every tuple. Elsewhere nothing is known of a value of type `Tuple`.
+The result has the type of the selected component, even if the tuple is a parameter of the enclosing
+function or the library function is used as a value. In those cases the tuple's type variable gets a
+`ComponentBound`, as with field access. A parameter that is annotated as `Tuple` also gets one, so
+that the function accepts any tuple. Elsewhere, the components of a `Tuple` value are untyped.
 """
 
 from __future__ import annotations
@@ -22,8 +22,10 @@ TUPLE_FUNCTIONS = frozenset({*_PLACES, "Tuple.size"})
 
 
 class ComponentBound(Obligation):
-    """The type must be a tuple whose component `at` has the type `component`; where `at` is None,
-    all of them; where `component` is None, any tuple."""
+    """Constraint that a type is a tuple whose component at index `at` has type `component`.
+
+    If `at` is None, all components must have that type. If `component` is None, any tuple matches.
+    """
 
     __slots__ = ("at", "component")
 
@@ -40,7 +42,7 @@ class ComponentBound(Obligation):
 
     def reason(self) -> str:
         taken = self.component is not None
-        return "a component of the tuple is taken out here" if taken else "a tuple is needed here"
+        return "a tuple component is accessed here" if taken else "a tuple is needed here"
 
     def replaced(self, change: Callable[[Type], Type]) -> ComponentBound:
         component = None if self.component is None else change(self.component)
@@ -63,9 +65,9 @@ class ComponentBound(Obligation):
         elif isinstance(type_, TCon) and type_.name in ANYTHING:
             self._fail(cx, at)
         elif not (isinstance(type_, TCon) and type_.name == "Tuple"):
-            self._report(cx, f"expected Tuple, found {show(type_)}", "this is no tuple", at)
+            self._report(cx, f"expected Tuple, found {show(type_)}", "this is not a tuple", at)
 
-    def hang(self, cx: Context, variable: TVar, span: Span | None) -> None:
+    def attach(self, cx: Context, variable: TVar, span: Span | None) -> None:
         for bound in variable.bounds or ():
             if isinstance(bound, ComponentBound):
                 if self.component is None:
@@ -74,10 +76,10 @@ class ComponentBound(Obligation):
                     at = self.span or span or Span(0, 0)
                     failure = cx.unify(bound.component, self.component, at)
                     if failure is not None:
-                        text = "a component of type {found} is needed here, of {expected} elsewhere"
+                        text = "the component must have type {found} here, but {expected} elsewhere"
                         cx.mismatch(failure, bound.component, self.component, at, text, (), [])
                     return
-        super().hang(cx, variable, span)
+        super().attach(cx, variable, span)
 
     def _settle_as(self, cx: Context, tuple_: TTuple, component: Type, at: Span) -> None:
         items = tuple_.items
@@ -86,7 +88,7 @@ class ComponentBound(Obligation):
                 failure = cx.unify(component, item, at)
                 if failure is not None:
                     text = "components have types {expected} and {found}"
-                    advice = ["write the index out: the type of the component depends on it"]
+                    advice = ["use a literal index, because the component's type depends on it"]
                     cx.mismatch(failure, component, item, at, text, self.labels(), advice)
                     return
         elif 0 <= self.at < len(items):
@@ -96,8 +98,8 @@ class ComponentBound(Obligation):
                 cx.mismatch(failure, component, items[self.at], at, text, self.labels(), [])
         else:
             size = f"{len(items)} component{'' if len(items) == 1 else 's'}"
-            wanted = f"expected a tuple of at least {self.at + 1}, found {show(tuple_)}"
-            message = wanted if self.at >= 0 else f"no tuple has a component {self.at}"
+            wanted = f"expected a tuple of length {self.at + 1} or more, found {show(tuple_)}"
+            message = wanted if self.at >= 0 else f"tuple index {self.at} is negative"
             self._report(cx, message, f"this has {size}", at)
 
     def _report(self, cx: Context, message: str, label: str, at: Span) -> None:
@@ -109,21 +111,23 @@ class ComponentBound(Obligation):
             cx.unify(self.component, ERROR, at)
 
 
-def every_tuple(cx: Context, span: Span) -> TVar:
-    """The type of a parameter that is declared as `Tuple`."""
+def any_tuple(cx: Context, span: Span) -> TVar:
+    """Return the type for a parameter that is annotated as `Tuple`."""
     type_ = cx.fresh()
-    ComponentBound(None, None, span).hang(cx, type_, span)
+    ComponentBound(None, None, span).attach(cx, type_, span)
     return type_
 
 
 def tuple_function(cx: Context, name: str, span: Span, called: bool) -> TFun:
-    """The type of a use of one of TUPLE_FUNCTIONS. Which component `Tuple.nth` gives is decided by
-    the arguments where it is `called`."""
+    """Return the type for one use of a function in `TUPLE_FUNCTIONS`.
+
+    If `Tuple.nth` is `called` directly, its arguments determine the component type later.
+    """
     tuple_, component = cx.fresh(), cx.fresh()
     if name == "Tuple.size" or (name == "Tuple.nth" and called):
-        ComponentBound(None, None, None).hang(cx, tuple_, span)
+        ComponentBound(None, None, None).attach(cx, tuple_, span)
     else:
-        ComponentBound(_PLACES[name], component, None).hang(cx, tuple_, span)
+        ComponentBound(_PLACES[name], component, None).attach(cx, tuple_, span)
     if name == "Tuple.size":
         return TFun((tuple_,), INT)
     return TFun((tuple_, INT) if name == "Tuple.nth" else (tuple_,), component)

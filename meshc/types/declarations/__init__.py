@@ -1,1 +1,1 @@
-"""What a module declares, before any body is checked."""
+"""Collection and validation of a module's declarations, before any body is checked."""

@@ -1,7 +1,7 @@
-"""Written types: from `tree.TypeExpr` to type terms.
+"""Conversion of type annotations (`tree.TypeExpr`) to type terms.
 
-Aliases are transparent; they may be generic, but not recursive. Type parameters are
-replaced at every depth. A generic type written bare takes fresh arguments, to be inferred.
+Aliases are transparent. They can be generic but not recursive. Type parameters are substituted at
+every depth. A generic type without type arguments gets fresh variables, which are then inferred.
 """
 
 from __future__ import annotations
@@ -45,17 +45,17 @@ _NAMED: dict[str, TCon] = {
 
 
 def type_params(names: Iterable[str]) -> dict[str, TVar]:
-    """Quantified variables for names."""
+    """Return a new quantified variable for each name, keyed by name."""
     return {name: TVar(GENERIC) for name in names}
 
 
 def type_variables(names: Iterable[str]) -> tuple[TVar, ...]:
-    """A quantified variable for each declared type parameter of a type."""
+    """Return a new quantified variable for each declared type parameter, in order."""
     return tuple(TVar(GENERIC) for _ in names)
 
 
 def written_type(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type]) -> Type:
-    """The type an annotation means. `params` are the type parameters in scope."""
+    """Convert an annotation to a type. `params` holds the type parameters in scope."""
     if isinstance(expr, tree.TypeName):
         return _named(cx, expr, params)
     if isinstance(expr, tree.TypeTuple):
@@ -75,7 +75,7 @@ def _named(cx: Context, expr: tree.TypeName, params: Mapping[str, Type]) -> Type
     name = expr.path[-1]
     args = tuple(written_type(cx, arg, params) for arg in expr.args)
     if not name:
-        # A syntax error, which has been reported.
+        # The parser has already reported a syntax error.
         return ERROR
     if len(expr.path) == 1:
         parameter = params.get(name)
@@ -100,11 +100,11 @@ def _named(cx: Context, expr: tree.TypeName, params: Mapping[str, Type]) -> Type
 
 
 def _no_associated(cx: Context, expr: tree.TypeName, params: Mapping[str, Type]) -> Type:
-    """E0042: `Self.X` outside of an interface or impl that has an `X`."""
+    """Report `Self.X` outside an interface or impl that declares `X` (E0042)."""
     name = ".".join(expr.path)
     known = [key for key in params if key.startswith("Self.")]
     if "Self" not in params:
-        label, helps = "`Self` stands for a type only inside `interface` and `impl`", []
+        label, helps = "`Self` is valid only inside `interface` and `impl`", []
     else:
         label = "no such associated type here"
         near = suggest(name, known)
@@ -114,8 +114,11 @@ def _no_associated(cx: Context, expr: tree.TypeName, params: Mapping[str, Type])
 
 
 def find_type(cx: Context, path: tuple[str, ...]) -> TypeInfo | None:
-    """The declaration that a written type name means: of this module, imported by name, or
-    public in an imported module; later imports win."""
+    """Resolve a type name to its declaration, or return None.
+
+    The search order is: this module, names imported explicitly, public types of imported modules.
+    Later imports take precedence.
+    """
     name = path[-1]
     if len(path) > 1:
         module = cx.scope.qualifiers.get(path[-2])
@@ -127,7 +130,7 @@ def find_type(cx: Context, path: tuple[str, ...]) -> TypeInfo | None:
     imported = cx.scope.names.get(name)
     modules = list(cx.scope.visible)
     if imported is not None:
-        # The name in its own module, without that of an inline module or block around here.
+        # Use the original name, without the prefix of an enclosing inline module or block.
         module, name = imported
         modules.append(module)
     for module in reversed(modules):
@@ -155,7 +158,7 @@ def _applied(cx: Context, info: TypeInfo, args: tuple[Type, ...], expr: tree.Typ
 
 
 def alias_target(cx: Context, info: AliasInfo) -> Type:
-    """What an alias stands for; an alias that leads back to itself is reported (E0045)."""
+    """Return the target type of an alias. Report E0045 if the alias is recursive."""
     if info.target is not None:
         return info.target
     definition = info.definition
@@ -164,7 +167,7 @@ def alias_target(cx: Context, info: AliasInfo) -> Type:
             "E0045",
             f"type alias `{info.name}` refers to itself",
             definition.name_span,
-            label="this alias has no end",
+            label="recursive alias",
             helps=["use `type … do … end` for a recursive type"],
         )
         return ERROR
@@ -184,7 +187,7 @@ def alias_target(cx: Context, info: AliasInfo) -> Type:
 
 
 def _is_unknown_name(cx: Context, expr: tree.TypeExpr, params: Mapping[str, Type]) -> bool:
-    """Whether `expr` is a single name that means nothing."""
+    """Return whether `expr` is a single undefined name."""
     if not isinstance(expr, tree.TypeName) or len(expr.path) > 1 or expr.args:
         return False
     name = expr.path[0]
@@ -234,8 +237,8 @@ def _report_unknown(
         helps = [private]
     elif find_trait(cx, expr.path) is not None:
         helps = [
-            "an interface is no type: write `<T>` behind the function's name and "
-            f"`where T: {name}` behind its result; what may be of several types is a sum type"
+            f"`{name}` is an interface, not a type; use a type parameter, `fn f<T>(x :: T) where "
+            f"T: {name}`, or define a sum type"
         ]
     elif exported_elsewhere(cx, name):
         helps = exported_elsewhere(cx, name)
@@ -246,13 +249,12 @@ def _report_unknown(
         helps = [
             f"did you mean `{same[0]}`?"
             if same
-            else "`::` is followed by a type here; a list pattern stands in parentheses: "
-            "`(x :: xs)`"
+            else "`::` introduces a type here; put a list pattern in parentheses: `(x :: xs)`"
         ]
     elif near is not None:
         helps = [suggestion_for(near)]
     elif len(name) == 1 and name.isupper():
-        helps = [f"declare it as a type parameter: write `<{name}>` after the name defined here"]
+        helps = [f"declare it as a type parameter: add `<{name}>` after the function or type name"]
     else:
         helps = [f"define or import `{name}` first"]
     message = f"undefined type: {name}"
@@ -262,9 +264,11 @@ def _report_unknown(
 
 
 def may_be_unresolved(cx: Context, name: str) -> bool:
-    """Whether an unknown name may belong to a type whose import has failed, or to what a syntax
-    error hides, here or in an imported module: then that has been reported, and the name is an
-    error that needs no report."""
+    """Return whether an earlier error may explain why `name` is unknown.
+
+    The name may belong to a type whose import failed, or to a definition lost to a syntax error in
+    this module or an imported one. In that case it counts as an error but needs no diagnostic.
+    """
     others = (cx.world.others[module].lost for module in cx.scope.visible)
     unresolved = (
         (cx.scope.incomplete and name[:1].isupper())
@@ -277,7 +281,7 @@ def may_be_unresolved(cx: Context, name: str) -> bool:
 
 
 def private_owner(cx: Context, name: str) -> str | None:
-    """Advice when `name` is a private type of an imported module, or a variant of one."""
+    """Return help if `name` is a private type of an imported module, or one of its variants."""
     for module in reversed(cx.scope.visible):
         for info in cx.world.others[module].types.values():
             if info.public:
@@ -290,7 +294,7 @@ def private_owner(cx: Context, name: str) -> str | None:
 
 
 def exported_elsewhere(cx: Context, name: str) -> list[str]:
-    """How to get what another module of the project exports under this name."""
+    """Return help on importing `name` if another module of the project exports it."""
     module, export = cx.scope.offers.get(name, ("", ""))
     if module in ("", cx.scope.name):
         return []
@@ -304,7 +308,7 @@ def exported_elsewhere(cx: Context, name: str) -> list[str]:
 
 
 def declared(cx: Context, name: str) -> StructInfo | SumInfo | None:
-    """The struct or sum type of a bare name, through aliases of one."""
+    """Resolve an unqualified name to a struct or sum type, following aliases."""
     info = find_type(cx, (name,))
     if isinstance(info, AliasInfo):
         target = alias_target(cx, info)
@@ -313,12 +317,12 @@ def declared(cx: Context, name: str) -> StructInfo | SumInfo | None:
 
 
 def declared_sum(cx: Context, name: str) -> SumInfo | None:
-    """As `declared`, for sum types only."""
+    """Resolve an unqualified name to a sum type, following aliases."""
     info = declared(cx, name)
     return info if isinstance(info, SumInfo) else None
 
 
 def declared_struct(cx: Context, name: str) -> StructInfo | None:
-    """As `declared`, for structs only."""
+    """Resolve an unqualified name to a struct, following aliases."""
     info = declared(cx, name)
     return info if isinstance(info, StructInfo) else None

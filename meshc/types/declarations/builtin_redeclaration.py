@@ -1,8 +1,8 @@
-"""Programs that declare `Option`, `Result` or `Ordering` themselves.
+"""Detection of user declarations that duplicate `Option`, `Result` or `Ordering`.
 
-Types agree by bare name, so `type Option<T> do Some(T) None end` says what the language
-says already: such a declaration is the built-in type, with its `T?`, its `?` and the library
-functions that give it. A declaration of another shape is a type of the program's own.
+Types are compared by unqualified name, so `type Option<T> do Some(T) None end` repeats the built-in
+definition. Such a declaration is treated as the built-in type, and works with `T?`, `?` and the
+standard library. A declaration with a different shape defines a new type.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from meshc.types.environment.declarations import BUILT_IN_SUMS
 
 
 def is_built_in(definition: tree.SumDef) -> bool:
-    """Whether `definition` declares one of the built-in sum types over again."""
+    """Return whether `definition` redeclares a built-in sum type."""
     built_in = BUILT_IN_SUMS.get(definition.name)
     if built_in is None or len(definition.type_params) != len(built_in.variables):
         return False
@@ -25,14 +25,14 @@ def is_built_in(definition: tree.SumDef) -> bool:
         for variant in definition.variants
     ]
     if definition.type_params:
-        # The order of variants counts only where values are compared.
+        # Variant order matters only for `Ordering`, whose values are compared.
         wanted.sort()
         found.sort()
     return wanted == found
 
 
 def _parameter(definition: tree.SumDef, written: tree.TypeExpr) -> int:
-    """Which type parameter a payload is; -1 for any other type."""
+    """Return the index of the type parameter that `written` names, or -1 for any other type."""
     if not isinstance(written, tree.TypeName) or written.args or len(written.path) != 1:
         return -1
     name = written.path[0]

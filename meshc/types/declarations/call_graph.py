@@ -1,10 +1,9 @@
-"""The order in which the declarations of a module are inferred.
+"""Dependency analysis, which determines the order of type inference within a module.
 
-A declaration depends on those whose names its body mentions. R. Tarjan's algorithm
-("Depth-first search and linear graph algorithms", SIAM Journal on Computing 1(2), 1972),
-with an explicit stack, gives the groups of declarations that depend on one another. The functions
-of a group have one type for all uses inside of it, so that what is local counts for nothing here,
-whatever its name.
+A declaration depends on the declarations that its body references. Groups of mutually recursive
+declarations are found with an iterative version of R. Tarjan's algorithm ("Depth-first search and
+linear graph algorithms", SIAM Journal on Computing 1(2), 1972). Functions are monomorphic within
+their group, so a local variable that shadows a declaration must not create a dependency.
 """
 
 from __future__ import annotations
@@ -17,14 +16,15 @@ from meshc.syntax.walk import children
 from meshc.types.declarations.declarations import pattern_names
 
 Mention = tuple[str, int | None]
-"""A name, and how many arguments it is called with, if it is called. The names of methods begin
-with a dot."""
+"""A referenced name and its argument count, or None if unknown. Method names start with a dot."""
 
 
 class _Mentions:
-    """Reads what the code below some nodes mentions of what is defined around it. The stack is
-    explicit, since chains of operators may be thousands deep; each node on it has the names that
-    are local there."""
+    """Collector of the free names in a set of AST nodes.
+
+    The traversal uses an explicit stack, because operator chains can be thousands of nodes deep.
+    Each stack entry includes the local names in scope at that node.
+    """
 
     def __init__(self, roots: Sequence[tree.Node]) -> None:
         self.found: set[Mention] = set()
@@ -45,7 +45,7 @@ class _Mentions:
         self._meant(node, None, local)
 
     def _field(self, node: tree.Field, local: frozenset[str]) -> None:
-        # Without being called only `Type.method` is a method.
+        # Outside a call, a field access refers to a method only in the form `Type.method`.
         if isinstance(node.object, tree.Name) and node.object.name not in local:
             self.found.add(("." + node.name, None))
         self._stack.append((node.object, local))
@@ -62,7 +62,7 @@ class _Mentions:
 
     def _called(self, node: tree.Call, piped: int, local: frozenset[str]) -> None:
         self._stack.extend((part, local) for part in (*node.args, *node.keywords))
-        # Keyword arguments become one map.
+        # All keyword arguments are passed as a single map.
         count = len(node.args) + piped + bool(node.keywords)
         self._meant(node.callee, count, local)
 
@@ -121,13 +121,12 @@ _RULES: dict[type, Any] = {
 
 
 def mentions(roots: Sequence[tree.Node]) -> set[Mention]:
-    """What the code below some nodes mentions of what is defined around it."""
+    """Return the free names that occur in `roots`."""
     return _Mentions(roots).read()
 
 
 class Definitions:
-    """Declarations by the names that mention them: each a number, with the count of its parameters
-    if that tells it from others of its name."""
+    """Index from names to declaration numbers, with an arity for overloadable declarations."""
 
     def __init__(self) -> None:
         self._by_name: dict[str, list[tuple[int, int | None]]] = {}
@@ -136,8 +135,10 @@ class Definitions:
         self._by_name.setdefault(name, []).append((at, arity))
 
     def mentioned(self, names: Iterable[Mention]) -> set[int]:
-        """Those that some names mean: of several functions of a name the one that takes as many
-        arguments as are given, or else all."""
+        """Return the numbers of the declarations that `names` refer to.
+
+        A call refers to the overload with the matching arity, or to all overloads if none matches.
+        """
         found: set[int] = set()
         for name, count in names:
             named = self._by_name.get(name, ())
@@ -147,8 +148,10 @@ class Definitions:
 
 
 def strongly_connected_components(graph: Sequence[Sequence[int]]) -> list[list[int]]:
-    """The strongly connected components of a graph given by its successor lists: groups of nodes
-    that depend on one another, each after those it depends on; members in ascending order."""
+    """Return the strongly connected components of a graph, dependencies first.
+
+    `graph` lists the successors of each node. The members of a component are in ascending order.
+    """
     order = [0] * len(graph)
     lowest = [0] * len(graph)
     done = [False] * len(graph)

@@ -1,7 +1,7 @@
-"""What `@cluster` asks of a function (CFG0001).
+"""Validation of `@cluster` functions (CFG0001).
 
-The decorator declares work that other nodes find by its name, so the name must be public
-and must mean one function. Where the function is defined it is called like any other.
+Other nodes look up such a function by name, so it must be public and must not be overloaded. Local
+calls to it are ordinary calls.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from meshc.types.environment.functions import Functions
 
 
 def check_clustered(cx: Context) -> None:
-    """Report every `@cluster` declaration of the module that cannot hold."""
+    """Report every invalid `@cluster` declaration in the module."""
     for functions in cx.world.own.functions.values():
         for overload in functions.overloads.values():
             for definition in overload.clauses:
@@ -27,14 +27,14 @@ def _check(cx: Context, definition: tree.FunctionDef, functions: Functions) -> N
         reason = "it is not public"
         helps = [f"write `pub fn {definition.name}`"]
     elif len(functions.overloads) > 1:
-        reason = "its name means several functions"
-        helps = ["give every function a name of its own"]
+        reason = "its name is overloaded"
+        helps = ["use a unique name for each function"]
         other = next(
             overload.clauses[0]
             for overload in functions.overloads.values()
             if overload.clauses[0].name_span != definition.name_span
         )
-        labels = [Label(other.name_span, "another one")]
+        labels = [Label(other.name_span, "another overload")]
     else:
         return
     cx.error(

@@ -1,7 +1,7 @@
-"""The declarations of a module, collected before any body is checked.
+"""Collection of a module's types and top-level names.
 
-All types, aliases, function names and actors are known from the start, so that the order
-of definitions does not matter.
+All types, aliases, functions and actors are declared before any body is checked, so the order of
+definitions does not matter.
 """
 
 from __future__ import annotations
@@ -49,7 +49,7 @@ _SUM_DEFAULTS = frozenset({"Debug", "Eq", "Ord"})
 
 
 def declare(cx: Context) -> None:
-    """Fill the module's interface and the table of names in scope (`cx.values`)."""
+    """Populate the module's interface and the table of names in scope (`cx.values`)."""
     _declare_types(cx)
     _declare_values(cx)
     check_duplicates(cx)
@@ -118,7 +118,7 @@ def _declare_fields(cx: Context, struct: StructInfo) -> None:
 def _report_type_as_field(
     cx: Context, before: tree.StructField | None, field: tree.StructField
 ) -> None:
-    """`age Int` is two fields; nobody names one like a type."""
+    """Report a missing `::`. `age Int` parses as two fields, the second named like a type."""
     name = before.name if before is not None and before.annotation is None else "name"
     cx.error(
         "P0001",
@@ -143,7 +143,7 @@ def _declare_variants(cx: Context, sum_: SumInfo) -> None:
 def _derived(
     cx: Context, item: tree.StructDef | tree.SumDef, defaults: frozenset[str]
 ) -> frozenset[str]:
-    """The traits a type derives; reports E0028 and E0029."""
+    """Return the traits that a type derives. Report E0028 and E0029."""
     if item.deriving is None:
         return defaults
     is_struct = isinstance(item, tree.StructDef)
@@ -181,7 +181,7 @@ def _derived(
 
 
 def _derived_span(cx: Context, item: tree.StructDef | tree.SumDef, trait: str) -> Span:
-    """The place of a trait in the `deriving` clause at the end of a definition."""
+    """Return the span of `trait` in the definition's `deriving` clause."""
     start, end = item.span
     clause = cx.source.text.rfind("deriving", start, end)
     found = re.compile(rf"\b{trait}\b").search(cx.source.text, clause, end)
@@ -192,8 +192,11 @@ def _derived_span(cx: Context, item: tree.StructDef | tree.SumDef, trait: str) -
 
 
 def _declare_values(cx: Context) -> None:
-    """Names in scope, later entries over earlier ones: built-in variants, variants of
-    imported types, imported names, the module's own."""
+    """Populate `cx.values`.
+
+    In increasing precedence, the names are: built-in variants, variants of imported types, imported
+    names, and the module's own definitions.
+    """
     values = cx.values
     for sum_ in BUILT_IN_SUMS.values():
         values.update(sum_.variants)
@@ -207,7 +210,7 @@ def _declare_values(cx: Context) -> None:
     own = cx.world.own
     values.update(dict.fromkeys(cx.scope.unresolved, Unresolved()))
     for info in own.types.values():
-        # Variants of types in inline modules and blocks are always written with their type.
+        # Variants of types in inline modules and blocks must be qualified with their type.
         if isinstance(info, SumInfo) and "." not in info.name:
             values.update(info.variants)
     for group in clause_groups(cx, cx.scope.tree.items):
@@ -238,7 +241,7 @@ def _imported(cx: Context, module: str, name: str) -> Value | None:
 
 
 def public_functions(functions: Functions) -> Functions | None:
-    """The overloads that importers may call."""
+    """Return the public overloads in `functions`, or None if all are private."""
     public = {n: overload for n, overload in functions.overloads.items() if overload.public}
     return Functions(functions.name, public) if public else None
 
@@ -266,8 +269,10 @@ def _declare_function(cx: Context, clauses: tuple[tree.FunctionDef, ...]) -> Non
 def clause_groups(
     cx: Context, statements: tuple[tree.Statement, ...]
 ) -> list[tuple[tree.FunctionDef, ...]]:
-    """The functions among `statements`: runs of adjacent clauses of one name and arity.
-    Reports catch-all clauses that are not last (E0022) and ignored headers (W0002)."""
+    """Group adjacent clauses with the same name and arity into functions.
+
+    Also report catch-all clauses that are not last (E0022) and ignored modifiers (W0002).
+    """
     found: list[tuple[tree.FunctionDef, ...]] = []
     run: list[tree.FunctionDef] = []
     for statement in (*statements, None):
@@ -282,7 +287,9 @@ def clause_groups(
 
 
 def continues(first: tree.FunctionDef, other: tree.FunctionDef) -> bool:
-    """Whether `other`, which follows, is a clause of the same function."""
+    """Return whether the adjacent definition `other` is a clause of the same function as
+    `first`.
+    """
     return first.name == other.name and len(first.clause.params) == len(other.clause.params)
 
 
@@ -311,7 +318,7 @@ def _check_clauses(cx: Context, clauses: tuple[tree.FunctionDef, ...]) -> None:
 
 
 def check_catch_all(cx: Context, clauses: list[tuple[tree.Clause, Span]], of: str) -> None:
-    """E0022: a clause that accepts everything must be the last one."""
+    """Report a catch-all clause that is not the last clause (E0022)."""
     for clause, span in clauses[:-1]:
         if clause.guard is None and all(
             _accepts_everything(cx, param.pattern) for param in clause.params
@@ -320,7 +327,7 @@ def check_catch_all(cx: Context, clauses: list[tuple[tree.Clause, Span]], of: st
                 "E0022",
                 f"catch-all clause must be the last clause of {of}",
                 span,
-                label="this clause accepts everything",
+                label="this clause matches every call",
                 helps=["later clauses are unreachable; move this one to the end"],
             )
             return
@@ -333,13 +340,12 @@ def _accepts_everything(cx: Context, pattern: tree.Pattern) -> bool:
 
 
 def names_variant(cx: Context, name: str) -> bool:
-    """Whether an unqualified name in a pattern is a constructor: an upper-case name of a
-    variant in scope."""
+    """Return whether an unqualified name in a pattern is an uppercase variant name in scope."""
     return name[:1].isupper() and isinstance(cx.values.get(name), VariantInfo)
 
 
 def pattern_names(pattern: tree.Pattern) -> list[str]:
-    """The names in a `let` pattern at the top level of a module."""
+    """Return the names that `pattern` binds."""
     names: list[str] = []
     stack: list[tree.Node] = [pattern]
     while stack:

@@ -1,12 +1,11 @@
-"""Derived conversions: whether the parts of a type can be encoded (E0038), or read from the
-columns of a row (E0039)."""
+"""Validation of field types for `deriving(Json)` (E0038) and `deriving(Row)` (E0039)."""
 
 from __future__ import annotations
 
 from meshc.syntax.tree import Span
 from meshc.types.constraints.json import json_advice
 from meshc.types.constraints.solver import Context
-from meshc.types.constraints.traits import part_without
+from meshc.types.constraints.traits import find_missing_trait
 from meshc.types.environment.declarations import StructInfo, SumInfo
 from meshc.types.terms.print import show
 from meshc.types.terms.term import ERROR, TCon, Type, prune
@@ -15,7 +14,7 @@ _COLUMNS = frozenset({"Int", "Float", "Decimal", "Bool", "String", "Bytes", "Dat
 
 
 def check_conversions(cx: Context, info: StructInfo | SumInfo) -> None:
-    """Check a declared type of this module that derives Json or Row."""
+    """Check the fields of a type in this module if it derives Json or Row."""
     if "Json" in info.derives:
         for what, type_, span in _parts(info):
             _check_json(cx, info.name, what, type_, span)
@@ -25,7 +24,7 @@ def check_conversions(cx: Context, info: StructInfo | SumInfo) -> None:
 
 
 def _parts(info: StructInfo | SumInfo) -> list[tuple[str, Type, Span]]:
-    """The fields or payloads of a type: what to call each, its type, and where that stands."""
+    """Return a (description, type, span) triple for each field or variant payload of a type."""
     if isinstance(info, StructInfo):
         return [
             (f"field `{field.name}`", info.fields[field.name], (field.annotation or field).span)
@@ -42,7 +41,7 @@ def _parts(info: StructInfo | SumInfo) -> list[tuple[str, Type, Span]]:
 
 
 def _check_json(cx: Context, owner: str, what: str, type_: Type, span: Span) -> None:
-    found = part_without(cx, type_, "FromJson", None)
+    found = find_missing_trait(cx, type_, "FromJson", None)
     if found is None:
         return
     lacking = found[0]
@@ -50,7 +49,7 @@ def _check_json(cx: Context, owner: str, what: str, type_: Type, span: Span) -> 
         "E0038",
         f"{what} of type {show(type_)} is not JSON-serializable",
         span,
-        label=f"{show(lacking)} has no JSON form, so `{owner}` cannot derive `Json`",
+        label=f"{show(lacking)} is not serializable, so `{owner}` cannot derive `Json`",
         helps=json_advice(cx, lacking),
     )
 
@@ -62,13 +61,13 @@ def _check_column(cx: Context, owner: str, what: str, type_: Type, span: Span) -
         "E0039",
         f"{what} has type {show(type_)} which cannot be mapped from a row",
         span,
-        label=f"no column of a row gives this, so `{owner}` cannot derive `Row`",
+        label=f"this is not a column type, so `{owner}` cannot derive `Row`",
         helps=["use Int, Float, Decimal, Bool, String, Bytes, DateTime, or an Option of these"],
     )
 
 
 def column_type(type_: Type) -> tuple[str, bool] | None:
-    """For a type that a column of a row can have: its name, and whether it is optional."""
+    """Return (type name, is optional) for a valid column type, or None for any other type."""
     known = prune(type_)
     if isinstance(known, TCon) and known.module is None:
         if known.name in _COLUMNS:

@@ -1,9 +1,9 @@
-"""Names that a module defines twice (E0023).
+"""Detection of duplicate definitions in a module (E0023).
 
-Functions are told apart by their parameter counts and are looked at where their clauses are
-grouped (`declarations`). Everything else has one definition: types among types, services
-among services; actors, supervisors and top-level `let`s among all values, functions included. A
-name that is imported one by one is defined by its import, for values of any kind.
+Functions can be overloaded by arity, and are checked when their clauses are grouped
+(`declarations`). All other names must be unique within their namespace. Types and services each
+have their own namespace. Actors, supervisors and top-level `let` bindings share one with functions.
+An explicitly imported name conflicts with any value of the same name.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ _Named = tuple[str, Span]
 
 
 def check_duplicates(cx: Context) -> None:
-    """Report every name of the module that is defined again."""
+    """Report every duplicate definition in the module."""
     types: list[_Named] = []
     services: list[_Named] = []
     values: dict[str, Span] = {}
@@ -52,7 +52,7 @@ def check_duplicates(cx: Context) -> None:
 
 
 def _check_python_functions(cx: Context) -> None:
-    """Report further clauses of functions that are Python code: these have one."""
+    """Report `@python` functions that have more than one clause."""
     for functions in cx.world.own.functions.values():
         for overload in functions.overloads.values():
             first, *others = overload.clauses
@@ -92,7 +92,7 @@ def _check_parameters(cx: Context, item: _Generic) -> None:
                 "E0023",
                 f"type parameter `{name}` of `{item.name}` already defined",
                 item.name_span,
-                label=f"takes two parameters called `{name}`",
+                label=f"has two type parameters called `{name}`",
                 helps=["rename one of them, or remove it"],
             )
 
@@ -104,7 +104,7 @@ def _is_function(cx: Context, name: str, span: Span) -> bool:
 
 
 def _bound(pattern: tree.Pattern) -> list[_Named]:
-    """The names that the pattern of a top-level `let` binds."""
+    """Return the names that the pattern of a top-level `let` binds."""
     if isinstance(pattern, tree.PName):
         return [(pattern.name, pattern.span)]
     if isinstance(pattern, tree.PTuple):

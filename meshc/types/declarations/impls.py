@@ -1,6 +1,6 @@
-"""The impls of a module: what they are for, and whether they give what their trait asks.
+"""Declaration of impls, and validation against their traits.
 
-E0007, E0008, E0026, E0040 and E0041 are found here, before any body is checked.
+This pass reports E0007, E0008, E0026, E0040 and E0041 before any body is checked.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import find_trait, fits
 from meshc.types.constraints.solver import Context
-from meshc.types.constraints.traits import TraitBound, implements_by_itself
+from meshc.types.constraints.traits import TraitBound, has_builtin_impl
 from meshc.types.declarations.annotations import alias_target, find_type, written_type
 from meshc.types.declarations.declarations import clause_groups
 from meshc.types.declarations.interfaces import takes_self
@@ -84,14 +84,14 @@ def _declare(cx: Context, item: tree.ImplDef) -> ImplInfo | None:
 
 
 def header_span(cx: Context, item: tree.ImplDef) -> Span:
-    """The place of `impl Trait for Type`, without what follows."""
+    """Return the span of the `impl Trait for Type` header."""
     start, end = item.span
     found = re.compile(r"\bfor\s+[\w.]+").search(cx.source.text, start, end)
     return Span(start, found.end() if found is not None else end)
 
 
 def _target(cx: Context, item: tree.ImplDef, header: Span, params: dict[str, Type]) -> TCon | None:
-    """The type that an impl is for; its parameters go into `params`, by their names."""
+    """Resolve the target type of an impl, and add its type parameters to `params`."""
     name = item.target[-1]
     span = Span(header.end - len(name), header.end)
     info = find_type(cx, item.target)
@@ -116,21 +116,21 @@ def _target(cx: Context, item: tree.ImplDef, header: Span, params: dict[str, Typ
     elif name in LIBRARY_TYPES and len(item.target) == 1:
         params.update((parameter, TVar(1)) for parameter in LIBRARY_TYPES[name].parameters)
         return TCon(name, tuple(params.values()))
-    # What is no name stands for a header that did not parse, and has been reported.
+    # A name that is not an identifier comes from a syntax error, which is already reported.
     if name.isidentifier() and name not in cx.scope.unresolved:
         near = suggest(name, [*cx.world.own.types, *LIBRARY_TYPES])
         cx.error(
             "E0045",
             f"undefined type: {'.'.join(item.target)}",
             span,
-            label="not a type that can have an impl",
+            label="not a valid impl target",
             helps=[suggestion_for(near) if near else f"define or import `{name}` first"],
         )
     return None
 
 
 def _undeclared(cx: Context, item: tree.ImplDef) -> TraitInfo:
-    """The trait of an impl that no interface declares: what its impls say it is."""
+    """Create an implicit trait for an impl that has no interface. Its impls define its methods."""
     name = item.trait[-1]
     trait = TraitInfo(
         name,
@@ -147,7 +147,9 @@ def _undeclared(cx: Context, item: tree.ImplDef) -> TraitInfo:
 
 
 def _is_unique(cx: Context, impl: ImplInfo) -> bool:
-    """Whether the type does not implement the trait otherwise, or E0026."""
+    """Return whether `impl` is the type's only implementation of the trait, or else report
+    E0026.
+    """
     trait, target = impl.trait, impl.target
     assert isinstance(target, TCon)
     shown = described(impl)
@@ -171,25 +173,31 @@ def _is_unique(cx: Context, impl: ImplInfo) -> bool:
         assert isinstance(info, StructInfo | SumInfo) and info.definition is not None
         kept = ", ".join(sorted(derives - {trait.key, "Ord" if trait.key == "Eq" else ""}))
         written = info.definition.deriving is not None
-        how = "its `deriving` clause derives it" if written else "it is derived by default"
+        how = (
+            "already derived by the type's `deriving` clause"
+            if written
+            else "already derived by default"
+        )
         cx.error(
             "E0026",
             f"duplicate impl: {shown} is already implemented for {impl.target_name}",
             impl.header,
             label=how,
-            labels=[Label(info.definition.name_span, "the type", info.source)]
+            labels=[Label(info.definition.name_span, "the type is defined here", info.source)]
             if info.source is not None
             else [],
-            helps=[f"give the type an explicit `deriving({kept})`, without {trait.name}"],
+            helps=[f"declare the type with `deriving({kept})`, without {trait.name}"],
         )
         return False
     is_known = trait.key in (derives or ()) if is_foreign else target.module is None
-    if is_known and (is_foreign or implements_by_itself(target, trait.key)):
+    if is_known and (is_foreign or has_builtin_impl(target, trait.key)):
         cx.error(
             "E0026",
             f"duplicate impl: {shown} is already implemented for {impl.target_name}",
             impl.header,
-            label="Python does that" if is_foreign else "the language implements it",
+            label="already implemented by the Python class"
+            if is_foreign
+            else "already has a built-in implementation",
             helps=["remove this impl"],
         )
         return False
@@ -197,7 +205,7 @@ def _is_unique(cx: Context, impl: ImplInfo) -> bool:
 
 
 def described(impl: ImplInfo) -> str:
-    """The trait with its arguments, as a program writes it."""
+    """Return the impl's trait name and type arguments in source syntax."""
     if not impl.definition.trait_args:
         return impl.trait.name
     written = impl.definition.trait_args
@@ -212,12 +220,12 @@ def _declare_bound(cx: Context, bound: tree.Bound, params: dict[str, Type]) -> N
             "E0045",
             f"undefined type: {bound.variable}",
             bound.span,
-            label="not a type parameter of the type of this impl",
+            label="not a type parameter of the impl's target type",
         )
         return
     trait = find_trait(cx, bound.trait)
     key = trait.key if trait is not None else bound.trait[-1]
-    TraitBound(key, bound.span).hang(cx, variable, bound.span)
+    TraitBound(key, bound.span).attach(cx, variable, bound.span)
 
 
 def _declare_methods(cx: Context, impl: ImplInfo) -> None:
@@ -245,7 +253,7 @@ def _declare_methods(cx: Context, impl: ImplInfo) -> None:
 
 
 def _infer_trait(cx: Context, impl: ImplInfo) -> None:
-    """An undeclared trait has the methods that its impls have, with types of their choice."""
+    """Add the methods of `impl` to its implicit trait. Each impl chooses its own method types."""
     trait = impl.trait
     for name, functions in impl.methods.items():
         if name in trait.methods:
@@ -261,8 +269,10 @@ def _infer_trait(cx: Context, impl: ImplInfo) -> None:
 
 
 def _takes_self(impl: ImplInfo, clauses: tuple[tree.FunctionDef, ...]) -> bool:
-    """Whether the first parameter is the receiver. A clause may have a pattern in its place,
-    when the interface or another clause says `self`."""
+    """Return whether the first parameter is the receiver.
+
+    A clause may use a pattern there, if the interface or another clause names the parameter `self`.
+    """
     declared = impl.trait.methods.get(clauses[0].name)
     if declared is not None and not impl.trait.undeclared:
         return declared.has_self and bool(clauses[0].clause.params)
@@ -270,17 +280,17 @@ def _takes_self(impl: ImplInfo, clauses: tuple[tree.FunctionDef, ...]) -> bool:
 
 
 def reference_name(impl: ImplInfo, method: str) -> str:
-    """The name under which a method's function is known: no function can have it."""
+    """Return the internal function name for a method. It cannot collide with a user's function."""
     target = impl.target
     assert isinstance(target, TCon)
     return f"{described(impl)} for {target.name}.{method}"
 
 
-# ---------------------------------------------------------------- what the trait asks
+# ---------------------------------------------------------------- conformance to the trait
 
 
 def _check_methods(cx: Context, impl: ImplInfo) -> None:
-    """E0007."""
+    """Report missing methods (E0007)."""
     trait = impl.trait
     for method in trait.methods.values():
         if not method.required or method.name in impl.methods:
@@ -289,7 +299,7 @@ def _check_methods(cx: Context, impl: ImplInfo) -> None:
         params += [f"arg{at}" for at in range(1, len(method.type.params) - method.has_self + 1)]
         labels = []
         if method.span is not None and trait.source is not None:
-            labels = [Label(method.span, "the interface asks for it here", trait.source)]
+            labels = [Label(method.span, "required by the interface here", trait.source)]
         near = suggest(method.name, [n for n in impl.methods if n not in trait.methods])
         stub = f"add `fn {method.name}({', '.join(params)}) do … end`"
         cx.error(
@@ -298,12 +308,12 @@ def _check_methods(cx: Context, impl: ImplInfo) -> None:
             impl.header,
             label=f"`{method.name}` is not implemented",
             labels=labels,
-            helps=[f"did you mean `{method.name}` by `{near}`?" if near else stub],
+            helps=[f"did you mean `{method.name}` instead of `{near}`?" if near else stub],
         )
 
 
 def _check_associated(cx: Context, impl: ImplInfo) -> None:
-    """E0040 and E0041."""
+    """Report missing (E0040) and undeclared (E0041) associated types."""
     trait = impl.trait
     if trait.undeclared:
         return
@@ -314,7 +324,7 @@ def _check_associated(cx: Context, impl: ImplInfo) -> None:
                 "E0040",
                 f"{shown} is missing associated type `{name}`",
                 impl.header,
-                label=f"`{name}` is not given",
+                label=f"`{name}` is not defined",
                 helps=[f"add `type {name} = …`"],
             )
     for name in impl.associated:
@@ -343,7 +353,7 @@ def _associated_span(cx: Context, impl: ImplInfo, name: str) -> Span:
 
 
 def _check_results(cx: Context, impl: ImplInfo) -> None:
-    """E0008: a result type that is written both in the interface and in the impl."""
+    """Report return type annotations that differ between the interface and the impl (E0008)."""
     trait = impl.trait
     mapping: dict[TVar, Type] = {trait.self_type: impl.target}
     mapping.update(zip(trait.params, impl.args, strict=True))
@@ -377,5 +387,5 @@ def _check_results(cx: Context, impl: ImplInfo) -> None:
                 first.result.span,
                 label=f"expected {show(expected)}, found {show(found)}",
                 labels=labels,
-                helps=[f"make it return {show(expected)}"],
+                helps=[f"change the return type to {show(expected)}"],
             )

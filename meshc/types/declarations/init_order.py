@@ -1,11 +1,12 @@
-"""Top-level `let`s that need a later one (E0004).
+"""Initialization order check for top-level `let` bindings (E0004).
 
-They are evaluated in order, before `main`. A value may mention an earlier `let`, and call
-functions, which are all there from the start; but neither may reach a `let` that has no
-value yet. What runs while a value is made is known of functions that are called by their names, of
-closures and functions that are handed to what calls them (`List.map(xs, f)`, or a function of the
-module that calls its parameter), and of impls that operators and text forms use. What escapes this
-is a panic when the program starts (`meshrt.crash_report`).
+Top-level bindings are evaluated in source order, before `main`. An initializer can use earlier
+bindings and call any function, but it must not reach a binding that is still uninitialized.
+
+The analysis follows direct calls, closures and functions passed to a callee that is known to call
+them (`List.map(xs, f)`, or a function in this module that calls its parameter), and the impls used
+by operators and string interpolation. Any case that it misses panics at startup
+(`meshrt.crash_report`).
 """
 
 from __future__ import annotations
@@ -35,14 +36,16 @@ from meshc.types.terms.term import children as parts
 
 _DEFERRED = (tree.Closure, tree.FunctionDef)
 _Called = FunctionRef | ClientRef | GlobalRef
-"""What is called: a function, or a `let` that is bound to one."""
+"""A call target: a function, or a `let` binding that holds a function."""
 _COMPARING = {"==": ("Eq",), "!=": ("Eq",), **dict.fromkeys(("<", ">", "<=", ">="), ("Ord",))}
 _SHOWING = ("Display", "Debug")
 
 
 def check_order(cx: Context) -> None:
-    """Report each use of a top-level `let` before its value is computed. Needs the names of
-    the whole module to be resolved."""
+    """Report each use of a top-level `let` binding before its initialization.
+
+    All names in the module must already be resolved.
+    """
     lets = [item for item in cx.scope.tree.items if isinstance(item, tree.Let)]
     if lets:
         _Order(cx, lets).check()
@@ -63,33 +66,35 @@ class _Order:
             for node, ref, is_called in self._mentioned(let.value):
                 if isinstance(ref, GlobalRef) and not is_called:
                     if self._index.get(ref.name, -1) >= at:
-                        self._report(at, node, ref.name, f"`{ref.name}` has no value yet")
+                        self._report(at, node, ref.name, f"`{ref.name}` is not initialized yet")
                     continue
                 later = [name for name in self._reach(ref) if self._index[name] >= at]
                 if later:
                     name = min(later)
-                    message = f"`{self._name(ref)}` uses `{name}`, which has no value yet"
+                    message = f"`{self._name(ref)}` uses `{name}`, which is not initialized yet"
                     self._report(at, node, name, message)
 
     def _report(self, at: int, node: tree.Node, name: str, message: str) -> None:
-        """`node`, in the value of the `let` at index `at`, needs `name`."""
+        """Report that `node`, in the initializer of binding number `at`, uses `name` too early."""
         needed = self._index[name]
         let = self._lets[needed]
         advice = "top-level `let`s are evaluated in order: move this one down"
         if needed == at:
-            advice = "the value of a `let` cannot be made from itself"
+            advice = "a `let` binding cannot depend on itself"
         self._cx.error(
             "E0004",
             message,
             node.span,
-            label="used too early",
-            labels=[Label(let.span, f"`{name}` gets its value here")],
+            label="used before initialization",
+            labels=[Label(let.span, f"`{name}` is initialized here")],
             helps=[advice],
         )
 
     def _mentioned(self, root: tree.Node) -> Iterator[tuple[tree.Node, _Called, bool]]:
-        """The top-level `let`s of this module that are read when `root` is evaluated, and the
-        functions of this module that are called then, which the last part tells."""
+        """Yield this module's bindings and functions that evaluating `root` reads or calls.
+
+        Each item is (node, reference, whether it is called).
+        """
         refs = self._cx.refs
         for node, called in self._running(root):
             for callee in called:
@@ -102,8 +107,10 @@ class _Order:
                 yield node, ref, False
 
     def _running(self, root: tree.Node) -> Iterator[tuple[tree.Node, list[tree.Expr]]]:
-        """The nodes that are evaluated when `root` is, each with the expressions whose values it
-        calls: what stands in a closure only where that is called at once."""
+        """Yield each node that is evaluated with `root`, and the expressions that the node calls.
+
+        The body of a closure is included only if the closure is called immediately.
+        """
         stack = [root]
         at_once: set[tree.Node] = set()
         while stack:
@@ -116,7 +123,7 @@ class _Order:
             stack.extend(reversed(list(children(node))))
 
     def _called_values(self, node: tree.Node) -> list[tree.Expr]:
-        """What a call calls: its callee, and arguments that the callee is known to call."""
+        """Return the callee of a call, and the arguments that the callee is known to call."""
         if isinstance(node, tree.Call):
             callee, args = node.callee, list(node.args)
         elif isinstance(node, tree.Pipe):
@@ -132,7 +139,7 @@ class _Order:
         if isinstance(ref, LibraryRef) and not ref.function.process:
             types = self._cx.types
             result = prune(types[node]) if node in types else None
-            # The adapters of an iterator call nothing before it is pulled from.
+            # Iterator adapters are lazy, so they do not call their arguments yet.
             if not (isinstance(result, TCon) and result.name == "Iter"):
                 functions = [a for a in args if a in types and isinstance(prune(types[a]), TFun)]
                 return [callee, *functions]
@@ -141,10 +148,10 @@ class _Order:
         return [callee]
 
     def _calls(self, function: FunctionRef, at: int) -> bool:
-        """Whether a function calls its parameter number `at` before it returns."""
+        """Return whether `function` calls its parameter at index `at` before it returns."""
         key = function, at
         if key not in self._calling:
-            # One that only hands it to itself does not.
+            # Passing the parameter to a recursive call does not count as calling it.
             self._calling[key] = False
             self._calling[key] = any(
                 self._is_called(pattern.name, clause)
@@ -162,15 +169,18 @@ class _Order:
         )
 
     def _implied(self, node: tree.Node) -> Ref | None:
-        """The function of an impl that an operator or a `?` means."""
+        """Return the impl method that an operator or `?` calls implicitly, or None."""
         typed = self._cx.typed
         if isinstance(node, tree.Try):
             return typed.conversions.get(node)
         return typed.refs.get(node)
 
     def _by_library(self, node: tree.Node) -> Iterator[_Called]:
-        """The functions of impls by which the library shows or compares what `node` has it show
-        or compare, or parts of that."""
+        """Yield the impl methods that the runtime calls to format or compare the operands of
+        `node`.
+
+        This includes the impls for values nested inside the operands.
+        """
         if isinstance(node, tree.Interpolation):
             shown = [part for part in node.parts if not isinstance(part, str)]
             yield from self._impls_inside(shown, _SHOWING)
@@ -200,7 +210,7 @@ class _Order:
                 stack += (part for variant in info.variants.values() for part in variant.payload)
 
     def _called(self, ref: Ref | None) -> Iterator[_Called]:
-        """The functions of this module that a callee may mean."""
+        """Yield the functions in this module that `ref` may resolve to."""
         if isinstance(ref, MethodRef):
             ref = ref.target
         if isinstance(ref, _Called):
@@ -222,7 +232,7 @@ class _Order:
         return ref.module == self._cx.scope.name
 
     def _reach(self, function: _Called) -> set[str]:
-        """The `let`s that a call of `function` may need."""
+        """Return the top-level bindings that a call to `function` may read, transitively."""
         found: set[str] = set()
         seen = {function}
         stack = [function]
@@ -237,7 +247,9 @@ class _Order:
         return found
 
     def _clauses(self, called: _Called) -> tuple[tree.Clause, ...]:
-        """What runs at once when `called` is called. The handlers of a service run later."""
+        """Return the clauses that a call to `called` runs directly. Service handlers are
+        excluded.
+        """
         own = self._cx.world.own
         if isinstance(called, GlobalRef):
             value = self._lets[self._index[called.name]].value

@@ -1,4 +1,4 @@
-"""The interfaces of a module, declared before its impls and bodies."""
+"""Declaration of a module's interfaces, which precedes its impls and bodies."""
 
 from __future__ import annotations
 
@@ -23,8 +23,7 @@ from meshrt.library_types import LIBRARY_TYPES
 
 
 def declare_traits(cx: Context) -> None:
-    """Declare every interface of the module. Their names are known before their methods'
-    types are read."""
+    """Declare every interface in the module, registering all names before any method types."""
     made: list[tuple[TraitInfo, tree.InterfaceDef]] = []
     for item in cx.scope.tree.items:
         if not isinstance(item, tree.InterfaceDef):
@@ -58,8 +57,11 @@ def declare_traits(cx: Context) -> None:
 
 
 def _key(cx: Context, item: tree.InterfaceDef) -> str:
-    """A trait is known by its name, unless another one has that already. A program's own
-    declaration of a trait of the language stands for that trait if it has its methods."""
+    """Return the key for a trait: its name, qualified with the module if that name is taken.
+
+    An interface that redeclares a built-in trait with all its required methods is treated as that
+    trait.
+    """
     known = KNOWN.get(item.name)
     if known is not None:
         names = {method.name for method in item.methods}
@@ -96,7 +98,7 @@ def _declare_methods(cx: Context, trait: TraitInfo, item: tree.InterfaceDef) -> 
 
 
 def trait_params(trait: TraitInfo) -> dict[str, Type]:
-    """The type names that the annotations of an interface may use."""
+    """Return the type names that are in scope in an interface's annotations."""
     params: dict[str, Type] = {"Self": trait.self_type}
     assert trait.definition is not None
     params.update(zip(trait.definition.type_params, trait.params, strict=True))
@@ -135,7 +137,7 @@ def _method(
 
 
 def takes_self(params: tuple[tree.Param, ...]) -> bool:
-    """Whether the first parameter is the receiver: it is called `self` or declared as `Self`."""
+    """Return whether the first parameter is the receiver: named `self` or annotated as `Self`."""
     if not params:
         return False
     pattern, annotation = params[0].pattern, params[0].annotation
@@ -146,8 +148,10 @@ def takes_self(params: tuple[tree.Param, ...]) -> bool:
 def _letters(
     cx: Context, annotations: Iterable[tree.TypeExpr], params: dict[str, Type]
 ) -> dict[str, TVar]:
-    """Names of one capital letter that mean nothing else are type variables of the method:
-    interfaces have no syntax to declare them."""
+    """Return the implicit type variables of a method: undefined names of one uppercase letter.
+
+    Interfaces have no syntax for declaring a method's type parameters.
+    """
     found: dict[str, TVar] = {}
     stack: list[tree.Node] = list(annotations)
     while stack:
@@ -167,7 +171,7 @@ def _letters(
 
 
 def as_function(signature: tree.MethodSignature) -> tree.FunctionDef:
-    """A default method in the form of a function definition."""
+    """Convert a default method to a function definition."""
     assert signature.body is not None
     return tree.FunctionDef(
         signature.span,

@@ -1,4 +1,4 @@
-"""What `deriving(Schema)` tells about a struct: constants, computed here once and for all."""
+"""Compile-time constants that `deriving(Schema)` generates for a struct."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from meshc.types.environment.declarations import StructInfo
 
 Constant = str | tuple[str, ...]
 Column = tuple[str, bool]
-"""The name of a type, and whether it is optional."""
+"""A type name, and whether the column is optional."""
 
 _SQL = {"Int": "BIGINT", "Float": "DOUBLE PRECISION", "Bool": "BOOLEAN"}
 _EXACT = _SQL | {"Decimal": "NUMERIC", "Bytes": "BYTEA", "DateTime": "TIMESTAMPTZ"}
@@ -16,9 +16,9 @@ _TIMESTAMPS = ("inserted_at", "updated_at")
 
 
 def schema_constants(info: StructInfo) -> dict[str, Constant]:
-    """The values of the schema functions of a struct, by name."""
+    """Return the value of each schema function of a struct, keyed by function name."""
     definition = info.definition
-    # Without that of an inline module or block around.
+    # Strip the prefix of an enclosing inline module or block.
     own = info.name.rpartition(".")[2].lower()
     values = {option.word: option.value for option in definition.options}
     columns = {name: column_type(type_) for name, type_ in info.fields.items()}
@@ -51,13 +51,12 @@ def schema_constants(info: StructInfo) -> dict[str, Constant]:
 
 
 def _field_type(column: Column | None) -> str:
-    """The type of a column by that of its field; an Option is text, whatever it holds."""
+    """Return the SQL type for `__field_types__`. Every Option maps to TEXT."""
     return "TEXT" if column is None or column[1] else _SQL.get(column[0], "TEXT")
 
 
 def _exact_type(column: Column | None) -> str:
-    """The same with those that `_field_type` leaves out; it says, too, whether the column may be
-    empty."""
+    """Return the SQL type for `__column_types__`, which covers more types and marks nullability."""
     if column is None:
         return "TEXT"
     return _EXACT.get(column[0], "TEXT") + (" NULL" if column[1] else "")

@@ -1,7 +1,7 @@
-"""What a service definition declares: the client functions `start`, and one a handler.
+"""Declaration of a service's client functions: `start`, and one function per handler.
 
-They are known before any body is checked. The names are those of the handlers in
-snake_case: `TryAdd` is called by `Depot.try_add(pid, …)`.
+They are declared before any body is checked. A client function has its handler's name in
+snake_case, so `Depot.try_add(pid, …)` calls the handler `TryAdd`.
 """
 
 from __future__ import annotations
@@ -16,16 +16,22 @@ from meshc.types.environment.refs import ClientRef
 
 
 def client_name(handler: str) -> str:
-    """The name of the client function for a handler: every upper-case letter becomes
-    lower-case, with `_` before it unless it is the first (`GetURL` gives `get_u_r_l`)."""
+    """Return the name of the client function for a handler.
+
+    Each uppercase letter is lowercased and, unless it is the first, prefixed with `_`. For example,
+    `GetURL` becomes `get_u_r_l`.
+    """
     return "".join(
         f"_{c.lower()}" if c.isupper() and i else c.lower() for i, c in enumerate(handler)
     )
 
 
 def declare_services(cx: Context) -> None:
-    """Fill `cx.services`, later entries over earlier ones: those of modules imported whole,
-    those imported by name, the module's own."""
+    """Populate `cx.services`.
+
+    In increasing precedence, the entries are: services of imported modules, services imported by
+    name, and the module's own services.
+    """
     for module in cx.scope.qualifiers.values():
         cx.services.update(cx.world.others[module].services)
     for name, (module, original) in cx.scope.names.items():
@@ -63,8 +69,8 @@ def _declare(cx: Context, item: tree.ServiceDef) -> ServiceInfo:
 def _report_reserved(cx: Context, item: tree.ServiceDef, handler: tree.Handler, name: str) -> None:
     cx.error(
         "P0001",
-        f"`{handler.name}` would be called by `{item.name}.{name}`, "
-        f"and `{name}` is a reserved word",
+        f"the client function for `{handler.name}` would be `{item.name}.{name}`, but `{name}` "
+        "is a reserved word",
         handler.name_span,
         label="reserved word",
         helps=["rename the handler"],
@@ -74,7 +80,7 @@ def _report_reserved(cx: Context, item: tree.ServiceDef, handler: tree.Handler, 
 def _report_duplicate(
     cx: Context, item: tree.ServiceDef, handler: tree.Handler, name: str, earlier: ClientInfo
 ) -> None:
-    first = "this handler is called by the same name"
+    first = "this handler has the same client function name"
     if earlier.handler is None:
         first = f"`{item.name}.start` starts the service"
     cx.error(
@@ -88,7 +94,7 @@ def _report_duplicate(
 
 
 def _initialiser(cx: Context, item: tree.ServiceDef) -> tuple[tree.FunctionDef, ...]:
-    """The clauses of `init`. Other functions in a service have no meaning."""
+    """Return the clauses of `init`, and report any other function in the service."""
     clauses = tuple(f for f in item.functions if f.name == "init")
     for function in item.functions:
         if function.name != "init":
@@ -98,9 +104,9 @@ def _initialiser(cx: Context, item: tree.ServiceDef) -> tuple[tree.FunctionDef, 
                 "E0023",
                 f"`init` of `{item.name}` already defined",
                 function.name_span,
-                label="defined again here, with other parameters",
+                label="defined again here, with a different arity",
                 labels=[Label(clauses[0].name_span, "first definition")],
-                helps=["a service starts in one way: keep one `init`"],
+                helps=["a service can have only one `init`; remove the other"],
             )
     if not clauses:
         return ()
@@ -114,6 +120,8 @@ def _report_function(cx: Context, function: tree.FunctionDef) -> None:
         "P0001",
         f"unexpected function `{function.name}` in a service",
         name,
-        label="the only function of a service is `init`",
-        helps=["name it `init` if it makes the first state, or move it out of the service"],
+        label="`init` is the only function allowed in a service",
+        helps=[
+            "rename it to `init` if it creates the initial state, or move it out of the service"
+        ],
     )

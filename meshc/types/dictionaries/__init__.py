@@ -1,1 +1,1 @@
-"""Dictionary passing: what generic functions are told of the types that they are used at."""
+"""Dictionary passing: hidden arguments that describe a generic function's type arguments."""

@@ -1,4 +1,4 @@
-"""The functions that give the default values of built-in types."""
+"""Implementations of `default()` for the built-in types."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ def _constructor(type_: str, module: str, name: str) -> LibraryFunction:
     )
 
 
-# Each is called without arguments.
+# Each function is called without arguments.
 _FUNCTIONS = {
     "Int": _constructor("Int", "builtins", "int"),
     "Float": _constructor("Float", "builtins", "float"),
@@ -27,7 +27,7 @@ _FUNCTIONS = {
 
 
 def built_in_default(known: Type) -> LibraryRef | None:
-    """The function for a built-in type; a collection's is the one that gives the empty one."""
+    """Return the `default()` function for a built-in type, or None. Collections use `new`."""
     known = prune(known)
     if not isinstance(known, TCon):
         return None

@@ -1,10 +1,10 @@
-"""Methods with dictionary parameters where they are looked up by class.
+"""Dictionary arguments for methods that are dispatched on the receiver's run-time class.
 
-A table of functions by class holds what all callers can call alike, so the function of an impl
-gets its dictionary parameters there: those that the impl's type decides, as Self does in a default
-method. What only the type arguments of a value decide (`T` in an impl for `Box<T>`), or the
-type parameters of the method itself, its class does not tell: such a method is for calls that
-know its type (E0030).
+All entries of a dispatch table must have the same calling convention, so an impl method is stored
+with its dictionary arguments already applied. This is possible if the impl's target type determines
+them, as with `Self` in a default method. The class does not determine the receiver's type arguments
+(`T` in an impl for `Box<T>`) or the method's own type parameters. A method that needs dictionaries
+for those can be called only where the type is known statically (E0030).
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.impl_lookup import impl_with, trait_name
 from meshc.types.constraints.solver import Context
 from meshc.types.dictionaries.built_in_defaults import built_in_default
-from meshc.types.dictionaries.passing import served, told_when_serving
+from meshc.types.dictionaries.passing import receiver_evidence, receiver_mapping
 from meshc.types.dictionaries.type_evidence import evidence_parameters
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import (
@@ -33,7 +33,7 @@ from meshc.types.terms.term import TCon, TVar, Type, children, prune
 
 
 def passed_by_class(cx: Context, impl: ImplInfo) -> dict[str, list[Passed | None]]:
-    """What the methods of an impl get for their dictionary parameters in a table."""
+    """Return the dictionary arguments for each method of `impl` in a dispatch table."""
     found: dict[str, list[Passed | None]] = {}
     for name in impl.names():
         overload = impl.method(name)
@@ -44,8 +44,10 @@ def passed_by_class(cx: Context, impl: ImplInfo) -> dict[str, list[Passed | None
 
 
 def _passed(cx: Context, overload: Overload, target: Type) -> list[Passed] | None:
-    """What a method gets when it serves a type; None where that type does not decide."""
-    mapping = served(overload, target)
+    """Return a method's dictionary arguments for `target`, or None if it does not determine
+    them.
+    """
+    mapping = receiver_mapping(overload, target)
     found: list[Passed] = []
     for wanted in overload.dictionaries:
         variable = prune(wanted.variable)
@@ -122,9 +124,9 @@ def _check_encoded_instants(cx: Context, impl: ImplInfo, name: str, overload: Ov
         for part in _named_parts(type_):
             if impl_with(cx, impl.trait.key, part, ()) is impl and any(
                 (inner.module, inner.name) == (None, "DateTime")
-                for told in told_when_serving(overload, part)
-                if isinstance(told, TypeEvidence) and told.trait == "ToJson"
-                for inner in _named_parts(told.type)
+                for evidence in receiver_evidence(overload, part)
+                if isinstance(evidence, TypeEvidence) and evidence.trait == "ToJson"
+                for inner in _named_parts(evidence.type)
             ):
                 cx.error(
                     "E0030",
@@ -165,14 +167,14 @@ def _report(
     wanted = overload.dictionaries[0]
     needs = f"`{wanted.method}` of {trait_name(wanted.trait)} for a type"
     if by_library:
-        why = f"the library calls `{name}` of {impl.trait.name}, and knows no type parameters"
-        advice = "take what it needs from a field"
+        why = f"the standard library calls `{name}` of {impl.trait.name} without type arguments"
+        advice = "store the required value in a field instead"
     else:
-        why = f"the `{name}` of {impl.target_name} needs {needs} that only its caller knows"
+        why = f"`{name}` of {impl.target_name} needs {needs} that is known only at the call site"
         advice = "call it where the type of the receiver is known"
     cx.error(
         "E0030",
-        f"method `{name}` of {impl.target_name} cannot be found by the class of a value",
+        f"method `{name}` of {impl.target_name} cannot be dispatched dynamically",
         span,
         label=why,
         helps=[advice],

@@ -1,16 +1,16 @@
-"""Dictionary passing: what a generic function is told of the types that it is used at.
+"""Dictionary passing for trait methods that cannot be dispatched on a value.
 
-`fn make<T>() -> T where T: Default do default() end` cannot find its function by a value's class,
-for there is no value yet. So `make` has a dictionary parameter (P. Wadler and S. Blott, "How to
-make ad-hoc polymorphism less ad hoc", POPL 1989): the function that `default` means for T. Each
-use passes it: the function of an impl where the type is known, the caller's own dictionary
-parameter where it is a type parameter of the caller. What is passed may have such parameters of
-its own (`PartialRef`). Behind those for methods stand those of `type_evidence`.
+`fn make<T>() -> T where T: Default do default() end` has no value whose class could select the
+implementation. `make` therefore gets a hidden dictionary parameter that holds the `default`
+function for `T` (P. Wadler and S. Blott, "How to make ad-hoc polymorphism less ad hoc", POPL 1989).
+A call site passes the impl's function if the type is known, or forwards its own dictionary
+parameter if the type is one of its type parameters. The passed function may need dictionaries
+itself (`PartialRef`). Parameters for `type_evidence` follow those for methods.
 
-Top-level functions, methods, actors and functions in blocks have dictionary parameters, and what a
-`let` binds to a closure or to the name of a function. Uses inside the group of functions that are
-inferred together have one type, and are settled when the group is done (`settle_group`, and
-`settle_types` when it has been generalised); later ones as soon as their types are known.
+Top-level functions, methods, actors, local functions, and `let` bindings of a closure or function
+name can have dictionary parameters. Uses within a binding group are monomorphic. They are resolved
+by `settle_group` after the group is inferred, and by `settle_types` after it is generalized. Other
+uses are resolved as soon as their types are known.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from functools import partial
 
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
-from meshc.types.constraints.bytes_like import take_text_unless_known
+from meshc.types.constraints.bytes_like import default_to_string
 from meshc.types.constraints.impl_lookup import impl_with, impls_for, trait_name
 from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.traits import bound_names, note_zero
@@ -55,14 +55,17 @@ from meshrt.library_types import LIBRARY_TYPES
 
 Node = tree.Name | tree.Field
 Generic = Overload | ActorInfo | GlobalInfo
-"""What may have dictionary parameters."""
+"""A definition that can have dictionary parameters."""
 
 
 def dictionary_parameter(
     owner: Overload | None, type_: Type, trait: str, method: str
 ) -> Dictionary | None:
-    """The parameter of the function `owner` that stands for a method of an unknown type, which must
-    be bound to have the trait. None where there can be none."""
+    """Return the dictionary parameter that supplies `method` for a type variable in `owner`.
+
+    The parameter is created if necessary. Return None if the variable lacks the `trait` bound, or
+    if no enclosing function can take the parameter.
+    """
     variable = prune(type_)
     if not isinstance(variable, TVar):
         return None
@@ -88,8 +91,11 @@ def when_type_known(
     resume: Callable[[Type], None],
     default: Callable[[], None],
 ) -> None:
-    """Call `resume` as soon as a type is known that `node` needs to know; `default` if that is left
-    to the callers of the function around, which know it by `trait`, or to nobody."""
+    """Call `resume` as soon as `type_`, which `node` depends on, is known.
+
+    Call `default` instead if the type stays unknown. It is then either ambiguous, or a type
+    parameter of the enclosing function with the bound `trait`.
+    """
     owner = cx.owner
     waiting = Deferred(type_, (), resume, default)
     waiting.is_general = lambda variable: accepts_dictionaries(owner, variable, trait)
@@ -99,8 +105,11 @@ def when_type_known(
 
 
 def accepts_dictionaries(owner: Overload | None, variable: TVar, trait: str | None = None) -> bool:
-    """Whether a local function can be told the methods of a type: then it may be general in that
-    type, which has to be bound to have `trait`."""
+    """Return whether a local function can take dictionaries for `variable`.
+
+    If so, the function may be generalized over the variable. If `trait` is set, the variable must
+    have that bound.
+    """
     decider = _decider(owner, variable)
     if decider is None or decider.local is None:
         return False
@@ -108,8 +117,10 @@ def accepts_dictionaries(owner: Overload | None, variable: TVar, trait: str | No
 
 
 def _decider(owner: Overload | None, variable: TVar) -> Overload | None:
-    """The function around whose callers know what the type `variable` is: it is part of its
-    type, which has not been generalised yet."""
+    """Return the innermost enclosing function whose ungeneralized type contains `variable`.
+
+    The callers of that function determine the variable's type.
+    """
     while owner is not None:
         type_ = owner.type
         if not isinstance(type_, Scheme) and isinstance(prune(type_), TFun):
@@ -121,8 +132,10 @@ def _decider(owner: Overload | None, variable: TVar) -> Overload | None:
 
 
 def local_function(cx: Context, of: LocalFunction, type_: Type, level: int) -> Overload:
-    """A function in a block or a `let`, inside of the one that is being checked; `level` is the
-    depth of the scope around."""
+    """Create the `Overload` for a function defined in a block or `let` inside `cx.owner`.
+
+    `level` is the depth of the enclosing scope.
+    """
     name, arity = of.name, 0
     clauses = (of,) if isinstance(of, tree.FunctionDef) else ()
     ref = FunctionRef(cx.scope.name, name, arity)
@@ -132,7 +145,7 @@ def local_function(cx: Context, of: LocalFunction, type_: Type, level: int) -> O
 
 
 def bind_local(cx: Context, function: Overload, type_: Scheme | Type) -> None:
-    """Note the type of a local function as it is found in its scope."""
+    """Register a local function under the type that its scope binds it to."""
     function.type = type_
     cx.local_functions[id(type_)] = (type_, function)
 
@@ -153,7 +166,7 @@ def _existing(owner: Overload, variable: TVar, trait: str, method: str) -> Dicti
 
 
 def parameters(type_: Scheme | Type, function: Overload | None = None) -> tuple[Dictionary, ...]:
-    """All dictionary parameters of a function of this type, in order."""
+    """Return all dictionary parameters of a function with this type, in order."""
     return (*(function.dictionaries if function is not None else ()), *evidence_parameters(type_))
 
 
@@ -164,13 +177,15 @@ SHARED_CLASSES = {
     for class_ in type_.classes
     if (owner := _OWNERS.setdefault(class_, name)) != name
 }
-"""Types whose values are of the class of another type, which stands before them."""
+"""Map from each type that shares a run-time class to the first type that uses that class."""
 
 
 def needs_type(cx: Context, trait: TraitInfo, name: str) -> bool:
-    """Whether the class of a value may not tell which function a method of a trait means, or
-    what it takes: some have dictionary parameters, or there are impls for two types of one
-    class."""
+    """Return whether the receiver's class may be insufficient to dispatch a trait method.
+
+    This is the case if an implementation has dictionary parameters, or if two types that share a
+    class both implement the trait.
+    """
     traits = cx.world.traits
     default = trait.defaults.get(name)
     overloads = [impl.method(name) for impl in traits.impls_of(trait.key)]
@@ -182,9 +197,11 @@ def needs_type(cx: Context, trait: TraitInfo, name: str) -> bool:
     )
 
 
-def needs_more(cx: Context, trait: TraitInfo, name: str) -> bool:
-    """Whether a method of a trait may have to know more of a type parameter than the class of a
-    value tells: whether strings are to be quoted in JSON, say."""
+def needs_evidence(cx: Context, trait: TraitInfo, name: str) -> bool:
+    """Return whether any implementation of a trait method needs type evidence.
+
+    For example, a JSON encoder must know whether to quote a string.
+    """
     overloads = [impl.method(name) for impl in cx.world.traits.impls_of(trait.key)]
     return any(
         overload is not None and evidence_parameters(overload.type) for overload in overloads
@@ -195,8 +212,7 @@ def needs_more(cx: Context, trait: TraitInfo, name: str) -> bool:
 
 
 def use_generic(cx: Context, node: tree.Node, subject: Generic, of: Type | None = None) -> Type:
-    """The type of a use of what is generic; `of` is the type that a method serves, where the
-    program says so."""
+    """Instantiate a generic definition at `node`. `of` is a method's explicit receiver type."""
     type_, mapping = instantiate_mapped(subject.type, cx.level)
     if mapping is not None and isinstance(subject, Overload) and of is not None:
         cx.unify(substitute(subject.of or of, mapping), of, node.span)
@@ -205,7 +221,7 @@ def use_generic(cx: Context, node: tree.Node, subject: Generic, of: Type | None 
 
 
 def use_local(cx: Context, node: Node, type_: Scheme | Type) -> Type:
-    """The type of a use of a local name."""
+    """Instantiate the type of a local name at `node`."""
     used, mapping = instantiate_mapped(type_, cx.level)
     _, function = cx.local_functions.get(id(type_), (type_, None))
     _note_use(cx, node, function, type_, mapping)
@@ -213,21 +229,21 @@ def use_local(cx: Context, node: Node, type_: Scheme | Type) -> Type:
 
 
 def use_library(cx: Context, node: Node, info: LibraryInfo, span: Span) -> Type:
-    """The type of a use of a library function; `span` is its name."""
+    """Instantiate the type of a standard library function at `node`. `span` covers its name."""
     type_, mapping = instantiate_mapped(info.type, cx.level)
-    told = evidence_parameters(info.type)
-    if told and mapping is not None:
-        passed = cx.typed.dictionaries[node] = _of_types(told, mapping)
+    evidence = evidence_parameters(info.type)
+    if evidence and mapping is not None:
+        passed = cx.typed.dictionaries[node] = _of_types(evidence, mapping)
         _decide_decoded(cx, node, passed)
     if mapping is not None and isinstance(info.type, Scheme):
-        take_text_unless_known(cx, info.type, mapping, span)
+        default_to_string(cx, info.type, mapping, span)
     note_zero(cx, info.function.name, type_, span)
     return type_
 
 
-def told_when_serving(overload: Overload, known: Type) -> list[Passed | None]:
-    """What a method that has been inferred is told of types when it serves `known`."""
-    return _of_types(evidence_parameters(overload.type), served(overload, known))
+def receiver_evidence(overload: Overload, known: Type) -> list[Passed | None]:
+    """Return the type evidence for an already inferred method with the receiver type `known`."""
+    return _of_types(evidence_parameters(overload.type), receiver_mapping(overload, known))
 
 
 def _note_use(
@@ -237,8 +253,11 @@ def _note_use(
     type_: Scheme | Type,
     mapping: dict[TVar, Type] | None,
 ) -> None:
-    """Find what a use passes for dictionary parameters. `mapping` tells what the type parameters
-    are there; None inside of the group that is being inferred."""
+    """Record the dictionary arguments for a use.
+
+    `mapping` is the instantiation of the type parameters, or None for a use within the current
+    binding group.
+    """
     if mapping is None:
         if subject is not None and subject in cx.group:
             cx.group_uses.append((node, subject, cx.owner))
@@ -246,7 +265,8 @@ def _note_use(
     if isinstance(subject, Overload) and mapping:
         cx.typed.instances[node] = mapping
     passed: list[Passed | None] = []
-    # What is called without being named is also called by the library, and has no methods passed.
+    # Methods that are called implicitly are also called by the runtime, so they take no method
+    # dictionaries.
     if isinstance(subject, Overload) and isinstance(node, Node):
         _pass_all(cx, node, subject, mapping, passed)
     passed += _of_types(evidence_parameters(type_), mapping)
@@ -255,8 +275,10 @@ def _note_use(
         _decide_decoded(cx, node, passed)
 
 
-def _of_types(told: list[Dictionary], mapping: dict[TVar, Type]) -> list[Passed | None]:
-    return [TypeEvidence(each.trait, mapping.get(each.variable, each.variable)) for each in told]
+def _of_types(evidence: list[Dictionary], mapping: dict[TVar, Type]) -> list[Passed | None]:
+    return [
+        TypeEvidence(each.trait, mapping.get(each.variable, each.variable)) for each in evidence
+    ]
 
 
 def _decide_decoded(cx: Context, node: tree.Node, passed: Iterable[Passed | None]) -> None:
@@ -266,8 +288,10 @@ def _decide_decoded(cx: Context, node: tree.Node, passed: Iterable[Passed | None
 
 
 def decide_decoded(cx: Context, node: tree.Node, type_: Type) -> None:
-    """Demand that all of a type be known whose values `node` makes of JSON, here or by the callers
-    of the function around. That it has FromJson is demanded elsewhere."""
+    """Require the type that `node` decodes from JSON to be fully known, here or at the call sites.
+
+    The `FromJson` bound is checked separately.
+    """
     for variable in free_variables([type_]):
 
         def resume(known: Type) -> None:
@@ -279,9 +303,9 @@ def decide_decoded(cx: Context, node: tree.Node, type_: Type) -> None:
                 return
             cx.error(
                 "E0006",
-                "the type that this decodes to cannot be inferred",
+                "cannot infer the type to decode",
                 node.span,
-                label="nothing here tells which type it is",
+                label="type annotation needed",
                 helps=["annotate the result: `let value :: List<Int>!String = …`"],
             )
             cx.unify(open_, ERROR, node.span)
@@ -296,7 +320,7 @@ def _pass_all(
     mapping: dict[TVar, Type],
     passed: list[Passed | None],
 ) -> None:
-    """Find what a use of a function passes for its methods."""
+    """Append the method dictionaries for a use of `overload` to `passed`."""
     passed += [None] * len(overload.dictionaries)
     for at, wanted in enumerate(overload.dictionaries):
         variable = prune(wanted.variable)
@@ -312,7 +336,7 @@ def _pass(
     wanted: Dictionary,
     type_: Type,
 ) -> None:
-    """Find what is passed for one method, once its type is known."""
+    """Set `passed[at]` to the dictionary for one method, once its type is known."""
 
     def resume(known: Type) -> None:
         passed[at] = function_for(cx, node, wanted, known)
@@ -320,22 +344,24 @@ def _pass(
     def default() -> None:
         passed[at] = dictionary_parameter(cx.owner, type_, wanted.trait, wanted.method)
         if passed[at] is None:
-            label = f"it needs the `{wanted.method}` of a type that nothing here tells"
+            label = f"it needs `{wanted.method}` for a type that is unknown here"
             _report(cx, node, label, "annotate the result: `let value :: Int = …`")
 
     when_type_known(cx, node, type_, wanted.trait, resume, default)
 
 
 def function_for(cx: Context, node: Node, wanted: Dictionary, known: Type) -> Passed | None:
-    """The function that a method means for a known type. That the type has the trait has been
-    demanded elsewhere; several impls of it are one too many (E0027)."""
+    """Return the implementation of a method for a known type.
+
+    The trait bound is checked separately. Report E0027 if several impls match.
+    """
     if len(impls_for(cx, wanted.trait, known)) > 1:
         cx.error(
             "E0027",
             f"ambiguous method `{wanted.method}`: {show(known)} has more than one impl of "
             f"{trait_name(wanted.trait)}",
             node.span,
-            label=f"`{node.name}` uses `{wanted.method}`, and which one is not clear",
+            label=f"`{node.name}` uses `{wanted.method}`, which is ambiguous for this type",
             helps=["call the method where the types are known, and pass its result"],
         )
     impl = impl_with(cx, wanted.trait, known, ())
@@ -344,7 +370,7 @@ def function_for(cx: Context, node: Node, wanted: Dictionary, known: Type) -> Pa
         return built_in_default(known) if wanted.trait == "Default" else None
     found = PartialRef(overload.ref, [])
     if not isinstance(overload.type, Scheme) and free_variables([overload.type]):
-        # It has not been inferred yet.
+        # The method has not been inferred yet.
         cx.deferred.append(partial(_complete, cx, found, node, overload, known, cx.owner))
         return found
     if not parameters(overload.type, overload):
@@ -356,13 +382,13 @@ def function_for(cx: Context, node: Node, wanted: Dictionary, known: Type) -> Pa
 def _pass_to_method(
     cx: Context, node: Node, overload: Overload, known: Type, passed: list[Passed | None]
 ) -> None:
-    """Find what a method gets that is passed itself, to serve the type `known`."""
-    _pass_all(cx, node, overload, served(overload, known), passed)
-    passed += told_when_serving(overload, known)
+    """Append the dictionaries for a method that is itself passed as a dictionary for `known`."""
+    _pass_all(cx, node, overload, receiver_mapping(overload, known), passed)
+    passed += receiver_evidence(overload, known)
 
 
-def served(overload: Overload, type_: Type) -> dict[TVar, Type]:
-    """What the type parameters of a method stand for when it serves `type_`."""
+def receiver_mapping(overload: Overload, type_: Type) -> dict[TVar, Type]:
+    """Return the substitution for a method's type parameters when its receiver has type `type_`."""
     found: dict[TVar, Type] = {}
     stack = [(overload.of, type_)] if overload.of is not None else []
     while stack:
@@ -382,7 +408,7 @@ def _complete(
     known: Type,
     owner: Overload | None,
 ) -> None:
-    """As `_pass_to_method`, for one that had not been inferred yet when it was passed."""
+    """Run `_pass_to_method` for a method that was passed before it had been inferred."""
     cx.owner = owner
     _pass_to_method(cx, node, overload, known, found.passed)
     cx.owner = None
@@ -393,9 +419,11 @@ Use = tuple[tree.Node, Generic, Overload | None]
 
 
 def settle_group(cx: Context, group: frozenset[Generic]) -> list[Use]:
-    """Settle the uses of functions inside the group that defines them: the type parameters
-    are the same ones, so the callers have the dictionary parameters of those they call. Gives these
-    uses, for `settle_types`."""
+    """Resolve the method dictionaries for uses within a binding group, and return those uses.
+
+    The members share their type variables, so each caller inherits the dictionary parameters of its
+    callees. Pass the result to `settle_types`.
+    """
     uses = [use for use in cx.group_uses if use[1] in group]
     cx.group_uses = [use for use in cx.group_uses if use[1] not in group]
     changed = True
@@ -413,10 +441,10 @@ def settle_group(cx: Context, group: frozenset[Generic]) -> list[Use]:
                 elif (decider := _decider(owner, variable)) is not None:
                     passed.append(_parameter_of(decider, variable, wanted.trait, wanted.method))
                 else:
-                    of = f"{show(variable)}, which only a function can take"
+                    of = f"{show(variable)}, but only a function can be generic over that type"
                     advice = (
-                        "annotate the result, or call it from a function that takes part in no "
-                        "cycle"
+                        "annotate the result, or call it from a function that is not mutually "
+                        "recursive"
                     )
                     _report(cx, node, f"it needs the `{wanted.method}` of {of}", advice)
                     passed.append(None)
@@ -424,16 +452,15 @@ def settle_group(cx: Context, group: frozenset[Generic]) -> list[Use]:
 
 
 def settle_types(cx: Context, uses: list[Use]) -> None:
-    """What uses inside of a group pass for the parameters of `type_evidence`, which are known when
-    the group has been generalised."""
+    """Add the type evidence for uses within a binding group, after the group is generalized."""
     for node, subject, _ in uses:
-        told = evidence_parameters(subject.type)
-        if told:
-            cx.typed.dictionaries.setdefault(node, []).extend(_of_types(told, {}))
+        evidence = evidence_parameters(subject.type)
+        if evidence:
+            cx.typed.dictionaries.setdefault(node, []).extend(_of_types(evidence, {}))
 
 
 def resolve_types(passed: Iterable[Passed | None]) -> None:
-    """Free what is passed of bound variables."""
+    """Replace the bound type variables in dictionary arguments with their types."""
     for each in passed:
         if isinstance(each, TypeEvidence):
             each.type = resolve(each.type)
@@ -442,5 +469,5 @@ def resolve_types(passed: Iterable[Passed | None]) -> None:
 
 
 def _report(cx: Context, node: Node, label: str, advice: str) -> None:
-    message = f"the type that `{node.name}` gives cannot be inferred"
+    message = f"cannot infer the return type of `{node.name}`"
     cx.error("E0006", message, node.span, label=label, helps=[advice])

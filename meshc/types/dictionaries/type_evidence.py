@@ -1,10 +1,9 @@
-"""What a function has to know of its types that neither methods nor the classes of values tell.
+"""Type evidence: run-time type information that methods and classes do not provide.
 
-One that makes values of a type parameter of JSON has to know their decoder; one that writes them as
-JSON, whether strings in them are quoted; one that takes them out of a map by `Map.get`, or sums
-them, what zero is. Bounds of the parameter say so (FromJson, ToJson, ZERO). Of encoders and zeros
-there are defaults, which go by the class of a value and have no zero; a caller passes what differs
-from them.
+A generic function needs a decoder to parse values of a type parameter from JSON, an encoder to know
+whether strings must be quoted, and a zero value for `Map.get` and sums. The bounds `FromJson`,
+`ToJson` and `ZERO` record these needs. Encoders and zeros have defaults, which dispatch on the
+value's class and provide no zero. A caller passes evidence only if it differs from the default.
 """
 
 from __future__ import annotations
@@ -21,12 +20,12 @@ _TRAITS = ("FromJson", "ToJson", ZERO)
 
 
 def evidence_parameters(type_: Scheme | Type) -> list[Dictionary]:
-    """The dictionary parameters of this kind that a function of this type has."""
+    """Return the type evidence parameters of a function with this type."""
     if not isinstance(type_, Scheme) or not type_.bounds:
         return []
-    asked = [(bound.trait, on) for on, bound in type_.bounds if isinstance(bound, TraitBound)]
+    required = [(bound.trait, on) for on, bound in type_.bounds if isinstance(bound, TraitBound)]
     found = dict.fromkeys(
-        (trait, on) for wanted in _TRAITS for trait, on in asked if trait == wanted
+        (trait, on) for wanted in _TRAITS for trait, on in required if trait == wanted
     )
     return [Dictionary(variable, trait) for trait, variable in found]
 
@@ -54,10 +53,12 @@ def decides(type_: Type, trait: str, matters: Callable[[TVar], bool]) -> bool:
     return False
 
 
-def keep_for_all_uses(type_: Type, level: int) -> None:
-    """Keep the variables of `type_` of which such things have to be known from being generalised
-    at `level`: there is one type for all uses. So it is for values, for which they are settled
-    when the value is made, and for handlers of services, which nobody can pass them."""
+def keep_monomorphic(type_: Type, level: int) -> None:
+    """Prevent generalization at `level` of the variables in `type_` that need type evidence.
+
+    This applies to values, whose evidence is fixed when they are created, and to service handlers,
+    which cannot receive evidence.
+    """
     for variable in deeper(type_, level):
         for bound in variable.bounds or ():
             if isinstance(bound, TraitBound) and bound.trait in _TRAITS:

@@ -1,1 +1,1 @@
-"""What names stand for: declarations, traits and impls, the library, local scopes."""
+"""Type environments: declarations, traits and impls, name references and local scopes."""

@@ -1,6 +1,6 @@
-"""The declarations of a module, of the modules it imports, of the library.
+"""Symbol table entries for the declarations of project modules and the standard library.
 
-`Interface` is what one checked module hands to the next ones.
+`Interface` holds the declarations that a checked module provides to later modules.
 """
 
 from __future__ import annotations
@@ -42,8 +42,10 @@ from meshrt.library import LibraryFunction
 
 @dataclass(slots=True, eq=False)
 class StructInfo:
-    """A struct: `fields` are the types in terms of `variables`, `spans` where each is
-    declared in `source`."""
+    """A struct declaration.
+
+    `fields` holds the field types in terms of `variables`, and `spans` their positions in `source`.
+    """
 
     ref: StructRef
     variables: tuple[TVar, ...]
@@ -64,8 +66,11 @@ class StructInfo:
 
 
 def parameter_names(definition: tree.StructDef | tree.SumDef) -> tuple[str, ...]:
-    """The names of a type's parameters: those it declares, then one for each field of a struct
-    that has no type, and so can hold anything. The latter are no names that can be written."""
+    """Return the names of a type's parameters.
+
+    The declared parameters come first. Each unannotated struct field then adds an implicit
+    parameter, whose name is not a valid identifier.
+    """
     if isinstance(definition, tree.SumDef):
         return definition.type_params
     untyped = (field.name for field in definition.fields if field.annotation is None)
@@ -74,8 +79,11 @@ def parameter_names(definition: tree.StructDef | tree.SumDef) -> tuple[str, ...]
 
 @dataclass(slots=True, eq=False)
 class VariantInfo:
-    """A variant: `payload` in terms of the sum type's variables. `scheme` is its type as a
-    value: a constant or a function."""
+    """A variant of a sum type.
+
+    `payload` is expressed in the sum type's variables. `scheme` is the type of the constructor,
+    which is a constant or a function.
+    """
 
     ref: VariantRef
     payload: tuple[Type, ...]
@@ -96,7 +104,7 @@ class SumInfo:
 
     @property
     def python(self) -> tree.PythonCode | None:
-        """What the type stands for, if its values are objects of a Python class."""
+        """The `@python` declaration if the type wraps a Python class, or else None."""
         return self.definition.python if self.definition is not None else None
 
     def add(self, name: str, payload: tuple[Type, ...]) -> None:
@@ -109,8 +117,11 @@ class SumInfo:
 
 @dataclass(slots=True, eq=False)
 class AliasInfo:
-    """`target` is None until the alias has been resolved. `inferred` are the variables of
-    generic types that `target` mentions without arguments: fresh at each use."""
+    """A type alias.
+
+    `target` is None until the alias is resolved. `inferred` holds the variables for type arguments
+    that `target` omits. Each use replaces them with fresh variables.
+    """
 
     name: str
     variables: tuple[TVar, ...]
@@ -136,8 +147,7 @@ class ActorInfo:
 
 @dataclass(slots=True, eq=False)
 class ClientInfo:
-    """A function that a service definition makes: `handler` is what it calls, None for
-    `start`."""
+    """A generated client function of a service. `handler` is None for `start`."""
 
     ref: ClientRef
     type: Scheme | Type
@@ -147,8 +157,10 @@ class ClientInfo:
 
 @dataclass(slots=True, eq=False)
 class ServiceInfo:
-    """`init` are the clauses of the initialiser, `clients` the functions by which the
-    service is used. `begins_apart`: see `meshc.types.typed.Service`."""
+    """A service, with the clauses of its `init` and its client functions.
+
+    See `meshc.types.typed.Service` for `begins_apart`.
+    """
 
     name: str
     definition: tree.ServiceDef
@@ -177,7 +189,7 @@ class LibraryInfo:
 
 @dataclass(slots=True, eq=False)
 class StaticInfo:
-    """A function that `deriving` gives a type: `Type.from_json`."""
+    """A static function that `deriving` generates, such as `Type.from_json`."""
 
     ref: StaticRef
     type: Scheme | Type
@@ -185,7 +197,7 @@ class StaticInfo:
 
 @dataclass(slots=True, eq=False)
 class Unresolved:
-    """A name that a faulty import should have brought: it stands for anything."""
+    """Placeholder for a name whose import failed. Any use of it is accepted."""
 
 
 Value = (
@@ -205,7 +217,7 @@ Value = (
 
 @dataclass(frozen=True, slots=True)
 class ClusteredRoute:
-    """`HTTP.clustered(count, handler)`, written at `span` of `source`."""
+    """A call `HTTP.clustered(count, handler)` at `span` in `source`."""
 
     handler: FunctionRef
     count: int
@@ -215,12 +227,16 @@ class ClusteredRoute:
 
 @dataclass(slots=True, eq=False)
 class Interface:
-    """The declarations of one module. Importers see the public ones; the private types
-    serve values whose types got out through a public function. Traits and impls are seen by
-    all modules checked later. `methods` are the functions of impls and the defaults of
-    traits, by the name and arity of their references; `dispatched` are those that the module
-    looks up by class, each as the key of its trait and its name. `lost` are the names in what a
-    syntax error kept from being read."""
+    """The declarations of one module.
+
+    Importers see only the public declarations. Private types are included because a public function
+    can return values of them. Traits and impls are visible to all modules that are checked later.
+
+    Attributes:
+        methods: Impl methods and trait default methods, keyed by reference name and arity.
+        dispatched: The (trait key, method name) pairs that the module dispatches dynamically.
+        lost: The names in source text that was skipped because of a syntax error.
+    """
 
     name: str
     functions: dict[str, Functions] = field(default_factory=dict)
@@ -236,7 +252,7 @@ class Interface:
 
     @property
     def is_closed(self) -> bool:
-        """Whether no module that uses these declarations can make more known of their types."""
+        """Whether all types are free of unquantified variables, so importers cannot refine them."""
         functions = [each for has in self.functions.values() for each in has.overloads.values()]
         clients = [each for service in self.services.values() for each in service.clients.values()]
         types = [function.type for function in (*functions, *self.methods.values())]
@@ -260,7 +276,7 @@ class Interface:
 
 
 def _built_in_sums() -> dict[str, SumInfo]:
-    nothing: frozenset[str] = frozenset()  # What they have is in LIBRARY_TYPES.
+    nothing: frozenset[str] = frozenset()  # `LIBRARY_TYPES` lists their traits.
     item, error = TVar(1 << 30), TVar(1 << 30)
     option = SumInfo("Option", None, (item,), {}, nothing, True)
     option.add("Some", (item,))
@@ -328,7 +344,7 @@ BUILT_IN_STRUCTS: dict[str, StructInfo] = {
     ),
 }
 
-# Other names of `Iter`, with an item type to be inferred.
+# Aliases of `Iter`, whose item type is inferred.
 ITERATOR_NAMES = frozenset(
     {
         *("ListIterator", "MapIterator", "SetIterator", "RangeIterator", "MapAdapterIterator"),

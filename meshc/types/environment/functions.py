@@ -1,4 +1,4 @@
-"""Functions as they are checked: what is known of each, and those that share a name."""
+"""Symbol table entries for functions and their overloads."""
 
 from __future__ import annotations
 
@@ -13,14 +13,18 @@ from meshc.types.terms.term import Scheme, Type
 
 @dataclass(slots=True, eq=False)
 class Overload:
-    """One function. `dictionaries` are its dictionary parameters for methods. `of` is, of a method,
-    the type that Self stands for in `type`. `type` is monomorphic while its group is being
-    inferred. `apart` says that further clauses were written elsewhere, which has been reported.
-    `because` are the places that decided its parameter types and its result type, where inference
-    did.
+    """A function with a specific arity.
 
-    `local` tells of a function in a block, or one that a `let` binds, by what it is defined or
-    bound; `outer` is the function around that, `level` the depth of the scope it is defined in."""
+    Attributes:
+        type: The function's type. It is monomorphic while its binding group is being inferred.
+        apart: Whether the function has non-adjacent clauses, which is already reported.
+        dictionaries: The dictionary parameters for trait methods.
+        of: For a method, the type of `Self` in `type`.
+        because: The spans from which each parameter type and the result type were inferred.
+        local: For a function defined in a block or `let`, its definition or binding.
+        outer: For a local function, the enclosing function.
+        level: For a local function, the depth of the scope that defines it.
+    """
 
     ref: FunctionRef
     type: Scheme | Type
@@ -38,7 +42,7 @@ class Overload:
 
 @dataclass(slots=True, eq=False)
 class Functions:
-    """The functions of one name, by parameter count."""
+    """The overloads of a function name, keyed by arity."""
 
     name: str
     overloads: dict[int, Overload] = field(default_factory=dict)

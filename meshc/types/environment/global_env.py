@@ -1,4 +1,4 @@
-"""All declarations that a module can meet: its own, those of other modules, the language's."""
+"""The global environment: this module's, other modules' and built-in declarations."""
 
 from __future__ import annotations
 
@@ -18,8 +18,10 @@ from meshc.types.terms.term import TCon
 
 
 class GlobalEnv:
-    """All declarations that the module being checked can meet: `modules` are its own and those
-    of the `others`, by name."""
+    """All declarations available while checking a module.
+
+    `modules` maps names to the interfaces of both the module itself and the `others`.
+    """
 
     def __init__(self, own: Interface, others: Mapping[str, Interface]) -> None:
         self.own = own
@@ -35,7 +37,7 @@ class GlobalEnv:
                 self.traits.add_impl(impl)
 
     def type_of(self, con: TCon) -> TypeInfo | None:
-        """The declaration of a project type, or of a struct or sum type of the language."""
+        """Return the declaration of a project type or a built-in struct or sum type, or None."""
         if con.module is None:
             return BUILT_IN_SUMS.get(con.name) or BUILT_IN_STRUCTS.get(con.name)
         module = self.modules.get(con.module)
@@ -46,7 +48,7 @@ class GlobalEnv:
         return info if isinstance(info, StructInfo) else None
 
     def derives(self, con: TCon) -> frozenset[str] | None:
-        """The derived traits of a project type; None for any other."""
+        """Return the traits that a project type derives, or None for any other type."""
         if con.module is None:
             return None
         info = self.type_of(con)

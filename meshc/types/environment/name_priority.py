@@ -1,8 +1,8 @@
-"""Which names of the library come before those of a program, and which behind.
+"""Name resolution priority between the standard library and user definitions.
 
-A program may define what the library has: its own functions and types always come first. Of methods
-and of variants that was not so. So that no program changes its meaning when the library gets
-another function, the functions that are not listed here come behind these, too.
+User-defined functions and types always shadow the standard library. For backward compatibility, the
+functions listed here take priority over user-defined methods and variants. All other library
+functions have the lowest priority, so adding one never changes the meaning of an existing program.
 """
 
 from __future__ import annotations
@@ -100,12 +100,14 @@ _FIRST_NAMES = frozenset(
 )
 
 
-def comes_last(function: str) -> bool:
-    """Whether all that a program defines comes before this function of the library. `function` is
-    its full name, perhaps with an arity (`String.lines`, `DateTime.format/3`)."""
+def is_low_priority(function: str) -> bool:
+    """Return whether all user definitions take priority over this standard library function.
+
+    `function` is a qualified name with an optional arity (`String.lines`, `DateTime.format/3`).
+    """
     return function.partition("/")[0] not in _FIRST_NAMES
 
 
-def is_late_module(module: str) -> bool:
-    """Whether a variant of that name comes before this module or type of the library."""
+def is_low_priority_module(module: str) -> bool:
+    """Return whether a variant with this name takes priority over the library module or type."""
     return module not in _FIRST

@@ -1,4 +1,4 @@
-"""What a name means: hangs on the node that uses it, for effect analysis and lowering."""
+"""Resolved references, which record the target of each name for effect analysis and lowering."""
 
 from __future__ import annotations
 
@@ -11,22 +11,28 @@ from meshrt.library import LibraryFunction
 
 @dataclass(frozen=True, slots=True)
 class LocalRef:
-    """A parameter, `let`, pattern or loop variable; or a nested named function, by its name or
-    by one of its `local_keys`."""
+    """A parameter, a `let`, pattern or loop variable, or a local function.
+
+    For a local function, `name` is its name or one of its `local_keys`.
+    """
 
     name: str
 
 
 def local_keys(name: str, arity: int) -> tuple[str, str]:
-    """How a nested function is referred to where its name alone does not do: from behind
-    another one of the same name, and from a function that stands before it."""
+    """Return the two keys that identify a local function when its name is not enough.
+
+    The first is for uses after another function with the same name. The second is for forward
+    references from an earlier function.
+    """
     return f"{name}/{arity}", f"{name}/{arity} later"
 
 
 @dataclass(frozen=True, slots=True)
 class FunctionRef:
-    """A top-level function of a project module (`module` is its Mesh name, the entry
-    module is always `Main`)."""
+    """A top-level function. `module` is the Mesh module name, always `Main` for the entry
+    module.
+    """
 
     module: str
     name: str
@@ -42,8 +48,9 @@ class ActorRef:
 
 @dataclass(frozen=True, slots=True)
 class ClientRef:
-    """A function that a service definition makes: `Till.start` (`name` is `start`), or one
-    that calls or casts to a handler."""
+    """A service's client function: `start`, or a function that sends a call or cast to a
+    handler.
+    """
 
     module: str
     service: str
@@ -52,7 +59,7 @@ class ClientRef:
 
     @property
     def unit(self) -> tuple[str, str, int]:
-        """Its body of code, for effect analysis."""
+        """The key that identifies this function's code in effect analysis."""
         return (self.module, f"{self.service}.{self.name}", self.arity)
 
 
@@ -72,8 +79,11 @@ class GlobalRef:
 
 @dataclass(frozen=True, slots=True)
 class VariantRef:
-    """A variant of a sum type. `module` is None for the built-in ones (Option, Result,
-    Ordering). `arity` 0 is a constant."""
+    """A variant of a sum type.
+
+    `module` is None for the built-in types Option, Result and Ordering. A variant with `arity` 0 is
+    a constant.
+    """
 
     module: str | None
     type_name: str
@@ -84,7 +94,7 @@ class VariantRef:
 
 @dataclass(frozen=True, slots=True)
 class StructRef:
-    """A struct type; `fields` in declaration order. `module` is None for one of the language."""
+    """A struct type, with `fields` in declaration order. `module` is None if it is built in."""
 
     module: str | None
     name: str
@@ -98,8 +108,7 @@ class LibraryRef:
 
 @dataclass(frozen=True, slots=True)
 class StaticRef:
-    """A function that `deriving` generates for a type: `from_json`, `from_row`, or a schema
-    function, which gives `constant`."""
+    """A derived function: `from_json`, `from_row`, or a schema function that returns `constant`."""
 
     module: str
     type_name: str
@@ -109,8 +118,10 @@ class StaticRef:
 
 @dataclass(frozen=True, slots=True)
 class TraitRef:
-    """A method of a trait (`trait` is its key) for a value of a type that is a parameter:
-    the impl is found by the value's class when the program runs."""
+    """A trait method on a generic receiver, dispatched at run time on the receiver's class.
+
+    `trait` is the trait's key.
+    """
 
     trait: str
     method: str
@@ -118,15 +129,18 @@ class TraitRef:
 
 
 LocalFunction = syntax.FunctionDef | syntax.PName
-"""A function in a block by its first clause, or one that a `let` binds by the name there."""
+"""The node that identifies a local function: its first clause, or the name in its `let`."""
 
 
 @dataclass(slots=True, eq=False)
 class Dictionary:
-    """A parameter by which a generic function is told what it cannot know of its type parameter
-    `variable` (`meshc.types.dictionaries`): the function that `method` of `trait`, a key, means for
-    it; or, without a method, how its values are written (ToJson) or what its zero is (ZERO). In
-    the function itself it is what its uses refer to."""
+    """A hidden parameter that describes the type parameter `variable`
+    (`meshc.types.dictionaries`).
+
+    It holds the implementation of `method` from the trait with key `trait`. If `method` is empty,
+    it holds type evidence instead, such as a JSON encoder (`ToJson`) or a zero value (`ZERO`).
+    Inside the function, uses of the method refer to this object.
+    """
 
     variable: TVar
     trait: str
@@ -135,7 +149,7 @@ class Dictionary:
 
 @dataclass(slots=True, eq=False)
 class TypeEvidence:
-    """What is passed for a dictionary parameter without a method: what `trait` asks of `type`."""
+    """The argument for a dictionary parameter without a method: evidence of `trait` for `type`."""
 
     trait: str
     type: Type
@@ -143,8 +157,7 @@ class TypeEvidence:
 
 @dataclass(slots=True, eq=False)
 class PartialRef:
-    """A function that has dictionary parameters itself as what is passed for one; `passed` is what
-    it gets."""
+    """A function used as a dictionary argument, applied to its own dictionaries `passed`."""
 
     function: FunctionRef
     passed: list[Passed | None]
@@ -152,10 +165,12 @@ class PartialRef:
 
 @dataclass(frozen=True, slots=True)
 class DynamicMethodRef:
-    """A method that several traits or library modules have, for a value of a type that is a
-    parameter, chosen by the value's class when the program runs: those of the program's own
-    `traits`; then `functions`, by the name of the type; then that of a trait of the language,
-    `otherwise`. `arity` counts the receiver."""
+    """A method with several candidates, dispatched at run time on a generic receiver's class.
+
+    The candidates are tried in this order: the user-defined `traits`, the standard library
+    `functions` (paired with their type names), and the built-in trait method `otherwise`. `arity`
+    includes the receiver.
+    """
 
     name: str
     arity: int
@@ -166,14 +181,16 @@ class DynamicMethodRef:
 
 @dataclass(frozen=True, slots=True)
 class MethodRef:
-    """`receiver.name(args)` that means `function(receiver, args)`: hangs on the Field
-    node that is the callee."""
+    """A call `receiver.name(args)` that resolves to `target(receiver, args)`.
+
+    It is recorded on the callee's `Field` node.
+    """
 
     target: LibraryRef | FunctionRef | TraitRef | Dictionary | DynamicMethodRef
 
 
 Passed = FunctionRef | LibraryRef | Dictionary | PartialRef | TypeEvidence
-"""What a call passes for a dictionary parameter."""
+"""An argument for a dictionary parameter."""
 
 Ref = (
     LocalRef

@@ -1,4 +1,4 @@
-"""Local scopes: the names inside of a function, and the function itself."""
+"""Local scopes, and the state of the function being checked."""
 
 from __future__ import annotations
 
@@ -13,8 +13,7 @@ from meshc.types.terms.term import Scheme, Type
 
 
 class ExitPoint(NamedTuple):
-    """A place where a function ends: the body of a clause or a `return`, the type of its value,
-    and the place of that."""
+    """An exit point of a function (a clause body or `return`), with its value's type and span."""
 
     node: tree.Block | tree.Return
     type: Type
@@ -23,15 +22,21 @@ class ExitPoint(NamedTuple):
 
 @dataclass(slots=True, eq=False)
 class Frame:
-    """The function, closure, `init` or handler of a service, or actor whose body is being checked.
+    """State of the function, closure, service `init`, handler or actor whose body is being
+    checked.
 
-    `result` is its result type, `declared` the annotation that says so, if any. `receives`
-    tells whether `receive` and `self()` are legal, `knows_self` whether at least `self()` is;
-    `message` is then the message type, None where it is untyped (in `main`). Where no result type
-    is declared, `early` has each `?` with the type of its operand, and `ends` the ends that say
-    what the function gives only when all of its body is known. `level` is the `let` depth outside
-    the body. `returned` is the place of the first value that leaves the function. `used` is false
-    where nobody uses what the last statement gives: in `main` and in actors.
+    Attributes:
+        result: The result type.
+        declared: The result type annotation, if any.
+        receives: Whether `receive` and `self()` are allowed.
+        knows_self: Whether `self()` is allowed even if `receive` is not.
+        message: The message type, or None if the mailbox is untyped, as in `main`.
+        early: Each `?` and its operand type. Collected only if the result type is not declared.
+        ends: The exit points that can be checked only after the whole body is inferred. Collected
+            only if the result type is not declared.
+        level: The `let` depth outside the body.
+        returned: The span of the first returned value.
+        used: Whether the value of the last statement is used. It is unused in `main` and in actors.
     """
 
     kind: Literal["function", "closure", "init", "handler", "actor", "module"]
@@ -50,9 +55,12 @@ class Frame:
 
 
 class Env:
-    """One local scope. `overloads` are the functions defined in it, by name and number of
-    parameters; the latest of each name is in `names` too. `later` are functions that follow
-    the one whose scope this is (`meshc.types.expressions.local_functions`)."""
+    """A local scope.
+
+    `overloads` holds the functions defined in the scope, by name and arity. The latest function of
+    each name is also in `names`. `later` holds the functions that are available as forward
+    references (`meshc.types.expressions.local_functions`).
+    """
 
     __slots__ = ("frame", "in_loop", "later", "names", "overloads", "parent")
 
@@ -65,15 +73,19 @@ class Env:
         self.later: dict[str, dict[int, Scheme | Type]] = {}
 
     def define(self, name: str, arity: int, type_: Scheme | Type) -> None:
-        """Enter a function. It joins others of its name, unless a `let` came in between."""
+        """Define a local function. It overloads earlier ones, unless a `let` has rebound the
+        name.
+        """
         others = self.overloads.get(name, {})
         if not any(self.names.get(name) is other for other in others.values()):
             others = self.overloads[name] = {}
         others[arity] = self.names[name] = type_
 
     def overload(self, name: str, arity: int) -> Scheme | Type | None:
-        """The type of the function with that many parameters, if `name` means a function
-        defined in a block, and not the latest one of that name."""
+        """Return the type of an earlier local overload of `name` with this arity.
+
+        Return None if no such overload exists, or if it is the latest binding of the name.
+        """
         env: Env | None = self
         while env is not None:
             latest = env.names.get(name)
@@ -99,8 +111,10 @@ class Env:
         return None
 
     def later_function(self, name: str, arity: int | None) -> tuple[int, Scheme | Type] | None:
-        """The parameter count and type of a later function of a name, if need be the first
-        one whatever its count."""
+        """Return the arity and type of a forward-referenced local function, or None.
+
+        If no overload matches `arity`, return the first one.
+        """
         env: Env | None = self
         while env is not None:
             found = env.later.get(name)
@@ -111,7 +125,7 @@ class Env:
         return None
 
     def visible(self) -> Iterator[str]:
-        """Every name in scope, innermost first."""
+        """Yield every name in scope, innermost first."""
         env: Env | None = self
         while env is not None:
             yield from env.names

@@ -1,12 +1,11 @@
-"""What is known of traits and of their implementations.
+"""Symbol table entries for traits and impls.
 
-A trait has one type variable for the implementing type (`self_type`), one for each of its
-parameters, and one for each associated type. The types of its methods are written in terms
-of these, so that a use of a method is an instance of its type with the variables replaced.
+A trait has one type variable for the implementing type (`self_type`), one per trait parameter, and
+one per associated type. Its method types are expressed in these variables, and each use of a method
+substitutes them.
 
-What an interface leaves unannotated (`fn scale(self, factor)`) is the implementation's
-choice, like an associated type: such places have *implied* associated types, named after the
-method and the place.
+If an interface omits an annotation, as in `fn scale(self, factor)`, each impl chooses that type.
+This is modelled as an *implied* associated type, named after the method and the position.
 """
 
 from __future__ import annotations
@@ -20,14 +19,19 @@ from meshc.types.environment.functions import Functions, Overload
 from meshc.types.terms.term import TCon, TFun, TTuple, TVar, Type, prune
 
 Head = tuple[str | None, str]
-"""A type constructor: the Mesh name of its module (None of a built-in one) and its name."""
+"""A type constructor, as (Mesh module name, type name). The module is None for built-in types."""
 
 
 @dataclass(slots=True, eq=False)
 class TraitMethod:
-    """A method as its trait declares it. `variables` are type variables of its own;
-    `has_self` tells methods from static functions; `written` whether the result type is
-    written out; `span` is the place of its name."""
+    """A method declaration in a trait.
+
+    Attributes:
+        has_self: False for a static function.
+        variables: The method's own type variables.
+        written: Whether the result type is annotated.
+        span: The span of the method's name.
+    """
 
     name: str
     type: TFun
@@ -40,9 +44,14 @@ class TraitMethod:
 
 @dataclass(slots=True, eq=False)
 class TraitInfo:
-    """A trait. `key` identifies it among all traits of a program; `module` is None for the
-    language's own. `optional` are the associated types that an impl may leave out;
-    `undeclared` marks a trait that only its impls mention."""
+    """A trait declaration.
+
+    Attributes:
+        key: An identifier that is unique among all traits in the program.
+        module: The defining module, or None for a built-in trait.
+        optional: The associated types that an impl may omit.
+        undeclared: Whether the trait has impls but no `interface` declaration.
+    """
 
     key: str
     name: str
@@ -59,19 +68,24 @@ class TraitInfo:
     undeclared: bool = False
 
     def variable(self, name: str) -> TVar | None:
-        """The variable of an associated type, declared or implied."""
+        """Return the variable for a declared or implied associated type, or None."""
         found = self.associated.get(name)
         return found if found is not None else self.implied.get(name)
 
 
 @dataclass(slots=True, eq=False)
 class ImplInfo:
-    """One `impl`. `target`, `args` and `associated` are in terms of `variables`, the
-    parameters of a generic target; the bounds that hang on these are what the impl asks of
-    them. `header` is the place of `impl Trait for Type`, `names_in_scope` the type names that
-    its annotations may use besides the module's. `methods` are its own, without the trait's
-    defaults; `undecided` those that cannot be looked up by class
-    (`meshc.types.dictionaries.dispatch_tables`)."""
+    """An `impl` declaration.
+
+    Attributes:
+        variables: The type parameters of a generic target, with the impl's bounds attached.
+            `target`, `args` and `associated` are expressed in them.
+        header: The span of `impl Trait for Type`.
+        names_in_scope: The type names that annotations may use in addition to the module's.
+        methods: The impl's own methods, excluding the trait's defaults.
+        undecided: The methods that cannot be dispatched dynamically
+            (`meshc.types.dictionaries.dispatch_tables`).
+    """
 
     trait: TraitInfo
     args: tuple[Type, ...]
@@ -94,11 +108,11 @@ class ImplInfo:
 
     @property
     def target_name(self) -> str:
-        """The type as the program names it."""
+        """The name of the target type as written in the source."""
         return ".".join(self.definition.target)
 
     def method(self, name: str, arity: int | None = None) -> Overload | None:
-        """The function that answers to a method here: its own, or the trait's default."""
+        """Return the impl's own definition of a method, or else the trait's default, or None."""
         functions = self.methods.get(name)
         if functions is None:
             return self.trait.defaults.get(name)
@@ -108,18 +122,18 @@ class ImplInfo:
         return next(iter(overloads.values()))
 
     def has_self(self, name: str) -> bool:
-        """Whether a method that exists here takes `self`."""
+        """Return whether an existing method takes `self`."""
         if name in self.methods:
             return name not in self.statics
         return self.trait.methods[name].has_self
 
     def names(self) -> list[str]:
-        """The methods that exist here, inherited ones included."""
+        """Return the names of all methods, including inherited defaults."""
         return list(dict.fromkeys([*self.methods, *self.trait.defaults]))
 
 
 def head_of(type_: Type) -> Head | None:
-    """The constructor of a type; None of an unknown type."""
+    """Return the constructor of a type, or None for a type variable."""
     type_ = prune(type_)
     if type_.__class__ is TCon:
         return type_.module, type_.name
@@ -131,7 +145,7 @@ def head_of(type_: Type) -> Head | None:
 
 
 class Traits:
-    """All traits and impls that a module can meet, by what they are looked up by."""
+    """Lookup indexes over all traits and impls that are available to a module."""
 
     def __init__(self) -> None:
         self.by_key: dict[str, TraitInfo] = {}
@@ -146,7 +160,7 @@ class Traits:
             self.by_method.setdefault(name, []).append(trait)
 
     def add_method(self, trait: TraitInfo, method: TraitMethod) -> None:
-        """A further method of a trait that has been added."""
+        """Add a method to a trait that is already registered."""
         trait.methods[method.name] = method
         self.by_method.setdefault(method.name, []).append(trait)
 
@@ -158,14 +172,13 @@ class Traits:
             self._of_method.setdefault((name, head), []).append(impl)
 
     def impls(self, key: str, head: Head) -> list[ImplInfo]:
-        """The impls of a trait for a type constructor: several when the trait has
-        parameters."""
+        """Return a trait's impls for a type constructor. A generic trait can have several."""
         return self._impls.get((key, head), [])
 
     def impls_of(self, key: str) -> list[ImplInfo]:
-        """All impls of a trait."""
+        """Return all impls of a trait."""
         return self._of_trait.get(key, [])
 
     def with_method(self, name: str, head: Head) -> list[ImplInfo]:
-        """The impls for a type constructor that have a method of that name."""
+        """Return the impls for a type constructor that have a method called `name`."""
         return self._of_method.get((name, head), [])

@@ -1,6 +1,6 @@
-"""The typing rules of expressions and patterns, one subject a file.
+"""Typing rules for expressions and patterns, with one module per topic.
 
-Whoever imports the package has all of them registered (`meshc.types.constraints.rule_table`).
+Importing this package registers all rules (`meshc.types.constraints.rule_table`).
 """
 
 from meshc.types.expressions import (

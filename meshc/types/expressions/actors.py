@@ -1,8 +1,8 @@
-"""Actors: message types, `spawn`, `send`, `link`, `self()`, `receive`.
+"""Typing rules for actors: message types, `spawn`, `send`, `link`, `self()` and `receive`.
 
-Each actor has one message type, unknown at first and found from its `receive` patterns and
-its uses of `self()`. Notifications of the runtime, such as `(:nodedown, name)`, arrive in
-every mailbox and say nothing about that type.
+Each actor has one message type, which is inferred from its `receive` patterns and its uses of
+`self()`. System messages such as `(:nodedown, name)` can arrive in any mailbox and do not constrain
+that type.
 """
 
 from __future__ import annotations
@@ -59,7 +59,7 @@ _SHAPES = {
 
 
 def system_message(pattern: tree.Pattern) -> Type | None:
-    """The type of the runtime's notification that a `receive` pattern is for, if it is."""
+    """Return the type of the system message that a `receive` pattern matches, or None."""
     if isinstance(pattern, tree.PAs):
         return system_message(pattern.pattern)
     if isinstance(pattern, tree.PTuple) and isinstance(pattern.items[0], tree.PAtom):
@@ -70,30 +70,35 @@ def system_message(pattern: tree.Pattern) -> Type | None:
 
 
 def notification_advice(pattern: tree.Pattern) -> list[str]:
-    """How the notification is written that a `receive` pattern looks like but is not."""
+    """Return help with the correct shape for a pattern that resembles a system message."""
     if isinstance(pattern, tree.PAs):
         return notification_advice(pattern.pattern)
     if not isinstance(pattern, tree.PTuple) or not isinstance(pattern.items[0], tree.PAtom):
         return []
     shape = _SHAPES.get(pattern.items[0].name)
-    return [f"the runtime's notification is `{shape}`"] if shape is not None else []
+    return [f"the system message has the form `{shape}`"] if shape is not None else []
 
 
-# ---------------------------------------------------------------- the running process
+# ---------------------------------------------------------------- the current process
 
 
 @rule(tree.SelfPid)
 def _self_pid(cx: Context, env: Env, node: tree.SelfPid, hint: Type | None) -> Type:
     frame = env.frame
     if not (frame.receives or frame.knows_self):
-        helps = ["call `Process.self()`, or pass the pid on from an `actor` block or `main`"]
+        helps = [
+            (
+                "call `Process.self()`, or pass the pid as an argument from an `actor` block or "
+                "`main`"
+            )
+        ]
         if frame.kind == "init":
-            helps = ["`init` runs in the process of the service only if that has a `receive`"]
+            helps = ["`self()` is available in `init` only if the service has a `receive`"]
         cx.error(
             "E0015",
             "`self()` used outside actor",
             node.span,
-            label="there is no running actor here",
+            label="not inside an actor",
             helps=helps,
         )
         return PID
@@ -122,7 +127,7 @@ def _report_count(
 
 
 def _expect_pid(cx: Context, node: tree.Expr, type_: Type) -> Type | None:
-    """The message type of a pid; None when it accepts anything (or has been reported)."""
+    """Require a pid and return its message type, or None if it is untyped or an error."""
     known = prune(type_)
     if isinstance(known, TCon) and known.name in {"Pid", *ANYTHING}:
         return known.args[0] if known.args else None
@@ -135,7 +140,7 @@ def _expect_pid(cx: Context, node: tree.Expr, type_: Type) -> Type | None:
         f"expected Pid, found {show(known)}",
         node.span,
         label=f"this has type {show(known)}, which is not a pid",
-        helps=["`spawn(…)` and `self()` give pids"],
+        helps=["`spawn(…)` and `self()` return pids"],
     )
     return None
 
@@ -205,7 +210,7 @@ def _report_no_function(cx: Context, target: tree.Expr, known: Type) -> None:
 
 
 def named_actor(cx: Context, env: Env, target: tree.Expr) -> ActorInfo | SupervisorInfo | None:
-    """The actor or supervisor that a bare name means."""
+    """Return the actor or supervisor that an unqualified name refers to, or None."""
     if not isinstance(target, tree.Name) or env.lookup(target.name) is not None:
         return None
     value = cx.values.get(target.name)
@@ -213,8 +218,10 @@ def named_actor(cx: Context, env: Env, target: tree.Expr) -> ActorInfo | Supervi
 
 
 def linked_spawn(cx: Context, env: Env, node: tree.Call) -> tree.Spawn | None:
-    """The `spawn` that a call of `spawn_link` or `Process.spawn_link` is but for the link;
-    None if it is another call, or gives nothing to spawn."""
+    """Return the equivalent `spawn` node for a call to `spawn_link` or `Process.spawn_link`.
+
+    Return None for any other call, or if the call has no target.
+    """
     callee = node.callee
     if not node.args or node.keywords:
         return None
@@ -244,7 +251,7 @@ def _target_type(cx: Context, env: Env, target: tree.Expr, arity: int) -> Type:
             cx.types[target] = type_
             return type_
     if isinstance(target, tree.Closure):
-        # The body of another process, with a mailbox of its own that takes anything.
+        # The closure runs in a new process, which has its own untyped mailbox.
         env = Env(env, replace(env.frame, receives=True, message=None, actor=None))
     return infer(cx, env, target)
 
@@ -256,8 +263,11 @@ def call_actor(
     actor: ActorInfo | SupervisorInfo,
     arguments: Sequence[Argument],
 ) -> Type:
-    """An actor called by name: inside its own body that is the next iteration, and what another
-    actor does last is to go on as this one. Neither returns a value; elsewhere it is a mistake."""
+    """Check a direct call to an actor.
+
+    Inside the actor's own body, the call starts the next iteration. As a tail call from another
+    actor, it switches the process to this actor. Neither form returns. Any other call is an error.
+    """
     type_ = use(cx, callee, actor)
     cx.types[callee] = type_
     caller = env.frame.actor
@@ -280,9 +290,9 @@ def call_actor(
         "E0017",
         f"{what} `{actor.ref.name}` called{where}",
         callee.span,
-        label=f"{'an' if what == 'actor' else 'a'} {what} runs in a process of its own",
+        label=f"{'an' if what == 'actor' else 'a'} {what} must run in its own process",
         helps=[f"start it with `spawn({actor.ref.name}{', …' if arguments else ''})`"]
-        + ["an actor goes on as another one by calling it last"] * (caller is not None),
+        + ["an actor can switch to another actor only with a tail call"] * (caller is not None),
     )
     return ERROR
 
@@ -290,7 +300,9 @@ def call_actor(
 def _expect_same_messages(
     cx: Context, env: Env, callee: tree.Name, caller: ActorInfo, type_: Type
 ) -> None:
-    """The pid stays the same when an actor goes on as another one, so what is sent to it must."""
+    """Require the same message type for both actors in a tail call, because the pid is
+    unchanged.
+    """
     assert env.frame.message is not None
     called = prune(type_)
     if not isinstance(called, TFun):
@@ -300,5 +312,5 @@ def _expect_same_messages(
     if failure is not None:
         labels = [labelled(caller.definition.name_span, f"`{caller.ref.name}` is a {{}}", own)]
         label = f"`{callee.name}` is a {{found}}"
-        helps = ["an actor can go on only as one that receives the same messages"]
+        helps = ["an actor can switch only to an actor with the same message type"]
         cx.mismatch(failure, own, called.result, callee.span, label, labels, helps)

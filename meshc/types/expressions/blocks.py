@@ -1,4 +1,4 @@
-"""Blocks and their statements: `let`, `return`, functions defined inside blocks."""
+"""Typing rules for blocks and statements: `let`, `return` and local function definitions."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from meshc.types.constraints.solver import Context
 from meshc.types.declarations.annotations import written_type
 from meshc.types.declarations.declarations import clause_groups, names_variant
 from meshc.types.dictionaries.passing import bind_local, local_function, parameters
-from meshc.types.dictionaries.type_evidence import keep_for_all_uses
+from meshc.types.dictionaries.type_evidence import keep_monomorphic
 from meshc.types.environment.functions import Overload
 from meshc.types.environment.refs import MethodRef
 from meshc.types.environment.scopes import Env, ExitPoint, Frame
@@ -28,16 +28,16 @@ from meshc.types.expressions.unused_values import (
     drop_lists,
     ends_in_loops,
 )
-from meshc.types.resolution.conversions import gives_body
+from meshc.types.resolution.conversions import coerce_to_body
 from meshc.types.terms.term import ERROR, NEVER, UNIT, Scheme, TCon, TFun, Type, prune
 from meshc.types.typed import GenericLet
 
 SUCCESS: dict[str, Literal["Some", "Ok"]] = {"Option": "Some", "Result": "Ok"}
-"""The variants that a `?` takes apart, by their types."""
+"""The success variant that `?` unwraps, by type name."""
 
 
 def infer_block(cx: Context, env: Env, block: tree.Block, hint: Type | None = None) -> Type:
-    """The type of a block in a scope of its own: that of its last statement."""
+    """Infer a block in a new scope, and return the type of its last statement."""
     return infer_statements(cx, env.child(), block.statements, hint)
 
 
@@ -78,7 +78,7 @@ def infer_statements(
 def _runs(
     cx: Context, statements: tuple[tree.Statement, ...]
 ) -> list[list[tuple[tree.FunctionDef, ...]]]:
-    """The functions among `statements`, by clauses, those together that nothing separates."""
+    """Group the functions in `statements` into runs of adjacent functions, each a clause tuple."""
     place = {statement: at for at, statement in enumerate(statements)}
     runs: list[list[tuple[tree.FunctionDef, ...]]] = []
     end = -1
@@ -93,7 +93,7 @@ def _runs(
 
 
 def infer_let(cx: Context, env: Env, node: tree.Let) -> Type:
-    """Infer the value, generalise, and bind. The type is that of the bound value."""
+    """Infer the value of a `let`, generalize it and bind its names. Return the value's type."""
     pattern = node.pattern
     name = pattern.name if isinstance(pattern, tree.PName) else ""
     around = cx.owner
@@ -107,7 +107,7 @@ def infer_let(cx: Context, env: Env, node: tree.Let) -> Type:
         hint = TFun(tuple(cx.fresh() for _ in params), cx.fresh())
     function: Overload | None = None
     if isinstance(pattern, tree.PName) and _may_be_function(node.value, env):
-        # A global value is no function with dictionary parameters: other modules' code may run it.
+        # A top-level value gets no dictionary parameters, because other modules may call it.
         function = local_function(cx, pattern, hint or UNIT, cx.level - 1)
         cx.owner = function
     if isinstance(node.value, tree.Closure) and name:
@@ -136,21 +136,21 @@ def infer_let(cx: Context, env: Env, node: tree.Let) -> Type:
     generic = isinstance(pattern, tree.PName) and _is_function(cx, node.value)
     for bound, type_ in bindings.items():
         if not generic:
-            keep_for_all_uses(type_, cx.level)
+            keep_monomorphic(type_, cx.level)
         scheme = env.names[bound] = cx.generalise(type_)
         if function is not None:
             bind_local(cx, function, scheme)
-        told = parameters(scheme, function)
-        if isinstance(scheme, Scheme) and told:
+        dictionaries = parameters(scheme, function)
+        if isinstance(scheme, Scheme) and dictionaries:
             assert isinstance(pattern, tree.PName)
-            cx.typed.generic_lets[pattern] = GenericLet(scheme, told)
+            cx.typed.generic_lets[pattern] = GenericLet(scheme, dictionaries)
     return value
 
 
 def _check_annotation(cx: Context, node: tree.Let, declared: Type, value: Type) -> None:
     assert node.annotation is not None
     failure = cx.unify(declared, value, node.value.span)
-    if failure is not None and not gives_body(cx, declared, value, node.value):
+    if failure is not None and not coerce_to_body(cx, declared, value, node.value):
         cx.mismatch(
             failure,
             declared,
@@ -162,12 +162,12 @@ def _check_annotation(cx: Context, node: tree.Let, declared: Type, value: Type) 
 
 
 def _may_be_function(node: tree.Expr, env: Env) -> bool:
-    """Whether a `let` in a function may bind a function as it stands."""
+    """Return whether `node`, in a local `let`, could be a closure or a function name."""
     return env.frame.kind != "module" and isinstance(node, tree.Closure | tree.Name | tree.Field)
 
 
 def _is_function(cx: Context, node: tree.Expr) -> bool:
-    """Whether an expression is a function as it stands: a closure, or the name of one."""
+    """Return whether an expression is a closure or a name, and not a computed value."""
     if isinstance(node, tree.Name | tree.Field):
         ref = cx.refs.get(node)
         return ref is not None and not isinstance(ref, MethodRef)
@@ -175,14 +175,14 @@ def _is_function(cx: Context, node: tree.Expr) -> bool:
 
 
 def infer_return(cx: Context, env: Env, node: tree.Return) -> Type:
-    """`return e`: `e` has the result type of the innermost function or closure."""
+    """Check `return e` against the result type of the innermost function or closure."""
     frame = env.frame
     if frame.kind == "module":
         cx.error(
             "P0002",
             "`return` outside a function",
             node.span,
-            label="there is nothing to return from",
+            label="not inside a function",
         )
     if node.value is None:
         found: Type = UNIT
@@ -195,9 +195,11 @@ def infer_return(cx: Context, env: Env, node: tree.Return) -> Type:
 
 
 def expect_result(cx: Context, frame: Frame, end: ExitPoint) -> None:
-    """A value leaves the function, so it has the function's result type. Where none is declared,
-    what a `()` counts as, whether a `for` gives a list, and what a value behind a `?` has to be, is
-    decided at the end of the body (`settle_ends`)."""
+    """Check a returned value against the function's result type.
+
+    If the result type is not declared, three cases are postponed to `settle_exits`: a `()` value, a
+    `for` loop that may or may not build a list, and any value after a `?`.
+    """
     open_ = frame.early or prune(end.type) == UNIT or ends_in_loops(end.node)
     if frame.declared is None and open_:
         frame.ends.append(end)
@@ -206,12 +208,14 @@ def expect_result(cx: Context, frame: Frame, end: ExitPoint) -> None:
 
 
 def unify_result(cx: Context, frame: Frame, end: ExitPoint) -> None:
-    """Unify the type of a value that leaves the function with the function's result type. Where
-    that is known to be `()!E` or `()?`, a `()` counts as `Ok(())` or `Some(())`, with a `?` in the
-    function or without: it could mean nothing else there."""
+    """Unify the type of a returned value with the function's result type.
+
+    If the result type is `()!E` or `()?`, a `()` is implicitly wrapped as `Ok(())` or `Some(())`.
+    This is unambiguous, so it applies even if the function contains no `?`.
+    """
     _, found, span = end
     result = prune(frame.result)
-    if isinstance(result, TCon) and gives_unit(result) and is_unit(cx, end):
+    if isinstance(result, TCon) and is_wrapped_unit(result) and is_unit(cx, end):
         cx.typed.endings[end.node] = SUCCESS[result.name]
         return
     if prune(frame.result) == UNIT and drop_lists(cx, end.node):
@@ -225,19 +229,19 @@ def unify_result(cx: Context, frame: Frame, end: ExitPoint) -> None:
     cx.mismatch(failure, frame.result, found, span, "this has type {found}", labels)
 
 
-def gives_unit(result: Type) -> bool:
-    """Whether a type is `()!E` or `()?`."""
+def is_wrapped_unit(result: Type) -> bool:
+    """Return whether a type is `()!E` or `()?`."""
     known = prune(result)
     return isinstance(known, TCon) and known.name in SUCCESS and prune(known.args[0]) == UNIT
 
 
 def is_unit(cx: Context, end: ExitPoint) -> bool:
-    """Whether the value at an end is `()`; that of a `for` is from now on."""
+    """Return whether an exit point has the value `()`. A final `for` loop is retyped to `()`."""
     return prune(end.type) == UNIT or drop_lists(cx, end.node)
 
 
 def result_origin(frame: Frame) -> list[Label]:
-    """What fixes the result type of a function."""
+    """Return a label for the annotation or expression that determined a function's result type."""
     if frame.declared is not None:
         return [Label(frame.declared.span, "the result type is declared here")]
     if frame.returned is not None:
@@ -246,7 +250,7 @@ def result_origin(frame: Frame) -> list[Label]:
 
 
 def tail_span(node: tree.Node) -> Span:
-    """The place of the expression that decides the value of a block or of `node`."""
+    """Return the span of the expression that produces the value of `node`."""
     while isinstance(node, tree.Block) and node.statements:
         last = node.statements[-1]
         node = last.value if isinstance(last, tree.Let) else last

@@ -1,7 +1,7 @@
-"""The time limit of a service call, written behind its arguments: `Till.peek(till, timeout: 200)`.
+"""The `timeout` keyword argument of a service call: `Till.peek(till, timeout: 200)`.
 
-It is in milliseconds, or `:infinity`. Where the handler has a parameter left, which keyword
-arguments fill as a map, they mean that.
+The value is in milliseconds, or `:infinity`. If the handler still has an unfilled parameter, the
+keyword arguments are passed to it as a map instead.
 """
 
 from __future__ import annotations
@@ -17,10 +17,10 @@ from meshc.types.resolution.arguments import Argument
 from meshc.types.terms.term import INT
 
 
-def take_time_limit(
+def take_timeout(
     cx: Context, env: Env, callee: tree.Expr, arguments: Sequence[Argument]
 ) -> Sequence[Argument]:
-    """The arguments for the parameters of `callee`, without a time limit, which is checked."""
+    """Check the timeout argument, if any, and return the remaining arguments."""
     ref = cx.refs.get(callee)
     if not isinstance(ref, ClientRef) or len(arguments) != ref.arity + 1:
         return arguments
@@ -33,7 +33,7 @@ def take_time_limit(
         failure = cx.unify(INT, found, limit.span)
         if failure is not None:
             label = "this has type {found}"
-            helps = ["a time limit is a number of milliseconds, or `:infinity`"]
+            helps = ["a timeout must be a number of milliseconds, or `:infinity`"]
             cx.mismatch(failure, INT, found, limit.span, label, helps=helps)
     cx.typed.time_limits.add(callee)
     return arguments[:-1]
@@ -45,5 +45,5 @@ def _is_call(cx: Context, ref: ClientRef) -> bool:
 
 
 def is_endless(limit: tree.Expr) -> bool:
-    """Whether this time limit is none."""
+    """Return whether a timeout expression is `:infinity`."""
     return isinstance(limit, tree.Atom) and limit.name == "infinity"

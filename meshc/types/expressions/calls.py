@@ -1,7 +1,8 @@
-"""Calls and pipes: choosing the function, and checking the arguments against it.
+"""Typing rules for calls and pipes.
 
-Arguments are inferred left to right; each is unified with its parameter before the next is
-inferred, so that in `List.map(users, fn u -> u.age end)` the closure knows what `u` is.
+Arguments are inferred from left to right, and each is unified with its parameter before the next is
+inferred. In `List.map(users, fn u -> u.age end)`, the type of `u` is therefore known inside the
+closure.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ from meshc.types.environment.functions import Functions
 from meshc.types.environment.refs import LibraryRef
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.actors import call_actor, linked_spawn, named_actor
-from meshc.types.expressions.call_timeouts import take_time_limit
+from meshc.types.expressions.call_timeouts import take_timeout
 from meshc.types.expressions.clustered_routes import (
     CLUSTERED,
     check_clustered_route,
@@ -63,7 +64,7 @@ def _call(cx: Context, env: Env, node: tree.Call, hint: Type | None) -> Type:
 
 
 def _note_callee(cx: Context, node: tree.Call, name: str, result: Type) -> None:
-    """The callee of a call that has a rule of its own: a library function, for these arguments."""
+    """Record the reference and type of a library callee that has its own typing rule."""
     types = tuple(cx.types.get(arg, ERROR) for arg in node.args)
     cx.types[node.callee] = TFun(types, result)
     function = library_function(name)
@@ -72,7 +73,7 @@ def _note_callee(cx: Context, node: tree.Call, name: str, result: Type) -> None:
 
 
 def arguments_of(node: tree.Call) -> list[Argument]:
-    """The arguments as written; keyword arguments are one map at the end."""
+    """Return the arguments of a call, with all keyword arguments as one final map."""
     arguments = [Argument(arg.span, arg) for arg in node.args]
     if node.keywords:
         span = Span(node.keywords[0].span.start, node.keywords[-1].span.end)
@@ -83,7 +84,7 @@ def arguments_of(node: tree.Call) -> list[Argument]:
 def apply(
     cx: Context, env: Env, span: Span, callee: tree.Expr, arguments: Sequence[Argument]
 ) -> Type:
-    """The type of calling `callee`; `span` is the whole call."""
+    """Check a call to `callee` and return its result type. `span` covers the whole call."""
     if isinstance(callee, tree.Name):
         actor = named_actor(cx, env, callee)
         if actor is not None:
@@ -103,11 +104,11 @@ def apply(
         cx.types[callee] = type_
     else:
         type_ = infer(cx, env, callee)
-    return check_arguments(cx, env, callee, type_, take_time_limit(cx, env, callee, arguments))
+    return check_arguments(cx, env, callee, type_, take_timeout(cx, env, callee, arguments))
 
 
 def _nameless(cx: Context, env: Env, node: tree.Field) -> Type:
-    """`x.` without a name, which is a syntax error."""
+    """Check the receiver of an incomplete `x.`, which the parser has already reported."""
     if not _is_qualified(cx, env, node):
         infer(cx, env, node.object)
     return ERROR
@@ -143,7 +144,7 @@ def _pipe(cx: Context, env: Env, node: tree.Pipe, hint: Type | None) -> Type:
 
 
 def _is_qualified(cx: Context, env: Env, node: tree.Field) -> bool:
-    """Whether what stands before the dot is a module or type."""
+    """Return whether the expression before the dot names a module or type."""
     return is_type_parameter(env, node.object) or is_module_name(cx, env, node.object)
 
 
@@ -154,7 +155,7 @@ def _pipe_into(cx: Context, env: Env, node: tree.Pipe, piped: Argument) -> Type:
             object_type = infer(cx, env, right.object)
             if methods_of(cx, object_type, right.name):
                 return call_method(cx, env, node.span, right, [piped], object_type)
-            # Not a method: the value of a field, applied.
+            # This is not a method, so call the function stored in the field.
             value = access_field(cx, right, object_type)
             cx.types[right] = value
             return check_arguments(cx, env, right, value, [piped])
@@ -166,7 +167,7 @@ def _pipe_into(cx: Context, env: Env, node: tree.Pipe, piped: Argument) -> Type:
     manner = remote_manner(cx, env, right.callee)
     if manner is not None:
         what = f"pipes into `Node.{manner}`"
-        cx.unavailable(what, node.op_span, "write the node as an argument")
+        cx.unavailable(what, node.op_span, "pass the node as a regular argument")
         infer_all(cx, env, arguments_of(right))
         return unknown_result(cx, manner)
     arguments = arguments_of(right)
@@ -181,8 +182,10 @@ def _pipe_into(cx: Context, env: Env, node: tree.Pipe, piped: Argument) -> Type:
 
 
 def _explain_binding(cx: Context, right: tree.Binary | tree.Try, found: int) -> None:
-    """Tell, instead of what follows from it, that `x |> f == y` means `x |> (f == y)`: the problems
-    behind the first `found` are those of such a pipe."""
+    """Explain that `x |> f == y` parses as `x |> (f == y)`, and drop the follow-on errors.
+
+    The diagnostics from index `found` onwards belong to this pipe.
+    """
     if len(cx.diagnostics) == found or cx.diagnostics[found].code not in _BINDING_CODES:
         return
     while isinstance(right, tree.Binary) and isinstance(right.left, tree.Binary | tree.Try):
@@ -197,7 +200,7 @@ def _explain_binding(cx: Context, right: tree.Binary | tree.Try, found: int) -> 
 def _slot_out_of_range(
     cx: Context, env: Env, node: tree.Pipe, callee: tree.Expr, arity: int
 ) -> bool:
-    """E0044: the slot lies beyond the parameters of a function whose type is known."""
+    """Report E0044 and return True if the pipe slot exceeds the callee's known arity."""
     known = _parameter_count(cx, env, callee, arity)
     if known is None or node.slot <= known:
         return False
@@ -205,7 +208,7 @@ def _slot_out_of_range(
     if known > 2:
         valid = f"the valid slots are 2 to {known}"
     else:
-        valid = "the only valid slot is 2" if known == 2 else "it takes no second argument"
+        valid = "the only valid slot is 2" if known == 2 else "the function has no second parameter"
     cx.error(
         "E0044",
         f"slot position {node.slot} is out of range",
@@ -218,7 +221,7 @@ def _slot_out_of_range(
 
 
 def _parameter_count(cx: Context, env: Env, callee: tree.Expr, arity: int) -> int | None:
-    """How many parameters the callee has, as far as that is plain before the call is checked."""
+    """Return the callee's arity if it is known before the call is checked, or else None."""
     if isinstance(callee, tree.Name):
         local = env.lookup(callee.name)
         if local is not None:

@@ -1,7 +1,8 @@
-"""`HTTP.clustered(handler)` and `HTTP.clustered(count, handler)`: routes that any node may answer.
+"""Checks for `HTTP.clustered([count,] handler)`, which lets any node serve a route.
 
-The handler is named, not sent, as with `Node.call`: the node that answers looks it up in its own
-program. So it has to be a public top-level function, written where a route takes its handler.
+As with `Node.call`, only the handler's name is sent, and the serving node looks it up in its own
+program. The handler must therefore be a public top-level function, and the call must be the handler
+argument of a route.
 """
 
 from __future__ import annotations
@@ -23,22 +24,22 @@ from meshc.types.terms.term import TCon, TFun, Type
 
 CLUSTERED = "HTTP.clustered"
 _HANDLER = TFun((TCon("Request"),), TCon("Response"))
-_COPIES = 2
+_DEFAULT_REPLICAS = 2
 
-# The functions that take a handler, last.
+# The routing functions whose last argument is a handler.
 _ROUTES = frozenset(
     f"HTTP.{name}" for name in ("route", "on_get", "on_post", "on_put", "on_delete")
 )
 
 
 def is_clustered_route(cx: Context, env: Env, callee: tree.Expr) -> bool:
-    """Whether a call of this is one of `HTTP.clustered`."""
+    """Return whether `callee` refers to `HTTP.clustered`."""
     return names_library_function(cx, env, callee) == CLUSTERED
 
 
 def check_clustered_route(cx: Context, env: Env, node: tree.Call) -> Type:
-    """The type of the wrapper is that of a handler."""
-    count = _COPIES
+    """Check a call to `HTTP.clustered`, and return the handler type."""
+    count = _DEFAULT_REPLICAS
     *before, handler = node.args or (None,)
     if len(before) == 1 and isinstance(before[0], tree.Int):
         count = before[0].value
@@ -46,7 +47,7 @@ def check_clustered_route(cx: Context, env: Env, node: tree.Call) -> Type:
     if wrong or (before and not isinstance(before[0], tree.Int)):
         for arg in (*node.args, *(pair.value for pair in node.keywords)):
             infer(cx, env, arg)
-        _malformed(cx, node.span, "this takes a handler, or a whole number from 1 and a handler")
+        _malformed(cx, node.span, "expected a handler, or a positive integer literal and a handler")
         return _HANDLER
     assert handler is not None
     for arg in before:
@@ -56,7 +57,11 @@ def check_clustered_route(cx: Context, env: Env, node: tree.Call) -> Type:
         errors = cx.errors
         infer(cx, env, handler)
         if cx.errors == errors:
-            _malformed(cx, handler.span, "this names no top-level function of a request")
+            _malformed(
+                cx,
+                handler.span,
+                "this is not the name of a top-level function that takes a request",
+            )
         return _HANDLER
     check_argument(cx, env, node.callee, len(before), Argument(handler.span, handler), _HANDLER)
     chosen = functions.overloads[1]
@@ -65,7 +70,7 @@ def check_clustered_route(cx: Context, env: Env, node: tree.Call) -> Type:
             "E0048",
             f"the clustered handler `{functions.name}` is private",
             handler.span,
-            label="other nodes have to find it",
+            label="other nodes must be able to look it up by name",
             labels=[Label(chosen.clauses[0].name_span, "defined here", chosen.source)],
             helps=[f"write `pub fn {functions.name}`"],
         )
@@ -74,7 +79,11 @@ def check_clustered_route(cx: Context, env: Env, node: tree.Call) -> Type:
 
     def check_dictionaries() -> None:
         if any(cx.typed.dictionaries.get(handler, ())):
-            _malformed(cx, handler.span, "its types depend on the caller: write `:: Request`")
+            _malformed(
+                cx,
+                handler.span,
+                "the handler must not be generic: annotate its parameter with `:: Request`",
+            )
 
     cx.deferred.append(check_dictionaries)
     return _HANDLER
@@ -100,11 +109,13 @@ def _malformed(cx: Context, span: Span, label: str) -> None:
 
 
 def check_clustered_routes(cx: Context) -> None:
-    """Report wrappers that stand elsewhere, and handlers with two counts. The module has been
-    checked otherwise."""
+    """Report misplaced `HTTP.clustered` calls and conflicting replication counts.
+
+    Call this after the rest of the module is checked.
+    """
     placed: set[tree.Node] = set()
     used: list[tree.Node] = []
-    # Few modules need the walk.
+    # Skip the traversal for the many modules that never mention the name.
     is_named = CLUSTERED.rpartition(".")[2] in cx.source.text
     stack: list[tree.Node] = [cx.scope.tree] if is_named else []
     while stack:
@@ -121,9 +132,9 @@ def check_clustered_routes(cx: Context) -> None:
         if node not in placed:
             cx.error(
                 "E0049",
-                f"`{CLUSTERED}` stands only where a route takes its handler",
+                f"`{CLUSTERED}` is allowed only as the handler argument of a route",
                 node.span,
-                label="this is no route",
+                label="not the handler argument of a route",
                 helps=[f'write `HTTP.on_get(router, "/path", {CLUSTERED}(handler))`'],
             )
     _check_counts(cx)
@@ -147,10 +158,10 @@ def _check_counts(cx: Context) -> None:
             name = route.handler.name
             cx.error(
                 "E0050",
-                f"`{name}` is clustered with {first.count} and with {route.count}",
+                f"conflicting replication counts for `{name}`: {first.count} and {route.count}",
                 route.span,
                 label=f"{route.count} here",
                 labels=[Label(first.span, f"{first.count} here", first.source)],
-                helps=["give all routes of one handler the same number"],
+                helps=["use the same replication count in all routes of this handler"],
             )
     cx.world.own.clustered_routes += own

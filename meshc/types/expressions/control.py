@@ -1,4 +1,4 @@
-"""`if`, `case`, `receive`, and closures."""
+"""Typing rules for `if`, `case`, `receive` and closures."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ from meshc.types.environment.scopes import Env, ExitPoint, Frame
 from meshc.types.expressions.actors import notification_advice, system_message
 from meshc.types.expressions.blocks import (
     expect_result,
-    gives_unit,
     infer_block,
     is_never,
+    is_wrapped_unit,
     tail_span,
 )
 from meshc.types.expressions.duplicate_bindings import check_bound_once
@@ -25,8 +25,8 @@ from meshc.types.expressions.functions import infer_clause, parameter_types
 from meshc.types.expressions.guards import check_guard
 from meshc.types.expressions.operators import expect_bool
 from meshc.types.expressions.patterns import check_pattern
-from meshc.types.expressions.try_operator import settle_ends
-from meshc.types.expressions.unused_values import LEAVING, UNUSED, check_effect, drop_lists
+from meshc.types.expressions.try_operator import settle_exits
+from meshc.types.expressions.unused_values import RETURNED, UNUSED, check_effect, drop_lists
 from meshc.types.matching.exhaustiveness import check_arms, check_no_arms
 from meshc.types.terms.term import (
     ERROR,
@@ -41,9 +41,12 @@ from meshc.types.terms.term import (
 
 
 class _Join:
-    """The common type of several branches; the first that has a value sets it. Where nobody uses
-    the value, as `hint` says, they have none; where it leaves a function with a `?`, or one in
-    which `()` counts as `Ok(())`, each branch is an end of the function."""
+    """Accumulator for the common type of several branches.
+
+    The first branch that produces a value sets the type. If `hint` marks the value as unused, the
+    branches need not agree. If the value is returned from a function that uses `?` or implicitly
+    wraps `()`, each branch is checked as a separate exit point.
+    """
 
     def __init__(self, cx: Context, frame: Frame, what: str, hint: Type | None) -> None:
         self._cx = cx
@@ -55,16 +58,16 @@ class _Join:
         self._first: tree.Block | tree.Return | None = None
 
     def add(self, env: Env, block: tree.Block) -> None:
-        """Infer one more branch."""
+        """Infer the next branch."""
         type_ = infer_block(self._cx, env, block, self._hint)
         if not is_never(type_):
             self._branches.append(ExitPoint(block, type_, tail_span(block)))
 
     def result(self) -> Type:
-        """The type of them all."""
+        """Unify the branches and return their common type."""
         if self._hint is UNUSED:
             return UNIT if self._branches else NEVER
-        if self._are_ends():
+        if self._are_exits():
             for branch in self._branches:
                 expect_result(self._cx, self._frame, branch)
             return NEVER
@@ -72,11 +75,11 @@ class _Join:
             self._join(branch.node, branch.type, branch.span)
         return NEVER if self.type is None else self.type
 
-    def _are_ends(self) -> bool:
+    def _are_exits(self) -> bool:
         frame = self._frame
-        if self._hint is LEAVING:
+        if self._hint is RETURNED:
             return bool(frame.early)
-        return self._hint is frame.result and gives_unit(frame.result)
+        return self._hint is frame.result and is_wrapped_unit(frame.result)
 
     def _join(self, block: tree.Block | tree.Return, type_: Type, span: Span) -> None:
         if self.type is None or self._first is None:
@@ -104,7 +107,7 @@ def _if(cx: Context, env: Env, node: tree.If, hint: Type | None) -> Type:
     condition = infer(cx, env, node.condition)
     expect_bool(cx, node.condition, condition, "condition")
     if not node.has_else():
-        # The value is unit when no condition is true, so that is all there is to use.
+        # Without `else`, the expression has type `()` and the branch values are discarded.
         infer_block(cx, env, node.then, UNUSED)
         cx.discarded.append(node.then)
         if node.then.statements:
@@ -156,16 +159,21 @@ def _receive(cx: Context, env: Env, node: tree.Receive, hint: Type | None) -> Ty
     if not frame.receives:
         helps = ["move it into an `actor` block"]
         if frame.kind == "handler":
-            helps = ["a service takes messages in a `receive` beside its `call` and `cast`"]
+            helps = [
+                (
+                    "in a service, put `receive` next to the `call` and `cast` handlers, not "
+                    "inside them"
+                )
+            ]
         cx.error(
             "E0017",
             "`receive` used outside actor",
             Span(node.span.start, node.span.start + len("receive")),
-            label="there is no mailbox here",
+            label="not inside an actor",
             helps=helps,
         )
-    # An untyped mailbox may bring anything, each time something else; but what has come is
-    # one value of one type, so `let` must not generalise it.
+    # Each `receive` on an untyped mailbox can produce a different type, but a received message has
+    # a single type. Use the frame's level so that `let` does not generalize it.
     message = frame.message if frame.message is not None else TVar(frame.level)
     join = _Join(cx, env.frame, "arm", hint)
     for inner, arm in scopes_of_arms(cx, env, node.arms, message):
@@ -174,7 +182,7 @@ def _receive(cx: Context, env: Env, node: tree.Receive, hint: Type | None) -> Ty
         found = infer(cx, env, node.timeout)
         failure = cx.unify(INT, found, node.timeout.span)
         if failure is not None:
-            label = "the time in milliseconds has type {found}"
+            label = "this timeout has type {found}"
             cx.mismatch(failure, INT, found, node.timeout.span, label)
     if node.after_body is not None:
         join.add(env, node.after_body)
@@ -186,8 +194,10 @@ def _receive(cx: Context, env: Env, node: tree.Receive, hint: Type | None) -> Ty
 def scopes_of_arms(
     cx: Context, env: Env, arms: Sequence[tree.Arm], message: Type
 ) -> Iterator[tuple[Env, tree.Arm]]:
-    """Check the patterns and guards of arms that take messages of type `message`: the scope of
-    each body, which is to be checked before the next arm."""
+    """Check each arm's pattern and guard against `message`, and yield the arm with its scope.
+
+    The caller must check each body before it advances to the next arm.
+    """
     origin: Origin | None = None
     for arm in arms:
         inner = env.child()
@@ -197,7 +207,7 @@ def scopes_of_arms(
         check_bound_once(cx, [arm.pattern])
         check_pattern(cx, inner, arm.pattern, system or message, origin)
         if system is None and origin is None:
-            origin = Origin(arm.pattern.span, "the first arm takes messages of type {}", message)
+            origin = Origin(arm.pattern.span, "the first arm matches messages of type {}", message)
         _guard(cx, inner, arm)
         yield inner, arm
 
@@ -242,5 +252,5 @@ def _closure(cx: Context, env: Env, node: tree.Closure, hint: Type | None) -> Ty
         first = node.clauses[0]
         parameter_types(cx, frame, clause.params, params, first.params)
         infer_clause(cx, inner, clause, params, result_hint, first)
-    settle_ends(cx, frame)
+    settle_exits(cx, frame)
     return TFun(params, frame.result)

@@ -1,5 +1,7 @@
-"""Names that the patterns of one clause or arm bind more than once (E0023): of two values of
-one name, one would be lost without a word."""
+"""Detection of names that are bound twice in the patterns of one clause or arm (E0023).
+
+Without this check, one of the two values would be silently lost.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +15,7 @@ from meshc.types.declarations.declarations import names_variant
 
 
 def check_bound_once(cx: Context, patterns: Iterable[tree.Pattern]) -> None:
-    """Report every name that `patterns`, which are matched together, bind again."""
+    """Report every name that is bound more than once across `patterns`."""
     first: dict[str, Span] = {}
     for pattern in patterns:
         for name, span in _bound(cx, pattern):
@@ -24,13 +26,13 @@ def check_bound_once(cx: Context, patterns: Iterable[tree.Pattern]) -> None:
                     f"`{name}` already defined in this pattern",
                     span,
                     label="bound again here",
-                    labels=[Label(earlier, "bound first here")],
-                    helps=["rename one of them; a guard can demand that two values are equal"],
+                    labels=[Label(earlier, "first bound here")],
+                    helps=["rename one of them; to require equal values, use a guard"],
                 )
 
 
 def _bound(cx: Context, pattern: tree.Pattern) -> list[tuple[str, Span]]:
-    """The names that a pattern binds. The alternatives of an or-pattern bind the same ones."""
+    """Return the names that a pattern binds. For an or-pattern, use its first alternative."""
     if isinstance(pattern, tree.PName):
         return [] if names_variant(cx, pattern.name) else [(pattern.name, pattern.span)]
     if isinstance(pattern, tree.PAs):

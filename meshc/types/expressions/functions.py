@@ -1,4 +1,4 @@
-"""The bodies of functions and actors."""
+"""Type inference for the bodies of functions and actors."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from meshc.types.constraints.origins import reasons
 from meshc.types.constraints.rule_table import infer
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import declare_bound
-from meshc.types.constraints.tuples import every_tuple
+from meshc.types.constraints.tuples import any_tuple
 from meshc.types.declarations.annotations import written_type
 from meshc.types.environment.declarations import ActorInfo
 from meshc.types.environment.functions import Overload
@@ -24,8 +24,8 @@ from meshc.types.expressions.duplicate_bindings import check_bound_once
 from meshc.types.expressions.operators import expect_bool
 from meshc.types.expressions.patterns import check_pattern
 from meshc.types.expressions.reserved_names import binds_constant
-from meshc.types.expressions.try_operator import settle_ends
-from meshc.types.expressions.unused_values import LEAVING, UNUSED
+from meshc.types.expressions.try_operator import settle_exits
+from meshc.types.expressions.unused_values import RETURNED, UNUSED
 from meshc.types.matching.exhaustiveness import check_clauses
 from meshc.types.terms.term import ERROR, TCon, TFun, TVar, Type, pid_of, prune
 
@@ -37,8 +37,10 @@ def parameter_types(
     types: Sequence[Type],
     first: Sequence[tree.Param],
 ) -> None:
-    """Unify the types of a clause's parameters with their annotations. `first` are the
-    parameters of the first clause."""
+    """Unify a clause's parameter types with their annotations.
+
+    `first` holds the parameters of the function's first clause.
+    """
     for param, earlier, type_ in zip(clause, first, types, strict=True):
         if param.annotation is not None:
             labels = []
@@ -46,7 +48,7 @@ def parameter_types(
                 labels = [Label(earlier.annotation.span, "the first clause declares it here")]
             declared = written_type(cx, param.annotation, frame.type_params)
             if isinstance(declared, TCon) and declared.name == "Tuple":
-                declared = every_tuple(cx, param.annotation.span)
+                declared = any_tuple(cx, param.annotation.span)
             failure = cx.unify(type_, declared, param.annotation.span)
             if failure is not None:
                 cx.mismatch(
@@ -67,8 +69,7 @@ def infer_clause(
     hint: Type | None,
     first: tree.Clause,
 ) -> None:
-    """Check one clause of a function or closure: parameters, guard, body. `first` is the
-    function's first clause."""
+    """Check the parameters, guard and body of a clause. `first` is the function's first clause."""
     inner = env.child()
     check_bound_once(cx, [param.pattern for param in clause.params])
     for at, (param, type_) in enumerate(zip(clause.params, types, strict=True)):
@@ -78,7 +79,7 @@ def infer_clause(
     if clause.guard is not None:
         expect_bool(cx, clause.guard, infer(cx, inner, clause.guard), "guard")
     if env.frame.declared is None and (hint is None or isinstance(prune(hint), TVar)):
-        hint = LEAVING
+        hint = RETURNED
     body = infer_block(cx, inner, clause.body, hint)
     expect_result(cx, env.frame, ExitPoint(clause.body, body, tail_span(clause.body)))
 
@@ -86,7 +87,7 @@ def infer_clause(
 def _first_parameter(
     first: tree.Clause, clause: tree.Clause, at: int, type_: Type
 ) -> Origin | None:
-    """What fixes the type of a parameter of a later clause, or of one with an annotation."""
+    """Return the annotation or first-clause pattern that determined a parameter's type, or None."""
     param = first.params[at]
     if param.annotation is not None:
         return Origin(param.annotation.span, "the parameter is declared as {} here", type_)
@@ -98,7 +99,7 @@ def _first_parameter(
 def function_frame(
     cx: Context, first: tree.FunctionDef, outer: Frame | None, *, is_main: bool = False
 ) -> Frame:
-    """The frame of a function with the header of its first clause."""
+    """Create the frame for a function from the header of its first clause."""
     params: dict[str, Type] = dict(outer.type_params) if outer is not None else {}
     params.update((name, cx.fresh()) for name in first.type_params)
     frame = Frame("function", cx.fresh(), type_params=params, level=cx.level)
@@ -114,7 +115,9 @@ def function_frame(
 
 
 def declare_signature(cx: Context, frame: Frame, clauses: Sequence[tree.FunctionDef]) -> TFun:
-    """The type of a function as far as its header says."""
+    """Return a function's type from its annotations, with fresh variables where they are
+    omitted.
+    """
     types = tuple(cx.fresh() for _ in clauses[0].clause.params)
     for definition in clauses:
         parameter_types(cx, frame, definition.clause.params, types, clauses[0].clause.params)
@@ -129,22 +132,27 @@ def infer_bodies(
     *,
     complete: bool = True,
 ) -> None:
-    """Check all clauses of a function whose frame is that of `env`. `complete` says whether
-    these are all, so that they should cover all arguments."""
+    """Check all clauses of a function in `env.frame`.
+
+    If `complete` is true, these are all of its clauses, so they are also checked for
+    exhaustiveness.
+    """
     errors = cx.errors
     hint: Type | None = None if env.frame.used else UNUSED
     if env.frame.declared is not None:
         hint = signature.result
     for definition in clauses:
         infer_clause(cx, env, definition.clause, signature.params, hint, clauses[0].clause)
-    settle_ends(cx, env.frame)
+    settle_exits(cx, env.frame)
     if complete and cx.errors == errors:
         check_clauses(cx, clauses, signature.params)
 
 
 def require_bounds(cx: Context, frame: Frame, first: tree.FunctionDef) -> None:
-    """Put the `where` clause on the type parameters: the body may use it, the callers must
-    fulfil it."""
+    """Attach the bounds in the `where` clause to the type parameters.
+
+    The body can rely on these bounds, and callers must satisfy them.
+    """
     for bound in first.bounds:
         type_ = frame.type_params.get(bound.variable)
         if type_ is None:
@@ -165,7 +173,7 @@ def require_bounds(cx: Context, frame: Frame, first: tree.FunctionDef) -> None:
 
 
 class FunctionState:
-    """One function or actor of a group that is being inferred: its frame and its type."""
+    """Inference state of one function or actor in a binding group: its frame and its type."""
 
     def __init__(self, cx: Context, subject: Overload | ActorInfo) -> None:
         self.subject = subject
@@ -203,7 +211,7 @@ class FunctionState:
             frame = replace(self.frame, receives=False, knows_self=True, actor=None)
             infer_block(cx, Env(env, frame), definition.terminate, UNUSED)
             cx.discarded.append(definition.terminate)
-        settle_ends(cx, self.frame)
+        settle_exits(cx, self.frame)
 
     def require_bounds(self, cx: Context) -> None:
         if isinstance(self.subject, Overload):

@@ -1,7 +1,7 @@
-"""What the guard of a `case` or `receive` arm may contain: anything that changes nothing (E0013).
+"""Side effect check for the guards of `case` and `receive` arms (E0013).
 
-A guard is tried, perhaps for nothing and perhaps more than once, so it must not print, send, or
-leave the function. What the program's own functions do is their business.
+A guard may run for an arm that is not selected, and may run more than once. It must therefore not
+print, send messages or return from the function. Calls to user-defined functions are not checked.
 """
 
 from __future__ import annotations
@@ -21,12 +21,12 @@ _LEAVING: dict[type, str] = {tree.Return: "`return`", tree.Try: "`?`"}
 
 
 def check_guard(cx: Context, guard: tree.Expr) -> None:
-    """Report the first part of `guard` that has an effect, once it is known what names mean."""
+    """Schedule a check that reports the first side effect in `guard`, once names are resolved."""
     cx.deferred.append(lambda: _check(cx, guard))
 
 
 def _check(cx: Context, guard: tree.Expr) -> None:
-    # (node, inside a closure)
+    # Entries are (node, whether it is inside a closure).
     stack: list[tuple[tree.Node, bool]] = [(guard, False)]
     while stack:
         node, inner = stack.pop()
@@ -38,8 +38,8 @@ def _check(cx: Context, guard: tree.Expr) -> None:
                 "E0013",
                 f"invalid guard: {effect} is not allowed",
                 node.span,
-                label="a guard only looks at values",
-                helps=["do it before the choice, or in the body of the arm"],
+                label="a guard must not have side effects",
+                helps=["move this before the match, or into the body of the arm"],
             )
             return
         inner = inner or isinstance(node, tree.Closure)

@@ -1,8 +1,8 @@
-"""Interpolation: which types have a text form.
+"""Typing rule for string interpolation.
 
-Display comes first, Debug stands in for it; only functions, and types that have given up
-both, have neither. A type that is a parameter is not asked: its values are shown by their
-class.
+A value is formatted with Display, or with Debug as a fallback. Only functions, and types that opt
+out of both traits, cannot be interpolated. A type parameter gets no bound, because its values are
+formatted according to their run-time class.
 """
 
 from __future__ import annotations
@@ -14,8 +14,8 @@ from meshc.syntax.tree import Span
 from meshc.types.constraints.impl_lookup import impl_with
 from meshc.types.constraints.rule_table import infer, rule
 from meshc.types.constraints.solver import Constraint, Context
-from meshc.types.constraints.traits import part_without
-from meshc.types.dictionaries.passing import told_when_serving
+from meshc.types.constraints.traits import find_missing_trait
+from meshc.types.dictionaries.passing import receiver_evidence
 from meshc.types.environment.refs import PartialRef
 from meshc.types.environment.scopes import Env
 from meshc.types.terms.print import show
@@ -35,7 +35,7 @@ def _interpolation(cx: Context, env: Env, node: tree.Interpolation, hint: Type |
 
 
 class TextBound(Constraint):
-    """The type must have a text form; `span` is the value that is shown."""
+    """Constraint that a type has a string representation. `span` is the interpolated value."""
 
     __slots__ = ("span",)
 
@@ -46,7 +46,9 @@ class TextBound(Constraint):
         known = prune(type_)
         if isinstance(known, TFun):
             helps = ["functions cannot be printed; did you mean to call it?"]
-        elif part_without(cx, known, "Display", None) and part_without(cx, known, "Debug", None):
+        elif find_missing_trait(cx, known, "Display", None) and find_missing_trait(
+            cx, known, "Debug", None
+        ):
             helps = ["add `Display` or `Debug` to the `deriving(…)` clause"]
         else:
             return
@@ -54,13 +56,13 @@ class TextBound(Constraint):
             "E0006",
             f"{show(known)} does not implement Display",
             self.span,
-            label="this has no text form",
+            label="this cannot be converted to a string",
             helps=helps,
         )
 
 
 def _resolve(cx: Context, node: tree.Expr) -> None:
-    """Note which function gives the text of an interpolated value, if its type has an impl."""
+    """Record the impl method that formats an interpolated value, if its type has one."""
     known = prune(cx.types[node])
     if not isinstance(known, TCon):
         return
@@ -69,7 +71,7 @@ def _resolve(cx: Context, node: tree.Expr) -> None:
         overload = impl.method(method) if impl is not None else None
         if overload is not None:
             cx.typed.interpolated[node] = PartialRef(
-                overload.ref, told_when_serving(overload, known)
+                overload.ref, receiver_evidence(overload, known)
             )
             return
         if trait in (cx.world.derives(known) or ()) or known.module is None:

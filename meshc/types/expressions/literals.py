@@ -1,4 +1,4 @@
-"""Literals, names, collections, interpolation and indexing."""
+"""Typing rules for literals, names, collections and indexing."""
 
 from __future__ import annotations
 
@@ -67,7 +67,7 @@ def _error(cx: Context, env: Env, node: tree.ErrorExpr, hint: Type | None) -> Ty
     return ERROR
 
 
-# Those that stand inside a function have been reported; all others are gone by now.
+# Blocks inside a function are already reported, and an earlier pass has removed all others.
 @rule(tree.TestBlock, tree.SetupBlock)
 def _misplaced(cx: Context, env: Env, node: tree.Node, hint: Type | None) -> Type:
     return ERROR
@@ -96,7 +96,7 @@ def _self_value(cx: Context, env: Env, node: tree.SelfValue, hint: Type | None) 
         "undefined variable: self",
         node.span,
         label="not found in this scope",
-        helps=["`self()` is the pid of the running actor"],
+        helps=["to get the pid of the current actor, call `self()`"],
     )
     return ERROR
 
@@ -134,7 +134,7 @@ def _map(cx: Context, env: Env, node: tree.Map, hint: Type | None) -> Type:
     constant = (tree.Int, tree.Float, tree.String, tree.Bool)
     check_keys(cx, ((key.value, key.span) for key, _ in keys if isinstance(key, constant)))
     check_keys(cx, ((key.name, key.span) for key, _ in keys if isinstance(key, tree.Atom)))
-    return map_of(_agreeing(cx, keys, "key"), _agreeing(cx, values, "value"))
+    return map_of(_unify_items(cx, keys, "key"), _unify_items(cx, values, "value"))
 
 
 def _argument_hint(hint: Type | None, name: str, at: int) -> Type | None:
@@ -147,11 +147,11 @@ def _argument_hint(hint: Type | None, name: str, at: int) -> Type | None:
 def _common_type(
     cx: Context, env: Env, items: tuple[tree.Expr, ...], what: str, hint: Type | None
 ) -> Type:
-    return _agreeing(cx, [(item, infer(cx, env, item, hint)) for item in items], what)
+    return _unify_items(cx, [(item, infer(cx, env, item, hint)) for item in items], what)
 
 
-def _agreeing(cx: Context, items: list[tuple[tree.Expr, Type]], what: str) -> Type:
-    """The one type of several elements; each that differs from the first is reported."""
+def _unify_items(cx: Context, items: list[tuple[tree.Expr, Type]], what: str) -> Type:
+    """Return the common type of `items`, and report each item that differs from the first."""
     if not items:
         return cx.fresh()
     first, type_ = items[0]
@@ -213,7 +213,7 @@ def _not_indexable(cx: Context, node: tree.Index, known: Type, result: TVar) -> 
         node.object.span,
         label=f"this has type {show(known)} and cannot be indexed",
         helps=(
-            ["take a tuple apart with a pattern: `let (a, b) = …`"]
+            ["destructure the tuple with a pattern: `let (a, b) = …`"]
             if isinstance(known, TTuple)
             else []
         ),

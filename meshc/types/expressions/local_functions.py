@@ -1,9 +1,9 @@
-"""Functions defined in blocks: local closures, with all their clauses.
+"""Type inference for local functions, which are defined inside blocks.
 
-A name is visible from its definition on, its own body included. Functions that stand one
-after another form a run: inside one, a name that means nothing else may also mean a later
-function of the run, so that local functions can call one another. A run is inferred in
-dependency order, like the functions of a module.
+A local function is in scope from its definition onwards, including in its own body. Adjacent
+functions form a *run*. Within a run, an otherwise undefined name can refer to a later function,
+which allows mutual recursion. A run is inferred in dependency order, like the functions of a
+module.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ Clauses = tuple[tree.FunctionDef, ...]
 
 @rule(tree.FunctionDef)
 def _run(cx: Context, env: Env, node: tree.FunctionDef, hint: Type | None) -> Type:
-    """A run of functions; `node` is the first clause of a run, or any other clause."""
+    """Infer a whole run if `node` is its first clause. Do nothing for any other clause."""
     run = cx.local_runs.get(node)
     if run is None:
         return UNIT
@@ -49,8 +49,10 @@ def _run(cx: Context, env: Env, node: tree.FunctionDef, hint: Type | None) -> Ty
 
 
 def _dependencies(cx: Context, env: Env, run: list[Clauses]) -> list[list[int]]:
-    """For each function of a run those that it mentions: earlier ones, and later ones whose
-    names mean nothing else."""
+    """Return the dependency graph of a run.
+
+    A function depends on a later one only if the name is not already in scope.
+    """
     definitions = Definitions()
     for at, clauses in enumerate(run):
         definitions.add(clauses[0].name, at, len(clauses[0].clause.params))
@@ -75,8 +77,7 @@ def _infer_together(
     members: list[int],
     types: dict[int, Scheme | Type],
 ) -> None:
-    """Infer functions of a run that call one another; `types` holds what is known of the
-    others."""
+    """Infer a group of mutually recursive functions in a run, and add their types to `types`."""
     level, outer, group = cx.level, cx.owner, cx.group
     cx.level += 1
     frames: list[Frame] = []
@@ -107,13 +108,13 @@ def _infer_together(
         bind_local(cx, owner, scheme)
         closed = scheme if isinstance(scheme, Scheme) else Scheme((), scheme)
         arity = len(first.clause.params)
-        told = parameters(scheme, owner)
-        cx.typed.nested[first] = Function(first.name, arity, False, run[at], closed, told)
+        dictionaries = parameters(scheme, owner)
+        cx.typed.nested[first] = Function(first.name, arity, False, run[at], closed, dictionaries)
     settle_types(cx, uses)
 
 
 def _scope(env: Env, run: list[Clauses], at: int, types: dict[int, Scheme | Type]) -> Env:
-    """The scope around the bodies of one function of a run."""
+    """Return the enclosing scope for function number `at` of a run."""
     scope = env.child()
     for other, type_ in sorted(types.items()):
         first = run[other][0]

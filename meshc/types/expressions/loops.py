@@ -1,4 +1,4 @@
-"""`while`, `for`, `break` and `continue`."""
+"""Typing rules for `while`, `for`, `break` and `continue`."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ def _for(cx: Context, env: Env, node: tree.For, hint: Type | None) -> Type:
             _not_iterable(cx, node, iterable, "a map")
             for item in items:
                 cx.unify(item, ERROR, node.iterable.span)
-    elif len(items) == 1 and _is_bound_to_have_items(iterable):
+    elif len(items) == 1 and _has_iterable_bound(iterable):
         cx.bound(iterable, ItemBound(items[0], node.iterable.span), node.iterable.span)
     else:
         waiting = Deferred(
@@ -84,8 +84,8 @@ def _is_iterable_but_map(iterable: Type) -> bool:
     return isinstance(known, TCon) and known.name != "Map"
 
 
-def _is_bound_to_have_items(iterable: Type) -> bool:
-    """Whether all that is known of a type is that it is one to go through."""
+def _has_iterable_bound(iterable: Type) -> bool:
+    """Return whether a type is a variable with an Iterable or Iterator bound."""
     known = prune(iterable)
     return isinstance(known, TVar) and not {"Iterable", "Iterator"}.isdisjoint(bound_names(known))
 
@@ -95,7 +95,7 @@ def _iterate_by_default(cx: Context, node: tree.For, iterable: Type) -> None:
 
 
 def _iterate(cx: Context, node: tree.For, known: Type, items: Sequence[Type]) -> None:
-    """Give the loop variables their types, now that the iterable's is known."""
+    """Unify the types of the loop variables with the item type of the now known iterable."""
     span = node.iterable.span
     element: Type | None = None
     if isinstance(known, TCon) and known.name == "Map" and known.args and node.pattern is None:
@@ -120,7 +120,7 @@ def _not_iterable(cx: Context, node: tree.For, known: Type, wanted: str) -> None
         "E0001",
         f"expected {wanted}, found {show(known)}",
         node.iterable.span,
-        label=f"`for` cannot go through a value of type {show(known)}",
+        label=f"`for` cannot iterate over a value of type {show(known)}",
         helps=[f"add `impl Iterable for {known.name}`"]
         if isinstance(known, TCon) and known.module is not None and len(node.names) == 1
         else [],

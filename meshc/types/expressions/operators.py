@@ -1,4 +1,4 @@
-"""Operators. Both operands have one type, and that type has the operator's trait."""
+"""Typing rules for operators. Both operands share a type that implements the operator's trait."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import ARITHMETIC, require
 from meshc.types.environment.scopes import Env
 from meshc.types.expressions.reserved_names import calls_not
-from meshc.types.resolution.conversions import gives_body
+from meshc.types.resolution.conversions import coerce_to_body
 from meshc.types.resolution.operators import note_operator, outcome
 from meshc.types.terms.term import (
     BOOL,
@@ -41,8 +41,8 @@ _SAME_TYPE = frozenset({*ARITHMETIC, "<>"})
 
 @rule(tree.Binary)
 def _binary(cx: Context, env: Env, node: tree.Binary, hint: Type | None) -> Type:
-    # Chains of operators lean to the left and can be thousands long: down the left spine
-    # with a loop, then up again.
+    # Operator chains are left-associative and can be thousands of nodes deep, so walk the left
+    # spine iteratively.
     spine = [node]
     left_node = node.left
     while isinstance(left_node, tree.Binary):
@@ -75,7 +75,10 @@ def _apply(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
     if (
         failure is not None
         and op == "<>"
-        and (gives_body(cx, left, right, node.right) or gives_body(cx, right, left, node.left))
+        and (
+            coerce_to_body(cx, left, right, node.right)
+            or coerce_to_body(cx, right, left, node.left)
+        )
     ):
         return STRING
     if failure is not None:
@@ -92,15 +95,15 @@ def _apply(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
     trait = _TRAITS[op]
     note_operator(cx, node, trait)
     if op in ARITHMETIC:
-        return outcome(cx, trait, left, _blamed(node))
-    fulfilled = require(cx, left, trait, _blamed(node))
+        return outcome(cx, trait, left, _error_span(node))
+    fulfilled = require(cx, left, trait, _error_span(node))
     if op not in _SAME_TYPE:
         return BOOL
     return left if fulfilled else ERROR
 
 
 def _prepended(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
-    """`x :: xs`: a list with `x` before the others."""
+    """Return the type of `x :: xs`, which prepends `x` to a list."""
     wanted = list_of(left)
     failure = cx.unify(wanted, right, node.right.span)
     if failure is None:
@@ -115,13 +118,13 @@ def _prepended(cx: Context, node: tree.Binary, left: Type, right: Type) -> Type:
         node.right.span,
         "this has type {found}, expected {expected}",
         [labelled(node.left.span, "this has type {}", left)],
-        [] if is_list else [f"behind `::` stands a list: `{first} :: [{rest}]`"],
+        [] if is_list else [f"the right operand of `::` must be a list: `{first} :: [{rest}]`"],
     )
     return ERROR
 
 
 def _advice(cx: Context, node: tree.Binary, left: Type, right: Type) -> list[str]:
-    """What helps when the operands have different types."""
+    """Return help for operands of different types."""
     op = node.op
     if op == "<>" and isinstance(node.right, tree.Binary) and node.right.op == "::":
         return ['`::` binds tighter than `<>`: write `("a" <> s) :: rest`']
@@ -143,24 +146,26 @@ def _advice(cx: Context, node: tree.Binary, left: Type, right: Type) -> list[str
             if isinstance(inner, TCon) and isinstance(other, TCon) and inner.name == other.name:
                 return [TAKE_OUT]
     if op == "+" and "String" in names:
-        return ['strings are joined with `<>`, and `"${…}"` gives the text of any value']
+        return ['use `<>` to concatenate strings, and `"${…}"` to convert a value to a string']
     if op == "<>" and "String" in names:
         return [
-            change('use interpolation: `"${…}"` gives the text of any value', "({}).to_string()")
+            change('use interpolation to convert a value to a string: `"${…}"`', "({}).to_string()")
         ]
     return []
 
 
-def _blamed(node: tree.Binary) -> tree.Span:
-    """Where a missing trait is reported: both operands when they are on hand, but only the
-    last two of a long chain."""
+def _error_span(node: tree.Binary) -> tree.Span:
+    """Return the span at which to report a missing trait.
+
+    This is the whole expression, or only the last operator and operand of a chain.
+    """
     if isinstance(node.left, tree.Binary):
         return tree.Span(node.op_span.start, node.right.span.end)
     return node.span
 
 
 def expect_bool(cx: Context, node: tree.Expr, found: Type, what: str) -> None:
-    """The condition, guard or operand `node` must be a Bool."""
+    """Require the condition, guard or operand `node` to be a Bool."""
     failure = cx.unify(BOOL, found, node.span)
     if failure is not None:
         cx.mismatch(failure, BOOL, found, node.span, f"this {what} has type {{found}}")
@@ -169,12 +174,12 @@ def expect_bool(cx: Context, node: tree.Expr, found: Type, what: str) -> None:
 def _expect_int(cx: Context, node: tree.Expr, found: Type) -> None:
     failure = cx.unify(INT, found, node.span)
     if failure is not None:
-        cx.mismatch(failure, INT, found, node.span, "this bound of the range has type {found}")
+        cx.mismatch(failure, INT, found, node.span, "this range bound has type {found}")
 
 
 @rule(tree.Unary)
 def _unary(cx: Context, env: Env, node: tree.Unary, hint: Type | None) -> Type:
-    # `not not not … x`
+    # Walk chains such as `not not not … x` iteratively.
     chain = [node]
     operand = node.operand
     while isinstance(operand, tree.Unary):

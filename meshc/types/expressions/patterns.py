@@ -1,7 +1,7 @@
-"""Patterns: their types, and the names they bind.
+"""Type checking for patterns.
 
-A pattern is checked against the type of what it takes apart, outside in, so that a clash is
-reported at the innermost pattern that clashes.
+A pattern is checked from the outside in against the type of the matched value, so a mismatch is
+reported at the innermost conflicting subpattern.
 """
 
 from __future__ import annotations
@@ -39,15 +39,17 @@ Binding = dict[str, Type]
 def check_pattern(
     cx: Context, env: Env, pattern: tree.Pattern, expected: Type, origin: Origin | None = None
 ) -> None:
-    """Check `pattern` against `expected` and bind its names in `env`. `origin` shows what
-    the pattern takes apart."""
+    """Check `pattern` against `expected` and bind its names in `env`.
+
+    `origin` labels the matched value in diagnostics.
+    """
     env.names.update(pattern_bindings(cx, pattern, expected, origin))
 
 
 def pattern_bindings(
     cx: Context, pattern: tree.Pattern, expected: Type, origin: Origin | None = None
 ) -> Binding:
-    """Check `pattern` against `expected`; the names it binds with their types."""
+    """Check `pattern` against `expected`, and return the names it binds with their types."""
     found: Binding = {}
     _check(cx, pattern, expected, found, origin)
     return found
@@ -63,15 +65,15 @@ def _check(
             assert isinstance(info, VariantInfo)
             _check_variant(cx, pattern, info, None, expected, found, origin)
         else:
-            # What stands for an unknown variant is bound too: its uses are no errors of their own.
+            # Bind a misspelled variant too, so that its uses cause no further errors.
             misspelt = _is_misspelt_variant(cx, pattern, expected)
             found[pattern.name] = ERROR if misspelt else expected
     elif isinstance(pattern, tree.PWildcard):
         pass
     elif isinstance(pattern, tree.PLiteral):
-        _agree(cx, pattern.span, expected, literal_type(pattern.value), origin)
+        _expect_type(cx, pattern.span, expected, literal_type(pattern.value), origin)
     elif isinstance(pattern, tree.PAtom):
-        _agree(cx, pattern.span, expected, ATOM, origin)
+        _expect_type(cx, pattern.span, expected, ATOM, origin)
     elif isinstance(pattern, tree.PTuple):
         _check_tuple(cx, pattern, expected, found, origin)
     elif isinstance(pattern, tree.PConstructor):
@@ -94,7 +96,7 @@ def _check(
 
 
 def _of_head(head: tree.Pattern, origin: Origin | None) -> Origin | None:
-    """The origin for what stands before `::`. In `[] | 0 :: _` that is more than it seems."""
+    """Return the origin for the head of a `::` pattern, with precedence help for `[] | 0 :: _`."""
     match head:
         case tree.POr(_, [tree.PList(), *_]) if origin is not None:
             return origin._replace(
@@ -104,9 +106,11 @@ def _of_head(head: tree.Pattern, origin: Origin | None) -> Origin | None:
 
 
 def _is_misspelt_variant(cx: Context, pattern: tree.PName, expected: Type) -> bool:
-    """Whether an upper-case name that is no variant must have been meant as one (E0010). It
-    would bind the value, as other names do, and hide all later arms: so it is an error where
-    the value is of a sum type, and where it is nearly the name of a variant."""
+    """Report E0010 and return True if an uppercase name is probably a misspelled variant.
+
+    As a variable, it would match every value and hide all later arms. It is an error if the matched
+    value has a sum type, or if the name is similar to a variant in scope.
+    """
     name = pattern.name
     if not name[:1].isupper():
         return False
@@ -130,13 +134,13 @@ def _variants_in_scope(cx: Context) -> list[str]:
 def _report_unknown_variant(
     cx: Context, pattern: tree.Pattern, written: str, of: SumInfo | None
 ) -> None:
-    """E0010. `of` is the sum type that should have the variant, if that is known."""
+    """Report an unknown variant (E0010). `of` is the expected sum type, if known."""
     qualifier, _, name = written.rpartition(".")
     if of is None and may_be_unresolved(cx, qualifier or name):
         return
     near = suggest(name, of.variants if of else _variants_in_scope(cx))
     if of is None and qualifier:
-        helps = [f"there is no sum type `{qualifier}` here"]
+        helps = [f"no sum type `{qualifier}` is in scope"]
     elif near is not None:
         helps = [f"did you mean `{near}`?"]
     else:
@@ -160,7 +164,9 @@ def literal_type(value: int | float | str | bool | None) -> Type:
     return STRING if isinstance(value, str) else FLOAT
 
 
-def _agree(cx: Context, span: Span, expected: Type, type_: Type, origin: Origin | None) -> bool:
+def _expect_type(
+    cx: Context, span: Span, expected: Type, type_: Type, origin: Origin | None
+) -> bool:
     failure = cx.unify(expected, type_, span)
     if failure is None:
         return True
@@ -177,7 +183,7 @@ def _agree(cx: Context, span: Span, expected: Type, type_: Type, origin: Origin 
 
 
 def _advice(expected: Type, found: Type) -> list[str]:
-    """How a pattern for `found` becomes one for an `expected` value."""
+    """Return help on changing a pattern of type `found` to match a value of type `expected`."""
     value, pattern = prune(expected), prune(found)
     if isinstance(value, TCon) and value.name in ("Option", "Result") and value.args:
         inner = prune(value.args[0])
@@ -187,12 +193,12 @@ def _advice(expected: Type, found: Type) -> list[str]:
 
 
 def _item_type(cx: Context, span: Span, expected: Type, origin: Origin | None) -> Type:
-    """The element type of a list that a pattern takes apart."""
+    """Require `expected` to be a list, and return its element type."""
     known = prune(expected)
     if isinstance(known, TCon) and known.name == "List" and known.args:
         return known.args[0]
     item = cx.fresh()
-    return item if _agree(cx, span, expected, list_of(item), origin) else ERROR
+    return item if _expect_type(cx, span, expected, list_of(item), origin) else ERROR
 
 
 def _check_tuple(
@@ -203,7 +209,7 @@ def _check_tuple(
         items = known.items
     else:
         items = tuple(cx.fresh() for _ in pattern.items)
-        if not _agree(cx, pattern.span, expected, TTuple(items), origin):
+        if not _expect_type(cx, pattern.span, expected, TTuple(items), origin):
             items = (ERROR,) * len(items)
     for part, item in zip(pattern.items, items, strict=True):
         _check(cx, part, item, found, origin)
@@ -221,7 +227,7 @@ def _check_constructor(
 
 
 def _constructor(cx: Context, pattern: tree.PConstructor, expected: Type) -> VariantInfo | None:
-    """The variant a constructor pattern names; E0010 if there is none."""
+    """Return the variant that a constructor pattern names, or report E0010 and return None."""
     name = pattern.name
     if pattern.qualifier is None:
         info = cx.values.get(name)
@@ -249,7 +255,7 @@ def _check_variant(
     cx.refs[pattern] = info.ref
     mapping = {variable: cx.fresh() for variable in info.of.variables}
     type_ = TCon(info.of.name, tuple(mapping.values()), info.of.module)
-    agreed = _agree(cx, pattern.span, expected, type_, origin)
+    agreed = _expect_type(cx, pattern.span, expected, type_, origin)
     if args is None:
         return
     if len(args) != len(info.payload):
@@ -269,7 +275,7 @@ def _check_variant(
 
 
 def variant_shape(info: VariantInfo) -> str:
-    """A pattern for the variant with a wildcard for each payload field."""
+    """Return a pattern for the variant with a wildcard for each payload field."""
     if not info.payload:
         return info.ref.name
     return f"{info.ref.name}({', '.join('_' for _ in info.payload)})"
@@ -291,7 +297,7 @@ def _check_struct(
     cx.refs[pattern] = info.ref
     mapping = {variable: cx.fresh() for variable in info.variables}
     type_ = TCon(info.name, tuple(mapping.values()), info.module, info.module != cx.scope.name)
-    agreed = _agree(cx, pattern.span, expected, type_, origin)
+    agreed = _expect_type(cx, pattern.span, expected, type_, origin)
     for name, part in pattern.fields:
         declared = info.fields.get(name)
         if declared is None:
@@ -324,16 +330,16 @@ def _check_or(
             )
         for name, type_ in bound.items():
             if name in first:
-                _agree_on(cx, pattern, alternative, name, first[name], type_)
+                _expect_same_type(cx, pattern, alternative, name, first[name], type_)
             else:
                 first[name] = ERROR
     found.update(first or {})
 
 
-def _agree_on(
+def _expect_same_type(
     cx: Context, pattern: tree.POr, alternative: tree.Pattern, name: str, first: Type, found: Type
 ) -> None:
-    """All alternatives bind a name to values of one type."""
+    """Require `name` to have the same type in all alternatives of an or-pattern."""
     failure = cx.unify(first, found, alternative.span)
     if failure is not None:
         origin = labelled(pattern.alternatives[0].span, f"here `{name}` has type {{}}", first)

@@ -1,4 +1,4 @@
-"""Regex literals: their patterns are checked where they stand."""
+"""Compile-time validation of regex literals."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ _OPENING = len("~r/")
 
 @rule(tree.Regex)
 def _regex(cx: Context, env: Env, node: tree.Regex, hint: Type | None) -> Type:
-    # Imported here, because few programs have any.
+    # Import lazily, because few programs contain regex literals.
     from meshrt.regex.pattern import Regex, RegexTooLarge
     from meshrt.regex.syntax import RegexSyntaxError
 
-    # Other letters have been reported where the flags were read.
+    # The parser has already reported any other flags.
     flags = "".join(flag for flag in node.flags if flag in "ims")
     try:
         Regex(node.pattern, flags).check()
@@ -37,5 +37,7 @@ def _report(cx: Context, message: str, span: Span) -> None:
         f"invalid regex: {message}",
         span,
         label=message,
-        helps=["patterns are written as in Rust's regex, without look-around and backreferences"],
+        helps=[
+            "the syntax is that of Rust's regex crate, which has no look-around or backreferences"
+        ],
     )

@@ -1,8 +1,8 @@
-"""What is started on other nodes: `Node.spawn`, `Node.spawn_link`, `Node.call`.
+"""Typing rules for remote execution: `Node.spawn`, `Node.spawn_link` and `Node.call`.
 
-The target is named, not sent: the other node looks it up in its own program, by its name and
-the printed types of its parameters (and of its result, for a call). So the target has to be a
-top-level actor or function, and its arguments and result have to be values that can travel.
+No code is sent. The remote node looks up the target in its own program by name and printed
+parameter types, plus the result type for a call. The target must therefore be a top-level actor or
+function, and its arguments and result must be serializable.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from meshc.types.resolution.arguments import (
 )
 from meshc.types.resolution.arguments import report_count as report_argument_count
 from meshc.types.resolution.names import functions_of_module, use
-from meshc.types.resolution.sendable import note_sent, what_cannot_be_sent
+from meshc.types.resolution.sendable import find_unsendable, note_sent
 from meshc.types.terms.print import show, show_result, show_signature
 from meshc.types.terms.term import (
     ERROR,
@@ -48,8 +48,10 @@ _CALLS = ("call", "call_within")
 
 
 def names_library_function(cx: Context, env: Env, callee: tree.Expr) -> str | None:
-    """The full name of the library function that a callee names, by `Module.name` or imported from
-    there; None if it means something else."""
+    """Return the qualified name if `callee` may refer to a standard library function, or None.
+
+    The callee is either `Module.name` or a name imported from a library module.
+    """
     if isinstance(callee, tree.Name):
         if env.lookup(callee.name) is not None or callee.name in cx.values:
             return None
@@ -64,20 +66,23 @@ def names_library_function(cx: Context, env: Env, callee: tree.Expr) -> str | No
 
 
 def remote_manner(cx: Context, env: Env, callee: tree.Expr) -> Manner | None:
-    """How a callee starts something on another node; None if it does not."""
+    """Return which remote `Node` function `callee` refers to, or None."""
     module, _, name = (names_library_function(cx, env, callee) or "").partition(".")
     return _MANNERS.get(name) if module == "Node" else None
 
 
 def unknown_result(cx: Context, manner: Manner) -> Type:
-    """The type of such an expression of whose target nothing is known."""
+    """Return the result type of a remote spawn or call whose target is unknown."""
     return result_of(cx.fresh(), STRING) if manner in _CALLS else PID
 
 
 def check_remote_start(cx: Context, env: Env, node: tree.Call, manner: Manner) -> Type:
-    """`Node.spawn(node, target, args…)`: a Pid of the target actor's message type;
-    `Node.call(node, target, args…)` and `Node.call_within(ms, node, target, args…)`: a Result
-    of the target function's result."""
+    """Check a remote spawn or call, and return its type.
+
+    `Node.spawn(node, target, args…)` returns a Pid with the target actor's message type.
+    `Node.call(node, target, args…)` and `Node.call_within(ms, node, target, args…)` return the
+    target function's result in a Result.
+    """
     first = 1 if manner == "call_within" else 0
     if len(node.args) < first + 2:
         return _report_too_few(cx, env, node, manner)
@@ -127,7 +132,7 @@ def _report_too_few(cx: Context, env: Env, node: tree.Call, manner: Manner) -> T
 def _target(
     cx: Context, env: Env, target: tree.Expr, manner: Manner, arguments: list[Argument]
 ) -> ActorRef | FunctionRef | None:
-    """What is started; its type becomes that of the node `target`. None after an error."""
+    """Resolve the remote target and record its type. Return None after an error."""
     value: Value | None = functions_of_module(cx, env, target)
     if isinstance(target, tree.Name) and env.lookup(target.name) is None:
         value = cx.values.get(target.name)
@@ -141,7 +146,7 @@ def _target(
             "E0016",
             f"`Node.{manner}` needs the name of a top-level function",
             target.span,
-            label="an actor has no result that could be waited for",
+            label="an actor does not return a result",
             helps=[f"start it with `Node.spawn(…, {target.name})`"],
         )
         return None
@@ -155,9 +160,7 @@ def _target(
         report_argument_count(cx, target, needed, arguments)
         return None
     if chosen.dictionaries:
-        _report_dependent(
-            cx, target, "it depends on the traits of a type that only this node knows"
-        )
+        _report_dependent(cx, target, "it needs trait methods for a type that only this node knows")
     return chosen.ref
 
 
@@ -172,27 +175,29 @@ def _report_target(cx: Context, env: Env, target: tree.Expr, manner: Manner) -> 
         f"`Node.{manner}` needs the name of a top-level {what}",
         target.span,
         label=f"this is a value of type {show(type_)}",
-        helps=["code is not sent to other nodes: they look the name up in their own program"],
+        helps=["code is not sent to other nodes; they look up the name in their own program"],
     )
 
 
 def _finish(cx: Context, node: tree.Call, ref: ActorRef | FunctionRef, manner: Manner) -> None:
-    """Note what both nodes must agree on, and report arguments and results whose types show that
-    they cannot travel. The types of the module are known."""
+    """Record the signature that both nodes must share, and report unserializable types.
+
+    This runs after all types in the module are known.
+    """
     target = _type_of(cx, ref)
     result = show_result(target) if manner in _CALLS else ""
     cx.typed.remote_starts[node] = RemoteStart(ref, show_signature(target), result, manner)
     skipped = 3 if manner == "call_within" else 2
     _check_types(cx, node.args[skipped - 1])
     for arg in node.args[skipped:]:
-        found = what_cannot_be_sent(cx.world, cx.types.get(arg, ERROR))
+        found = find_unsendable(cx.world, cx.types.get(arg, ERROR))
         if found is not None:
-            _report_stuck(cx, arg, found, f"this has type {show(cx.types[arg])}")
+            _report_unsendable(cx, arg, found, f"this has type {show(cx.types[arg])}")
             return
     if manner in _CALLS:
-        found = what_cannot_be_sent(cx.world, prune(cx.types.get(node, ERROR)))
+        found = find_unsendable(cx.world, prune(cx.types.get(node, ERROR)))
         if found is not None:
-            _report_stuck(cx, node.args[skipped - 1], found, f"its result is {found}")
+            _report_unsendable(cx, node.args[skipped - 1], found, f"its result is {found}")
 
 
 def _type_of(cx: Context, ref: ActorRef | FunctionRef) -> Scheme | Type:
@@ -204,17 +209,18 @@ def _type_of(cx: Context, ref: ActorRef | FunctionRef) -> Scheme | Type:
 
 
 def _check_types(cx: Context, target: tree.Expr) -> None:
-    """Report a target that depends on its types in a way that values do not show: encoders,
-    decoders and zeros are not sent."""
+    """Report a target that needs type evidence, because encoders, decoders and zeros are not
+    sent.
+    """
     for passed in cx.typed.dictionaries.get(target, ()):
         if isinstance(passed, TypeEvidence) and decides(
             passed.type, passed.trait, lambda part: part.level == GENERIC
         ):
             need = {"FromJson": "the decoder", "ToJson": "the encoder"}.get(
-                passed.trait, "the zero"
+                passed.trait, "the zero value"
             )
             unknown = free_variables([passed.type])
-            of = "a type that only callers know" if unknown else show(passed.type)
+            of = "a type parameter" if unknown else show(passed.type)
             _report_dependent(cx, target, f"it needs {need} of {of}, which is not sent")
             return
 
@@ -226,15 +232,15 @@ def _report_dependent(cx: Context, target: tree.Expr, label: str) -> None:
         f"`{name}` cannot be started on another node",
         target.span,
         label=label,
-        helps=["start a function of that type which calls it"],
+        helps=["call it from a non-generic wrapper function, and start the wrapper instead"],
     )
 
 
-def _report_stuck(cx: Context, at: tree.Expr, found: str, label: str) -> None:
+def _report_unsendable(cx: Context, at: tree.Expr, found: str, label: str) -> None:
     cx.error(
         "E0014",
         f"{found} cannot be sent to another node",
         at.span,
         label=label,
-        helps=["send what it is made of, and make it on the other node"],
+        helps=["send the underlying data instead, and rebuild the value on the other node"],
     )

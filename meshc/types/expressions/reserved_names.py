@@ -1,4 +1,4 @@
-"""Reserved words that are used as names where the parser cannot tell.
+"""Detection of reserved words that are used as names in syntactically valid code.
 
 `let true = …` is a valid pattern and `not(x)` is a valid operation. Only the types show that the
 programmer meant a name.
@@ -19,7 +19,7 @@ _CONSTANTS: dict[str, Type] = {"true": BOOL, "false": BOOL, "nil": UNIT}
 def binds_constant(cx: Context, env: Env, pattern: tree.Pattern, type_: Type) -> bool:
     """Report a `true`, `false` or `nil` in `pattern` that cannot match `type_`.
 
-    Return whether there is one. The word is then bound in `env`, so that its uses are no errors.
+    Return whether there is one. The word is then bound in `env`, so its uses are not reported.
     """
     known = prune(type_)
     if isinstance(pattern, tree.PTuple) and isinstance(known, TTuple):

@@ -1,4 +1,4 @@
-"""Struct values: literals, updates and field access."""
+"""Typing rules for struct literals, struct updates and field access."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from meshc.types.constraints.solver import Context
 from meshc.types.declarations.annotations import declared_struct
 from meshc.types.environment.declarations import StructInfo
 from meshc.types.environment.scopes import Env
-from meshc.types.resolution.conversions import gives_body
+from meshc.types.resolution.conversions import coerce_to_body
 from meshc.types.resolution.trait_methods import library_trait, methods_of
 from meshc.types.resolution.unknown_names import report_undefined_type
 from meshc.types.terms.print import show
@@ -37,7 +37,7 @@ def _struct_literal(cx: Context, env: Env, node: tree.StructLiteral, hint: Type 
     cx.types[node.name] = type_
     cx.refs[node.name] = info.ref
     if hint is not None and mapping:
-        # Hints flow to the fields; a clash is reported by the caller, with both whole types.
+        # Propagate the hint to the fields. The caller reports any mismatch, with the full types.
         known = prune(hint)
         if isinstance(known, TCon) and known.name == info.name and known.module == info.module:
             cx.unify(known, type_, node.span)
@@ -53,12 +53,12 @@ def _struct_literal(cx: Context, env: Env, node: tree.StructLiteral, hint: Type 
                 "E0009",
                 f"field `{field.name}` given twice in struct {info.name}",
                 field.name_span,
-                label="already given",
+                label="duplicate field",
             )
         given.add(field.name)
         wanted = substitute(declared, mapping) if mapping else declared
         _check_field(cx, env, info, field, wanted)
-    # What is no field after all is not asked for: `age Int` has been reported.
+    # Skip fields that come from an already reported missing `::`, as in `age Int`.
     for name, declared in info.fields.items():
         if name in given or declared is ERROR:
             continue
@@ -80,7 +80,7 @@ def _check_field(
 ) -> None:
     found = infer(cx, env, field.value, wanted)
     failure = cx.unify(wanted, found, field.value.span)
-    if failure is None or gives_body(cx, wanted, found, field.value):
+    if failure is None or coerce_to_body(cx, wanted, found, field.value):
         return
     labels = []
     if info is not None and field.name in info.spans:
@@ -156,7 +156,7 @@ def access_field(cx: Context, node: tree.Field, object_type: Type) -> Type:
 
 
 def _method_advice(cx: Context, known: Type, node: tree.Field) -> list[str]:
-    """What to write when what looks like a field is a method."""
+    """Return help for a method that is accessed as a field."""
     name = node.name
     if methods_of(cx, known, name) or library_trait(cx, known, name) is not None:
         return [f"`{name}` is a method: call it, `.{name}(…)`"]

@@ -1,8 +1,8 @@
-"""The `?` operator: early returns of `Err(e)` and `None`.
+"""Typing rule for the `?` operator, which returns early with `Err(e)` or `None`.
 
-Where a function declares its result type, that decides. Where it does not, a `?` makes the function
-give an Option or a Result, which is known when all of its body is: until then `?` and ends are
-collected in its `Frame`.
+If the function declares its result type, each `?` is checked against it. Otherwise `?` makes the
+result an Option or a Result, which is determined only after the whole body is inferred. Until then,
+the function's `Frame` collects the `?` operators and exit points.
 """
 
 from __future__ import annotations
@@ -34,29 +34,31 @@ def _try(cx: Context, env: Env, node: tree.Try, hint: Type | None) -> Type:
             "E0036",
             "`?` requires function to return from",
             _mark(node),
-            label="there is no function around this",
-            helps=["take the value apart with `case`"],
+            label="not inside a function",
+            helps=["handle the value with `case`"],
         )
         return ERROR
     if frame.declared is None:
         frame.early.append((node, operand))
         if isinstance(prune(operand), TVar):
-            # Not deeper than the function's parameters, or a `let` would make it any type.
+            # Use the function's level, so that an inner `let` does not generalize the variable.
             return TVar(frame.level)
     known = _operand(cx, node, operand, _kind_of(frame.result) or "Result")
     if known is None:
         return ERROR
     if frame.declared is not None:
-        _leave_early(cx, frame, node, known)
+        _check_early_return(cx, frame, node, known)
     return known.args[0]
 
 
 def _operand(cx: Context, node: tree.Try, operand: Type, kind: _Kind) -> TCon | None:
-    """The type of what stands before a `?`; if nothing else has decided it, one of that kind. None
-    if it is another one."""
+    """Return the operand type of `?`, defaulting to `kind` if it is still unknown.
+
+    Return None if the operand is not an Option or a Result.
+    """
     known = prune(operand)
     if isinstance(known, TVar):
-        known = _made(cx, kind, cx.fresh())
+        known = _wrap(cx, kind, cx.fresh())
         cx.unify(operand, known, node.operand.span)
     if isinstance(known, TCon) and known.name in ANYTHING:
         return None
@@ -82,18 +84,18 @@ def _kind_of(type_: Type) -> _Kind | None:
     return None
 
 
-def _made(cx: Context, kind: _Kind, value: Type) -> TCon:
-    """An Option or a Result with such a value."""
+def _wrap(cx: Context, kind: _Kind, value: Type) -> TCon:
+    """Return an Option or Result type with the success type `value`."""
     return TCon(kind, (value,) if kind == "Option" else (value, cx.fresh()))
 
 
 def _mark(node: tree.Try) -> Span:
-    """The place of the `?` itself."""
+    """Return the span of the `?` token."""
     return Span(node.span.end - 1, node.span.end)
 
 
-def _leave_early(cx: Context, frame: Frame, node: tree.Try, operand: TCon) -> None:
-    """Check that the function can return what `?` returns early."""
+def _check_early_return(cx: Context, frame: Frame, node: tree.Try, operand: TCon) -> None:
+    """Check that the function's result type accepts the `Err` or `None` that `?` propagates."""
     result = prune(frame.result)
     if isinstance(result, TCon) and result.name in ANYTHING:
         return
@@ -103,9 +105,9 @@ def _leave_early(cx: Context, frame: Frame, node: tree.Try, operand: TCon) -> No
     if not isinstance(result, TCon) or result.name != operand.name:
         helps = [f"make the function return `{operand.name}<…>`, or handle the value with `case`"]
         if frame.kind == "handler":
-            helps = ["a handler gives the new state: handle the value with `case`"]
+            helps = ["a handler must return the new state: handle the value with `case`"]
         elif _is_response(result):
-            helps = [_answer_advice(operand.name)]
+            helps = [_response_help(operand.name)]
         elif _kind_of(result) is not None:
             helps = [_MIXED[operand.name]]
         elif frame.declared is None:
@@ -140,8 +142,8 @@ def _leave_early(cx: Context, frame: Frame, node: tree.Try, operand: TCon) -> No
                 labels=labels,
                 notes=[f"the function returns {show(result)}"],
                 helps=[
-                    f"turn the error into one of type {wanted} with `case`, "
-                    f"or add `impl From<{found}> for {wanted}`"
+                    f"convert the error to {wanted} with `case`, or add `impl From<{found}> for "
+                    f"{wanted}`"
                 ],
             )
 
@@ -151,37 +153,37 @@ def _is_response(type_: Type) -> bool:
     return isinstance(known, TCon) and known.name == "Response" and known.module is None
 
 
-def _answer_advice(kind: str) -> str:
-    """What helps where a function answers requests: it can return nothing but a Response."""
-    return f"a function that answers requests gives a Response: take the {kind} apart with `case`"
+def _response_help(kind: str) -> str:
+    """Return help for `?` in an HTTP handler, which must return a Response."""
+    return f"an HTTP handler must return a Response: handle the {kind} with `case`"
 
 
 _MIXED = {
-    "Option": '`.ok_or("what is missing")?` makes an error of the `None`',
-    "Result": "`.ok()?` makes a `None` of the error, whose reason is lost",
+    "Option": 'use `.ok_or("reason")?` to convert `None` to an error',
+    "Result": "use `.ok()?` to convert the error to `None`, which discards the reason",
 }
-"""What helps where a function gives the other one."""
+"""Help for `?` on an Option in a function that returns a Result, and vice versa."""
 
 
 def _advice(frame: Frame, kind: str) -> str:
     if frame.kind == "closure":
         return (
-            f"end this `fn` with `{SUCCESS[kind]}(…)`; or use `for`, whose `?` ends the function "
-            "around"
+            f"return `{SUCCESS[kind]}(…)` from this closure, or use a `for` loop, where `?` "
+            "returns from the enclosing function"
         )
-    return f"wrap the last value in `{SUCCESS[kind]}(…)`, or handle what the `?` is for with `case`"
+    return f"wrap the last value in `{SUCCESS[kind]}(…)`, or replace the `?` with `case`"
 
 
-# ---------------------------------------------------------------- functions without a declared
-# result
+# ---------------------------------------------------------------- inferred result types
 
 
-def settle_ends(cx: Context, frame: Frame) -> None:
-    """Decide what a function without a declared result type gives, now that its body is known.
+def settle_exits(cx: Context, frame: Frame) -> None:
+    """Determine the result type of an unannotated function after its body is inferred.
 
-    Behind a `?` every end has to be an Option or a Result, as the `?` has it; one that is `()`
-    counts as `Some(())` or `Ok(())`. What `main` or an actor ends with is nobody's value, so it may
-    be anything."""
+    If the function uses `?`, every exit point must be an Option or a Result, matching the operand
+    of `?`. A `()` is wrapped as `Some(())` or `Ok(())`. The final value of `main` or of an actor is
+    unused, so it can have any type.
+    """
     if not frame.early:
         for end in sorted(frame.ends, key=lambda end: prune(end.type) != UNIT):
             unify_result(cx, frame, end)
@@ -197,20 +199,20 @@ def settle_ends(cx: Context, frame: Frame) -> None:
         return
     if isinstance(prune(frame.result), TVar) or _kind_of(frame.result) is not None:
         first, _ = operands[0]
-        # What the others say of the value decides whether it can be `()`.
+        # Check `()` exits last, because the others determine whether `()` is allowed.
         ends = sorted(frame.ends, key=lambda end: prune(end.type) == UNIT)
         wrong = [end for end in ends if not _ends_as(cx, frame, end, kind)]
         if wrong:
-            _report_ends(cx, frame, first, wrong, kind)
+            _report_exits(cx, frame, first, wrong, kind)
             cx.unify(frame.result, ERROR, first.span)
             return
-        cx.unify(frame.result, _made(cx, kind, cx.fresh()), first.span)
+        cx.unify(frame.result, _wrap(cx, kind, cx.fresh()), first.span)
     for node, known in operands:
-        _leave_early(cx, frame, node, known)
+        _check_early_return(cx, frame, node, known)
 
 
 def _decided(cx: Context, frame: Frame) -> _Kind:
-    """Whether a function with a `?` gives an Option or a Result: the first thing that is known."""
+    """Choose Option or Result for a function with `?`, from the first type that is known."""
     types = [frame.result, *(operand for _, operand in frame.early), *(e.type for e in frame.ends)]
     for node, _ in frame.early:
         if isinstance(node.operand, tree.Call) and isinstance(node.operand.callee, tree.Field):
@@ -219,32 +221,32 @@ def _decided(cx: Context, frame: Frame) -> _Kind:
 
 
 def _ends_as(cx: Context, frame: Frame, end: ExitPoint, kind: _Kind) -> bool:
-    """Whether the value at an end is an Option or a Result, or counts as one."""
+    """Check an exit point against `kind`, and return whether it matches or can be wrapped."""
     found = prune(end.type)
     unused = not frame.used and isinstance(found, TCon | TTuple) and _kind_of(found) is None
     if is_unit(cx, end) or unused:
         cx.typed.endings[end.node] = SUCCESS[kind]
-        return cx.unify(frame.result, _made(cx, kind, UNIT), end.span) is None
+        return cx.unify(frame.result, _wrap(cx, kind, UNIT), end.span) is None
     if isinstance(found, TVar) or (isinstance(found, TCon) and found.name in ANYTHING):
-        found = _made(cx, kind, cx.fresh())
+        found = _wrap(cx, kind, cx.fresh())
     if _kind_of(found) != kind:
         return False
     unify_result(cx, frame, end)
     return True
 
 
-def _report_ends(
+def _report_exits(
     cx: Context, frame: Frame, node: tree.Try, wrong: list[ExitPoint], kind: _Kind
 ) -> None:
     other = any(_kind_of(end.type) is not None for end in wrong)
     helps = ["handle the value with `case`" if other else _advice(frame, kind)]
     if any(_is_response(end.type) for end in wrong):
-        helps = [_answer_advice(kind)]
+        helps = [_response_help(kind)]
     cx.error(
         "E0036",
         f"`?` requires function to return {kind}",
         _mark(node),
-        label=f"makes the function return {kind}",
+        label=f"this requires the function to return {kind}",
         labels=[labelled(end.span, "but here it returns {}", end.type) for end in wrong],
         helps=helps,
     )

@@ -1,6 +1,6 @@
-"""A `let` that hides a name of an outer block, and that nothing reads: W0004.
+"""Warning for an unused `let` that shadows an outer variable (W0004).
 
-Whoever writes one means to change the outer value, which no binding ever does.
+Such a binding is usually an attempt to assign to the outer variable, which is immutable.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from meshc.types.environment.scopes import Env
 
 
 def check_read(cx: Context, outer: Env, statements: Sequence[tree.Statement], at: int) -> None:
-    """Check the `let` that is the statement at index `at` of a block inside of `outer`."""
+    """Check the `let` at `statements[at]`, in a block whose enclosing scope is `outer`."""
     let = statements[at]
     assert isinstance(let, tree.Let)
     pattern = let.pattern
@@ -27,19 +27,19 @@ def check_read(cx: Context, outer: Env, statements: Sequence[tree.Statement], at
         return
     cx.error(
         "W0004",
-        f"`{name}` is never read, and the outer `{name}` stays as it is",
+        f"`{name}` is never read, and the outer `{name}` is unchanged",
         pattern.span,
-        label="this is a new binding, which ends with its block",
+        label="this creates a new variable that is local to its block",
         helps=[
-            "bindings never change: let the block give the new value, or hand it on, as "
-            "`List.reduce` does and a function that calls itself"
+            "variables are immutable: return the new value from the block, or accumulate it "
+            "with `List.reduce` or recursion"
         ],
         warning=True,
     )
 
 
 def _reads(node: tree.Node, name: str) -> bool:
-    """Whether the name occurs in an expression. One that is bound anew there counts too."""
+    """Return whether `name` occurs in `node`, even where it refers to an inner rebinding."""
     pending = [node]
     while pending:
         found = pending.pop()

@@ -1,6 +1,7 @@
-"""Values that nobody uses: their types need not agree, and a `for` makes no list of them.
+"""Handling of unused values, and the warning for discarded values (W0005).
 
-What becomes of a value is told from the outside in, by two hints that are no types.
+Branches whose value is unused need not have the same type, and an unused `for` builds no list. Two
+sentinel hints, which are not real types, pass the usage information down the AST.
 """
 
 from __future__ import annotations
@@ -15,19 +16,19 @@ from meshc.types.environment.refs import LibraryRef, MethodRef, Ref, VariantRef
 from meshc.types.terms.term import UNIT, TCon, Type, prune
 
 UNUSED = TCon("<unused>")
-"""As a hint: nobody uses the value. `if`, `case`, `receive` and `for` give `()` then."""
+"""Hint that the value is unused. `if`, `case`, `receive` and `for` then have type `()`."""
 
-LEAVING = TCon("<leaving>")
-"""As a hint: the value leaves the function, which does not say of what type that is."""
-
-
-# To make such a value does nothing else, so nobody does it for nothing.
-_MADE_TO_BE_USED = frozenset({"Response", "Router", "Query", "Changeset", "WsOptions"})
+RETURNED = TCon("<leaving>")
+"""Hint that the value is returned from a function without a declared result type."""
 
 
-# What these modules offer only gives a value, unless it calls a function that may do more.
+# Building these values has no side effect, so discarding one is almost certainly a bug.
+_MUST_USE = frozenset({"Response", "Router", "Query", "Changeset", "WsOptions"})
+
+
+# The functions in these modules have no side effects, except through a callback.
 _COLLECTIONS = frozenset({"List", "Map", "Set", "Queue", "String"})
-_CALLING_FOR_A_VALUE = frozenset({"List.sort_by", "Map.update"})
+_PURE_WITH_CALLBACK = frozenset({"List.sort_by", "Map.update"})
 
 _LITERALS = (
     *(tree.Int, tree.Float, tree.String, tree.Interpolation, tree.Bool, tree.Atom, tree.Name),
@@ -40,12 +41,10 @@ def check_use(cx: Context, node: tree.Node, type_: Type) -> None:
     known = prune(type_)
     if not isinstance(known, TCon) or known.module is not None:
         return
-    if known.name in _MADE_TO_BE_USED:
-        advice = (
-            "`return` ends the function with it; a function that changes a value gives the new one"
-        )
+    if known.name in _MUST_USE:
+        advice = "return the value or pass it on; functions that update it return a new value"
     elif (changing := _changing_function(cx, node, known.name)) is not None:
-        advice = f"values never change: `{changing}` gives a new one, which `let` can keep"
+        advice = f"values are immutable: `{changing}` returns a new value, so bind it with `let`"
     else:
         return
     _warn(cx, node, known.name, advice)
@@ -71,10 +70,16 @@ def check_discarded(cx: Context) -> None:
                 _warn(cx, node, "Result" if _is_result(known) else "value", advice, fixes=[fix])
             elif _is_result(known):
                 advice = "add `?` to return an error, or write `let _ = …` to ignore it"
-                _warn(cx, node, "Result", advice, label="an error here is lost")
+                _warn(cx, node, "Result", advice, label="an `Err` here would be ignored")
             elif known.name == "List" and known.args and _is_result(known.args[0]):
                 advice = "use `?` in a `for` loop to return the first error"
-                _warn(cx, node, "list of Results", advice, label="errors here are lost")
+                _warn(
+                    cx,
+                    node,
+                    "list of Results",
+                    advice,
+                    label="any `Err` in this list would be ignored",
+                )
     cx.discarded.clear()
 
 
@@ -89,7 +94,7 @@ def _warn(
     what: str,
     advice: str,
     *,
-    label: str = "it is made, and forgotten",
+    label: str = "the value is discarded",
     fixes: Sequence[Fix] = (),
 ) -> None:
     message = f"this {what} is not used"
@@ -110,7 +115,7 @@ def _changing_function(cx: Context, node: tree.Node, type_name: str) -> str | No
     if type_name not in _COLLECTIONS or not isinstance(ref, LibraryRef):
         return None
     name = ref.function.name.partition("/")[0]
-    calls_back = ref.function.signature.count("->") > 1 and name not in _CALLING_FOR_A_VALUE
+    calls_back = ref.function.signature.count("->") > 1 and name not in _PURE_WITH_CALLBACK
     return name if name.startswith(f"{type_name}.") and not calls_back else None
 
 
@@ -118,26 +123,26 @@ def check_effect(cx: Context, node: tree.Node) -> None:
     """Report W0005 for an unused statement that has no effect."""
     # `check_discarded` reports variants and Results.
     is_reported = isinstance(cx.refs.get(node), VariantRef) or _is_result(cx.types.get(node, UNIT))
-    if _is_idle(node) and not is_reported:
-        advice = "`return` ends the function with it; what a block gives is its last line"
+    if _has_no_effect(node) and not is_reported:
+        advice = "add `return` to return it; a block evaluates to its last expression"
         _warn(cx, node, "value", advice)
 
 
-def _is_idle(node: tree.Node) -> bool:
+def _has_no_effect(node: tree.Node) -> bool:
     if isinstance(node, tree.Binary):
-        return _is_idle(node.left) and _is_idle(node.right)
+        return _has_no_effect(node.left) and _has_no_effect(node.right)
     if isinstance(node, tree.Unary):
-        return _is_idle(node.operand)
+        return _has_no_effect(node.operand)
     return isinstance(node, _LITERALS)
 
 
 def is_dropped(hint: Type | None) -> bool:
-    """Whether a list would be of no use where `hint` is expected."""
+    """Return whether a `for` loop with this hint need not build a list."""
     return hint is not None and (hint is UNUSED or prune(hint) == UNIT)
 
 
 def drop_lists(cx: Context, end: tree.Node) -> bool:
-    """Give the type `()` to a block or expression whose value comes from `for` loops.
+    """Retype a block or expression as `()` if its value comes only from `for` loops.
 
     Return False, and change nothing, if it can have another value.
     """
@@ -150,12 +155,16 @@ def drop_lists(cx: Context, end: tree.Node) -> bool:
 
 
 def ends_in_loops(end: tree.Node) -> bool:
-    """Whether the value of a block or expression is that of a `for`."""
+    """Return whether the value of a block or expression comes only from `for` loops."""
     return bool(_ending_in_loops(end))
 
 
 def _ending_in_loops(end: tree.Node) -> list[tree.Expr]:
-    """The loops that give the value of `end`, and what they stand in; none if anything else may."""
+    """Return the loops that produce the value of `end`, with their enclosing `if` and `case`
+    nodes.
+
+    Return an empty list if any other expression can produce the value.
+    """
     found: list[tree.Expr] = []
     waiting: list[tree.Node | None] = [end]
     while waiting:

@@ -1,4 +1,4 @@
-"""Checks of `@python("…") fn …` and `@python("…") type …` declarations.
+"""Checks for `@python("…") fn …` and `@python("…") type …` declarations.
 
 declarations   the rules for declarations
 expressions    parses their Python expressions

@@ -1,4 +1,4 @@
-"""The rules of `@python("…") fn …` and `@python("…") type …` (E0052, E0053)."""
+"""Validation of `@python("…") fn …` and `@python("…") type …` declarations (E0052, E0053)."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from meshc.types.terms.term import (
 )
 
 PLACES = ("here", "trio", "asyncio")
-"""The options that say where a call is made; without one a thread makes it."""
+"""The options that select where a call runs. By default it runs in a worker thread."""
 
 _CLASSES: dict[str, type] = {
     "Int": int,
@@ -41,7 +41,7 @@ _CLASSES: dict[str, type] = {
 
 @rule(tree.PythonCode)
 def _python_code(cx: Context, env: Env, node: tree.PythonCode, hint: Type | None) -> Type:
-    """The body of a function: its value is what the function says that it gives."""
+    """Check the body of a `@python` function, and return the function's declared result type."""
     result = env.frame.result
     params = [_parameter(env, name) for name in node.parameters or ()]
     cx.typed.foreign[node] = TFun(tuple(params), result)
@@ -50,17 +50,20 @@ def _python_code(cx: Context, env: Env, node: tree.PythonCode, hint: Type | None
     if "with" in node.options and not _takes_body(params, result):
         cx.error(
             "E0052",
-            "the last parameter of a function declared `:with` is a function",
+            "the last parameter of a `:with` function must be a callback",
             node.span,
-            label="it gets what the context manager gives, and its result is that of the whole",
-            helps=["as in `fn reading<T>(path :: String, body :: Fun(File) -> T) -> T`"],
+            label=(
+                "the callback must take the context manager's value and return the function's "
+                "result"
+            ),
+            helps=["for example: `fn reading<T>(path :: String, body :: Fun(File) -> T) -> T`"],
         )
     _check_types(cx, env, node, params, result)
     return result
 
 
 def _takes_body(params: list[Type], result: Type) -> bool:
-    """Whether the last parameter can be called with what a context manager gives."""
+    """Return whether the last parameter is a valid callback for the context manager's value."""
     body = resolve(params[-1]) if params else None
     if not isinstance(body, TFun) or len(body.params) != 1:
         return False
@@ -75,14 +78,14 @@ def _parameter(env: Env, name: str) -> Type:
 
 
 def check_options(cx: Context, node: tree.PythonCode, known: tuple[str, ...]) -> None:
-    """Report options that do not exist or exclude each other."""
+    """Report unknown options and mutually exclusive options."""
     for option in node.options:
         if option not in known:
             cx.error(
                 "E0052",
                 f"unknown option `:{option}` of `@python`",
                 node.span,
-                helps=[f"there are {', '.join(f'`:{each}`' for each in known)}"],
+                helps=[f"the valid options are {', '.join(f'`:{each}`' for each in known)}"],
             )
     places = [option for option in dict.fromkeys(node.options) if option in PLACES]
     others = places[1:] or (places if "with" in node.options and places != ["here"] else [])
@@ -90,22 +93,22 @@ def check_options(cx: Context, node: tree.PythonCode, known: tuple[str, ...]) ->
         before = next(option for option in node.options if option != others[0])
         cx.error(
             "E0052",
-            f"`:{before}` and `:{others[0]}` exclude each other",
+            f"`:{before}` and `:{others[0]}` cannot be used together",
             node.span,
-            helps=["a call is made in one place"],
+            helps=["remove one of the two options"],
         )
 
 
 def check_class(cx: Context, node: tree.PythonCode) -> None:
-    """What a type stands for must be the name of a class, as far as the text shows."""
+    """Check that the string in a `@python` type declaration is a dotted name."""
     check_options(cx, node, ("shared",))
     expression = _parsed(cx, node)
     if expression is not None and first_name(expression) is None:
         cx.error(
             "E0052",
-            f"`{node.text}` is no name of a class",
+            f"`{node.text}` is not a class name",
             node.span,
-            helps=['write it with its module, as in `@python("sqlite3.Connection") type Db`'],
+            helps=['use a qualified class name, as in `@python("sqlite3.Connection") type Db`'],
         )
 
 
@@ -116,9 +119,9 @@ def _parsed(cx: Context, node: tree.PythonCode) -> ast.expr | None:
         if error.part:
             cx.error(
                 "E0052",
-                f"`{error.part}` cannot stand in a declaration",
+                f"`{error.part}` is not allowed in a `@python` declaration",
                 node.span,
-                helps=["put it into a function in a Python file and declare that"],
+                helps=["move it into a function in a Python file, and declare that function"],
             )
         else:
             cx.error("E0052", f"not a Python expression: {error.reason}", node.span)
@@ -136,20 +139,19 @@ def _check_text(cx: Context, node: tree.PythonCode, params: dict[str, Type]) -> 
             if cls is not None and not hasattr(cls, part.attr):
                 near = suggest(part.attr, dir(cls))
                 if near is not None:
-                    message = f"a Python `{cls.__name__}` has no `{part.attr}`"
+                    message = f"Python type `{cls.__name__}` has no attribute `{part.attr}`"
                     cx.error("E0052", message, node.span, helps=[f"did you mean `{near}`?"])
                     return
                 cx.error(
                     "E0052",
-                    f"`{name}` is the parameter here, not the module; "
-                    "call the parameter something else",
+                    f"`{name}` refers to the parameter here, not the module; rename the parameter",
                     node.span,
                 )
                 return
 
 
 def _class_of(type_: Type | None) -> type | None:
-    """The class of what Python gets for values of a type, if that is one of Python's own."""
+    """Return the built-in Python class that values of a Mesh type convert to, or None."""
     type_ = prune(type_) if type_ is not None else None
     if isinstance(type_, TTuple):
         return tuple if type_.items else None
@@ -181,7 +183,7 @@ def _check_types(
 
 
 def _is_caught(cx: Context, error: Type) -> bool:
-    """Whether exceptions can become errors of a type."""
+    """Return whether Python exceptions can be converted to the error type `error`."""
     error = prune(error)
     if not isinstance(error, TCon):
         return False
@@ -194,7 +196,7 @@ def _is_caught(cx: Context, error: Type) -> bool:
 def _report(cx: Context, node: tree.PythonCode, refusal: Unmarshallable) -> None:
     cx.error(
         "E0053",
-        f"a value of type {show(refusal.type)} cannot cross between Mesh and Python",
+        f"type {show(refusal.type)} cannot be converted between Mesh and Python",
         node.span,
         label=refusal.reason,
     )

@@ -1,4 +1,4 @@
-"""The texts of declarations: dotted names and Python expressions."""
+"""Parsing of the dotted names and Python expressions in `@python` declarations."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import ast
 
 from meshc.syntax import tree
 
-# Nothing that binds a name or has a body.
+# Constructs that bind a name or have a body are excluded.
 _ALLOWED = (
     *(ast.Name, ast.Attribute, ast.Call, ast.keyword, ast.Subscript, ast.Slice, ast.Constant),
     *(ast.Tuple, ast.List, ast.Set, ast.Dict, ast.Starred, ast.BinOp, ast.UnaryOp, ast.Compare),
@@ -15,7 +15,7 @@ _ALLOWED = (
 
 
 class NotAllowed(Exception):
-    """The text is no Python expression, or holds what cannot stand in a declaration: that part."""
+    """The string is not a Python expression, or contains the forbidden subexpression `part`."""
 
     def __init__(self, reason: str, part: str = "") -> None:
         super().__init__(reason)
@@ -24,7 +24,7 @@ class NotAllowed(Exception):
 
 
 def parsed(text: str) -> ast.expr:
-    """The expression that a text is. Raises `NotAllowed`."""
+    """Parse `text` as a Python expression. Raise `NotAllowed` if it is invalid."""
     try:
         expression = ast.parse(text.strip(), mode="eval").body
     except SyntaxError as error:
@@ -38,14 +38,14 @@ def parsed(text: str) -> ast.expr:
 
 
 def first_name(expression: ast.expr) -> str | None:
-    """The first part of a dotted name; None of any other expression."""
+    """Return the first component of a dotted name, or None for any other expression."""
     while isinstance(expression, ast.Attribute):
         expression = expression.value
     return expression.id if isinstance(expression, ast.Name) else None
 
 
 def is_called(code: tree.PythonCode, expression: ast.expr) -> bool:
-    """Whether a function of a parameter list means a call, with all parameters in order."""
+    """Return whether `expression` names a function to call with all parameters in order."""
     if code.parameters is None:
         return False
     first = first_name(expression)
@@ -53,12 +53,15 @@ def is_called(code: tree.PythonCode, expression: ast.expr) -> bool:
 
 
 def expression_of(code: tree.PythonCode) -> ast.expr:
-    """What the function computes, with its parameters as names. The text has been checked."""
+    """Return the Python expression that an already validated declaration evaluates.
+
+    The expression refers to the parameters by name.
+    """
     expression = parsed(code.text)
     if not is_called(code, expression):
         return expression
     arguments = code.parameters or ()
     if "with" in code.options:
-        # The last one is for what the manager gives.
+        # The last parameter is the callback, which is not passed to the context manager.
         arguments = arguments[:-1]
     return ast.Call(expression, [ast.Name(name, ast.Load()) for name in arguments], [])

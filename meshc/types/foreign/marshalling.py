@@ -1,4 +1,4 @@
-"""Which types have values on both sides, and why others have none."""
+"""Rules for which types can be converted between Mesh and Python."""
 
 from __future__ import annotations
 
@@ -7,28 +7,28 @@ from dataclasses import dataclass
 
 from meshc.types.terms.term import ANYTHING, UNIT, TCon, TFun, TTuple, TVar, Type, prune
 
-CROSSING = frozenset(
+CONVERTIBLE = frozenset(
     {
         *("Int", "Float", "String", "Bool", "Bytes", "Atom", "Json", "DateTime", "Decimal"),
         *("Option", "Result", "Ordering", "List", "Map", "Set", "Iter", "Pid", "Python"),
     }
 )
-"""The types of the library whose values cross."""
+"""The standard library types that can be converted."""
 
-NO_TYPE = "the parameter needs a type"
-NO_ORIGIN = "no parameter says what this type is"
-FUNCTION_RESULT = "declare a type for the function and how it is called"
-ASYNC_FUNCTION = "async code cannot call a Mesh function; give it a Pid"
-TWO_MEANINGS = "None would have two meanings"
-NOTHING_ALIKE = "Python has nothing like it"
-ITERATOR_PARAMETER = "give Python a list: `List.collect(iterator)`"
-ERROR_TYPE = "an exception becomes a String, a Python, or a type declared for its class"
+NO_TYPE = "the parameter needs a type annotation"
+NO_ORIGIN = "this type parameter must also occur in a value that is passed to Python"
+FUNCTION_RESULT = "declare a `@python` type for the callable, and a function that calls it"
+ASYNC_FUNCTION = "async code cannot call a Mesh function; pass a Pid instead"
+AMBIGUOUS_NONE = "Python's None would be ambiguous for this type"
+NO_EQUIVALENT = "this type has no Python equivalent"
+ITERATOR_PARAMETER = "pass a list instead: `List.collect(iterator)`"
+ERROR_TYPE = "the error type must be String, Python, or a type declared for an exception class"
 ASYNC_ITERATOR = "collect the items in a Python function"
 
 
 @dataclass(frozen=True, slots=True)
 class Unmarshallable:
-    """A type whose values cannot cross, and why."""
+    """A type that cannot be converted, and the reason."""
 
     type: Type
     reason: str
@@ -36,9 +36,14 @@ class Unmarshallable:
 
 @dataclass(slots=True)
 class Marshalling:
-    """What is known where a declaration is checked: the type parameters that it declares, those of
-    them whose values Python gets, whether it is for async code, and whether Python may give
-    functions."""
+    """Convertibility checker for one declaration.
+
+    Attributes:
+        declared: The declared type parameters.
+        is_async: Whether the Python code is async.
+        given: The type parameters whose values are passed to Python.
+        takes_functions: Whether Python may return functions.
+    """
 
     declared: set[TVar]
     is_async: bool
@@ -46,7 +51,7 @@ class Marshalling:
     takes_functions: bool = False
 
     def refusal(self, type_: Type, *, to_python: bool) -> Unmarshallable | None:
-        """What of a type cannot be given to Python, or cannot come from it; None if all can."""
+        """Return the part of `type_` that cannot be converted in this direction, or None."""
         type_ = prune(type_)
         if isinstance(type_, TCon) and type_.name in ANYTHING:
             return None
@@ -64,26 +69,27 @@ class Marshalling:
         if isinstance(type_, TTuple):
             return self.first(type_.items, to_python=to_python)
         if type_.module is not None or type_.name == "Result":
-            # An object of the program's own, whatever is in it.
+            # A user-defined type is passed as an object, regardless of its contents.
             return None
         reason = self._of_library(type_, to_python)
         if reason:
             return Unmarshallable(type_, reason)
         if type_.name == "Pid":
-            # Python sends what the process takes; a pid of anything takes it as it is.
+            # Python can send messages to the pid. If the message type is generic, they are not
+            # converted.
             messages = [t for t in type_.args if not isinstance(prune(t), TVar)]
             return self.first(messages, to_python=False) if to_python else None
         return self.first(type_.args, to_python=to_python)
 
     def first(self, types: Iterable[Type], *, to_python: bool) -> Unmarshallable | None:
-        """The first refusal among some types."""
+        """Return the first unconvertible part among `types`, or None."""
         return next(
             filter(None, (self.refusal(type_, to_python=to_python) for type_ in types)), None
         )
 
     def _of_library(self, type_: TCon, to_python: bool) -> str:
-        if type_.name not in CROSSING:
-            return NOTHING_ALIKE
+        if type_.name not in CONVERTIBLE:
+            return NO_EQUIVALENT
         if type_.name == "Iter":
             if to_python:
                 return ITERATOR_PARAMETER
@@ -91,13 +97,15 @@ class Marshalling:
         if type_.name == "Option":
             item = prune(type_.args[0])
             if item == UNIT or (isinstance(item, TCon) and item.name == "Option"):
-                return TWO_MEANINGS
+                return AMBIGUOUS_NONE
         return ""
 
 
 def given_variables(type_: Type, *, to_python: bool = True) -> set[TVar]:
-    """The type variables whose values Python gets with a value of `type_`, or in place of one that
-    it gives."""
+    """Return the type variables whose values flow to Python when `type_` is converted.
+
+    The direction is reversed for the parameters of a function type.
+    """
     type_ = prune(type_)
     if isinstance(type_, TVar):
         return {type_} if to_python else set()

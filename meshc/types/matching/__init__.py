@@ -1,1 +1,1 @@
-"""Patterns: which cases they leave out, and in which order values are tested."""
+"""Pattern match compilation and exhaustiveness checking."""

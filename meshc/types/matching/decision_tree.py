@@ -1,24 +1,22 @@
-"""Decision trees: from the rows of a choice to the tests that tell them apart.
+"""Compilation of pattern matches to decision trees.
 
-The rows of a `case`, of a function's clauses or of a `receive` become one tree of tests.
-Each path through it looks at a part of the value at most once, and everything that is to be
-known about the rows can be read off the tree: a row that stands at no leaf is redundant, a
-leaf without a row is a value that nothing matches, and lowering emits the tests as they are.
+The arms of a `case` or `receive`, or the clauses of a function, are the *rows* of a match. They
+compile to one tree, in which each path tests each part of the value at most once. A row that
+appears in no leaf is redundant, and a leaf without a row is an unmatched value. Lowering emits the
+tests directly.
 
-The construction is that of L. Maranget, "Compiling Pattern Matching to Good Decision Trees"
-(ML Workshop, 2008), with rows kept as J. Jacobs does ("How to compile pattern matching",
-2021): not as a matrix, but each as the set of tests that it still needs, by place. The first
-row decides what is tested next: of its places the one that most rows need (Maranget's
-necessity, counted), the leftmost of these. Rows that need another constructor there are left
-out on that branch; rows that need nothing there are on every branch. So the order of the
-rows, guards included, is kept. What is known of a place on a path makes tests unnecessary:
-the last variant that is possible, or a list known not to be empty.
+The algorithm follows L. Maranget, "Compiling Pattern Matching to Good Decision Trees" (ML Workshop,
+2008). As in J. Jacobs, "How to compile pattern matching" (2021), a row is not part of a matrix but
+a set of remaining tests, keyed by `Place`. The next test is chosen from the first row: the place
+that the most rows test (a count of Maranget's necessity), and the leftmost on a tie. Each branch
+drops the rows that require another constructor there, and includes the rows that do not test the
+place. This preserves the order of rows and guards. Facts known on a path eliminate tests, such as
+for the last remaining variant or for a list that is known to be non-empty.
 
-Equal subtrees are one object (hash consing), which is how the emitter sees that two
-branches do the same. A tree can be exponentially larger than its rows, though it hardly ever
-is; beyond a limit `decide` raises TreeTooLarge. It can remember which rows have been dealt with, so
-that paths on which the same is left to be decided cost nothing, but then it keeps the failures of
-one of them only.
+Equal subtrees are shared (hash consing), which lets the emitter detect identical branches. In rare
+cases a tree is exponentially larger than its rows, so `decide` raises TreeTooLarge above a limit.
+Optional memoization makes paths with the same remaining subproblem free, but records the failures
+of only one of them.
 """
 
 from __future__ import annotations
@@ -29,15 +27,17 @@ from dataclasses import dataclass
 from meshc.types.matching.normalized_patterns import Head, Shape, Shapes, Step
 
 Place = tuple[Step, ...]
-"""A part of the value that is matched: the steps from it. The parameters of a function are
-`("item", i)`, as if they came in a tuple."""
+"""A path from the matched value to one of its parts.
+
+Function parameters are addressed as `("item", i)`, as if they formed a tuple.
+"""
 
 Bindings = tuple[tuple[str, Place], ...]
 
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Leaf:
-    """The row with the number `row` matches."""
+    """A successful match of row number `row`."""
 
     row: int
     bindings: Bindings
@@ -45,7 +45,7 @@ class Leaf:
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Guard:
-    """The row matches if its guard holds; if not, go on with `otherwise`."""
+    """A match of `row` if its guard is true. Otherwise matching continues with `otherwise`."""
 
     row: int
     bindings: Bindings
@@ -54,7 +54,7 @@ class Guard:
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Switch:
-    """Go by the constructor of a place. `default` is None where the cases are all there are."""
+    """A branch on the constructor at `place`. `default` is None if the cases are exhaustive."""
 
     place: Place
     cases: tuple[tuple[Head, Node], ...]
@@ -63,7 +63,7 @@ class Switch:
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Fail:
-    """No row matches."""
+    """A leaf where no row matches."""
 
 
 Node = Leaf | Guard | Switch | Fail
@@ -71,15 +71,14 @@ Node = Leaf | Guard | Switch | Fail
 
 @dataclass(frozen=True, slots=True)
 class Lengths:
-    """What is known of the length of a list: within `low` and `high` (None: no end), and
-    none of `never`."""
+    """The possible lengths of a list: `low` to `high` (None if unbounded), excluding `never`."""
 
     low: int = 0
     high: int | None = None
     never: frozenset[int] = frozenset()
 
-    def says(self, head: Head) -> bool | None:
-        """Whether a list of such a length is built by `head`; None if it may be."""
+    def matches(self, head: Head) -> bool | None:
+        """Return whether such a list matches `head`, or None if that is undetermined."""
         size = head.of
         assert isinstance(size, int)
         if head.kind == "at least":
@@ -91,7 +90,7 @@ class Lengths:
         return True if self.low == self.high else None
 
     def without(self, head: Head, built: bool) -> Lengths:
-        """What is known after the test for `head`, which came out as `built`."""
+        """Return the possible lengths after a test for `head` with the outcome `built`."""
         size = head.of
         assert isinstance(size, int)
         low, high, never = self.low, self.high, self.never
@@ -110,17 +109,16 @@ class Lengths:
 
 @dataclass(frozen=True, slots=True)
 class Fact:
-    """What a path knows of a place: its constructor, or those that it is not; or the lengths
-    that a list may have."""
+    """Knowledge about a place on one path: its constructor, excluded ones, or list lengths."""
 
     head: Head | None = None
     not_: tuple[Head, ...] = ()
     lengths: Lengths | None = None
 
-    def says(self, head: Head) -> bool | None:
-        """Whether the value is built by `head`; None if it may be."""
+    def matches(self, head: Head) -> bool | None:
+        """Return whether the value has the constructor `head`, or None if that is undetermined."""
         if self.lengths is not None:
-            return self.lengths.says(head)
+            return self.lengths.matches(head)
         if self.head is not None:
             return self.head == head
         return False if head in self.not_ else None
@@ -130,13 +128,18 @@ Facts = dict[Place, Fact]
 
 
 class TreeTooLarge(Exception):
-    """The tree would be larger than the limit."""
+    """Building the tree would exceed the step limit."""
 
 
 @dataclass(slots=True)
 class Decision:
-    """The tree of a choice. `reached` are the rows that something may match; `failures` what
-    is known on the paths on which nothing does; `sure` the constructors that need no test."""
+    """A compiled match.
+
+    Attributes:
+        reached: The rows that can match some value.
+        failures: The facts on each path where no row matches.
+        sure: The constructors that need no test, by place.
+    """
 
     tree: Node
     reached: frozenset[int]
@@ -158,19 +161,27 @@ def decide(
     guarded: Sequence[bool],
     limit: int,
     *,
-    remembers: bool = False,
+    memoize: bool = False,
 ) -> Decision:
-    """The decision tree of rows, each with a shape for every column, of which `guarded` says
-    whether they have guards. A single column is the value itself, several are items of it.
+    """Build the decision tree for `rows`, each of which has one shape per column.
 
-    Raises TreeTooLarge when more than `limit` steps would be needed. If it `remembers` what has
-    been decided, fewer are, but `failures` are examples only; and where one has been found at the
-    limit, that is the result, without a tree."""
-    return _Builder(shapes, limit, remembers).decide(rows, guarded)
+    A single column is the value itself. Several columns are treated as the items of a tuple.
+
+    Args:
+        guarded: Whether each row has a guard.
+        limit: The maximum number of steps.
+        memoize: Whether to memoize subproblems. This takes fewer steps, but `failures` then
+            contains only examples. If the limit is reached after a failure was found, the result
+            has that failure and no usable tree.
+
+    Raises:
+        TreeTooLarge: More than `limit` steps are needed.
+    """
+    return _Builder(shapes, limit, memoize).decide(rows, guarded)
 
 
 class _Builder:
-    def __init__(self, shapes: Shapes, limit: int, remembers: bool) -> None:
+    def __init__(self, shapes: Shapes, limit: int, memoize: bool) -> None:
         self._shapes = shapes
         self._left = limit
         self._reached: set[int] = set()
@@ -178,7 +189,7 @@ class _Builder:
         self._sure: dict[Place, Head] = {}
         self._nodes: dict[tuple[object, ...], Node] = {}
         self._fail = Fail()
-        self._decided: dict[object, Node] | None = {} if remembers else None
+        self._decided: dict[object, Node] | None = {} if memoize else None
 
     def decide(self, rows: Sequence[Sequence[Shape]], guarded: Sequence[bool]) -> Decision:
         start: list[_Row] = []
@@ -199,7 +210,7 @@ class _Builder:
     # -- rows
 
     def _need(self, row: _Row, place: Place, shape: Shape) -> None:
-        """Add to a row that the value at `place` has to be of `shape`."""
+        """Add to `row` the requirement that the value at `place` matches `shape`."""
         pending = [(place, shape)]
         while pending:
             place, shape = pending.pop()
@@ -217,7 +228,7 @@ class _Builder:
 
     @staticmethod
     def _parts(place: Place, shape: Shape) -> list[tuple[Place, Shape]]:
-        """What the parts of a value have to be, the last one first."""
+        """Return the subpatterns of `shape` with their places, in reverse order."""
         assert shape.head is not None
         parts: list[tuple[Place, Shape]] = [
             ((*place, step), part) for step, part in zip(shape.head.steps, shape.args, strict=False)
@@ -226,7 +237,9 @@ class _Builder:
         return parts[::-1]
 
     def _opened(self, row: _Row, place: Place, shape: Shape) -> _Row:
-        """The row once the test at `place` has come out well: its parts are needed now."""
+        """Return `row` with its successful test at `place` replaced by tests for the
+        subpatterns.
+        """
         tests = dict(row.tests)
         del tests[place]
         opened = _Row(row.number, row.guarded, tests, row.bindings)
@@ -235,8 +248,7 @@ class _Builder:
         return opened
 
     def _alternatives(self, row: _Row, place: Place, facts: Facts) -> list[_Row]:
-        """The row with each alternative of an or-pattern at `place`, which is tested now, but
-        without those that `facts` exclude."""
+        """Expand the or-pattern at `place` into one row per alternative that `facts` allow."""
         found: list[_Row] = []
         pending = [row.tests[place]]
         while pending:
@@ -254,7 +266,7 @@ class _Builder:
         return found
 
     def _settled(self, row: _Row, facts: Facts) -> _Row | None:
-        """The row without tests whose outcome is known; None if one is known to fail."""
+        """Remove the tests that `facts` already decide. Return None if any of them fails."""
         again = True
         while again:
             again = False
@@ -263,10 +275,10 @@ class _Builder:
                 head = shape.head
                 if fact is None or head is None:
                     continue
-                answer = fact.says(head)
-                if answer is False:
+                outcome = fact.matches(head)
+                if outcome is False:
                     return None
-                if answer:
+                if outcome:
                     row = self._opened(row, place, shape)
                     again = True
                     break
@@ -275,20 +287,21 @@ class _Builder:
     # -- the tree
 
     def _node(self, rows: list[_Row], facts: Facts, counts: bool) -> Node:
-        """The tree for `rows`, tried in order, when `facts` are known. `counts` says whether
-        failures are worth to be kept."""
+        """Build the subtree for `rows` given `facts`. Failures are recorded only if `counts` is
+        true.
+        """
         self._left -= len(rows) + 1
         if self._left < 0:
             raise TreeTooLarge
         if self._decided is None:
-            return self._made(rows, facts, counts)
-        key = _left_to_decide(rows, facts, counts)
+            return self._build(rows, facts, counts)
+        key = _memo_key(rows, facts, counts)
         node = self._decided.get(key)
         if node is None:
-            node = self._decided[key] = self._made(rows, facts, counts)
+            node = self._decided[key] = self._build(rows, facts, counts)
         return node
 
-    def _made(self, rows: list[_Row], facts: Facts, counts: bool) -> Node:
+    def _build(self, rows: list[_Row], facts: Facts, counts: bool) -> Node:
         if not rows:
             if counts:
                 self._failures.append(facts)
@@ -298,7 +311,7 @@ class _Builder:
             place = self._chosen(rows)
             rows = self._spread(rows, place, facts)
             if not rows or place not in rows[0].tests:
-                # All alternatives of an or-pattern are excluded, or one matches anything.
+                # All alternatives of an or-pattern are excluded, or one of them is a wildcard.
                 return self._node(rows, facts, counts)
             shape = rows[0].tests[place]
             assert shape.head is not None
@@ -313,7 +326,7 @@ class _Builder:
         return self._shared(Guard(row.number, row.bindings, otherwise), key)
 
     def _chosen(self, rows: list[_Row]) -> Place:
-        """The place to be tested next."""
+        """Return the place to test next."""
         places = list(rows[0].tests)
         if len(places) == 1 or len(rows) == 1:
             return places[0]
@@ -321,7 +334,7 @@ class _Builder:
         return places[needed.index(max(needed))]
 
     def _spread(self, rows: list[_Row], place: Place, facts: Facts) -> list[_Row]:
-        """The rows with or-patterns at `place` written out."""
+        """Return `rows` with the or-patterns at `place` expanded."""
         if not any(place in row.tests and row.tests[place].either for row in rows):
             return rows
         spread: list[_Row] = []
@@ -353,7 +366,7 @@ class _Builder:
         known = facts.get(place)
         excluded = known.not_ if known is not None else ()
         complete = bool(family) and all(h in groups or h in excluded for h in family)
-        # Where the constructors have no end, whatever fails under one fails under none too.
+        # With infinitely many constructors, a failure in a case also occurs in the default branch.
         counts_inside = counts and bool(family)
         cases = []
         for head, group in groups.items():
@@ -368,14 +381,13 @@ class _Builder:
     def _lengths(
         self, rows: list[_Row], place: Place, head: Head, facts: Facts, counts: bool
     ) -> Node:
-        """A test of a list for `head`: the first row's, or one that is known to come out one
-        way or the other."""
+        """Build the length test for the first row's `head`, omitting it if the outcome is known."""
         known = facts.get(place)
         lengths = (known.lengths if known is not None else None) or Lengths()
-        says = lengths.says(head)
+        matches = lengths.matches(head)
         outcomes: list[Node] = []
         for built in (True, False):
-            if says is not None and says is not built:
+            if matches is not None and matches is not built:
                 continue
             then = lengths.without(head, built)
             kept: list[_Row] = []
@@ -385,13 +397,13 @@ class _Builder:
                     kept.append(row)
                     continue
                 assert shape.head is not None
-                answer = then.says(shape.head)
-                if answer:
-                    # What is known of the elements comes from rows that need another length.
+                outcome = then.matches(shape.head)
+                if outcome:
+                    # Rows for other lengths may already have established facts about the elements.
                     settled = self._settled(self._opened(row, place, shape), facts)
                     if settled is not None:
                         kept.append(settled)
-                elif answer is None:
+                elif outcome is None:
                     kept.append(row)
             found = Fact(head if built and head.kind == "exactly" else None, (), then)
             outcomes.append(self._node(kept, {**facts, place: found}, counts))
@@ -412,16 +424,15 @@ class _Builder:
         return self._nodes.setdefault(key, node)
 
 
-def _left_to_decide(rows: list[_Row], facts: Facts, counts: bool) -> object:
-    """What the tree for `rows` depends on: their tests, and what is known of the places that these
-    look at, or will."""
+def _memo_key(rows: list[_Row], facts: Facts, counts: bool) -> object:
+    """Return the memoization key: the remaining tests, and the facts at or below their places."""
     places = {place for row in rows for place in row.tests}
     known = frozenset(
         (place, fact)
         for place, fact in facts.items()
         if any(place[:size] in places for size in range(len(place) + 1))
     )
-    # Shapes live as long as the patterns: their identity says it.
+    # Shapes live as long as their patterns, so `id` is a valid key.
     left = tuple(
         (row.number, row.bindings, frozenset((p, id(shape)) for p, shape in row.tests.items()))
         for row in rows

@@ -1,4 +1,4 @@
-"""Exhaustiveness and redundancy of `case` arms and function clauses: E0012 and W0001."""
+"""Exhaustiveness (E0012) and redundancy (W0001) checks for `case` arms and function clauses."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from meshc.types.matching.normalized_patterns import Shapes
 from meshc.types.terms.print import show
 from meshc.types.terms.term import BOOL, ERROR, TCon, TVar, Type, prune
 
-# How much work one choice may be; only contrived ones come near it.
+# The step limit for one match. Only contrived matches come near it.
 _LIMIT = 50_000
 
 
@@ -44,7 +44,7 @@ def check_arms(cx: Context, node: tree.Case, subject: Type) -> None:
 
 
 def check_no_arms(cx: Context, node: tree.Case, subject: Type) -> None:
-    """Report a `case` without arms, unless its value is of a sum type without variants."""
+    """Report a `case` without arms, unless its subject has a sum type without variants."""
     known = prune(subject)
     if known is ERROR:
         return
@@ -92,26 +92,29 @@ def _decide(
     rows: Sequence[Sequence[tree.Pattern]],
     guards: Sequence[tree.Expr | None],
 ) -> Decision | None:
-    """The decision tree of some rows; None if it is too large to tell anything.
+    """Return the decision tree for `rows`, or None if it is too large.
 
-    Rows that overlap much need a second try, which finds out whether something is missing, but not
-    all that is."""
+    Heavily overlapping rows need a second, memoized attempt. It detects whether the match is
+    exhaustive, but does not find every missing pattern.
+    """
     columns = [[shapes.shape(pattern) for pattern in row] for row in rows]
     guarded = [guard is not None for guard in guards]
-    for remembers in (False, True):
+    for memoize in (False, True):
         with suppress(TreeTooLarge):
-            return decide(shapes, columns, guarded, _LIMIT, remembers=remembers)
+            return decide(shapes, columns, guarded, _LIMIT, memoize=memoize)
     return None
 
 
 def _is_irrefutable(cx: Context, pattern: tree.Pattern) -> bool:
-    """Whether a pattern is a plain name or `_`."""
+    """Return whether a pattern is a variable or `_`."""
     return isinstance(pattern, tree.PName | tree.PWildcard) and pattern not in cx.refs
 
 
 def _lone_cons(cx: Context, arms: Sequence[tree.Arm]) -> bool:
-    """Whether the arms are exhaustive if `h :: t` is taken to match every list. Programs
-    without list patterns in brackets have no way to write the empty list's pattern."""
+    """Return whether the arms are exhaustive if `h :: t` is assumed to match every list.
+
+    This exemption applies only to matches without bracket patterns, which cannot express `[]`.
+    """
     if any(_has_brackets(arm.pattern) for arm in arms):
         return False
     shapes = Shapes(cx.refs, cx.world.modules.__getitem__, cons_is_any=True)
@@ -130,7 +133,7 @@ def _has_brackets(pattern: tree.Pattern) -> bool:
 
 
 def _missing_arms(cx: Context, node: tree.Case, subject: Type, missing: Sequence[str]) -> Fix:
-    """The arms that a `case` lacks, before its `end`."""
+    """Return a fix that inserts the missing arms before the `end` of a `case`."""
     text = cx.source.text
     known = prune(subject)
     info = cx.world.type_of(known) if isinstance(known, TCon) else None
@@ -183,13 +186,13 @@ def _report_missing(
 
 
 def _report_unchecked(cx: Context, span: Span, of: str, what: str) -> None:
-    """Warn of a choice of which nobody can tell in time whether it covers all values."""
-    advice = f"add a `_` {what} at the end, which takes the rest"
+    """Warn that a match is too complex for the exhaustiveness check."""
+    advice = f"add a final `_` {what} to cover the remaining values"
     cx.error(
         "E0012",
-        f"match on {of} is too hard to check",
+        f"match on {of} is too complex to check for exhaustiveness",
         span,
-        label=f"a value that no {what} matches would be a panic",
+        label=f"a value that matches no {what} would cause a panic",
         helps=[advice],
         fix=advice,
         warning=True,

@@ -1,4 +1,4 @@
-"""What no row of a choice matches, as patterns: read off the failures of its decision tree."""
+"""Counterexamples for a non-exhaustive match, derived from its decision tree's failures."""
 
 from __future__ import annotations
 
@@ -9,26 +9,25 @@ from meshc.types.environment.refs import StructRef, VariantRef
 from meshc.types.matching.decision_tree import Decision, Fact, Facts, Lengths, Place
 from meshc.types.matching.normalized_patterns import Head, Shapes, Step, element
 
-_MOST = 6
-_LOOKED_AT = 100
+_MAX_ROWS = 6
+_MAX_EXAMINED = 100
 
 _Found = tuple[tuple[int, ...], str]
-"""A pattern, and what puts it into the order in which its constructors are declared."""
+"""A sort key that follows constructor declaration order, and the pattern's text."""
 _ANY: _Found = ((-1,), "_")
 
 
 def missing_patterns(shapes: Shapes, decision: Decision, width: int) -> list[list[str]]:
-    """Rows of patterns that show values on which `decision` fails, a pattern for each of its
-    `width` columns; at most six rows."""
+    """Return up to six rows of unmatched patterns, with one pattern for each of `width` columns."""
     places: list[Place] = [(("item", i),) for i in range(width)] if width > 1 else [()]
     reader = _Reader(shapes, decision)
     found: dict[tuple[str, ...], tuple[int, ...]] = {}
-    for facts in decision.failures[:_LOOKED_AT]:
-        for row in islice(reader.product(facts, places), _LOOKED_AT):
+    for facts in decision.failures[:_MAX_EXAMINED]:
+        for row in islice(reader.product(facts, places), _MAX_EXAMINED):
             patterns = tuple(pattern for _, pattern in row)
             found.setdefault(patterns, tuple(n for order, _ in row for n in order))
     ordered = sorted(found, key=lambda patterns: found[patterns])
-    return [list(patterns) for patterns in ordered[:_MOST]]
+    return [list(patterns) for patterns in ordered[:_MAX_ROWS]]
 
 
 class _Reader:
@@ -37,7 +36,7 @@ class _Reader:
         self._sure = decision.sure
 
     def product(self, facts: Facts, places: list[Place]) -> Iterator[list[_Found]]:
-        """Every combination of the patterns at some places."""
+        """Yield the Cartesian product of the patterns at `places`."""
         if not places:
             yield []
             return
@@ -46,7 +45,7 @@ class _Reader:
                 yield [first, *rest]
 
     def _patterns(self, facts: Facts, place: Place) -> Iterator[_Found]:
-        """Patterns that together show what `place` may be."""
+        """Yield patterns that together cover the possible values at `place`."""
         fact = facts.get(place)
         if fact is None:
             head = self._sure.get(place)
@@ -65,7 +64,7 @@ class _Reader:
             yield from self._others(facts, place, fact)
 
     def _others(self, facts: Facts, place: Place, fact: Fact) -> Iterator[_Found]:
-        """All constructors but some."""
+        """Yield a pattern for each constructor that `fact` does not exclude."""
         family = self._shapes.family(fact.not_[0])
         if not family:
             yield _ANY

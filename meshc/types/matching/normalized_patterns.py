@@ -1,13 +1,13 @@
-"""Patterns reduced to what matching needs: constructors, and the names they bind.
+"""Normalized patterns, reduced to constructors and bound names.
 
-A `Shape` is a pattern without its spelling. Its `head` is the constructor to be tested for;
-`args` are what the constructor holds. A list pattern is one constructor too: *exactly n*
-elements or *at least n*, which keeps `[a, b, c]` one test. The tail of a list and the other
-parts of a value are named by `Step`s from the value to the part.
+A `Shape` is a pattern without its surface syntax. Its `head` is the constructor to test, and its
+`args` are the subpatterns. A list pattern is a single constructor, *exactly n* or *at least n*
+elements, so `[a, b, c]` needs only one test. A `Step` leads from a value to one of its parts, such
+as the tail of a list.
 
-In `case` and in clauses the checker has made sure of the value's type, so a tuple needs no
-test. A message may be of any type, so patterns of `receive` are *open*: the class of the
-value becomes a constructor of its own around the pattern (`1` is "an Int, and that is 1").
+In a `case` or clause, the value's type is known statically, so a tuple needs no test. A message can
+have any type, so `receive` patterns are *open*: each is wrapped in an extra constructor that tests
+the value's class. For example, `1` becomes "an Int that equals 1".
 """
 
 from __future__ import annotations
@@ -20,16 +20,27 @@ from meshc.types.environment.declarations import BUILT_IN_SUMS, Interface, SumIn
 from meshc.types.environment.refs import Ref, StructRef, VariantRef
 
 Step = tuple[str, object]
-"""From a value to a part: `("field", (ref, i))` of a variant, `("member", (ref, name))` of a
-struct, `("item", i)` of a tuple, `("element", i)` of a list, `("rest", n)` all but its first n, and
-`("same", None)`, the value itself once its class is known."""
+"""An access from a value to one of its parts.
+
+- `("field", (ref, i))`: a payload field of a variant
+- `("member", (ref, name))`: a field of a struct
+- `("item", i)`: a component of a tuple
+- `("element", i)`: an element of a list
+- `("rest", n)`: a list without its first n elements
+- `("same", None)`: the value itself, after its class has been tested
+"""
 
 
 @dataclass(frozen=True, slots=True)
 class Head:
-    """A constructor. `kind` is one of `variant`, `struct`, `tuple`, `unit`, `atom`, `exactly`,
-    `at least`, `class`, or a literal's type; `of` tells it from others of its kind: the
-    VariantRef, StructRef, value, name, or the number of elements. `steps` lead to its parts."""
+    """A constructor.
+
+    Attributes:
+        kind: `variant`, `struct`, `tuple`, `unit`, `atom`, `exactly`, `at least`, `class`, or the
+            type name of a literal.
+        of: The identity within that kind: a VariantRef, StructRef, value, name or element count.
+        steps: The steps to the constructor's parts.
+    """
 
     kind: str
     of: object
@@ -38,9 +49,14 @@ class Head:
 
 @dataclass(frozen=True, slots=True)
 class Shape:
-    """A pattern. Without `head` it matches anything; `either` holds the alternatives of an
-    or-pattern. `names` are bound to the value itself, `rests` to lists without their first
-    elements."""
+    """A normalized pattern.
+
+    Attributes:
+        head: The constructor, or None to match any value.
+        either: The alternatives of an or-pattern.
+        names: The names bound to the whole value.
+        rests: The names bound to list tails, each with the number of elements to skip.
+    """
 
     head: Head | None = None
     args: tuple[Shape, ...] = ()
@@ -53,23 +69,26 @@ ANY = Shape()
 
 
 def element(index: int) -> Step:
-    """From a list to its element at `index`."""
+    """Return the step from a list to its element at `index`."""
     return ("element", index)
 
 
 UNIT = Head("unit", None)
 LITERALS = frozenset({"Int", "Float", "String"})
-"""Literals with an order; like atoms they have no end."""
+"""The ordered literal types. Like atoms, they have infinitely many constructors."""
 
 _ALWAYS = frozenset({"struct", "tuple", "unit"})
 _CLASSES = {"Int": "int", "Float": "float", "String": "str", "Bool": "bool", "unit": "NoneType"}
 
 
 class Shapes:
-    """Makes shapes of patterns.
+    """Converter from AST patterns to shapes.
 
-    `refs` says what the names in them mean, `interface` what a module declares. `cons_is_any`
-    treats `h :: t` as matching every list; `is_open` makes the shapes of messages.
+    Args:
+        refs: The resolved names in the patterns.
+        interface: Returns the declarations of a module.
+        cons_is_any: Whether `h :: t` is assumed to match every list.
+        is_open: Whether the patterns match messages, which can have any type.
     """
 
     def __init__(
@@ -86,7 +105,7 @@ class Shapes:
         self._is_open = is_open
 
     def shape(self, pattern: tree.Pattern) -> Shape:
-        """The shape of `pattern`."""
+        """Return the shape of `pattern`."""
         if isinstance(pattern, tree.PName):
             ref = self._refs.get(pattern)
             return self._variant(ref, None) if ref is not None else Shape(names=(pattern.name,))
@@ -109,12 +128,14 @@ class Shapes:
         return _named(self.shape(pattern.pattern), pattern.name)
 
     def is_sure(self, head: Head) -> bool:
-        """Whether values of the head's type can be of no other constructor."""
+        """Return whether `head` is the only constructor of its type, and so needs no test."""
         return head.kind in _ALWAYS and not self._is_open
 
     def family(self, head: Head) -> tuple[Head, ...]:
-        """All constructors of the type of `head`; empty when they have no end, are not known,
-        or (for lists) overlap."""
+        """Return all constructors of the type of `head`.
+
+        The result is empty if they are infinite, unknown or, as for lists, overlapping.
+        """
         if head.kind == "variant" and not self._is_open:
             ref = head.of
             assert isinstance(ref, VariantRef)
@@ -158,7 +179,9 @@ class Shapes:
         return self._sure(self._elements([self.shape(p) for p in heads], rest), "List")
 
     def _elements(self, first: list[Shape], rest: tree.Pattern) -> Shape:
-        """The shape of a list that begins with `first` and goes on as `rest` says."""
+        """Return the shape of a list with the leading elements `first` and the tail pattern
+        `rest`.
+        """
         if isinstance(rest, tree.PList):
             items = [*first, *(self.shape(item) for item in rest.items)]
             return Shape(_list_head("exactly", len(items)), tuple(items))
@@ -174,7 +197,7 @@ class Shapes:
         return shape
 
     def _sure(self, shape: Shape, class_name: str | None = None) -> Shape:
-        """`shape`, inside its class where the value may be of any."""
+        """Wrap `shape` in a class test if the patterns are open."""
         head = shape.head
         if not self._is_open or head is None:
             if self._is_open and shape.either:

@@ -1,16 +1,16 @@
-"""What a name, a method or a conversion means where it is used.
+"""Resolution of names, methods and conversions at their use sites.
 
-names                         a name that stands for a value or a function
-unknown_names                 what is said of one that means nothing there
-method_calls                  `shape.area()`: now, or when the type of `shape` is known
-methods_by_receiver           the function that it means, for a known type and for a parameter
+names                         names of values and functions
+unknown_names                 diagnostics for undefined names
+method_calls                  `shape.area()`, deferred until the type of `shape` is known
+methods_by_receiver           method lookup on a known type or a type parameter
 methods_by_name               `Shape.area(shape)`, `T.make()`
-trait_methods                 what both ask: which impls have the method
-operators                     `a + b` on types of the program
-conversions, default_calls    `into()` and `?`; `default()`: the type that is expected decides
+trait_methods                 impl selection, shared by both kinds of method lookup
+operators                     `a + b` on user-defined types
+conversions, default_calls    `into()`, `?` and `default()`, resolved by the expected type
 derived_functions             `Type.from_json(text)`
 stream_bytes                  `Http.stream_bytes` with a callback that takes text
-arguments                     arguments against parameters
+arguments                     checks of arguments against parameters
 duplicate_keys                warnings about duplicate keys in literals and keyword arguments
-sendable                      what may go to other processes and nodes
+sendable                      the types that can be sent to other processes and nodes
 """

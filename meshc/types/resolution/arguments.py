@@ -1,4 +1,4 @@
-"""Arguments against the type of what is called."""
+"""Type checking of call arguments against the callee's parameters."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from meshc.diagnostics.diagnostic import Label
-from meshc.diagnostics.other_language_methods import meant_with_count
+from meshc.diagnostics.other_language_methods import suggest_for_arity
 from meshc.diagnostics.suggest import did_you_mean, suggest
 from meshc.syntax import tree
 from meshc.syntax.tree import Span
@@ -27,7 +27,7 @@ from meshc.types.environment.refs import (
     VariantRef,
 )
 from meshc.types.environment.scopes import Env
-from meshc.types.resolution.conversions import gives_body
+from meshc.types.resolution.conversions import coerce_to_body
 from meshc.types.resolution.duplicate_keys import check_keys
 from meshc.types.resolution.sendable import note_captured, note_sent
 from meshc.types.terms.print import show
@@ -48,14 +48,17 @@ from meshc.types.terms.term import (
 # Library functions whose last argument is a message.
 _SENDING = frozenset({"Timer.send_after", "Timer.start", "Timer.send_every"})
 
-# Those whose last argument is run by another process, which gives what comes of it.
+# Library functions that run their last argument in another process and send back its result.
 _WORKING = frozenset({"Job.async", "Job.map", "Job.map_chunks"})
 
 
 @dataclass(slots=True)
 class Argument:
-    """One argument: `type` when it has been inferred already (a piped value), `keywords`
-    when it is the map of the keyword arguments."""
+    """A call argument.
+
+    `type` is set if it is already inferred, as for a piped value. `keywords` is set if the argument
+    is the map of keyword arguments.
+    """
 
     span: Span
     node: tree.Expr | None
@@ -73,7 +76,7 @@ def infer_argument(cx: Context, env: Env, argument: Argument, hint: Type | None)
 
 
 def infer_all(cx: Context, env: Env, arguments: Sequence[Argument]) -> tuple[Type, ...]:
-    """The types of all arguments, nothing being known of the parameters."""
+    """Infer all arguments without type hints, and return their types."""
     return tuple(infer_argument(cx, env, argument, None) for argument in arguments)
 
 
@@ -97,7 +100,12 @@ def _keyword_map(
                 keyword.value.span,
                 "this value has type {found}",
                 [labelled(keywords[0].value.span, "the first value has type {}", first)],
-                ["keyword arguments become one map, so their values have one type"],
+                [
+                    (
+                        "keyword arguments are passed as one map, so their values must have the "
+                        "same type"
+                    )
+                ],
             )
     return map_of(STRING, first)
 
@@ -109,11 +117,11 @@ def check_arguments(
     type_: Type,
     arguments: Sequence[Argument],
 ) -> Type:
-    """Check a call of something of type `type_`; its result type."""
+    """Check a call to a callee of type `type_`, and return the result type."""
     known = prune(type_)
     if isinstance(known, TFun):
         if len(known.params) != len(arguments):
-            meant = _meant_for_first(cx, env, callee, arguments)
+            meant = _suggest_on_variant(cx, env, callee, arguments)
             report_count(cx, callee, len(known.params), arguments, meant)
             for argument, parameter in zip(arguments, known.params, strict=False):
                 infer_argument(cx, env, argument, parameter)
@@ -121,7 +129,7 @@ def check_arguments(
             return known.result
         ref = cx.refs.get(callee)
         if not (
-            isinstance(ref, LibraryRef) and _are_exchanged(cx, env, ref, arguments, known.params)
+            isinstance(ref, LibraryRef) and _are_swapped(cx, env, ref, arguments, known.params)
         ):
             for at, (argument, parameter) in enumerate(zip(arguments, known.params, strict=True)):
                 check_argument(cx, env, callee, at, argument, parameter)
@@ -153,11 +161,13 @@ def check_arguments(
     return ERROR
 
 
-def _meant_for_first(
+def _suggest_on_variant(
     cx: Context, env: Env, callee: tree.Expr, arguments: Sequence[Argument]
 ) -> str | None:
-    """The library function that was meant by the name without its `on_`, if the first argument is
-    one for that: `HTTP.get(router, "/", handler)`."""
+    """Return the `on_` variant of a library function if it matches the first argument, or None.
+
+    For example, `HTTP.get(router, "/", handler)` probably means `HTTP.on_get`.
+    """
     ref = cx.refs.get(callee)
     if not isinstance(ref, LibraryRef) or not arguments:
         return None
@@ -170,15 +180,14 @@ def _meant_for_first(
     return meant.function.name if _head(found) == _head(wanted) else None
 
 
-def _are_exchanged(
+def _are_swapped(
     cx: Context,
     env: Env,
     ref: LibraryRef,
     arguments: Sequence[Argument],
     parameters: Sequence[Type],
 ) -> bool:
-    """Whether two arguments of a library function stand in each other's places, which is one
-    mistake, and reported."""
+    """Report a single error and return True if a library call's first two arguments are swapped."""
     if len(arguments) < 2:
         return False
     first, second = arguments[:2]
@@ -197,8 +206,8 @@ def _are_exchanged(
         "E0001",
         f"expected {shown[0]}, found {shown[1]}",
         Span(first.span.start, second.span.end),
-        label=f"these have the types {shown[1]} and {shown[2]}, in the wrong order",
-        helps=[f"the function is `{ref.function.heading}`"],
+        label=f"these arguments, of types {shown[1]} and {shown[2]}, are in the wrong order",
+        helps=[f"the signature is `{ref.function.heading}`"],
     )
     return True
 
@@ -211,7 +220,7 @@ def _head(type_: Type) -> str | None:
 
 
 def note_arguments(cx: Context, env: Env, arguments: Sequence[Argument]) -> None:
-    """The arguments of a call go to another process."""
+    """Schedule sendability checks for arguments that are passed to another process."""
     for argument in arguments:
         note_captured(cx, env, argument.node)
         if argument.type is not None:
@@ -221,7 +230,7 @@ def note_arguments(cx: Context, env: Env, arguments: Sequence[Argument]) -> None
 def _check_choices(
     cx: Context, ref: object, arguments: Sequence[Argument], parameters: Sequence[Type]
 ) -> None:
-    """Of an atom that is written out: whether the library function knows it."""
+    """Check an atom literal against the values that the library function accepts."""
     target = ref.target if isinstance(ref, MethodRef) else ref
     if not isinstance(target, LibraryRef) or not target.function.choices:
         return
@@ -239,13 +248,13 @@ def _check_choices(
             "E0001",
             f"expected one of {listing}, found `:{node.name}`",
             argument.span,
-            label=f"`{target.function.name}` does not know this",
+            label=f"not a valid value for `{target.function.name}`",
             helps=[f"did you mean `:{near}`?"] if near else [],
         )
 
 
 def _check_literals(cx: Context, ref: object, arguments: Sequence[Argument]) -> None:
-    """Of texts that are written out: whether the library function can do with them."""
+    """Check string literal arguments with the library function's validators."""
     target = ref.target if isinstance(ref, MethodRef) else ref
     if not isinstance(target, LibraryRef):
         return
@@ -253,14 +262,14 @@ def _check_literals(cx: Context, ref: object, arguments: Sequence[Argument]) -> 
     for check, argument in zip(checks, arguments[-len(checks) :], strict=False):
         if not isinstance(argument.node, tree.String):
             continue
-        mistake = check(argument.node.value)
-        if mistake is not None:
-            message, names = mistake
+        problem = check(argument.node.value)
+        if problem is not None:
+            message, names = problem
             cx.error(
                 "E0001",
                 message,
                 argument.span,
-                label=f"`{target.function.name.partition('/')[0]}` does not know this",
+                label=f"not a valid value for `{target.function.name.partition('/')[0]}`",
                 helps=did_you_mean(argument.node.value, names),
             )
 
@@ -271,8 +280,7 @@ def _is_map_get(ref: object) -> bool:
 
 
 def _take_component(cx: Context, arguments: Sequence[Argument], function: TFun) -> None:
-    """Relate the result of `Tuple.nth` to the tuple: to one component where the index is written
-    out."""
+    """Constrain the result of `Tuple.nth`, to a single component if the index is a literal."""
     index = arguments[1].node
     at = index.value if isinstance(index, tree.Int) else None
     bound = ComponentBound(at, function.result, arguments[0].span)
@@ -287,8 +295,8 @@ def check_argument(
     failure = cx.unify(parameter, found, argument.span)
     if (
         failure is not None
-        and not _is_number_of_process(cx, callee, found)
-        and not gives_body(cx, parameter, found, argument.node)
+        and not _is_process_number(cx, callee, found)
+        and not coerce_to_body(cx, parameter, found, argument.node)
     ):
         cx.mismatch(
             failure,
@@ -301,23 +309,22 @@ def check_argument(
         )
 
 
-# Types that parameters have whose own type is a variable, most of the time.
+# A parameter with one of these types is usually generic in the declared signature.
 _SCALARS = frozenset({"Int", "Float", "String", "Bool"})
 
 
 def _heading(cx: Context, callee: tree.Expr, parameter: Type) -> list[str]:
-    """The line of advice that shows a library function of several parameters as a whole, where
-    the argument is likely to be in a wrong place."""
+    """Return help with a library function's signature if the argument is probably misplaced."""
     ref = cx.refs.get(callee)
     target = ref.target if isinstance(ref, MethodRef) else ref
     if not isinstance(target, LibraryRef) or _head(parameter) in _SCALARS:
         return []
     heading = target.function.heading
-    return [f"the function is `{heading}`"] if " :: " in heading and ", " in heading else []
+    return [f"the signature is `{heading}`"] if " :: " in heading and ", " in heading else []
 
 
-def _is_number_of_process(cx: Context, callee: tree.Expr, found: Type) -> bool:
-    """Whether a process may be given by its number here, as `Process.monitor` allows."""
+def _is_process_number(cx: Context, callee: tree.Expr, found: Type) -> bool:
+    """Return whether this is an Int process number passed to `Process.monitor`, which allows it."""
     ref = cx.refs.get(callee)
     return (
         isinstance(ref, LibraryRef)
@@ -360,8 +367,7 @@ def report_count(
     arguments: Sequence[Argument],
     meant: str | None = None,
 ) -> None:
-    """E0003: the number of arguments differs from the number of parameters. `meant` is another
-    function that the arguments are for."""
+    """Report a wrong number of arguments (E0003). `meant` is a function to suggest instead."""
     found = len(arguments)
     if found > needed:
         span = Span(arguments[needed].span.start, arguments[-1].span.end)
@@ -380,15 +386,15 @@ def report_count(
         others = sorted(_arities(cx, overload.ref))
         if len(others) > 1:
             listing = ", ".join(f"`{overload.ref.name}/{arity}`" for arity in others)
-            helps.append(f"there are {listing}")
+            helps.append(f"the overloads are {listing}")
     if meant is not None:
         helps = [f"did you mean `{meant}`?"]
     elif isinstance(target, LibraryRef):
-        other = meant_with_count(target.function.name, found + is_method)
+        other = suggest_for_arity(target.function.name, found + is_method)
         if other is not None:
             helps = [f"did you mean `{other.partition('.')[2] if is_method else other}`?"]
-        dot = ", and its first argument stands before the dot" if is_method else ""
-        helps.append(f"the function is `{target.function.heading}`{dot}")
+        dot = ", where the first argument is the receiver" if is_method else ""
+        helps.append(f"the signature is `{target.function.heading}`{dot}")
     cx.error(
         "E0003",
         f"expected {count(needed, 'argument')}, found {found}",
@@ -417,7 +423,7 @@ def _definition_label(cx: Context, callee: tree.Expr) -> list[Label]:
 
 
 def _parameter_label(cx: Context, callee: tree.Expr, at: int) -> list[Label]:
-    """Where the parameter at index `at` is annotated, if it is."""
+    """Return a label for the annotation or use that determined the type of parameter `at`."""
     ref = cx.refs.get(callee)
     if isinstance(ref, MethodRef):
         ref = ref.target
@@ -432,7 +438,7 @@ def _parameter_label(cx: Context, callee: tree.Expr, at: int) -> list[Label]:
     if at < len(params):
         annotation = params[at].annotation
         if annotation is not None and _is_type_parameter(annotation, overload):
-            # What made it the type it is here says more.
+            # The expression that instantiated the type parameter is more informative.
             return []
         if annotation is not None:
             return [Label(annotation.span, "the parameter is declared here", source)]

@@ -1,9 +1,8 @@
-"""Conversions between types: `From` and `TryFrom`, and what follows from them.
+"""Type conversions through `From` and `TryFrom`.
 
-An `impl From<A> for B` gives `B.from(a)`, `a.into()` where a B is expected, and lets `?` turn
-an error of type A into one of type B. `TryFrom` gives `B.try_from(a)` and `a.try_into()`. The
-language converts Int to Float, and Int, Float and Bool to String by itself. An HttpResponse needs
-no conversion to stand for its body.
+`impl From<A> for B` provides `B.from(a)` and `a.into()`, and lets `?` convert an error of type A to
+type B. `TryFrom` provides `B.try_from(a)` and `a.try_into()`. Conversions from Int to Float, and
+from Int, Float and Bool to String, are built in. An HttpResponse is implicitly coerced to its body.
 """
 
 from __future__ import annotations
@@ -41,13 +40,12 @@ _BUILT_IN: dict[str, tuple[TCon, frozenset[str]]] = {
 
 
 def converts(name: str) -> bool:
-    """Whether a method name is one of the conversions to an expected type."""
+    """Return whether a method name is `into` or `try_into`."""
     return name in _TRAITS
 
 
 def call_conversion(cx: Context, callee: tree.Field, receiver: Type) -> Type:
-    """The type of `receiver.into()` or `receiver.try_into()`: what the context expects of it
-    decides which impl is meant."""
+    """Return the type of `receiver.into()` or `.try_into()`. The expected type selects the impl."""
     trait = _TRAITS[callee.name]
     span = callee.name_span
     wanted = cx.fresh()
@@ -67,7 +65,7 @@ def call_conversion(cx: Context, callee: tree.Field, receiver: Type) -> Type:
             cx.mismatch(failure, type_.params[0], receiver, callee.object.span)
         failure = cx.unify(type_.result, outcome, span)
         if failure is not None:
-            cx.mismatch(failure, outcome, type_.result, span, "this gives {found}", helps=[])
+            cx.mismatch(failure, outcome, type_.result, span, "this returns {found}", helps=[])
 
     def default() -> None:
         targets = _targets(cx, receiver, trait)
@@ -78,11 +76,12 @@ def call_conversion(cx: Context, callee: tree.Field, receiver: Type) -> Type:
             listing = ", ".join(show(target) for target in targets)
             cx.error(
                 "E0027",
-                f"ambiguous method `{callee.name}` for {show(receiver)}: more than one type fits",
+                f"ambiguous method `{callee.name}` for {show(receiver)}: more than one target "
+                "type matches",
                 span,
-                label="the type that is wanted is not known here",
+                label="the target type cannot be inferred",
                 helps=["annotate the result: `let value :: Type = …`"],
-                notes=[f"it can become {listing}"],
+                notes=[f"it can be converted to {listing}"],
             )
         else:
             _report_none(cx, span, receiver, None, trait)
@@ -95,7 +94,7 @@ def call_conversion(cx: Context, callee: tree.Field, receiver: Type) -> Type:
 def conversion(
     cx: Context, node: tree.Expr, source: Type, target: Type, trait: str = "From"
 ) -> tuple[FunctionRef | LibraryRef, TFun] | None:
-    """The function by which `node` makes a `target` of a `source`, with its type there."""
+    """Return the function that converts `source` to `target` and its type at `node`, or None."""
     found = [impl for impl in impls_for(cx, trait, target) if _takes(impl, source)]
     if len(found) == 1:
         overload = _function(found[0])
@@ -112,8 +111,10 @@ def conversion(
 def conversion_function(
     cx: Context, node: tree.Field, name: str, library: LibraryInfo
 ) -> Type | None:
-    """The type of `String.from` and `Float.from` in a program that has impls of From for that
-    type: the argument decides. None when there are none."""
+    """Return the type of `String.from` or `Float.from`, which is resolved by its argument type.
+
+    Return None if the program has no `From` impls for that type.
+    """
     target = _BUILT_IN[name][0]
     if not impls_for(cx, "From", target):
         return None
@@ -143,7 +144,7 @@ def conversion_function(
 
 
 def built_in(source: Type, target: Type) -> LibraryInfo | None:
-    """The library's conversion between two types that the language converts by itself."""
+    """Return the library function for a built-in conversion between two types, or None."""
     source, target = prune(source), prune(target)
     if isinstance(source, TCon) and isinstance(target, TCon):
         entry = _BUILT_IN.get(target.name)
@@ -152,8 +153,8 @@ def built_in(source: Type, target: Type) -> LibraryInfo | None:
     return None
 
 
-def gives_body(cx: Context, wanted: Type, found: Type, node: tree.Expr | None) -> bool:
-    """Whether `node` is an HttpResponse where a String is expected: it stands for its body."""
+def coerce_to_body(cx: Context, wanted: Type, found: Type, node: tree.Expr | None) -> bool:
+    """Coerce an HttpResponse to its body if a String is expected. Return whether it applies."""
     known = prune(found)
     if node is None or prune(wanted) != STRING or known != _RESPONSE:
         return False
@@ -162,8 +163,11 @@ def gives_body(cx: Context, wanted: Type, found: Type, node: tree.Expr | None) -
 
 
 def only_source(cx: Context, name: str, result: Type) -> Type | None:
-    """The one type that `.into()` (`name`) makes a `result` of; None if there are more, or it
-    is not known yet what is wanted. Types of the library are made of several."""
+    """Return the only source type that the conversion `name` can turn into `result`.
+
+    Return None if there are several, or if the target is unknown. Standard library types always
+    count as having several.
+    """
     wanted = prune(result)
     if name == "try_into" and isinstance(wanted, TCon) and wanted.name == "Result" and wanted.args:
         wanted = prune(wanted.args[0])
@@ -185,7 +189,7 @@ def _function(impl: ImplInfo) -> Overload | None:
 
 
 def _targets(cx: Context, source: Type, trait: str) -> list[Type]:
-    """Every type that a `source` can be made into."""
+    """Return every type that `source` can be converted to."""
     found: list[Type] = []
     for impl in cx.world.traits.impls_of(trait):
         if _takes(impl, source):
@@ -207,6 +211,6 @@ def _report_none(cx: Context, span: Span, source: Type, target: Type | None, tra
         if target is not None
         else f"{given} cannot be converted: no type implements {trait}<{given}>",
         span,
-        label=f"{given} cannot be made into {wanted}",
+        label=f"{given} cannot be converted to {wanted}",
         helps=[f"add `impl {trait}<{given}> for {name}`"],
     )

@@ -1,7 +1,8 @@
-"""`default()`: the empty or zero value of the type that its context asks for.
+"""Resolution of `default()`, which returns the empty or zero value of the expected type.
 
-A use of the name waits until its type is known, and then means that type's own function; no
-later pass needs to know more. A use whose type stays open is an error, never a silent zero.
+Each use is deferred until its type is known, and then resolves to that type's own function, so
+later passes need no special handling. If the type cannot be inferred, that is an error and not a
+silent zero.
 """
 
 from __future__ import annotations
@@ -18,8 +19,10 @@ NAME = "default"
 
 
 def use_default(cx: Context, node: tree.Name | tree.Field, arity: int | None) -> Type:
-    """The type of the name `default` where nothing else has that name, and of
-    `Default.default`; with `arity` arguments, if it is being called."""
+    """Return the type of an unshadowed `default`, or of `Default.default`.
+
+    `arity` is the argument count if the name is being called.
+    """
     if arity:
         return TFun((), ERROR)
     result = cx.fresh()
@@ -46,9 +49,9 @@ def use_default(cx: Context, node: tree.Name | tree.Field, arity: int | None) ->
             return
         cx.error(
             "E0006",
-            "the type of this default value cannot be inferred",
+            "cannot infer the type of this default value",
             node.span,
-            label="nothing here tells its type",
+            label="type annotation needed",
             helps=["annotate it: `let value :: Int = default()`"]
             if owner is None or not owner.clauses or not owner.clauses[0].type_params
             else ["annotate it; a type parameter of the function needs `where T: Default`"],

@@ -1,5 +1,8 @@
-"""The static functions that `deriving` gives a type: `Type.from_json(text)`,
-`Type.from_row(row)`, and the schema functions such as `Type.__table__()`."""
+"""Static functions that `deriving` generates.
+
+These are `Type.from_json(text)`, `Type.from_row(row)`, and schema functions such as
+`Type.__table__()`.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +28,7 @@ from meshc.types.terms.term import (
 
 
 def static_member(cx: Context, type_name: str, name: str) -> StaticInfo | None:
-    """The generated function `name` of a type, if it derives what that needs."""
+    """Return the generated function `name` of a type, or None if the type does not derive it."""
     info = declared(cx, type_name)
     if info is None or info.module is None:
         return None
@@ -48,7 +51,7 @@ def static_member(cx: Context, type_name: str, name: str) -> StaticInfo | None:
 
 
 def static_names(cx: Context, type_name: str) -> list[str]:
-    """The names of the generated functions of a type."""
+    """Return the names of a type's generated functions."""
     info = declared(cx, type_name)
     if info is None:
         return []
@@ -60,7 +63,7 @@ def static_names(cx: Context, type_name: str) -> list[str]:
 
 
 def lacking_derivation(cx: Context, type_name: str, name: str) -> str | None:
-    """What has to be derived for a type to have the generated function `name`."""
+    """Return the trait that a type must derive to get the function `name`, or None."""
     info = declared(cx, type_name)
     if info is None or info.module is None:
         return None
@@ -75,8 +78,10 @@ def lacking_derivation(cx: Context, type_name: str, name: str) -> str | None:
 
 
 def use_static(cx: Context, node: tree.Name | tree.Field, info: StaticInfo) -> Type:
-    """Note that `node` means a generated function; its type there. A decoder has to know
-    every part of the type that it decodes to."""
+    """Resolve `node` to a generated function, and return its instantiated type.
+
+    A JSON decoder requires its result type to be fully known.
+    """
     cx.refs[node] = info.ref
     type_ = cx.instance(info.type)
     if info.ref.name == "from_json":

@@ -1,8 +1,8 @@
-"""Method calls: `receiver.name(args)` where the receiver is a value.
+"""Resolution of method calls, `receiver.name(args)`, on a value.
 
-The type of the receiver decides what is called (`meshc.types.resolution.methods_by_receiver`).
-Where it is not known yet, the decision waits until it is. If nothing ever tells it, the name of the
-method has to: there may be only one trait or one type of the library with such a method.
+The receiver's type selects the method (`meshc.types.resolution.methods_by_receiver`). If that type
+is unknown, resolution is deferred. If it stays unknown, the method is resolved by name, for example
+because only one trait or standard library type defines it.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from meshc.types.constraints.stdlib_signatures import library_function, library_
 from meshc.types.constraints.traits import bound_names, note_zero, require
 from meshc.types.dictionaries.passing import accepts_dictionaries, needs_type
 from meshc.types.environment.declarations import LibraryInfo
-from meshc.types.environment.name_priority import comes_last
+from meshc.types.environment.name_priority import is_low_priority
 from meshc.types.environment.refs import DynamicMethodRef, MethodRef
 from meshc.types.environment.scopes import Env
 from meshc.types.environment.traits import TraitInfo
@@ -51,8 +51,10 @@ def call_method(
     arguments: Sequence[Argument],
     receiver: Type | None = None,
 ) -> Type:
-    """The type of a method call; notes on `callee` what it means. `receiver` is the type of
-    the receiver, if it has been inferred."""
+    """Resolve a method call, record its target on `callee`, and return the result type.
+
+    `receiver` is the receiver's type, if it is already inferred.
+    """
     if receiver is None:
         receiver = infer(cx, env, callee.object)
     known = prune(receiver)
@@ -69,8 +71,7 @@ def call_method(
 
 
 def _sole_function(cx: Context, name: str, arity: int) -> tuple[str, LibraryInfo] | None:
-    """The library's function for a method of a trait of the language, with that trait, where the
-    method can be no other whatever the type of the receiver is."""
+    """Return the built-in trait and library function if no other method could match, or None."""
     found = trait_method(name)
     if (
         found is not None
@@ -106,21 +107,28 @@ class _Undecided:
         self.result = cx.fresh()
 
     def wait(self) -> Type:
-        """The type of the call, which is decided when that of the receiver is known."""
+        """Defer resolution until the receiver's type is known, and return the call's result
+        type.
+        """
         parts = (*self.types, self.result)
-        waiting = Deferred(self.receiver, parts, self._of_known, self._of_unknown)
+        waiting = Deferred(self.receiver, parts, self._resolve_known, self._resolve_unknown)
         waiting.is_general = self._is_general
         self.cx.wait(waiting, self.result, self.callee.span)
         return self.result
 
-    def _of_known(self, known: Type) -> None:
-        """The type of the receiver has turned out."""
-        self._gives(call_on(self.cx, self.env, self.callee, known, self.arguments), self.span)
+    def _resolve_known(self, known: Type) -> None:
+        """Resolve the call now that the receiver's type is known."""
+        self._unify_result(
+            call_on(self.cx, self.env, self.callee, known, self.arguments), self.span
+        )
 
-    def _of_unknown(self) -> None:
-        """Nothing tells the type of the receiver: it is the only one with such a method; or a
-        parameter of the function around, and the only trait with such a method is its bound; or
-        one of several that the running program tells apart. Otherwise the program has to say."""
+    def _resolve_unknown(self) -> None:
+        """Resolve the call by method name, because the receiver's type stays unknown.
+
+        If only one type has the method, the receiver gets that type. If only one trait has it, the
+        receiver gets that bound. If there are several candidates, the call is dispatched
+        dynamically. Otherwise a type annotation is required.
+        """
         cx, name, at = self.cx, self.name, self.callee.object.span
         variable = prune(self.receiver)
         assert isinstance(variable, TVar)
@@ -147,7 +155,7 @@ class _Undecided:
             cx.unify(self.result, ERROR, self.callee.span)
 
     def _traits(self, variable: TVar) -> list[TraitInfo]:
-        """The traits that may be meant."""
+        """Return the candidate traits for the method."""
         bounded = bound_trait(self.cx, variable, self.name)
         if bounded is not None:
             return [bounded]
@@ -159,8 +167,9 @@ class _Undecided:
         return among_bounds(variable, traits) or traits
 
     def _several(self, variable: TVar, traits: Sequence[TraitInfo]) -> DynamicMethodRef | None:
-        """The method as one that the class of the receiver decides on, where several traits or
-        types of the library have it."""
+        """Return a dynamic dispatch reference if several traits or library types have the
+        method.
+        """
         if converts(self.name) or bound_trait(self.cx, variable, self.name) is not None:
             return None
         return method_by_class(self.cx, self.name, len(self.arguments) + 1, traits)
@@ -173,10 +182,10 @@ class _Undecided:
             found = call_library(cx, env, callee, receiver, library[1], self.arguments)
         else:
             found = call_bounded(cx, env, callee, receiver, trait, self.arguments)
-        self._gives(found, callee.span)
+        self._unify_result(found, callee.span)
 
     def _call_by_class(self, receiver: TVar, functions: DynamicMethodRef) -> None:
-        """The receiver's type must have such a method; its class tells which."""
+        """Dispatch the call on the receiver's class, and require its type to have the method."""
         cx, callee = self.cx, self.callee
         cx.refs[callee] = MethodRef(functions)
         cx.types[callee] = TFun((receiver, *self.types), self.result)
@@ -188,13 +197,13 @@ class _Undecided:
         cx.bound(receiver, bound, callee.span)
 
     def _call_field(self, receiver: TVar) -> None:
-        """No type has such a method, so it must be a field that holds a function."""
+        """Treat the callee as a field that holds a function, because no type has such a method."""
         function = TFun(self.types, self.result)
         self.cx.types[self.callee] = function
         bound = FieldBound(self.name, function, self.callee.name_span)
         self.cx.bound(receiver, bound, self.callee.span)
 
-    def _gives(self, found: Type, span: Span) -> None:
+    def _unify_result(self, found: Type, span: Span) -> None:
         failure = self.cx.unify(self.result, found, span)
         if failure is not None:
             self.cx.mismatch(failure, self.result, found, span)
@@ -206,15 +215,15 @@ class _Undecided:
         label = "the type of the receiver is not known here"
         if traits:
             names = sorted(trait.name for trait in traits)
-            helps = [f"annotate it: {' and '.join(names)} have `{name}`"]
+            helps = [f"annotate the receiver: `{name}` is defined by {' and '.join(names)}"]
         elif owners:
             choice = " or ".join(f"`{owner}`" for owner in owners[:4])
-            helps = [f"annotate it: {choice} has `{name}`"]
+            helps = [f"annotate the receiver: {choice} has `{name}`"]
         elif bounds := bound_names(variable):
-            label = f"all that is known of the type is that it has {' and '.join(bounds)}"
-            helps = [f"no `{name}` is among the methods of {' and '.join(bounds)}"]
+            label = f"the type is only known to implement {' and '.join(bounds)}"
+            helps = [f"`{name}` is not a method of {' or '.join(bounds)}"]
         else:
-            label += ", and no type of the library has this method"
+            label += ", and no standard library type has this method"
             methods = (known for owner in LIBRARY_TYPES for known in library_module(owner))
             near = suggest(name, methods)
             helps = [suggestion_for(near)] if near else []
@@ -227,14 +236,20 @@ class _Undecided:
         )
 
     def _is_general(self, variable: TVar) -> bool:
-        """Whether the call means one method whatever the type is, so that a local function can
-        be general in it."""
+        """Return whether the call resolves the same way for every receiver type.
+
+        If so, a local function can be generalized over that type.
+        """
         traits = self._traits(variable)
         return self._is_of_one_trait(variable) or self._several(variable, traits) is not None
 
     def _is_of_one_trait(self, variable: TVar) -> bool:
-        """Whether only one trait has the method, and nothing else has its name; the value's class
-        decides which function is meant, or the callers of the local function around do."""
+        """Return whether exactly one trait has the method, and no function or field shares its
+        name.
+
+        The method must also be resolvable from the receiver's class, or through a dictionary
+        parameter of the enclosing local function.
+        """
         cx, name = self.cx, self.name
         traits = [t for t in cx.world.traits.by_method.get(name, ()) if t.methods[name].has_self]
         return (
@@ -245,7 +260,7 @@ class _Undecided:
             and (not needs_type(cx, traits[0], name) or accepts_dictionaries(self.owner, variable))
             and not any(
                 _has_method(owner, name, len(self.arguments) + 1)
-                and not comes_last(f"{owner}.{name}")
+                and not is_low_priority(f"{owner}.{name}")
                 for owner in LIBRARY_TYPES
             )
             and not is_field(cx, name)
@@ -260,19 +275,18 @@ def _owners(cx: Context, name: str, arity: int) -> list[str]:
     """
     types = list(LIBRARY_TYPES)
     if is_field(cx, name):
-        types = [owner for owner in types if not comes_last(f"{owner}.{name}")]
+        types = [owner for owner in types if not is_low_priority(f"{owner}.{name}")]
     owners = [owner for owner in types if _has_method(owner, name, arity)]
     return (
         [owner for owner in owners if owner in RECEIVERS]
-        or [owner for owner in owners if not comes_last(f"{owner}.{name}")]
+        or [owner for owner in owners if not is_low_priority(f"{owner}.{name}")]
         or owners
         or [owner for owner in types if _has_method(owner, name, None)]
     )
 
 
 def _has_method(owner: str, name: str, arity: int | None) -> bool:
-    """Whether a value of a type of the library has a method, with `arity` parameters if that is
-    given."""
+    """Return whether the library type `owner` has the method, with `arity` parameters if set."""
     function = library_function(f"{owner}.{name}", arity)
     return (
         function is not None

@@ -1,7 +1,6 @@
-"""Methods named without a receiver: `area`, `Shape.area`, `T.make` or `Point.make`.
+"""Resolution of methods used as functions: `area`, `Shape.area`, `T.make` or `Point.make`.
 
-The first argument decides which impl is meant. A static function has none to go by, so what it
-gives decides.
+The type of the first argument selects the impl. For a static function, the result type selects it.
 """
 
 from __future__ import annotations
@@ -14,7 +13,7 @@ from meshc.types.constraints.errors import count
 from meshc.types.constraints.impl_lookup import fits
 from meshc.types.constraints.solver import Context, Deferred, Pin
 from meshc.types.constraints.stdlib_signatures import trait_method
-from meshc.types.constraints.traits import TraitBound, part_without
+from meshc.types.constraints.traits import TraitBound, find_missing_trait
 from meshc.types.dictionaries.passing import (
     accepts_dictionaries,
     dictionary_parameter,
@@ -54,8 +53,11 @@ def free_method(
     arity: int,
     of: Type | None = None,
 ) -> Type:
-    """The type of a method of one of `traits`, named as a function of `arity` parameters. `of`
-    is the type that has the method, where the program says so."""
+    """Return the type of a method from one of `traits`, used as a function with `arity`
+    parameters.
+
+    `of` is the implementing type, if the source specifies it.
+    """
     use = _Use(cx, node, traits, arity)
     if of is not None:
         cx.unify(use.subject, of, use.span)
@@ -66,8 +68,9 @@ def free_method(
 def method_of_parameter(
     cx: Context, node: tree.Field, variable: TVar, arity: int | None
 ) -> Type | None:
-    """The type of `T.method` where `T` is a type parameter of the function around; None if
-    none of its bounds has such a method."""
+    """Return the type of `T.method` for a type parameter `T`, or None if no bound has the
+    method.
+    """
     for bound in variable.bounds or ():
         if isinstance(bound, TraitBound):
             trait = cx.world.traits.by_key.get(bound.trait)
@@ -79,8 +82,9 @@ def method_of_parameter(
 
 
 def static_method(cx: Context, node: tree.Field, type_: Type, arity: int | None) -> Type | None:
-    """The type of `Type.name` as a function of one of the type's impls; None when they have
-    none of that name."""
+    """Return the type of `Type.name` from one of the type's impls, or None if no impl defines
+    it.
+    """
     head = head_of(type_)
     impls = cx.world.traits.with_method(node.name, head) if head is not None else []
     candidates = [
@@ -104,9 +108,13 @@ def static_method(cx: Context, node: tree.Field, type_: Type, arity: int | None)
 
 
 class _Use:
-    """A use of a method as a function. `type` is its type there; `subject` the part of it that
-    decides which impl is meant; `library` the library's function of that name and its trait, if
-    it may be meant."""
+    """A use of a method as a function.
+
+    Attributes:
+        type: The method's type at this use.
+        subject: The part of `type` that selects the impl.
+        library: The built-in trait and library function with this name, if they are a candidate.
+    """
 
     def __init__(
         self, cx: Context, node: tree.Name | tree.Field, traits: Sequence[TraitInfo], arity: int
@@ -127,8 +135,7 @@ class _Use:
         self.library = library if library is not None and library[0] in keys else None
 
     def _take_declared(self, trait: TraitInfo, declared: TFun) -> None:
-        """The use has the type that the interface declares for a static function; its subject
-        is the type that the impl is for."""
+        """Use the interface's declared type for a static function, with `Self` as the subject."""
         variables = free_variables([declared])
         mapping: dict[TVar, Type] = {variable: self.cx.fresh() for variable in variables}
         self.subject = mapping.setdefault(trait.self_type, self.cx.fresh())
@@ -137,10 +144,10 @@ class _Use:
         self.type = type_
 
     def wait(self) -> None:
-        """Decide when the subject is known; meanwhile nothing of the type is generalised."""
+        """Defer resolution until the subject is known, and block generalization until then."""
         cx, type_ = self.cx, self.type
         parts = (*type_.params, type_.result)
-        waiting = Deferred(self.subject, parts, self._of_known, self._of_unknown)
+        waiting = Deferred(self.subject, parts, self._resolve_known, self._resolve_unknown)
         waiting.late = self.static
         waiting.is_general = self._is_general
         cx.open.append(waiting)
@@ -148,8 +155,8 @@ class _Use:
         for part in free_variables([type_.result]):
             cx.bound(part, Pin(waiting), self.span)
 
-    def _of_known(self, known: Type) -> None:
-        """The type is known: an impl for it has the method, or the library."""
+    def _resolve_known(self, known: Type) -> None:
+        """Resolve the method to an impl or library function, now that the subject is known."""
         cx, node = self.cx, self.node
         keys = {trait.key for trait in self.traits}
         head = head_of(known)
@@ -171,13 +178,16 @@ class _Use:
             overload = found[0][1]
             cx.refs[node] = overload.ref
             self._fit(use_generic(cx, node, overload, known))
-        elif self.library is not None and part_without(cx, known, self.library[0], None) is None:
+        elif (
+            self.library is not None
+            and find_missing_trait(cx, known, self.library[0], None) is None
+        ):
             self._of_library()
         else:
             self._report_no_impl(known)
 
-    def _of_unknown(self) -> None:
-        """Nothing tells the type: the method's name has to, so only one trait may have it."""
+    def _resolve_unknown(self) -> None:
+        """Resolve the method by name, because the subject stays unknown."""
         self._keep_bound()
         several = self._several()
         if several is not None:
@@ -190,8 +200,7 @@ class _Use:
             self._of_parameter()
 
     def _keep_bound(self) -> None:
-        """Of several traits that have the method, those that the type is bound to have are
-        meant."""
+        """Narrow the candidate traits to those among the subject's bounds, if there are any."""
         variable = prune(self.subject)
         assert isinstance(variable, TVar)
         bound = among_bounds(variable, self.traits)
@@ -202,15 +211,14 @@ class _Use:
                 self.library = None
 
     def _several(self) -> DynamicMethodRef | None:
-        """The method as one that the class of the first argument decides on, where several traits
-        have it."""
+        """Return a dynamic dispatch reference if several traits have the method, or else None."""
         variable = prune(self.subject)
         if self.static or len(self.traits) < 2 or not isinstance(variable, TVar):
             return None
         return method_by_class(self.cx, self.node.name, len(self.type.params), self.traits)
 
     def _of_class(self, functions: DynamicMethodRef) -> None:
-        """The first argument's type must have such a method; its class tells which."""
+        """Dispatch on the class of the first argument, and require its type to have the method."""
         cx, use = self.cx, self.type
         cx.refs[self.node] = functions
         for sole in common_result(cx, functions):
@@ -224,24 +232,26 @@ class _Use:
         self._fit(use_library(self.cx, self.node, self.library[1], self.span))
 
     def _of_parameter(self) -> None:
-        """The type is a parameter of the function around. No value's class tells which static
-        function is meant, so the callers of the function around have to."""
+        """Resolve the method for a type parameter of the enclosing function.
+
+        A static function has no receiver to dispatch on, so it becomes a dictionary parameter.
+        """
         cx, trait, name = self.cx, self.traits[0], self.node.name
         variable = prune(self.subject)
         assert isinstance(variable, TVar)
         if self.static:
-            told = dictionary_parameter(self.owner, variable, trait.key, name)
-            if told is None:
+            dictionary = dictionary_parameter(self.owner, variable, trait.key, name)
+            if dictionary is None:
                 self._report_unknown()
                 return
-            cx.refs[self.node] = told
+            cx.refs[self.node] = dictionary
             type_ = dispatched(cx, variable, trait, trait.methods[name], self.span)[1]
         else:
             cx.refs[self.node], type_ = bounded_method(cx, variable, trait, name, self.span)
         self._fit(type_)
 
     def _is_general(self, variable: TVar) -> bool:
-        """Whether the function around can be general in a type that stays unknown."""
+        """Return whether the enclosing function can be generalized over the unknown subject."""
         trait = self.traits[0]
         if self._several() is not None:
             return True
@@ -253,8 +263,7 @@ class _Use:
         return by_class or accepts_dictionaries(self.owner, variable)
 
     def _fit(self, found: Type) -> None:
-        """The method has the type `found`; arguments that were checked before it was known may
-        turn out wrong here."""
+        """Unify this use with the resolved method type, and report mismatched arguments."""
         cx, span, use = self.cx, self.span, self.type
         known = prune(found)
         result = found
@@ -278,7 +287,7 @@ class _Use:
                 cx.unify(given, ERROR, span)
         failure = cx.unify(result, use.result, span)
         if failure is not None:
-            cx.mismatch(failure, use.result, result, span, "this gives {found}")
+            cx.mismatch(failure, use.result, result, span, "this returns {found}")
 
     def _report_no_impl(self, known: Type) -> None:
         names = sorted(trait.name for trait in self.traits)
@@ -294,7 +303,7 @@ class _Use:
     def _report_unknown(self) -> None:
         names = sorted(trait.name for trait in self.traits)
         if self.static:
-            label = "nothing here tells the type that it should give"
+            label = "the result type cannot be inferred"
             advice = f"result; a type parameter of the function needs `where T: {names[0]}`"
         else:
             label = f"{' and '.join(names)} {'has' if len(names) == 1 else 'have'} this method"

@@ -1,8 +1,8 @@
-"""What a method call means where the type of the receiver is known, or is a type parameter.
+"""Method lookup on a receiver whose type is known or is a type parameter.
 
-In order: a struct field that holds a function; a method of a trait that the type
-implements; the function `name` of the library module of the receiver's type, with the
-receiver as first argument. A type parameter has the methods of its bounds.
+The lookup order is: a struct field that holds a function, a method of a trait that the type
+implements, and a function in the standard library module for the type, with the receiver as its
+first argument. A type parameter has the methods of its bounds.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ from meshc.types.terms.term import ANYTHING, ERROR, Scheme, TCon, TFun, TTuple, 
 def call_on(
     cx: Context, env: Env, callee: tree.Field, known: Type, arguments: Sequence[Argument]
 ) -> Type:
-    """A method call on a receiver of known type."""
+    """Check a method call on a receiver of known type, and return the result type."""
     name = callee.name
     if isinstance(known, TCon) and known.name in ANYTHING:
         infer_all(cx, env, arguments)
@@ -61,7 +61,7 @@ def call_on(
     if converts(name) and not arguments:
         return call_conversion(cx, callee, known)
     if isinstance(known, TCon) and known.module is None:
-        # A Json is a String wherever one is wanted.
+        # Json is compatible with String, so it also has the String methods.
         for owner in ("Json", "String") if known.name == "Json" else (known.name,):
             function = library_function(f"{owner}.{name}", len(arguments) + 1)
             if function is not None and takes(function, TCon(owner, known.args)):
@@ -84,8 +84,7 @@ def _call_impl(
     impls: Sequence[ImplInfo],
     arguments: Sequence[Argument],
 ) -> Type:
-    """A call of a method of one trait: of its only impl for the receiver's type, or of the
-    one that the other types decide for."""
+    """Check a trait method call. If several impls match, the argument and result types decide."""
     arity = len(arguments) + 1
     found = [(i, o) for i in impls if (o := i.method(callee.name, arity)) is not None]
     if len(found) > 1 and any(overload.ref.arity == arity for _, overload in found):
@@ -108,7 +107,7 @@ def call_bounded(
     trait: TraitInfo,
     arguments: Sequence[Argument],
 ) -> Type:
-    """A call of a method of a trait on a value whose type is a parameter."""
+    """Check a trait method call on a receiver whose type is a type parameter."""
     ref, type_ = bounded_method(cx, receiver, trait, callee.name, callee.name_span)
     cx.refs[callee] = MethodRef(ref)
     return _apply(cx, env, callee, receiver, type_, arguments)
@@ -148,7 +147,7 @@ def call_library(
 
 
 def takes(function: LibraryInfo, receiver: TCon) -> bool:
-    """Whether the function's first parameter can be a receiver of this type."""
+    """Return whether the function's first parameter accepts a receiver of this type."""
     params = parameters_of(function)
     if not params:
         return False
@@ -169,7 +168,7 @@ def _head_name(type_: Type) -> str:
 
 
 def _call_of_service(cx: Context, callee: tree.Field) -> str | None:
-    """How a function of a service is called that was taken for a method of the pid."""
+    """Return the correct call for a service function that was called as a method on a pid."""
     pid = callee.object.name if isinstance(callee.object, tree.Name) else "pid"
     for service in cx.services.values():
         client = service.clients.get(callee.name)
@@ -180,7 +179,7 @@ def _call_of_service(cx: Context, callee: tree.Field) -> str | None:
 
 
 def _call_of_function(cx: Context, callee: tree.Field) -> str | None:
-    """How a function of the module is called that was taken for a method."""
+    """Return the correct call for an ordinary function that was called as a method."""
     functions = cx.values.get(callee.name)
     if not isinstance(functions, Functions) or not any(functions.overloads):
         return None
@@ -201,7 +200,7 @@ def _report_no_method(cx: Context, callee: tree.Field, known: Type) -> None:
         trait = offering[0].name
         helps = [f"`{name}` is a method of {trait}: add `impl {trait} for {_head_name(known)}`"]
     elif _head_name(known) == "Pid" and (call := _call_of_service(cx, callee)) is not None:
-        helps = [f"the functions of a service take its pid: write `{call}`"]
+        helps = [f"service functions take the pid as an argument: write `{call}`"]
     elif (call := _call_of_function(cx, callee)) is not None:
         helps = [f"`{name}` is a function: write `{call}`"]
     else:

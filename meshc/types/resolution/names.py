@@ -1,10 +1,11 @@
-"""Names in expressions: which declaration a name means, and its type there.
+"""Name resolution in expressions.
 
-A bare name is, in order: an upper-case variant; a local name; a name of the module or
-imported into it; a library function imported bare; the prelude; a flat alias of a library
-function (`string_length`); a method of a trait; `exit`. `M.f` is, in order: a function of an
-imported module; a client function of service `M`; a library function; a variant of sum type `M`; a
-function that type `M` derives.
+An unqualified name is looked up in this order: uppercase variants, local names, names defined in or
+imported into the module, imported standard library functions, the prelude, flat aliases of library
+functions (`string_length`), trait methods, and `exit`.
+
+`M.f` is looked up in this order: functions of the imported module `M`, client functions of service
+`M`, standard library functions, variants of sum type `M`, and derived functions of type `M`.
 """
 
 from __future__ import annotations
@@ -42,7 +43,7 @@ from meshc.types.environment.declarations import (
     VariantInfo,
 )
 from meshc.types.environment.functions import Functions, Overload
-from meshc.types.environment.name_priority import comes_last, is_late_module
+from meshc.types.environment.name_priority import is_low_priority, is_low_priority_module
 from meshc.types.environment.refs import LibraryRef, LocalRef, local_keys
 from meshc.types.environment.scopes import Env
 from meshc.types.resolution import default_calls as defaults
@@ -61,18 +62,20 @@ from meshc.types.terms.term import ERROR, Scheme, TCon, TFun, TVar, Type, prune
 from meshc.types.typed import Manner
 from meshrt.library_types import LIBRARY_TYPES
 
-# The library's functions that stand for operators which a program may have impls of.
+# The library functions for operators that user code can overload.
 _OPERATIONS = frozenset({*(f"{t}.{t.lower()}" for t in ARITHMETIC.values()), "Neg.neg", "Not.not"})
 
-# What these take depends on their target: calls of them are rules of their own.
+# These functions have their own typing rule, because their parameters depend on the target.
 _ONLY_CALLED = frozenset(f"Node.{manner}" for manner in get_args(Manner))
 
 
 def value_of_name(
     cx: Context, env: Env, node: tree.Name, hint: Type | None, arity: int | None = None
 ) -> Type:
-    """The type of a bare name, with `arity` arguments if it is being called. Reports
-    unknown names (E0004)."""
+    """Resolve an unqualified name and return its type, or report E0004.
+
+    `arity` is the argument count if the name is being called.
+    """
     name = node.name
     if not (name[:1].isupper() and isinstance(cx.values.get(name), VariantInfo)):
         local = env.lookup(name)
@@ -100,7 +103,7 @@ def value_of_name(
         method = _bare_method(cx, node, hint, arity)
         if method is not None:
             return method
-        value = library_function(name) if comes_last(name) else None
+        value = library_function(name) if is_low_priority(name) else None
         if value is None:
             report_undefined(cx, env, node)
             return ERROR
@@ -108,7 +111,7 @@ def value_of_name(
 
 
 def _arity(type_: Scheme | Type) -> int | None:
-    """The number of parameters of what has this type, if it is known to be a function."""
+    """Return the arity of a function type, or None for any other type."""
     known = prune(type_.type if isinstance(type_, Scheme) else type_)
     return len(known.params) if isinstance(known, TFun) else None
 
@@ -116,8 +119,10 @@ def _arity(type_: Scheme | Type) -> int | None:
 def _bare_method(
     cx: Context, node: tree.Name | tree.Field, hint: Type | None, arity: int | None
 ) -> Type | None:
-    """The type of a trait method named without a receiver, with `arity` arguments if it is
-    being called."""
+    """Return the type of a trait method that is named without a receiver, or None.
+
+    `arity` is the argument count if the method is being called.
+    """
     traits = cx.world.traits.by_method.get(node.name)
     if not traits:
         return None
@@ -129,7 +134,7 @@ def _bare_method(
 
 
 def global_value(cx: Context, name: str) -> Value | None:
-    """What a name means outside local scopes."""
+    """Look up a name outside all local scopes, or return None."""
     value = cx.values.get(name)
     if value is not None:
         return value
@@ -137,7 +142,7 @@ def global_value(cx: Context, name: str) -> Value | None:
     if imported is not None:
         return library_function(imported)
     value = library_function(name)
-    return flat_alias(name) if value is None or comes_last(name) else value
+    return flat_alias(name) if value is None or is_low_priority(name) else value
 
 
 def use(
@@ -147,7 +152,7 @@ def use(
     hint: Type | None = None,
     arity: int | None = None,
 ) -> Type:
-    """Note what `node` means; the type of that use."""
+    """Record that `node` refers to `value`, and return the instantiated type."""
     if isinstance(value, Unresolved):
         return ERROR
     if isinstance(value, Functions):
@@ -160,7 +165,11 @@ def use(
     if isinstance(value, LibraryInfo):
         if value.function.name in _ONLY_CALLED:
             name = value.function.name
-            cx.unavailable(f"uses of `{name}` as a value", node.span, "call it with its target")
+            cx.unavailable(
+                f"uses of `{name}` as a value",
+                node.span,
+                "call it directly, with its target as an argument",
+            )
             return ERROR
         called = arity is not None
         if arity is None:
@@ -181,8 +190,10 @@ def use(
 
 
 def select(functions: Functions, hint: Type | None, arity: int | None) -> Overload:
-    """The overload for `arity` arguments, or for an expected function type; the nearest one
-    when there is none; the first one when nothing decides."""
+    """Return the overload that matches `arity` or the expected function type.
+
+    Fall back to the closest arity, or to the first overload if the arity is unknown.
+    """
     overloads = functions.overloads
     if len(overloads) == 1:
         return next(iter(overloads.values()))
@@ -198,7 +209,9 @@ def _expected_arity(hint: Type | None) -> int | None:
 
 
 def is_module_name(cx: Context, env: Env, node: tree.Expr) -> bool:
-    """Whether `node` can be the `M` of `M.f`: a project or library module, or a type."""
+    """Return whether `node` can be the qualifier in `M.f`: a project or library module, or a
+    type.
+    """
     if not isinstance(node, tree.Name):
         return False
     name = node.name
@@ -220,8 +233,8 @@ def is_module_name(cx: Context, env: Env, node: tree.Expr) -> bool:
 
 
 def _is_of_library(cx: Context, name: str) -> bool:
-    """Whether a module or a type of the library is meant, and no variant."""
-    if is_late_module(name) and isinstance(cx.values.get(name), VariantInfo):
+    """Return whether `name` refers to a standard library module or type, and not to a variant."""
+    if is_low_priority_module(name) and isinstance(cx.values.get(name), VariantInfo):
         return False
     return bool(library_module(name)) or name in LIBRARY_TYPES
 
@@ -231,7 +244,7 @@ def _is_type_or_trait(cx: Context, name: str) -> bool:
 
 
 def is_type_parameter(env: Env, node: tree.Expr) -> bool:
-    """Whether `node` is the name of a type parameter of a function around."""
+    """Return whether `node` names a type parameter of an enclosing function."""
     return (
         isinstance(node, tree.Name)
         and node.name in env.frame.type_params
@@ -242,7 +255,7 @@ def is_type_parameter(env: Env, node: tree.Expr) -> bool:
 def parameter_method(
     cx: Context, env: Env, node: tree.Field, arity: int | None = None
 ) -> Type | None:
-    """The type of `T.f` where `T` is a type parameter bound to a trait with method `f`."""
+    """Return the type of `T.f` if `T` is a type parameter whose bounds provide `f`, or None."""
     if not is_type_parameter(env, node.object):
         return None
     assert isinstance(node.object, tree.Name)
@@ -255,12 +268,12 @@ def parameter_method(
 def member(
     cx: Context, node: tree.Field, hint: Type | None = None, arity: int | None = None
 ) -> Type:
-    """The type of `M.f` where `M` is a module or a type (`is_module_name`)."""
+    """Resolve `M.f`, where `M` is a module or type (`is_module_name`), and return its type."""
     assert isinstance(node.object, tree.Name)
     qualifier = node.object.name
     value = _member_value(cx, qualifier, node.name)
     if isinstance(value, LibraryInfo) and value.function.name in ("Float.from", "String.from"):
-        # The program may have further impls of From for these types.
+        # The program may define additional `From` impls for these types.
         method = conversion_function(cx, node, qualifier, value)
         if method is not None:
             return method
@@ -268,9 +281,9 @@ def member(
         if (arity or _expected_arity(hint)) in (None, 2):
             return stream_bytes(cx, node)
     elif isinstance(value, LibraryInfo) and value.function.name in _OPERATIONS:
-        # An impl decides on the result of `Mul.mul(a, b)`, as it does on that of `a * b`.
+        # The impl determines the result type of `Mul.mul(a, b)`, as it does for `a * b`.
         value = None
-    elif isinstance(value, LibraryInfo) and comes_last(value.function.name):
+    elif isinstance(value, LibraryInfo) and is_low_priority(value.function.name):
         method = _qualified_method(cx, node, qualifier, hint, arity)
         if method is not None:
             return method
@@ -284,7 +297,7 @@ def member(
             "E0046",
             "`Continuity.promote()` is disabled",
             node.span,
-            label="nothing is promoted by hand",
+            label="manual promotion is not supported",
             helps=["failover is automatic; `Continuity.authority_status()` shows the state"],
         )
     else:
@@ -293,7 +306,7 @@ def member(
 
 
 def functions_of_module(cx: Context, env: Env, node: tree.Expr) -> Functions | None:
-    """The functions of another module that `node` means, if it is `M.f`."""
+    """Return the overloads that `node` refers to if it is `M.f` for another module, or None."""
     if not isinstance(node, tree.Field) or not is_module_name(cx, env, node.object):
         return None
     assert isinstance(node.object, tree.Name)
@@ -304,7 +317,7 @@ def functions_of_module(cx: Context, env: Env, node: tree.Expr) -> Functions | N
 def _qualified_method(
     cx: Context, node: tree.Field, qualifier: str, hint: Type | None, arity: int | None
 ) -> Type | None:
-    """The type of `Type.method` or `Trait.method`."""
+    """Return the type of `Type.method` or `Trait.method`, or None."""
     if arity is None:
         arity = _expected_arity(hint)
     info = find_type(cx, (qualifier,))
@@ -343,7 +356,7 @@ def _member_value(cx: Context, qualifier: str, name: str) -> Value | None:
     service = cx.services.get(qualifier)
     if service is not None and name in service.clients:
         return service.clients[name]
-    # A type or service in an inline module hides of the library's module only what it has itself.
+    # A type or service in an inline module shadows only the library functions that it redefines.
     function = library_function(f"{qualifier.rpartition('.')[2]}.{name}")
     if function is not None:
         return function

@@ -1,9 +1,9 @@
-"""Operators on types of the program: what an operation gives, and which impl it means.
+"""Operator overloading: result types and impl resolution for user-defined types.
 
-`a + b` has the type that the impl of Add chooses as its `Output`, or that of its operands
-where the impl chooses none. While the type of the operands is unknown the two are taken to be
-one, unless the program has an impl for which they differ: then the type of the operation is
-the `Output` that goes with the bound on the operands.
+The type of `a + b` is the `Output` of the Add impl, which defaults to the operand type. If the
+operand type is unknown, the result is assumed to have the same type, unless some impl in the
+program has a different `Output`. In that case the result is the `Output` of the bound on the
+operands.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from meshc.syntax import tree
 from meshc.types.constraints.impl_lookup import associated_type, impl_with, instance
 from meshc.types.constraints.solver import Context
 from meshc.types.constraints.traits import TraitBound, require
-from meshc.types.dictionaries.passing import told_when_serving
+from meshc.types.dictionaries.passing import receiver_evidence
 from meshc.types.resolution.trait_methods import has_other_output
 from meshc.types.terms.term import ERROR, TCon, TVar, Type, prune
 
@@ -32,15 +32,16 @@ METHODS = {
 
 
 def outcome(cx: Context, trait: str, operand: Type, span: tree.Span) -> Type:
-    """The type of an operation of an arithmetic trait on operands of one type; E0006 when
-    that lacks the trait."""
+    """Return the result type of an arithmetic operation. Report E0006 if `operand` lacks
+    `trait`.
+    """
     variable = prune(operand)
     if not isinstance(variable, TVar) or not has_other_output(cx, trait):
         return _known(cx, trait, operand, span)
     result = cx.fresh()
     bound = TraitBound(trait, span)
     bound.associated["Output"] = result
-    bound.hang(cx, variable, span)
+    bound.attach(cx, variable, span)
     return result
 
 
@@ -55,13 +56,13 @@ def _known(cx: Context, trait: str, operand: Type, span: tree.Span) -> Type:
 
 
 def note_operator(cx: Context, node: tree.Binary | tree.Unary, trait: str) -> None:
-    """Remember an operator that may turn out to mean a function of the program."""
+    """Schedule impl resolution for an operator if the program has impls of its trait."""
     if cx.world.traits.impls_of(trait):
         cx.deferred.append(lambda: _resolve(cx, node, trait))
 
 
 def _resolve(cx: Context, node: tree.Binary | tree.Unary, trait: str) -> None:
-    """Note which function an operator means, if it is on a type with an impl."""
+    """Record the impl method that an operator calls, if its operand type has an impl."""
     operand = node.left if isinstance(node, tree.Binary) else node.operand
     known = prune(cx.types[operand])
     if isinstance(known, TCon) and known.name == "Never" and isinstance(node, tree.Binary):
@@ -73,4 +74,4 @@ def _resolve(cx: Context, node: tree.Binary | tree.Unary, trait: str) -> None:
     overload = impl.method(method) if impl is not None else None
     if overload is not None:
         cx.refs[node] = overload.ref
-        cx.typed.dictionaries[node] = told_when_serving(overload, known)
+        cx.typed.dictionaries[node] = receiver_evidence(overload, known)

@@ -1,14 +1,13 @@
-"""What goes to another process: no iterator, and no object of Python's unless its type is `:shared`
-(E0014).
+"""Sendability checks for values that are passed to other processes and nodes (E0014).
 
-An iterator is a cursor that moves, so two processes that hold it would pull from one source,
-at once even. Where the type of a message is not known, because it is a parameter, the running
-program looks at the message (`meshrt.process.core.sendable`). An object of Python's belongs to the
-thread of its process, and whoever has it may change it.
+Iterators cannot be sent to another process. An iterator is a mutable cursor, so two processes would
+consume the same source, possibly concurrently. If a message has a generic type, it is checked at
+run time instead (`meshrt.process.core.sendable`). Python objects cannot be sent unless their type
+is `:shared`, because they are mutable and belong to the thread of their process.
 
-Functions, compiled patterns and handles belong to the program that made them, so that they may go
-to another process, but not to another node. What a type does not show, such as what stands for a
-type parameter, is found out when a value is sent.
+Functions, compiled regexes and handles are tied to the program that created them. They can be sent
+to another process, but not to another node. Anything that the static type does not reveal, such as
+a type argument, is checked at run time when the value is sent.
 """
 
 from __future__ import annotations
@@ -28,9 +27,11 @@ from meshrt.library_types import LIBRARY_TYPES
 
 
 def note_sent(cx: Context, span: Span, type_: Type, node: tree.Send | None = None) -> None:
-    """Something of `type_` goes to another process; `node` sends it, if it is a `send`. When all
-    types are known, report an iterator or an object of Python's in it, and note whether the message
-    has to be looked at when it is sent."""
+    """Schedule a check that `type_` can be sent to another process.
+
+    After all types are known, the check reports any iterator or Python object in the type. If
+    `node` is set, it also records whether that `send` needs a run-time check.
+    """
 
     def check() -> None:
         for found, code in _python_objects(cx.world, type_):
@@ -39,9 +40,9 @@ def note_sent(cx: Context, span: Span, type_: Type, node: tree.Send | None = Non
                     "E0014",
                     "a Python object cannot be sent to another process",
                     span,
-                    label=f"there is a {show(found)} in this value",
+                    label=f"this value contains a {show(found)}",
                     helps=[
-                        "send what is in it; or, if several processes may use such an object, "
+                        "send its data instead; or, if processes can safely share the object, "
                         'declare its type with `:shared`: `@python("…", :shared) type …`'
                     ],
                 )
@@ -54,7 +55,7 @@ def note_sent(cx: Context, span: Span, type_: Type, node: tree.Send | None = Non
                 "E0014",
                 "an iterator cannot be sent to another process",
                 span,
-                label=f"there is an iterator in this value of type {show(type_)}",
+                label=f"this value of type {show(type_)} contains an iterator",
                 helps=["send a list: `List.collect(iterator)`"],
             )
         elif is_open and node is not None:
@@ -64,8 +65,7 @@ def note_sent(cx: Context, span: Span, type_: Type, node: tree.Send | None = Non
 
 
 def note_captured(cx: Context, env: Env, expression: tree.Expr | None) -> None:
-    """An expression stands for what another process runs. A function that is written there takes
-    along what it mentions: report objects of Python's among these."""
+    """Schedule a check that a closure for another process captures no Python objects."""
     if not isinstance(expression, tree.Closure):
         return
     mentioned = {name: env.lookup(name) for name, _ in mentions([expression])}
@@ -77,8 +77,8 @@ def note_captured(cx: Context, env: Env, expression: tree.Expr | None) -> None:
                     "E0014",
                     "a Python object cannot be sent to another process",
                     expression.span,
-                    label=f"this function takes `{name}` along, which is {show(type_)}",
-                    helps=["make the object in the function, or give a service that has it"],
+                    label=f"this closure captures `{name}`, which has type {show(type_)}",
+                    helps=["create the object inside the closure, or let a service own it"],
                 )
                 return
 
@@ -86,18 +86,19 @@ def note_captured(cx: Context, env: Env, expression: tree.Expr | None) -> None:
 
 
 def _holds_iterator(world: GlobalEnv, type_: Type) -> tuple[bool, bool]:
-    """Whether values of a type hold an iterator, and whether they may for all that is known: a
-    variant that has one need not be the one that is sent. What a function does with iterators
-    is no matter."""
+    """Return whether values of a type always contain an iterator, and whether they might.
+
+    An iterator in only one variant is possible but not certain. Function types are ignored.
+    """
     is_open = False
     entered: set[tuple[str | None, str]] = set()
-    # Types of parts, and whether every value has the part.
+    # Entries are (component type, whether every value contains the component).
     stack = [(type_, True)]
     while stack:
         part, certain = stack.pop()
         part = prune(part)
         if isinstance(part, TVar):
-            # Of any other variable there is no value.
+            # An unquantified variable has no values.
             is_open = is_open or part.level == GENERIC
         elif isinstance(part, TCon):
             if part.module is None and part.name == "Iter":
@@ -118,8 +119,10 @@ def _holds_iterator(world: GlobalEnv, type_: Type) -> tuple[bool, bool]:
 
 
 def _python_objects(world: GlobalEnv, type_: Type) -> Iterator[tuple[TCon, tree.PythonCode | None]]:
-    """The types of objects of Python's that values of `type_` may hold, with what declares them.
-    What a function does with such objects is no matter, nor what a process takes."""
+    """Yield the Python object types that a value of `type_` may contain, with their declarations.
+
+    Function types and the message types of pids are ignored.
+    """
     entered: set[tuple[str | None, str]] = set()
     stack = [type_]
     while stack:
@@ -141,12 +144,12 @@ def _is_shared(code: tree.PythonCode | None) -> bool:
 
 
 def holds_python_objects(world: GlobalEnv, type_: Type) -> bool:
-    """Whether values of `type_` may hold objects of Python's that belong to one process."""
+    """Return whether a value of `type_` may contain Python objects that are not `:shared`."""
     return any(not _is_shared(code) for _, code in _python_objects(world, type_))
 
 
 def _types_inside(info: TypeInfo | None, con: TCon) -> Iterable[Type]:
-    """The types of the fields, or of the payloads, of a project type."""
+    """Return the field or payload types of a project type, instantiated for `con`."""
     if info is None or isinstance(info, AliasInfo):
         return ()
     if isinstance(info, StructInfo):
@@ -157,13 +160,15 @@ def _types_inside(info: TypeInfo | None, con: TCon) -> Iterable[Type]:
     return [substitute(type_, mapping) for type_ in types]
 
 
-# ---------------------------------------------------------------- to another node
+# ---------------------------------------------------------------- sending to another node
 
 
-def what_cannot_be_sent(world: GlobalEnv, type_: Type) -> str | None:
-    """What the values of a type have inside that cannot be sent; None if nothing is known. The
-    messages that a `Pid` takes are no part of it, and a sum type of the program may have other
-    variants."""
+def find_unsendable(world: GlobalEnv, type_: Type) -> str | None:
+    """Describe a part of `type_` that cannot be sent to another node, or return None.
+
+    The message type of a `Pid` is ignored. So are the payloads of user-defined sum types, because
+    the value may be a different variant.
+    """
     seen: set[tuple[str | None, str]] = set()
     stack = [type_]
     while stack:

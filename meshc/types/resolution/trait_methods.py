@@ -1,8 +1,8 @@
-"""Which function a trait method means.
+"""Resolution of trait methods to impls.
 
-For a type that is known that is a function of one impl, called outright. For a parameter of
-the enclosing function it is looked up by the value's class when the program runs (`TraitRef`),
-and the parameter gets a bound.
+On a known type, a method resolves to a direct call of one impl's function. On a type parameter, the
+parameter gets a bound, and the method is dispatched at run time on the receiver's class
+(`TraitRef`).
 """
 
 from __future__ import annotations
@@ -17,13 +17,13 @@ from meshc.types.constraints.solver import Context, Deferred
 from meshc.types.constraints.stdlib_signatures import trait_method
 from meshc.types.constraints.traits import (
     TraitBound,
-    implements_by_itself,
-    part_without,
+    find_missing_trait,
+    has_builtin_impl,
     trait_bound,
 )
 from meshc.types.dictionaries.passing import (
     dictionary_parameter,
-    needs_more,
+    needs_evidence,
     needs_type,
     use_generic,
 )
@@ -46,7 +46,7 @@ from meshc.types.terms.unify import lower_level
 
 
 def methods_of(cx: Context, type_: Type, name: str) -> list[ImplInfo]:
-    """The impls that give a value of a known type the method `name`."""
+    """Return the impls that provide the method `name` for a known type."""
     head = head_of(type_)
     if head is None:
         return []
@@ -58,10 +58,12 @@ def methods_of(cx: Context, type_: Type, name: str) -> list[ImplInfo]:
 
 
 def library_trait(cx: Context, type_: Type, name: str) -> tuple[str, LibraryInfo] | None:
-    """The trait of the language through which the library gives a value of a known type the
-    method `name`, where no impl of that trait does."""
+    """Return the built-in trait and library function that provide `name` for a type, or None.
+
+    Use this if no impl provides the method.
+    """
     trait = trait_method(name)
-    if trait is None or part_without(cx, type_, trait[0], None) is not None:
+    if trait is None or find_missing_trait(cx, type_, trait[0], None) is not None:
         return None
     return trait
 
@@ -69,13 +71,13 @@ def library_trait(cx: Context, type_: Type, name: str) -> tuple[str, LibraryInfo
 def is_ambiguous(
     cx: Context, callee: tree.Name | tree.Field, known: Type, impls: Sequence[ImplInfo]
 ) -> bool:
-    """E0027: several traits of a type offer one method."""
+    """Report E0027 and return True if several traits of a type provide the method."""
     name = callee.name
     keys = {impl.trait.key for impl in impls}
     trait = trait_method(name)
     if trait is not None and isinstance(known, TCon):
         derives = cx.world.derives(known)
-        if trait[0] in derives if derives is not None else implements_by_itself(known, trait[0]):
+        if trait[0] in derives if derives is not None else has_builtin_impl(known, trait[0]):
             keys.add(trait[0])
     if len(keys) < 2:
         return False
@@ -84,17 +86,19 @@ def is_ambiguous(
     listing = ", ".join(f"`{trait}.{name}(…)`" for trait in names)
     cx.error(
         "E0027",
-        f"ambiguous method `{name}` for {show(known)}: {', '.join(names)} have it",
+        f"ambiguous method `{name}` for {show(known)}: defined by {', '.join(names)}",
         span,
-        label="more than one trait offers this method",
-        helps=[f"say which one: {listing}"],
+        label="more than one trait defines this method",
+        helps=[f"qualify the call: {listing}"],
     )
     return True
 
 
 def has_other_output(cx: Context, key: str) -> bool:
-    """Whether any impl of an arithmetic trait gives another type than that of its operands:
-    then an operation on operands of an unknown type has an unknown type too."""
+    """Return whether any impl of an arithmetic trait has an `Output` other than its operand type.
+
+    If so, an operation on operands of unknown type also has an unknown result type.
+    """
     return any(
         "Output" in impl.associated and not _same(impl.associated["Output"], impl.target)
         for impl in cx.world.traits.impls_of(key)
@@ -109,8 +113,9 @@ def _same(left: Type, right: Type) -> bool:
 
 
 def bound_trait(cx: Context, variable: TVar, name: str) -> TraitInfo | None:
-    """The trait that a type parameter is bound to have and that offers method `name`, if it
-    is one whose methods the library does not know."""
+    """Return the user-defined trait among the bounds of `variable` that has method `name`, or
+    None.
+    """
     for bound in variable.bounds or ():
         if isinstance(bound, TraitBound):
             trait = cx.world.traits.by_key.get(bound.trait)
@@ -124,7 +129,7 @@ def bound_trait(cx: Context, variable: TVar, name: str) -> TraitInfo | None:
 
 
 def among_bounds(variable: TVar, traits: Sequence[TraitInfo]) -> list[TraitInfo]:
-    """Those of `traits` that a type is bound to have."""
+    """Return the `traits` that are among the bounds of `variable`."""
     keys = {bound.trait for bound in variable.bounds or () if isinstance(bound, TraitBound)}
     return [trait for trait in traits if trait.key in keys]
 
@@ -132,8 +137,10 @@ def among_bounds(variable: TVar, traits: Sequence[TraitInfo]) -> list[TraitInfo]
 def method_by_class(
     cx: Context, name: str, arity: int, traits: Sequence[TraitInfo]
 ) -> DynamicMethodRef | None:
-    """A method that `traits` and types of the library have, as one that a value's class decides
-    on; None where only one has it, or where its class does not tell."""
+    """Return a dynamic dispatch reference for a method of `traits` and library types.
+
+    Return None if there is only one candidate, or if the class is insufficient for dispatch.
+    """
     own = [trait for trait in traits if trait.module is not None]
     if len(own) < len(traits) and not own:
         return None
@@ -145,7 +152,7 @@ def method_by_class(
 def dispatched(
     cx: Context, variable: TVar, trait: TraitInfo, method: TraitMethod, span: Span
 ) -> tuple[TraitRef, TFun]:
-    """A method of a trait for a type that only a bound is known of."""
+    """Return the reference and instantiated type of a trait method on a bounded type variable."""
     bound = trait_bound(cx, variable, trait.key, span)
     mapping: dict[TVar, Type] = {trait.self_type: variable}
     used = free_variables([method.type])
@@ -171,13 +178,15 @@ def dispatched(
 def bounded_method(
     cx: Context, variable: TVar, trait: TraitInfo, name: str, span: Span
 ) -> tuple[Dictionary | TraitRef, TFun]:
-    """A method of a trait for a value whose type is a parameter. The class of the value tells
-    which function is meant; where it may not, the callers of the function around do."""
+    """Resolve a trait method on a receiver whose type is a type parameter.
+
+    The method is dispatched on the receiver's class if possible, or else passed as a dictionary.
+    """
     ref, type_ = dispatched(cx, variable, trait, trait.methods[name], span)
-    told = None
-    if needs_type(cx, trait, name) or needs_more(cx, trait, name):
-        told = dictionary_parameter(cx.owner, variable, trait.key, name)
-    return told or ref, type_
+    dictionary = None
+    if needs_type(cx, trait, name) or needs_evidence(cx, trait, name):
+        dictionary = dictionary_parameter(cx.owner, variable, trait.key, name)
+    return dictionary or ref, type_
 
 
 def _shallow(cx: Context, variable: TVar) -> TVar:
@@ -186,7 +195,7 @@ def _shallow(cx: Context, variable: TVar) -> TVar:
     return fresh
 
 
-# ---------------------------------------------------------------- choosing
+# ---------------------------------------------------------------- impl selection
 
 
 def choose(
@@ -197,9 +206,11 @@ def choose(
     *,
     with_receiver: bool = False,
 ) -> None:
-    """Decide between the functions of several impls by the types of the arguments, or else
-    of the result: `type_` is the type of the use, still unknown in parts. Notes on `node`
-    which one is meant."""
+    """Select one of several impls by the argument types or the result type, and record it on
+    `node`.
+
+    `type_` is the type at this use, and may be partly unknown.
+    """
     span = name_span(node)
     parts = (*type_.params, type_.result)
     waitings: list[Deferred] = []
@@ -258,27 +269,27 @@ def _report_choice(
 ) -> None:
     given = ", ".join(show(param) for param in type_.params)
     result = prune(type_.result)
-    gives = f" and gives {show(result)}" if not isinstance(result, TVar) else ""
+    returns = f" and returns {show(result)}" if not isinstance(result, TVar) else ""
     known = ", ".join(show(impl_head(impl)) for impl, _ in candidates)
     if ambiguous:
         cx.error(
             "E0027",
-            f"ambiguous method `{node.name}`: the types known here fit more than one impl",
+            f"ambiguous method `{node.name}`: more than one impl matches the inferred types",
             name_span(node),
-            label="which one is not clear",
+            label="cannot determine which impl to use",
             helps=["annotate the argument, or the value that the result is bound to"],
             notes=[f"there are impls for {known}"],
         )
     else:
         cx.error(
             "E0001",
-            f"no impl of `{node.name}` takes ({given}){gives}",
+            f"no impl of `{node.name}` takes ({given}){returns}",
             name_span(node),
-            label="no impl fits",
+            label="no matching impl",
             notes=[f"there are impls for {known}"],
         )
 
 
 def impl_head(impl: ImplInfo) -> TCon:
-    """`Trait<Args>` as a type, for reports."""
+    """Return `Trait<Args>` as a type, for printing in diagnostics."""
     return TCon(f"{impl.trait.name}", impl.args)

@@ -1,4 +1,4 @@
-"""Names that mean nothing where they stand (E0004), and what was probably meant."""
+"""Diagnostics and suggestions for undefined names (E0004)."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from meshc.types.resolution.derived_functions import (
 
 
 def report_undefined(cx: Context, env: Env, node: tree.Name) -> None:
-    """E0004 for a bare name."""
+    """Report an undefined unqualified name (E0004)."""
     name = node.name
     line, _ = cx.source.position(node.span.start)
     if may_be_unresolved(cx, name) or line in cx.garbled_lines:
@@ -56,11 +56,11 @@ def _undefined_help(cx: Context, env: Env, node: tree.Name) -> list[str]:
     if name in cx.services:
         return [f"`{name}` is a service: start it with `{name}.start(…)`"]
     if name in env.frame.type_params and not name.startswith("Self"):
-        return [f"`{name}` is a type parameter: it names no function when the program runs"]
+        return [f"`{name}` is a type parameter, and cannot be used as a value"]
     if find_trait(cx, (name,)) is not None:
         return [f"`{name}` is an interface: write `{name}.` and the name of a method"]
     if name in cx.defining:
-        return [f"a closure does not know its own name: define a function, `fn {name}(…)`"]
+        return [f"a closure cannot refer to itself: define a named function, `fn {name}(…)`"]
     if name in cx.scope.qualifiers or library_module(name):
         return [f"`{name}` is a module: write `{name}.` and the name of a function"]
     elsewhere = exported_elsewhere(cx, name)
@@ -90,12 +90,12 @@ def _undefined_help(cx: Context, env: Env, node: tree.Name) -> list[str]:
 
 
 def _same_kind(name: str, other: str) -> bool:
-    """Whether both names are upper-case or both lower-case, or differ in nothing else."""
+    """Return whether two names start with the same case, or differ only in case."""
     return name[:1].isupper() == other[:1].isupper() or name.lower() == other.lower()
 
 
 def _common_mistakes(name: str) -> list[str]:
-    """Names that people expect to exist."""
+    """Return help for a missing import or a missing module qualifier."""
     if name[:1].isupper():
         return [f"if `{name}` is a module of this project, import it: `import {name}`"]
     owners = [owner for owner in library_modules() if owner and name in library_module(owner)]
@@ -104,14 +104,16 @@ def _common_mistakes(name: str) -> list[str]:
     return []
 
 
-# What stands before a word that should begin a statement, and what after one that begins it.
+# The text before and after a word that is used as a statement keyword.
 _BEFORE_STATEMENT = re.compile(r"(^|[;\n]|\b(do|else|end|pub)|->)[ \t]*$")
 _AFTER_KEYWORD = re.compile(r"[ \t]+[\w\"\[(]|\(\w+\)[ \t]*($|\n)")
 
 
 def _meant_as_keyword(cx: Context, node: tree.Name) -> str | None:
-    """The keyword that was meant by a name that is followed by another operand: two
-    statements on one line, by the letter of the grammar."""
+    """Return the keyword that was probably intended by a name at the start of a statement.
+
+    A misspelled keyword followed by an operand parses as two statements on one line.
+    """
     text = cx.source.text
     start, end = node.span
     before = text[max(0, text.rfind("\n", 0, start)) : start]
@@ -124,8 +126,7 @@ def _meant_as_keyword(cx: Context, node: tree.Name) -> str | None:
 
 
 def _twin(qualifier: str, name: str) -> list[str]:
-    """Advice where the library has the function in a module whose name differs only in upper and
-    lower case: `HTTP` and `Http`."""
+    """Suggest the same function from a module whose name differs only in case (`HTTP`, `Http`)."""
     twins = (m for m in library_modules() if m != qualifier and m.lower() == qualifier.lower())
     return [f"did you mean `{twin}.{name}`?" for twin in twins if name in library_module(twin)]
 
@@ -146,7 +147,7 @@ def report_no_member(cx: Context, node: tree.Field, qualifier: str) -> None:
     elif interface is not None and name in interface.actors:
         helps = [f"actors are imported by name: `from {interface.name} import {name}`"]
     elif interface is not None and name in interface.types:
-        helps = [f"types of imported modules are used without their module: `{name}`"]
+        helps = [f"use imported types without the module name: `{name}`"]
     elif (trait := lacking_derivation(cx, qualifier, name)) is not None:
         helps = [f"add `{trait}` to the `deriving(…)` clause of `{qualifier}`"]
     else:
@@ -183,14 +184,14 @@ def report_no_member(cx: Context, node: tree.Field, qualifier: str) -> None:
 
 
 def report_undefined_type(cx: Context, node: tree.Expr) -> None:
-    """E0004 for the name of a struct literal."""
+    """Report an undefined struct name in a struct literal (E0004)."""
     if not isinstance(node, tree.Name):
         cx.error(
             "E0004",
-            "a struct literal needs the bare name of a struct",
+            "a struct literal requires an unqualified struct name",
             node.span,
             label="not a struct name",
-            helps=["structs of imported modules are used without their module"],
+            helps=["use imported structs without the module name"],
         )
         return
     name = node.name

@@ -1,1 +1,1 @@
-"""What types are: terms and schemes, how two of them become one, how they are printed."""
+"""Type representation: terms, schemes, unification and printing."""

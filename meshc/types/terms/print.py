@@ -1,8 +1,8 @@
-"""Types as text: for diagnostics, for documentation, and for the cluster.
+"""Type printer for diagnostics, documentation and signature comparison between nodes.
 
-`Int`, `Option<Int>`, `Map<String, Int>`, `(Int, String)`, `(Int, Int) -> Bool`, `()`; an
-unknown type is `?`. A struct type whose value came from a literal or another module shows
-its module (`Main.Rgb`).
+Examples: `Int`, `Option<Int>`, `Map<String, Int>`, `(Int, String)`, `(Int, Int) -> Bool`, `()`. An
+unknown type prints as `?`. A struct type that comes from a literal or from another module is
+qualified (`Main.Rgb`).
 """
 
 from __future__ import annotations
@@ -21,20 +21,20 @@ from meshc.types.terms.term import (
     prune,
 )
 
-# Inferred types can be exponentially larger than the program; nobody reads that far.
-_LONGEST = 400
-_LONGEST_SIGNATURE = 100_000
+# Truncate the output, because inferred types can be exponentially larger than the program.
+_MAX_LENGTH = 400
+_MAX_SIGNATURE_LENGTH = 100_000
 
 _Name = Callable[[TCon], str]
 
 
 def show(type_: Type) -> str:
-    """The type as diagnostics print it."""
+    """Format a type for a diagnostic."""
     return _Printer(_display_name, {}).text(type_)
 
 
 def show_pair(first: Type, second: Type) -> tuple[str, str]:
-    """Two types that differ. Where they would print alike, all modules are shown."""
+    """Format two different types, with qualified names if they would otherwise look the same."""
     texts = show(first), show(second)
     if texts[0] == texts[1]:
         return _Printer(_full_name, {}).text(first), _Printer(_full_name, {}).text(second)
@@ -42,26 +42,27 @@ def show_pair(first: Type, second: Type) -> tuple[str, str]:
 
 
 def show_inside(part: Type, whole: Type) -> tuple[str, str]:
-    """A type and one that contains it, with letters for what is unknown: `A`, `List<A>`."""
+    """Format a type and a type that contains it, with letters for variables: `A`, `List<A>`."""
     printer = _Printer(_display_name, _letters(TTuple((part, whole)), ()))
     return printer.text(part), printer.text(whole)
 
 
 def show_scheme(scheme: Scheme | Type) -> str:
-    """A generalised type with letters for its variables: `(A, A) -> Bool where A: Eq`."""
+    """Format a type scheme, with letters for its variables: `(A, A) -> Bool where A: Eq`."""
     if not isinstance(scheme, Scheme):
         return show(scheme)
     names = _letters(scheme.type, scheme.variables)
     printer = _Printer(_display_name, names)
     text = printer.text(scheme.type)
-    asked = [bound.text(printer.text(variable), printer.text) for variable, bound in scheme.bounds]
-    shown = ", ".join(filter(None, asked))
+    required = [
+        bound.text(printer.text(variable), printer.text) for variable, bound in scheme.bounds
+    ]
+    shown = ", ".join(filter(None, required))
     return f"{text} where {shown}" if shown else text
 
 
 def show_header(names: Sequence[str], scheme: Scheme | Type) -> str:
-    """A function's type with the names of its parameters:
-    `(a :: A, n :: Int) -> Bool where A: Eq`."""
+    """Format a function type with parameter names: `(a :: A, n :: Int) -> Bool where A: Eq`."""
     type_ = prune(scheme.type if isinstance(scheme, Scheme) else scheme)
     if not isinstance(type_, TFun):
         return show_scheme(scheme)
@@ -72,35 +73,39 @@ def show_header(names: Sequence[str], scheme: Scheme | Type) -> str:
     listing = ", ".join(
         f"{name} :: {text(part)}" for name, part in zip(names, type_.params, strict=True)
     )
-    asked = ", ".join(
+    required = ", ".join(
         filter(None, [bound.text(text(variable), text) for variable, bound in bounds])
     )
-    return f"({listing}) -> {text(type_.result)}{f' where {asked}' if asked else ''}"
+    return f"({listing}) -> {text(type_.result)}{f' where {required}' if required else ''}"
 
 
 def show_signature(scheme: Scheme | Type) -> str:
-    """The parameter list of a function as two nodes compare it: `(String, Main.Rgb)`. Project
-    types are always qualified, and variables are named by order of appearance."""
+    """Format a parameter list canonically, for comparison between nodes: `(String, Main.Rgb)`.
+
+    Project types are always qualified, and variables are named in order of appearance.
+    """
     type_ = prune(scheme.type if isinstance(scheme, Scheme) else scheme)
     if not isinstance(type_, TFun):
         return "()"
     names = _letters(TTuple(type_.params), ())
-    printer = _Printer(_full_name, names, limit=_LONGEST_SIGNATURE)
+    printer = _Printer(_full_name, names, limit=_MAX_SIGNATURE_LENGTH)
     return "(" + ", ".join(printer.text(parameter) for parameter in type_.params) + ")"
 
 
 def show_result(scheme: Scheme | Type) -> str:
-    """The result of a function, in the manner of `show_signature`."""
+    """Format a function's result type canonically, like `show_signature`."""
     type_ = prune(scheme.type if isinstance(scheme, Scheme) else scheme)
     if not isinstance(type_, TFun):
         return ""
     names = _letters(TTuple((*type_.params, type_.result)), ())
-    return _Printer(_full_name, names, limit=_LONGEST_SIGNATURE).text(type_.result)
+    return _Printer(_full_name, names, limit=_MAX_SIGNATURE_LENGTH).text(type_.result)
 
 
 def show_handler(client: Scheme | Type, *, replies: bool) -> str:
-    """The types of a service's handler, from those of its client function, which begins with the
-    process: `(Int) -> Bool`, or `(Int)` if there is no reply."""
+    """Format a service handler's signature: `(Int) -> Bool`, or `(Int)` if it does not reply.
+
+    `client` is the type of the client function, whose first parameter is the pid.
+    """
     type_ = prune(client.type if isinstance(client, Scheme) else client)
     assert isinstance(type_, TFun)
     handled = TFun(type_.params[1:], type_.result)
@@ -108,11 +113,14 @@ def show_handler(client: Scheme | Type, *, replies: bool) -> str:
 
 
 def show_parts(variables: tuple[TVar, ...], parts: Mapping[str, Type]) -> str:
-    """What a struct or a variant holds, as two nodes compare it: `cents: Int, item: String`. The
-    order of fields does not count; variables are named by their place in the declaration."""
+    """Format a struct's or variant's fields canonically: `cents: Int, item: String`.
+
+    Nodes compare this string. Fields are sorted by name, and variables are named in declaration
+    order.
+    """
     names = sorted(parts)
     letters = _letters(TTuple((*variables, *(parts[name] for name in names))), ())
-    printer = _Printer(_full_name, letters, limit=_LONGEST_SIGNATURE)
+    printer = _Printer(_full_name, letters, limit=_MAX_SIGNATURE_LENGTH)
     return ", ".join(f"{name}: {printer.text(parts[name])}" for name in names)
 
 
@@ -133,7 +141,7 @@ def _full_name(con: TCon) -> str:
 
 
 class _Printer:
-    def __init__(self, name: _Name, letters: dict[TVar, str], limit: int = _LONGEST) -> None:
+    def __init__(self, name: _Name, letters: dict[TVar, str], limit: int = _MAX_LENGTH) -> None:
         self._name = name
         self._letters = letters
         self._limit = limit
@@ -155,7 +163,7 @@ class _Printer:
         return "".join(pieces)
 
     def _parts(self, type_: Type) -> list[Type | str]:
-        """One level of the text: strings, and the types that go between them."""
+        """Expand one level of a type into literal strings and the subtypes between them."""
         if isinstance(type_, TVar):
             return [self._letters.get(type_, "?")]
         if isinstance(type_, TCon):

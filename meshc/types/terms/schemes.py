@@ -1,4 +1,4 @@
-"""Generalising types to schemes, and taking instances of schemes."""
+"""Generalization of types to type schemes, and instantiation of schemes."""
 
 from __future__ import annotations
 
@@ -17,11 +17,13 @@ from meshc.types.terms.unify import lower_level
 
 
 def generalise(type_: Type, level: int, source: Source | None = None) -> Scheme | Type:
-    """`type_` for all its variables deeper than `level`; itself if there are none. `source`
-    is the file that the spans of bounds on those variables belong to.
+    """Quantify the variables of `type_` that are deeper than `level`.
 
-    A variable with a bound that still waits for a decision is kept, and made as shallow as
-    `level`, together with everything the decision may touch.
+    Return `type_` itself if there are no such variables. `source` is the file that contains the
+    spans of their bounds.
+
+    A variable with a blocking bound is not quantified. It is lowered to `level`, together with all
+    types that the bound may constrain.
     """
     variables = deeper(type_, level)
     for variable in variables:
@@ -41,7 +43,7 @@ def generalise(type_: Type, level: int, source: Source | None = None) -> Scheme 
 
 
 def deeper(type_: Type, level: int) -> list[TVar]:
-    """The variables of `type_` deeper than `level`, and those of their bounds."""
+    """Return the variables deeper than `level` in `type_` and in their bounds."""
     found: dict[TVar, None] = {}
     seen: set[int] = set()
     stack = [type_]
@@ -61,14 +63,15 @@ def deeper(type_: Type, level: int) -> list[TVar]:
 
 
 def instantiate(scheme: Scheme | Type, level: int) -> Type:
-    """The type with fresh variables for the quantified ones, bounds included. A bound that
-    turns out unmet is reported where its variable becomes known."""
+    """Replace the quantified variables of a scheme with fresh ones, and copy their bounds.
+
+    A violated bound is reported where its variable becomes known.
+    """
     return instantiate_mapped(scheme, level)[0]
 
 
 def instantiate_mapped(scheme: Scheme | Type, level: int) -> tuple[Type, dict[TVar, Type] | None]:
-    """As `instantiate`, with what the quantified variables are in this instance; None of a
-    type that is no scheme."""
+    """Instantiate a scheme, and also return the substitution, which is None for a monotype."""
     if scheme.__class__ is not Scheme:
         assert not isinstance(scheme, Scheme)
         return scheme, None

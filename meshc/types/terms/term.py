@@ -1,15 +1,15 @@
 """Type terms and type schemes.
 
-A type is a constructor applied to arguments (`TCon`), a tuple (`TTuple`; the empty one is
-unit), a function (`TFun`) or a unification variable (`TVar`). Variables are union-find
-nodes: once bound, `ref` leads to what they stand for. Each carries a *level*, the nesting
-depth of the `let` it was made in, so that generalising needs no scan of the environment:
-exactly the variables deeper than the current level are not free in it (D. Rémy, "Extension
-of ML type system with a sorted equation theory on types", INRIA RR-1766, 1992).
+A type is a constructor applied to arguments (`TCon`), a tuple (`TTuple`, where the empty tuple is
+unit), a function (`TFun`) or a unification variable (`TVar`). Variables are union-find nodes, and
+`ref` points to the type of a bound variable. Each variable has a *level*, the nesting depth of the
+`let` that created it. Generalization therefore needs no scan of the environment: the variables
+deeper than the current level are exactly those that are not free in it (D. Rémy, "Extension of ML
+type system with a sorted equation theory on types", INRIA RR-1766, 1992).
 
-What is asked of a type that is still unknown hangs on its variable as *bounds*. They are
-settled at the moment the variable is bound (`meshc.types.constraints.solver`); those that
-remain when the variable is generalised become part of the scheme.
+Constraints on an unknown type are attached to its variable as *bounds*. They are solved when the
+variable is bound (`meshc.types.constraints.solver`). Bounds that remain at generalization become
+part of the scheme.
 """
 
 from __future__ import annotations
@@ -23,13 +23,15 @@ from meshc.syntax.tree import Span
 
 _ids = count(1)
 
-# The level of a variable that a scheme quantifies: deeper than every `let`.
+# The level of a quantified variable, which is deeper than every `let`.
 GENERIC = 1 << 30
 
 
 class TVar:
-    """An unknown type. `ref` is what it stands for once known, `why` the place that made it
-    known; `bounds` what it must satisfy."""
+    """A unification variable.
+
+    `ref` is its type once bound, `why` is the span that bound it, and `bounds` are its constraints.
+    """
 
     __slots__ = ("bounds", "id", "level", "ref", "why")
 
@@ -46,8 +48,11 @@ class TVar:
 
 @dataclass(slots=True, unsafe_hash=True)
 class TCon:
-    """A named type. `module` is the Mesh name of the project module that defines it, None for
-    built-in types. `qualified` only says whether diagnostics print the module's name."""
+    """A named type.
+
+    `module` is the Mesh name of the defining project module, or None for a built-in type.
+    `qualified` only controls whether diagnostics print the module name.
+    """
 
     name: str
     args: tuple[Type, ...] = ()
@@ -70,37 +75,42 @@ Type = TCon | TTuple | TFun | TVar
 
 
 class Bound:
-    """What a type must satisfy. A bound hangs on a variable until that becomes known; the kinds of
-    bounds, and what settles them, are in `meshc.types.constraints`."""
+    """A constraint that is attached to a type variable until the variable is bound.
+
+    The subclasses and their solver are in `meshc.types.constraints`.
+    """
 
     __slots__ = ()
 
     @property
     def blocks(self) -> bool:
-        """Whether the variable must not be generalised, because one decision hangs on it."""
+        """Whether the bound prevents generalization, because a pending decision depends on it."""
         return False
 
     def types(self) -> tuple[Type, ...]:
-        """Types that belong to the bound, and must not be more general than its variable."""
+        """Return the types in the bound. They must not be more general than its variable."""
         return ()
 
     def general(self, source: Source | None) -> Bound | None:
-        """The bound as part of a scheme, where `source` has its place; None of one that asks
-        nothing of whoever uses the scheme."""
+        """Return the bound to store in a scheme, or None if it does not constrain the scheme's
+        users.
+
+        `source` is the file that contains the bound's span.
+        """
         return None
 
     def replaced(self, change: Callable[[Type], Type]) -> Bound:
-        """A bound of a scheme with other types in it."""
+        """Return this scheme bound with `change` applied to its types."""
         return self
 
     def text(self, subject: str, show: Callable[[Type], str]) -> str:
-        """What a bound of a scheme asks of `subject`, in words; empty where that is not shown."""
+        """Format the bound on `subject` for a `where` clause, or return "" to hide it."""
         return ""
 
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Scheme:
-    """`type`, for all types of `variables` that satisfy `bounds`, each beside its variable."""
+    """A polymorphic type: `type` for all `variables` that satisfy the (variable, bound) pairs."""
 
     variables: tuple[TVar, ...]
     type: Type
@@ -119,10 +129,10 @@ ORDERING = TCon("Ordering")
 PID = TCon("Pid")
 UNIT = TTuple(())
 NEVER = TCon("Never")
-# The type of whatever has already been reported: agrees with everything.
+# The type of an expression with an already reported error. It unifies with every type.
 ERROR = TCon("<error>")
 ANYTHING = frozenset({ERROR.name, NEVER.name})
-"""The names of the types that agree with everything."""
+"""The names of the types that unify with every type."""
 
 
 def list_of(item: Type) -> TCon:
@@ -146,7 +156,7 @@ def pid_of(message: Type) -> TCon:
 
 
 def prune(type_: Type) -> Type:
-    """What `type_` stands for at its head: never a bound variable. Halves the path."""
+    """Follow variable bindings to the representative of `type_`, with path halving."""
     if type_.__class__ is not TVar:
         return type_
     target = type_.ref
@@ -166,7 +176,7 @@ def prune(type_: Type) -> Type:
 
 
 def children(type_: Type) -> tuple[Type, ...]:
-    """The direct parts of a pruned type."""
+    """Return the direct subterms of a pruned type."""
     if type_.__class__ is TCon:
         return type_.args
     if type_.__class__ is TTuple:
@@ -177,7 +187,7 @@ def children(type_: Type) -> tuple[Type, ...]:
 
 
 def free_variables(types: Iterable[Type]) -> list[TVar]:
-    """The unbound variables of `types`, each once, in order of first appearance."""
+    """Return the distinct unbound variables in `types`, in order of first appearance."""
     found: dict[TVar, None] = {}
     seen: set[int] = set()
     stack = list(types)
@@ -196,8 +206,10 @@ def free_variables(types: Iterable[Type]) -> list[TVar]:
 
 
 def resolve(type_: Type, memo: dict[int, Type] | None = None) -> Type:
-    """`type_` without bound variables. Parts shared inside it stay shared; `memo` carries the
-    sharing over several calls (it must not outlive the types it has seen)."""
+    """Replace all bound variables in `type_` with their types, preserving shared subterms.
+
+    `memo` extends the sharing across calls. It is keyed by `id`, so it must not outlive the types.
+    """
     type_ = prune(type_)
     if not children(type_):
         return type_
@@ -219,7 +231,7 @@ def resolve(type_: Type, memo: dict[int, Type] | None = None) -> Type:
 
 
 def _rebuilt(type_: Type, parts: tuple[Type, ...]) -> Type:
-    """`type_` with other direct parts; itself when they are the ones it has."""
+    """Return `type_` with the direct subterms `parts`, or `type_` itself if they are unchanged."""
     if all(new is old for new, old in zip(parts, children(type_), strict=True)):
         return type_
     if type_.__class__ is TCon:
@@ -230,17 +242,21 @@ def _rebuilt(type_: Type, parts: tuple[Type, ...]) -> Type:
 
 
 class TypeTooLarge(Exception):
-    """An inferred type has outgrown all sense. Types can be exponentially larger than the
-    program (H. Mairson, "Deciding ML typability is complete for deterministic exponential
-    time", POPL 1990)."""
+    """An inferred type exceeds the size limit.
+
+    Types can be exponentially larger than the program (H. Mairson, "Deciding ML typability is
+    complete for deterministic exponential time", POPL 1990).
+    """
 
 
-_LARGEST = 20_000
+_MAX_TYPE_SIZE = 20_000
 
 
 def substitute(type_: Type, mapping: dict[TVar, Type]) -> Type:
-    """`type_` with the variables of `mapping` replaced. Untouched parts are shared. Raises
-    TypeTooLarge."""
+    """Apply the substitution `mapping` to `type_`, sharing unchanged subterms.
+
+    Raise TypeTooLarge if the result exceeds the size limit.
+    """
     type_ = prune(type_)
     if type_.__class__ is TVar:
         return mapping.get(type_, type_)
@@ -265,6 +281,6 @@ def substitute(type_: Type, mapping: dict[TVar, Type]) -> Type:
             for part in pruned
         )
         done[id(top)] = _rebuilt(top, replaced)
-        if len(done) > _LARGEST:
+        if len(done) > _MAX_TYPE_SIZE:
             raise TypeTooLarge
     return done[id(type_)]

@@ -1,12 +1,15 @@
 """First-order unification by union-find, with an occurs check.
 
-Constructors agree by name and defining module. Some pairs agree although they differ:
-`Never` and the type of an already reported error with everything, untyped `Pid` with every
-`Pid<M>` (and, generally, a constructor without arguments with its applications), `Json` with
-`String`, a database's pool with its connections, and the library's `Tuple` with every tuple.
+Two constructors unify if they have the same name and defining module. These pairs also unify:
 
-The walk keeps its own stack, so that no type, however deep, exhausts Python's; parts shared
-between the two sides are recognised by identity before they are entered.
+- `Never` or the error type, and any type
+- a constructor without arguments and its applications, such as `Pid` and `Pid<M>`
+- `Json` and `String`
+- a database pool and its connections
+- the standard library's `Tuple` and any tuple
+
+The traversal uses an explicit stack, so deep types cannot overflow the Python stack. Subterms that
+both sides share are recognized by identity and skipped.
 """
 
 from __future__ import annotations
@@ -17,15 +20,17 @@ from typing import Any, Literal
 from meshc.syntax.tree import Span
 from meshc.types.terms.term import ANYTHING, TCon, TFun, TTuple, TVar, Type, children, prune
 
-Woken = list[tuple[list[Any], Type]]
-"""Bounds of variables that have just been bound, each with the type they now concern."""
+Triggered = list[tuple[list[Any], Type]]
+"""The constraints of newly bound variables, each list with the type that it now applies to."""
 
 
 @dataclass(frozen=True, slots=True)
 class Failure:
-    """Why two types do not unify. `left` and `right` are the innermost parts that clash,
-    `expected_because` and `found_because` the places that made them what they are, where
-    they were once unknown."""
+    """A unification failure.
+
+    `left` and `right` are the innermost conflicting subterms. `expected_because` and
+    `found_because` are the spans where they were inferred, if they started as variables.
+    """
 
     kind: Literal["mismatch", "infinite", "arity"]
     left: Type
@@ -34,12 +39,13 @@ class Failure:
     found_because: Span | None = None
 
 
-def unify(left: Type, right: Type, woken: Woken, span: Span | None = None) -> Failure | None:
-    """Make `left` and `right` equal by binding variables; None when that succeeded. `span`
-    is the place that demands it, which the variables bound by it remember.
+def unify(
+    left: Type, right: Type, triggered: Triggered, span: Span | None = None
+) -> Failure | None:
+    """Unify `left` and `right`. Return None on success, or else a `Failure`.
 
-    Bounds of variables that became bound are appended to `woken`; the caller settles them.
-    After a failure the bindings made so far remain.
+    Each newly bound variable records `span`. Its constraints are appended to `triggered` for the
+    caller to solve. Bindings are not undone after a failure.
     """
     if prune(left) is prune(right):
         return None
@@ -53,15 +59,15 @@ def unify(left: Type, right: Type, woken: Woken, span: Span | None = None) -> Fa
         if left is right:
             continue
         steps += 1
-        if steps > _MANY:
+        if steps > _MEMO_THRESHOLD:
             pair = (id(left), id(right))
             if pair in met:
                 continue
             met.add(pair)
         if left.__class__ is TVar:
-            failure = _bind(left, right, woken, span)
+            failure = _bind(left, right, triggered, span)
         elif right.__class__ is TVar:
-            failure = _bind(right, left, woken, span)
+            failure = _bind(right, left, triggered, span)
         else:
             failure = _unify_heads(left, right, stack)
         if failure is not None:
@@ -71,7 +77,7 @@ def unify(left: Type, right: Type, woken: Woken, span: Span | None = None) -> Fa
 
 
 def reason(type_: Type | None) -> Span | None:
-    """The place that made a type known which was unknown at first."""
+    """Return the span that bound a type variable, or None if `type_` is not a bound variable."""
     why = None
     while type_.__class__ is TVar and type_.ref is not None:
         why = type_.why
@@ -79,12 +85,12 @@ def reason(type_: Type | None) -> Span | None:
     return why
 
 
-# Types of so many parts repeat themselves: from here on, pairs once seen are skipped.
-_MANY = 1000
+# Types this large usually share subterms, so skip visited pairs after this many steps.
+_MEMO_THRESHOLD = 1000
 
 
 def _unify_heads(left: Type, right: Type, stack: list[tuple[Type, Type]]) -> Failure | None:
-    """Compare two known heads; what is left to do goes on the stack."""
+    """Compare two known head constructors, and push their argument pairs onto `stack`."""
     if left.__class__ is TCon and right.__class__ is TCon:
         if left.name == right.name and same_module(left, right):
             if len(left.args) == len(right.args):
@@ -113,15 +119,15 @@ def _unify_heads(left: Type, right: Type, stack: list[tuple[Type, Type]]) -> Fai
     return Failure("mismatch", left, right)
 
 
-# `Ptr` is an opaque name for a value of any of these.
+# `Ptr` is an opaque type that unifies with any of these.
 _POINTERS = frozenset({"Ptr", "Iter", "Query", "Expr", "Changeset"})
 _JSON_TEXT = frozenset({"Json", "String"})
-# What can be asked of a pool can be asked of one of its connections, as in a transaction.
+# A connection supports the same operations as its pool, for example inside a transaction.
 _DATABASES = frozenset({"PoolHandle", "PgConn"})
 
 
 def same_module(left: TCon, right: TCon) -> bool:
-    """Whether two types of one name are one type. Those of the library are of no module."""
+    """Return whether two types have the same defining module, which is None for library types."""
     return left.module == right.module
 
 
@@ -134,16 +140,16 @@ def _agree_by_name(left: TCon, right: TCon) -> bool:
     return names in (_JSON_TEXT, _DATABASES) or ("Ptr" in names and names <= _POINTERS)
 
 
-def _bind(variable: TVar, type_: Type, woken: Woken, span: Span | None) -> Failure | None:
+def _bind(variable: TVar, type_: Type, triggered: Triggered, span: Span | None) -> Failure | None:
     if type_.__class__ is TCon:
         if type_.name == "Never":
-            # Code that is never reached says nothing about the type of the code that is.
+            # Unreachable code must not constrain the type of reachable code.
             return None
         if not type_.args:
             variable.ref = type_
             variable.why = span
             if variable.bounds:
-                woken.append((variable.bounds, type_))
+                triggered.append((variable.bounds, type_))
             return None
     if type_.__class__ is TVar:
         if type_.level > variable.level:
@@ -153,12 +159,14 @@ def _bind(variable: TVar, type_: Type, woken: Woken, span: Span | None) -> Failu
     variable.ref = type_
     variable.why = span
     if variable.bounds:
-        woken.append((variable.bounds, type_))
+        triggered.append((variable.bounds, type_))
     return None
 
 
 def _occurs_or_lower(variable: TVar, type_: Type) -> bool:
-    """Whether `variable` occurs in `type_`; lowers the level of the variables met."""
+    """Return whether `variable` occurs in `type_`, and lower the levels of the variables
+    visited.
+    """
     level = variable.level
     seen: set[int] = set()
     stack = [type_]
@@ -178,7 +186,7 @@ def _occurs_or_lower(variable: TVar, type_: Type) -> bool:
 
 
 def lower_level(type_: Type, level: int) -> None:
-    """Make every variable of `type_`, and of the bounds on them, at most `level` deep."""
+    """Lower every variable in `type_` and in its bounds to at most `level`."""
     seen: set[int] = set()
     stack = [type_]
     while stack:

@@ -22,12 +22,13 @@ COMPILER = Path(meshc.__file__).parent
 DOCUMENT = Path(__file__).parents[3] / "docs/reference/errors.md"
 
 NOT_GIVEN = (
-    "The compiler never gives this code",
+    "The compiler never emits this code",
     "Belongs to the HTTP part",
     "With `--json`",
     "`mesh.toml` lists",
     "`mesh.toml` is checked",
-    "With `--hints`",
+    "`mesh.toml` contains",
+    "shown with `--hints`",
 )
 
 
@@ -112,7 +113,7 @@ def meshc_explain(*arguments: str, **environment: str) -> subprocess.CompletedPr
 def test_the_command_prints_a_page() -> None:
     done = meshc_explain("e0013")
     assert (done.returncode, done.stderr) == (0, "")
-    assert done.stdout.startswith("E0013: a guard has an effect\n─────")
+    assert done.stdout.startswith("E0013: side effect in a guard\n─────")
     assert "\n    n when n + 1 > 10" not in done.stdout
     assert '\n        n when n + 1 > 10 -> "large"\n' in done.stdout
     assert "\x1b[1mE0013" in meshc_explain("e0013", MESH_COLOR="always").stdout

@@ -164,7 +164,7 @@ def test_a_question_that_is_too_hard_gives_a_warning(check: Callable[[str], Any]
     ]
     (diagnostic,) = check(_of_many(rows, width)).diagnostics
     assert (diagnostic.code, diagnostic.severity) == ("E0012", "warning")
-    assert diagnostic.message.endswith("is too hard to check")
+    assert diagnostic.message.endswith("is too complex to check for exhaustiveness")
     assert (
         check(_of_many([*rows, {}], width).replace(f"({', '.join('_' * width)})", "_")).diagnostics
         == []

@@ -170,7 +170,7 @@ end
       help: actors are imported by name: `from Geometry import worker`
     E0004 5:12 `Point` module `Geometry` has no function `Point`
       > not found
-      help: types of imported modules are used without their module: `Point`
+      help: use imported types without the module name: `Point`
     E0004 6:12 `shot` module `Geometry` has no function `shot`
       > not found
       help: did you mean `Geometry.shout`?
@@ -227,7 +227,7 @@ end
     E0006 8:16 `"a"` String does not implement Add
       > this needs Add
       geometry.mpl:20:20 `a + b` Add is needed here
-      help: strings are joined with `<>`
+      help: use `<>` to concatenate strings
     E0009 9:20 `Point { x: 1, y: 2 }` type Geometry.Point has no field `name`
       > no such field
       geometry.mpl:24:23 `name` field `name` is used here
@@ -243,7 +243,7 @@ end
       > 1 argument too many
       geometry.mpl:22:8 `over` defined here
       help: remove 1 argument
-      help: there are `over/1`, `over/2`
+      help: the overloads are `over/1`, `over/2`
     E0001 13:20 `"2"` expected Int, found String
       > field `y` has type Int, this has type String
       geometry.mpl:3:3 `y :: Int` field `y` is declared here

@@ -94,9 +94,9 @@ def test_types_that_are_too_large(check: Callable[[str], Any]) -> None:
     lets = "".join(f"  let p{n} = fn x -> (p{n - 1}(x), p{n - 1}(x)) end\n" for n in range(1, 40))
     checked = check(f"fn f() do\n  let p0 = fn x -> x end\n{lets}end\nfn g() = f() + missing\n")
     assert checked.report() == (
-        "E0002 1:4 `f` a type here is too large\n"
-        "  > its parts double again and again\n"
-        "  help: make a struct of what repeats, so that it has a name\n"
+        "E0002 1:4 `f` the inferred type is too large\n"
+        "  > this type grows exponentially\n"
+        "  help: define a struct for the repeated part\n"
         "E0004 43:16 `missing` undefined variable: missing\n"
         "  > not found in this scope"
     )
