@@ -1,4 +1,4 @@
-"""What `Continuity` does for programs."""
+"""The implementation of the `Continuity` module."""
 
 from __future__ import annotations
 
@@ -22,7 +22,10 @@ _COPIES: Final = 2
 
 
 def submit(me: Process, key: str, digest: str, work: str, payload: str) -> Later:
-    """`Ok(ContinuitySubmitDecision)`, or `Err` if nobody can do it or answers."""
+    """Submit work under `key` and return `Ok(ContinuitySubmitDecision)`.
+
+    Returns `Err` if no node can run the work or the request times out.
+    """
     driver = current_driver()
     if driver is None:
         return _NO_NODE
@@ -46,7 +49,7 @@ def _digest(work: str, payload: str) -> str:
 
 
 def status(me: Process, key: str) -> Later:
-    """`Ok(ContinuityRecord)`, or `Err`."""
+    """Look up the record of `key`. Returns `Ok(ContinuityRecord)` or `Err`."""
     driver = current_driver()
     if driver is None:
         return _NO_NODE
@@ -54,7 +57,7 @@ def status(me: Process, key: str) -> Later:
 
 
 def mark_completed(me: Process, key: str, attempt: str) -> Later:
-    """`Ok(ContinuityRecord)`, or `Err`."""
+    """Mark an attempt as completed. Returns `Ok(ContinuityRecord)` or `Err`."""
     driver = current_driver()
     if driver is None:
         return _NO_NODE
@@ -62,7 +65,7 @@ def mark_completed(me: Process, key: str, attempt: str) -> Later:
 
 
 def acknowledge_replica(me: Process, key: str, attempt: str) -> Later:
-    """`Ok(ContinuityRecord)`, or `Err`."""
+    """Return `Ok(ContinuityRecord)` if the attempt is current and has a replica, or `Err`."""
     told = yield from status(me, key)
     if told.__class__ is Err:
         return told
@@ -72,7 +75,7 @@ def acknowledge_replica(me: Process, key: str, attempt: str) -> Later:
 
 
 def authority_status() -> Any:
-    """`Ok(ContinuityAuthorityStatus)`, or `Err`."""
+    """Return `Ok(ContinuityAuthorityStatus)`, or `Err` if the node is not started."""
     driver = current_driver()
     return _NO_NODE if driver is None else Ok(authority_of(driver.work_state))
 

@@ -1,7 +1,8 @@
-"""This program as one that takes part in clustered work: the state machine, the process by which it
-talks with those of other nodes, and those who wait for an answer.
+"""The driver for clustered work, which executes the effects of the state machine.
 
-The process has a global name with the node's name in it, by which the others find it.
+It owns a process that exchanges messages with the drivers of other nodes, and it tracks the local
+processes that wait for a reply. Other nodes find the process by a global name that contains this
+node's name.
 """
 
 from __future__ import annotations
@@ -27,22 +28,22 @@ from meshrt.process.core.timers import Timer
 from meshrt.values import Atom
 
 LIMIT: Final = 5000
-"""Milliseconds that an answer may take, if `MESH_CLUSTER_ANSWER_MS` does not say otherwise."""
+"""The default reply timeout in milliseconds. `MESH_CLUSTER_ANSWER_MS` overrides it."""
 
-# Seconds after which the same is asked again.
+# The interval in seconds at which a pending request is resent.
 _AGAIN: Final = 1.0
 
-# Seconds after a change of the nodes in which all of them have heard of it.
+# The time in seconds that a membership change is assumed to need to reach all nodes.
 _SETTLED: Final = 1.0
 
 _UP, _DOWN, _REVIEW = Atom("nodeup"), Atom("nodedown"), Atom("review")
 
-# Milliseconds before a name is tried again.
+# The delay in milliseconds before name registration is retried.
 _PAUSE: Final = 100
 
 
 class _Waiter:
-    """A process that waits for an answer."""
+    """A process that waits for a reply."""
 
     __slots__ = ("answer", "process")
 
@@ -52,7 +53,7 @@ class _Waiter:
 
 
 class ContinuityDriver:
-    """One run of a program as the node `node`, from its start to its stop."""
+    """The driver for one incarnation (`creation`) of the node `node`."""
 
     def __init__(self, node: str, creation: int) -> None:
         works = {*DECLARED.works, *DECLARED.routes}
@@ -70,17 +71,16 @@ class ContinuityDriver:
 
     @property
     def alone(self) -> bool:
-        """Whether no other node takes part."""
+        """Whether this is the only node that takes part in clustered work."""
         return len(self.work_state.nodes) == 1
 
     @property
     def acquainted(self) -> bool:
-        """Whether the nodes that are connected have said what they know."""
+        """Whether all connected participants have finished sending their records."""
         return self.listening and len(self.work_state.told) == len(self.work_state.nodes)
 
     def carry_out(self, effects: Effects) -> None:
-        """Do what the state machine wants done. The running process may have to wait for room in a
-        connection."""
+        """Execute the state machine's effects. Backpressure may park the running process."""
         for effect in effects:
             match effect:
                 case SendToNode(node, message):
@@ -96,7 +96,9 @@ class ContinuityDriver:
     def outcome(
         self, me: Process, asked: tuple[str, Effects]
     ) -> Generator[Any, Any, Deliver | None]:
-        """The answer to what the state machine has been asked; None if there is none in time."""
+        """Execute a request, given as (ticket, effects), and return its reply or None on
+        timeout.
+        """
         ticket, effects = asked
         waiter = self._waiters[ticket] = _Waiter(me)
         end = monotonic() + self._limit
@@ -126,12 +128,12 @@ class ContinuityDriver:
     # Other nodes.
 
     def meet(self, node: str) -> None:
-        """A node is connected; it may take part or not."""
+        """Add a newly connected node, if it takes part in clustered work."""
         if self.api.whereis(_name_at(node)).maybe_alive:
             self.carry_out(self.work_state.joined(node))
 
     def hear(self, message: Any) -> None:
-        """A message for the process."""
+        """Handle a message that the driver's process has received."""
         before = len(self.work_state.nodes)
         match message:
             case (Atom() as kind, str(node)):
@@ -151,7 +153,7 @@ class ContinuityDriver:
 
 
 def _limit(text: str) -> int:
-    """Milliseconds; what makes no sense is ignored."""
+    """Parse a timeout in milliseconds. Return the default if `text` is invalid."""
     text = text.strip()
     return int(text) if text.isascii() and text.isdigit() and int(text) else LIMIT
 
@@ -161,10 +163,10 @@ def _name_at(node: str) -> str:
 
 
 def _talk(me: Process, driver: ContinuityDriver) -> Generator[Any, Any, None]:
-    """What the process does."""
+    """Register the driver's global name and run its message loop."""
     api = driver.api
     while (yield from api.register(me, _name_at(driver.node), me)):
-        # Undecided, or the process of the node's last start still has the name.
+        # The registration timed out, or the node's previous incarnation still holds the name.
         yield from me.sleep(_PAUSE)
     api.monitor_all()
     for node in api.nodes():
@@ -178,8 +180,10 @@ _driver: RunLocal[ContinuityDriver] = RunLocal()
 
 
 def current_driver() -> ContinuityDriver | None:
-    """This program's part in clustered work; None if it is no node. It takes part from the first
-    call on."""
+    """Return the driver, or None if the node is not started.
+
+    The first call creates the driver, and the node takes part in clustered work from then on.
+    """
     node = sys.modules.get("meshrt.node.api")
     cluster = None if node is None else node.program_node().cluster
     creation = 0 if cluster is None else cluster.creation

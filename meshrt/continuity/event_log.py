@@ -1,4 +1,4 @@
-"""What has happened of late, for operators."""
+"""A ring buffer of recent clustered-work events, for operators."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ CAPACITY: Final = 256
 
 
 class Entry(NamedTuple):
-    """`what` happened with the work `key`, as the `number`th event."""
+    """An event: its sequence number, its kind (`what`) and the key of the affected work."""
 
     number: int
     what: str
@@ -18,13 +18,13 @@ class Entry(NamedTuple):
 
 
 class EventLog:
-    """The last events; `total` is how many there have been."""
+    """The most recent events. `total` also counts those that have been discarded."""
 
     def __init__(self) -> None:
         self.entries: deque[Entry] = deque(maxlen=CAPACITY)
         self.total = 0
 
     def note(self, what: str, key: str, **metadata: str) -> None:
-        """Something has happened."""
+        """Append an event."""
         self.total += 1
         self.entries.append(Entry(self.total, what, key, tuple(metadata.items())))

@@ -1,4 +1,4 @@
-"""HTTP requests and responses as plain values, which go to other nodes."""
+"""Serialization of HTTP requests and responses for clustered routes."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 
 class _Origin:
-    """The connection of a request, as far as a handler elsewhere can ask of it."""
+    """A stand-in for the client's connection, which provides only the remote address."""
 
     __slots__ = ("address",)
 
@@ -27,7 +27,7 @@ class _Origin:
 
 
 def request_to_wire(request: Request) -> tuple[Any, ...]:
-    """Return the parts of a request that a handler can read, as plain values."""
+    """Serialize the parts of a request that a handler can read."""
     head = request.head
     return (
         *(head.method, head.path, head.query, request.body),
@@ -55,7 +55,7 @@ def answer(me: Process, handler: Callable[..., Any], values: Any) -> Generator[A
 
 
 def response_to_wire(response: Response) -> tuple[Any, ...]:
-    """Return a response as plain values. Panics if it is a file or a stream, or is not Unicode."""
+    """Serialize a response. Panics if it is a file or a stream, or is not valid Unicode."""
     if isinstance(response, Deferred):
         raise Panic("HTTP.clustered: a file or a stream cannot be sent to another node")
     for text in (response.body, *chain.from_iterable(response.fields)):
@@ -70,5 +70,5 @@ def response_of(values: Any, key: str) -> Response:
 
 
 def named(key: str) -> tuple[str, str]:
-    """The header that tells the key of a request."""
+    """Return the response header that carries the request's key."""
     return "X-Mesh-Continuity-Request-Key", key

@@ -1,8 +1,8 @@
-"""Which nodes a key stands for.
+"""Placement of keys on nodes by rendezvous hashing.
 
-Each node has a rank for each key, which depends on nothing else. So when a node is lost, the next
-takes its place and all others keep theirs; and whoever knows more nodes than another never names a
-lower one.
+A node's rank for a key depends only on the key and the node's name. When a node is lost, the next
+one replaces it and the others stay in the same order. Adding nodes to a view of the cluster can
+only replace the top choice with a higher-ranked node.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from hashlib import blake2b
 
 
 def ranked(key: str, nodes: Iterable[str]) -> list[str]:
-    """The nodes in the order in which they stand in for `key`."""
+    """Return `nodes` in order of preference for `key`."""
     start = blake2b(key.encode("utf-8", "replace"), digest_size=8)
 
     def rank(node: str) -> tuple[bytes, str]:

@@ -1,5 +1,8 @@
-"""What is known of a piece of work. Nodes exchange records; of two about the same work the later
-one holds, on every node alike, in whatever order they come."""
+"""The replicated record of one unit of work.
+
+Nodes exchange records. Of two records for the same work, the one with the higher version wins, so
+all nodes converge regardless of the order of delivery.
+"""
 
 from __future__ import annotations
 
@@ -7,19 +10,24 @@ from dataclasses import astuple, dataclass, fields
 from typing import Any, Final
 
 SUBMITTED, LOST, REJECTED, COMPLETED = range(4)
-"""The phases of an attempt: under way; its node was lost; over without success; done."""
+"""The phases of an attempt: in progress, executor lost, failed, and succeeded."""
 
 
 @dataclass(frozen=True, slots=True)
 class Record:
-    """`home` is the node that keeps it alone, while somebody waits there for the result; a record
-    without one is kept by `copies` nodes, which its key decides. `digest` stands for what was
-    asked.
+    """The state of one unit of work.
 
-    `work` is the function to be called with `payload`, empty if the program does the work itself.
-    `origin` is the submission, at the node `ingress`. `attempt` counts from 1, `left` are those
-    that may follow. `executor` is the member that does it: a node's name, and a number of that run
-    of its program.
+    Attributes:
+        home: For a request, the node where the caller waits, which is the only node that stores the
+            record. Empty for replicated work.
+        digest: A hash of the submission, which detects conflicting uses of a key.
+        work: The function to call with `payload`. Empty if the program does the work itself.
+        copies: The number of nodes that store a replicated record. The key determines the nodes.
+        origin: The ticket of the submission.
+        ingress: The node that received the submission.
+        attempt: The number of the current attempt, starting at 1.
+        left: The number of retries that remain.
+        executor: The member that runs the work, as `node#creation`.
     """
 
     home: str
@@ -38,22 +46,22 @@ class Record:
 
     @property
     def id(self) -> tuple[str, str]:
-        """Which work it is."""
+        """The identity of the work."""
         return self.home, self.key
 
     @property
     def version(self) -> tuple[int, int, str, str, str]:
-        """Of two records about the same work the greater one holds."""
+        """The version. Of two records for the same work, the greater version wins."""
         return self.attempt, self.phase, self.origin, self.executor, self.error
 
     @property
     def attempt_id(self) -> str:
-        """Names the attempt; no other has it, of whatever submission."""
+        """An identifier of the attempt that is unique across submissions."""
         return f"{self.attempt}/{self.origin}"
 
     @property
     def finished(self) -> bool:
-        """Whether nothing more is to be done."""
+        """Whether the work has completed or has been rejected."""
         return self.phase >= REJECTED
 
 
@@ -62,12 +70,12 @@ _PAYLOAD: Final = [field.name for field in fields(Record)].index("payload")
 
 
 def to_wire(record: Record) -> tuple[Any, ...]:
-    """A record as plain values."""
+    """Serialize a record as a tuple."""
     return astuple(record)
 
 
 def from_wire(values: Any) -> Record | None:
-    """The record of these values; None if they are none."""
+    """Deserialize a record. Return None if `values` is malformed."""
     if values.__class__ is not tuple or len(values) != len(_TYPES):
         return None
     for at, (value, type_) in enumerate(zip(values, _TYPES, strict=True)):
@@ -78,5 +86,5 @@ def from_wire(values: Any) -> Record | None:
 
 
 def node_of(member: str) -> str:
-    """The name of a member's node."""
+    """Return the node name of a member identifier."""
     return member.rpartition("#")[0]

@@ -1,6 +1,7 @@
-"""Routes that any node of the cluster may answer.
+"""Clustered routes: HTTP handlers that may run on any node of the cluster.
 
-Middleware runs where the request came in, and so does everything if no other node takes part.
+Middleware runs on the node that received the request. So does the handler if no other node takes
+part.
 """
 
 from __future__ import annotations
@@ -24,8 +25,10 @@ _numbers: Final = numbers(1)
 
 
 def clustered(name: str, count: int, handler: Callable[..., Any]) -> Callable[..., Any]:
-    """`handler`, which other nodes know by `name`, as a route for which `count` nodes are asked at
-    most."""
+    """Wrap `handler` as a clustered route that tries at most `count` nodes.
+
+    Other nodes identify the handler by `name`.
+    """
 
     @preemptible_in_callback
     def answer(me: Process, request: Request) -> Generator[Any, Any, Any]:
@@ -40,7 +43,7 @@ def clustered(name: str, count: int, handler: Callable[..., Any]) -> Callable[..
 def _ask(
     me: Process, driver: ContinuityDriver, name: str, count: int, request: Request
 ) -> Generator[Any, Any, Response]:
-    """The answer of the node that the request falls to."""
+    """Run the handler on the node chosen for the request. Respond with 503 if that fails."""
     work_state = driver.work_state
     key = f"http-route::{name}::{next(_numbers)}"
     asked = work_state.request(key, name, request_to_wire(request), count)
@@ -52,6 +55,6 @@ def _ask(
     if answer is not None and answer.record is not None:
         if answer.record.phase == COMPLETED:
             return response_of(answer.result, key)
-        # What a panic says is for the one who runs the node.
+        # The panic message is for operators and must not reach the client.
         reason = answer.record.error.partition(":")[0]
     return Response(503, f'{{"error":"{reason}"}}', (named(key),))

@@ -1,8 +1,8 @@
-"""The `@cluster` functions without parameters, which run once in the life of a cluster: when `main`
-of a node that was started from the environment has returned, or its server listens.
+"""Startup work: `@cluster` functions without parameters, which run once per cluster lifetime.
 
-Nodes that are started together first have to find each other, or each would take the work for its
-own. So it begins one interval of the discovery later.
+A node that was started from the environment submits them when `main` returns or a server begins to
+listen. It first waits for one discovery interval. Nodes that start together need that time to find
+each other, or each of them would run the work.
 """
 
 from __future__ import annotations
@@ -23,19 +23,20 @@ from meshrt.values import Atom
 
 _LISTENING: Final = Atom("listening")
 
-# Milliseconds to wait for nodes that are connected to say what they know, and between two looks.
+# The timeout for receiving the records of connected nodes, and the polling interval, in
+# milliseconds.
 _PATIENCE, _PAUSE = 5000, 20
 
 
 def await_main(driver: ContinuityDriver) -> None:
-    """Let the work begin when it is time."""
+    """Schedule the startup work, if the program declares any."""
     if any(not arity for arity, _ in DECLARED.works.values()):
         process = spawn(_begin, driver)
         DECLARED.begin = lambda: process.send(_LISTENING)
 
 
 def _begin(me: Process, driver: ContinuityDriver) -> Generator[Any, Any, None]:
-    """Wait for the end of `main` or for a server, and hand the work in."""
+    """Wait until `main` exits or a server listens, and then submit the startup work."""
     if scheduler.main is not None:
         me.watch(scheduler.main)
     if not me.mailbox:

@@ -1,20 +1,20 @@
-"""The rules of clustered work: who does it, who knows of it, what happens when nodes are lost.
+"""The state machine for clustered work: placement, replication and failover.
 
-The first node that a key stands for is the *keeper* of that work: it takes submissions, so a key
-that is submitted twice is done once. It chooses the node that does the work, which is itself if its
-program has the function. The next nodes have copies of the record. When the keeper is lost the next
-one is it by the same rule, and goes on with what the copy says.
+The highest-ranked node for a key is the *keeper*, the primary for that work. All submissions go to
+the keeper, which deduplicates them by key. It also chooses the executor, which is the keeper itself
+if its program has the function. The next nodes in rank order hold replicas of the record. When the
+keeper is lost, the next node becomes the keeper and continues from its replica.
 
-A request that somebody waits for is kept by the node where it came in, and by no other: if that is
-lost, nobody waits any more.
+A *request* is work whose caller waits for the result. Its record is stored only on the caller's
+node, because the result is not needed if that node is lost.
 
-An attempt whose node was lost is followed by another one, `copies` in all: work that ends its node
-does not end the whole cluster. What a lost node says later counts for nothing, because its attempt
-is not the latest. Since records have an order and the later one always holds, it does not matter in
-which order nodes hear of them.
+If the executor is lost, the work is retried, up to `copies` attempts in total. The limit prevents
+work that crashes its node from crashing the whole cluster. Late reports from a lost node are
+ignored, because they belong to an older attempt. Records are totally ordered and the highest
+version wins, so the order of delivery does not matter.
 
-There are no sockets and no clock here. Every event gives the effects that it asks for; these may be
-carried out in any order.
+This module uses no sockets and no clock. Each event returns a list of effects, which may be
+executed in any order.
 """
 
 from __future__ import annotations
@@ -38,14 +38,14 @@ from meshrt.continuity.record import (
 )
 
 MOST_REQUESTS: Final = 1000
-"""How many finished requests are remembered, for operators."""
+"""The number of finished requests that are retained for operators."""
 MOST_WORKS: Final = 10_000
-"""How many finished works are remembered, by which one that is submitted again is known."""
+"""The number of finished work records that are retained to detect duplicate submissions."""
 _MOST_ATTEMPTS: Final = 1000
 _MOST_GONE: Final = 1000
 
 ALWAYS: Final = "startup::"
-"""How the keys of works begin that are remembered for ever."""
+"""The key prefix of work whose records never expire."""
 
 ACCEPTED: Final = "accepted"
 COMPLETE: Final = "completed"
@@ -55,7 +55,7 @@ NO_CONNECTION: Final = "noconnection"
 
 @dataclass(frozen=True, slots=True)
 class SendToNode:
-    """Send `message`, plain values, to the state machine of a node."""
+    """Send the serializable `message` to the state machine on `node`."""
 
     node: str
     message: tuple[Any, ...]
@@ -63,15 +63,17 @@ class SendToNode:
 
 @dataclass(frozen=True, slots=True)
 class Run:
-    """Do the work of a record here; then call `finished`."""
+    """Run the work of `record` on this node, and then call `WorkState.finished`."""
 
     record: Record
 
 
 @dataclass(frozen=True, slots=True)
 class Deliver:
-    """The one who waits under `ticket` gets an answer, the only one: an `outcome`, the record if
-    there is one, and of a request its result."""
+    """Deliver the single reply for `ticket` to the waiting process.
+
+    `record` is None if the key is unknown. `result` is set only for a request.
+    """
 
     ticket: str
     outcome: str
@@ -84,8 +86,12 @@ Effects = list[Effect]
 
 
 class WorkState:
-    """The records of one node. `member` is its name, a `#` and the number of this run of the
-    program; `works` are the names of what it can do."""
+    """The clustered-work state of one node.
+
+    Args:
+        member: The node's name and incarnation, as `node#creation`.
+        works: The names of the functions that this node can run.
+    """
 
     def __init__(self, member: str, works: Iterable[str]) -> None:
         self.member = member
@@ -94,32 +100,35 @@ class WorkState:
         self.event_log = EventLog()
         self.records: dict[tuple[str, str], Record] = {}
         self.takeovers = 0
-        # All nodes that take part, this one among them: their members and what they can do, once
-        # they have said it.
+        # All participating nodes, including this one, each with its member identifier and its
+        # functions. Both are empty until the node's `hello` arrives.
         self.nodes: dict[str, tuple[str, frozenset[str]]] = {self.node: (member, self.works)}
-        # Those of them that have said which records there are.
+        # The nodes that have finished sending their records.
         self.told = {self.node}
         self._gone: dict[str, None] = {}
-        # The questions of those who wait here, by their tickets; a request has none.
+        # The pending queries of local processes, by ticket. A request has an empty query.
         self._waiting: dict[str, tuple[Any, ...]] = {}
-        # How often those were asked anew because a node was lost. What was answered before does not
-        # count.
+        # The number of times that each query was reissued after a node was lost. Replies to earlier
+        # versions are ignored.
         self._anew: dict[str, int] = {}
         self._submissions = 0
-        # Attempts made here, with what came of them.
+        # The attempts that this node has executed, with their results. None means still running.
         self._attempts: dict[str, Record | None] = {}
         self._finished: dict[bool, deque[tuple[str, str]]] = {True: deque(), False: deque()}
 
-    # ------------------------------------------------------------------ for this program
+    # ------------------------------------------------------------------ local operations
 
     def submit(
         self, key: str, digest: str, work: str, payload: str, copies: int
     ) -> tuple[str, Effects]:
-        """Let the cluster do `work` once for `key`: the ticket for the answer. Without `work` the
-        program does it itself, if the outcome is `accepted`, and says so by `complete`.
+        """Submit `work` to run once for `key`. Return the reply's ticket and the effects.
 
-        Outcomes: `accepted`; `duplicate`, if the key is known; `conflict`, if it is known with
-        another digest; `rejected`, if nobody can do it."""
+        If `work` is empty and the outcome is `accepted`, the program does the work itself and then
+        calls `complete`.
+
+        The outcome is `accepted`, `duplicate` (the key exists), `conflict` (the key exists with a
+        different digest) or `rejected` (no node can run the work).
+        """
         ticket = self._ticket()
         asked = Record(
             *("", key, digest, work, payload, copies, ticket, self.node, 1, copies - 1),
@@ -128,18 +137,23 @@ class WorkState:
         return ticket, self._ask(ticket, ("submit", key, to_wire(asked)))
 
     def status(self, key: str) -> tuple[str, Effects]:
-        """Ask for a record: `found`, or `missing`."""
+        """Query the record of `key`. The outcome is `found` or `missing`."""
         ticket = self._ticket()
         return ticket, self._ask(ticket, ("status", key))
 
     def complete(self, key: str, attempt: str) -> tuple[str, Effects]:
-        """Say that the program has done its work: `completed`; `missing`; or `stale`, if that
-        attempt is not the latest, or not the program's own."""
+        """Report that the program has finished work that it runs itself.
+
+        The outcome is `completed`, `missing` or `stale`. `stale` means that the attempt is not the
+        current one, or that the runtime executes this work.
+        """
         ticket = self._ticket()
         return ticket, self._ask(ticket, ("complete", key, attempt))
 
     def request(self, key: str, work: str, payload: Any, copies: int) -> tuple[str, Effects]:
-        """Let a node do `work`, and deliver its result: `completed`, or `rejected`."""
+        """Run `work` on some node and deliver its result. The outcome is `completed` or
+        `rejected`.
+        """
         ticket = self._ticket()
         self._waiting[ticket] = ()
         record = Record(
@@ -149,20 +163,24 @@ class WorkState:
         return ticket, self._assign(record)
 
     def again(self, ticket: str) -> Effects:
-        """Ask the same again, if there is no answer yet: it may have been lost on its way with a
-        node of which this one has never heard. To be called from time to time."""
+        """Resend the query of `ticket` if it is still pending. Call this periodically.
+
+        The query may have been lost along with a node that this node never knew about.
+        """
         question = self._waiting.get(ticket)
         if not question:
             return []
         return self._put(self.node, self._label(ticket), question)
 
     def _label(self, ticket: str) -> str:
-        """What the latest question of a ticket is called."""
+        """Return the identifier of the latest version of a ticket's query."""
         anew = self._anew.get(ticket)
         return f"{ticket}+{anew}" if anew else ticket
 
     def give_up(self, ticket: str, key: str = "") -> None:
-        """Nobody waits under `ticket` any more; of a request that ends the record `key`."""
+        """Cancel the wait for `ticket`. For a request, also reject its record `key` as timed
+        out.
+        """
         self._waiting.pop(ticket, None)
         self._anew.pop(ticket, None)
         record = self.records.get((self.node, key))
@@ -170,7 +188,7 @@ class WorkState:
             self._store(replace(record, phase=REJECTED, error="timeout", payload=()))
 
     def finished(self, record: Record, error: str, result: Any = ()) -> Effects:
-        """The work of a `Run` is over, without success if there is an `error`."""
+        """Record the result of a `Run` effect. A non-empty `error` means that the work failed."""
         phase = REJECTED if error else COMPLETED
         done = replace(record, phase=phase, error=error, payload=())
         attempts = self._attempts
@@ -182,7 +200,7 @@ class WorkState:
         return self._report(done, result)
 
     def _report(self, done: Record, result: Any = ()) -> Effects:
-        """Let those who keep its record know that an attempt is over."""
+        """Report a finished attempt to the nodes that store its record."""
         holders = self._holders(done)
         if self.node in holders:
             return self._learn(done, result)
@@ -198,10 +216,10 @@ class WorkState:
         self._submissions += 1
         return f"{self.member}/{self._submissions}"
 
-    # ------------------------------------------------------------------------- the others
+    # ------------------------------------------------------------------------- other nodes
 
     def joined(self, node: str) -> Effects:
-        """A node takes part from now on."""
+        """Add a participating node, and send it the records that it should store."""
         if node in self.nodes:
             return []
         before = list(self.nodes)
@@ -210,7 +228,7 @@ class WorkState:
         return [hello, *self._regroup(before), SendToNode(node, ("told", self.node))]
 
     def left(self, node: str) -> Effects:
-        """A node is lost, or has stopped."""
+        """Remove a node that was lost or has stopped, and fail over its work."""
         if node not in self.nodes or node == self.node:
             return []
         before = list(self.nodes)
@@ -228,10 +246,12 @@ class WorkState:
     def _ask_another(
         self, ticket: str, question: tuple[Any, ...], lost: str, before: list[str]
     ) -> Effects:
-        """An answer may have been on its way with a lost node. If that was the keeper, it may also
-        have begun the work, which counts as an attempt. Another answer may be on its way from a
-        keeper that has not heard of the loss yet, and will think otherwise by the time it is asked
-        again."""
+        """Reissue a pending query after the node `lost` has left.
+
+        The reply may have been lost with that node. If it was the keeper, it may also have started
+        the work, so that counts as an attempt. Replies to the old query are ignored, because they
+        may come from a keeper with an outdated view of the cluster.
+        """
         self._anew[ticket] = self._anew.get(ticket, 0) + 1
         if question and question[0] == "submit" and ranked(question[1], before)[0] == lost:
             asked = from_wire(question[2])
@@ -244,7 +264,7 @@ class WorkState:
         return self.again(ticket)
 
     def received(self, message: Any) -> Effects:
-        """A message of another node's state machine. What is none is ignored."""
+        """Handle a message from another node's state machine. Malformed messages are ignored."""
         match message:
             case ("hello", str(member), tuple(works)):
                 return self._met(member, works)
@@ -284,13 +304,12 @@ class WorkState:
         self.nodes[node] = (member, frozenset(work for work in works if isinstance(work, str)))
         self._gone.pop(member, None)
         for record in list(self.records.values()):
-            # It may have been done by an earlier run of that program.
+            # The executor may have been an earlier incarnation of that node.
             effects += self._tend(record)
         return effects
 
     def _regroup(self, before: list[str]) -> Effects:
-        """The nodes have changed: those that stand for a key now get its record, and what a lost
-        one did is done again."""
+        """After a membership change, copy records to their new replicas and retry lost work."""
         effects: Effects = []
         for record in list(self.records.values()):
             if not record.home:
@@ -301,9 +320,11 @@ class WorkState:
         return effects
 
     def review(self) -> Effects:
-        """To be called when the nodes have changed and some time has passed, in which all have
-        heard of it. Until then each acted on what it knew; now they agree about who has which
-        record, and compare them."""
+        """Reconcile replicas (anti-entropy). Call this once a membership change has settled.
+
+        Until then, nodes may have acted on different views. Now they agree on placement, so they
+        exchange their records and drop those that they should no longer store.
+        """
         effects: Effects = []
         for record in list(self.records.values()):
             if record.home:
@@ -314,21 +335,21 @@ class WorkState:
                 del self.records[record.id]
             elif holders[0] == self.node and record.phase == SUBMITTED:
                 if all(member != record.executor for member, _ in self.nodes.values()):
-                    # It was lost before this node has met it.
+                    # The executor was lost before this node learned of it.
                     effects += self._learn(replace(record, phase=LOST), ())
                 elif record.work:
-                    # Who has chosen it may have been lost before it could say so.
+                    # The previous keeper may have been lost before it sent the `run` message.
                     effects += self._order(record)
         return effects
 
-    # -------------------------------------------------------------------------- questions
+    # -------------------------------------------------------------------------- queries
 
     def _ask(self, ticket: str, question: tuple[Any, ...]) -> Effects:
         self._waiting[ticket] = question
         return self._put(self.node, ticket, question)
 
     def _put(self, asker: str, ticket: str, question: tuple[Any, ...]) -> Effects:
-        """Answer a question, or pass it on to the keeper."""
+        """Handle a query if this node is the keeper, and otherwise forward it to the keeper."""
         keeper = self._keeper(question[1])
         if keeper != self.node:
             return [SendToNode(keeper, ("ask", asker, ticket, question))]
@@ -342,9 +363,11 @@ class WorkState:
     def _send_on(
         self, way: tuple[Any, ...], ticket: str, outcome: str, record: Record | None
     ) -> Effects:
-        """Let an answer go its way, whose last node is that of the one who waits. Those before it
-        have the record then: what somebody has been told is not forgotten with the node that has
-        said it."""
+        """Forward a reply along the chain `way`, whose last node is the caller's.
+
+        Each earlier node stores the record, as in chain replication. An acknowledged change
+        therefore survives the loss of the keeper.
+        """
         if way == (self.node,):
             return self._answered(ticket, outcome, record)
         if record is not None and len(way) == 1:
@@ -386,7 +409,7 @@ class WorkState:
         return ("rejected" if known.phase == REJECTED else ACCEPTED), known
 
     def _answered(self, label: str, outcome: str, record: Record | None) -> Effects:
-        """There is an answer to a question."""
+        """Deliver a reply, unless it belongs to an outdated version of the query."""
         ticket = label if label in self._waiting else label.rpartition("+")[0]
         return self._deliver(ticket, outcome, record) if label == self._label(ticket) else []
 
@@ -404,11 +427,11 @@ class WorkState:
         return ranked(key, self.nodes)[0]
 
     def _holders(self, record: Record) -> list[str]:
-        """The nodes that have the record, the keeper first."""
+        """Return the nodes that store the record, starting with the keeper."""
         return [record.home] if record.home else ranked(record.key, self.nodes)[: record.copies]
 
     def _learn(self, record: Record, result: Any) -> Effects:
-        """Somebody says how a work stands."""
+        """Merge a record. If it is newer than the stored one, replicate it and act on it."""
         known = self.records.get(record.id)
         if record.home and known is None:
             return []
@@ -426,7 +449,7 @@ class WorkState:
         return [SendToNode(node, ("copy", to_wire(record), ())) for node in others]
 
     def _tend(self, record: Record) -> Effects:
-        """Go on with a work whose node is lost."""
+        """Fail over the work if its executor has been lost."""
         if record.phase == SUBMITTED and record.executor and self._is_gone(record.executor):
             return self._learn(replace(record, phase=LOST), ())
         if record.phase != LOST or self._holders(record)[0] != self.node:
@@ -442,7 +465,7 @@ class WorkState:
         return member in self._gone if now is None else now[0] not in ("", member)
 
     def _assign(self, record: Record) -> Effects:
-        """Choose who does the work in a new attempt."""
+        """Choose the executor for a new attempt, and start the attempt."""
         if record.work:
             able = [node for node, (_, works) in self.nodes.items() if record.work in works]
             if not able:
@@ -460,9 +483,11 @@ class WorkState:
         return effects + self._tend(record)
 
     def _order(self, record: Record) -> Effects:
-        """Let the node begin that does the work, which may have done so already. The order takes
-        its way over those that keep the record: an attempt of which nobody knows would not
-        count."""
+        """Send the executor a `run` message, which it ignores if the attempt is already running.
+
+        The message is routed through the replicas, so that every attempt is recorded before it
+        starts and counts towards the limit.
+        """
         others = [node for node in self._holders(record) if node != self.node]
         return self._pass_order((*others, node_of(record.executor)), record)
 
@@ -484,7 +509,7 @@ class WorkState:
     def _store(self, record: Record) -> None:
         if record.home and record.finished:
             record = replace(record, payload=())
-        # The last one of the table is the one that has changed last.
+        # Reinsert the record, so that the table is ordered by the time of the last change.
         self.records.pop(record.id, None)
         self.records[record.id] = record
         names = ("submitted", "lost", "rejected", "completed")

@@ -1,5 +1,4 @@
-"""What is told of clustered work: to the program by `Continuity`, to operators by
-`meshc cluster`."""
+"""Status views of clustered work, for the `Continuity` module and for `meshc cluster`."""
 
 from __future__ import annotations
 
@@ -24,7 +23,7 @@ _PHASES = {
 
 
 def record_of(work_state: WorkState, record: Record) -> ContinuityRecord:
-    """A record in the words of programs and operators."""
+    """Convert an internal record to its public form."""
     executor = node_of(record.executor)
     if record.home:
         owner, others = executor, [record.home] if record.home != executor else []
@@ -49,18 +48,18 @@ def record_of(work_state: WorkState, record: Record) -> ContinuityRecord:
 
 
 def authority_of(work_state: WorkState) -> ContinuityAuthorityStatus:
-    """How this node stands: it is the primary of the work that falls to it, as each node is."""
+    """Return this node's authority status. Every node is the primary for its share of the keys."""
     health = "healthy" if len(work_state.nodes) > 1 else "local_only"
     return ContinuityAuthorityStatus("primary", work_state.takeovers, health)
 
 
 def fields_of(record: ContinuityRecord) -> dict[str, Any]:
-    """The fields by name."""
+    """Return the record's fields as a dict."""
     return {name: getattr(record, name) for name in record.__slots__}
 
 
 def records_as_json(work_state: WorkState, key: str, limit: int) -> str:
-    """The records that this node keeps, the latest first; with a `key` the one of that."""
+    """Return up to `limit` local records as JSON, newest first, or only that of `key` if given."""
     if key:
         found = work_state.records.get(("", key)) or work_state.records.get((work_state.node, key))
         return json.dumps(
@@ -75,7 +74,7 @@ def records_as_json(work_state: WorkState, key: str, limit: int) -> str:
 
 
 def events_as_json(work_state: WorkState, _key: str, limit: int) -> str:
-    """What has happened of late, the latest first."""
+    """Return up to `limit` recent events as JSON, newest first."""
     event_log = work_state.event_log
     entries = [
         {

@@ -1,4 +1,4 @@
-"""The processes that do clustered work on this node."""
+"""Worker processes that run clustered work on this node."""
 
 from __future__ import annotations
 
@@ -22,16 +22,16 @@ if TYPE_CHECKING:
 
 
 class Host(Protocol):
-    """This program's part in clustered work, as far as work needs it."""
+    """The part of the driver that workers use."""
 
     work_state: WorkState
 
     def carry_out(self, effects: Effects, /) -> None:
-        """Do what the state machine wants done."""
+        """Execute the state machine's effects."""
 
 
 def start_work(host: Host, record: Record) -> None:
-    """Do the work of a record in a process of its own."""
+    """Spawn a process that runs the work of `record`."""
     task = _Task(host, record)
     process = spawn(_work, task)
     process.at_exit(task.ended)
@@ -42,12 +42,12 @@ def start_work(host: Host, record: Record) -> None:
             scheduler.before_shutdown(_finish_requests)
 
 
-# The processes of clustered routes.
+# The processes that are handling requests to clustered routes.
 _answering: Final[set[Process]] = per_run(set())
 
 
 async def _finish_requests() -> None:
-    """The program is to end: answer the requests that are under way, as servers do."""
+    """Wait for in-flight requests during graceful shutdown, as the HTTP server does."""
     for process in list(_answering):
         await _ended(process)
 
@@ -59,7 +59,7 @@ async def _ended(process: Process) -> None:
 
 
 class _Task:
-    """One piece of work."""
+    """One attempt that runs on this node."""
 
     def __init__(self, host: Host, record: Record) -> None:
         self.host = host
@@ -67,7 +67,7 @@ class _Task:
         self._over = False
 
     def call(self, me: Process) -> Any:
-        """What the function returns, or the generator of one that may wait."""
+        """Call the function. Return its result, or a generator if it may suspend."""
         record = self.record
         if record.home:
             from meshrt.continuity.http_codec import answer
@@ -78,7 +78,7 @@ class _Task:
         return FUNCTIONS[record.work, arity][0](me, *arguments)
 
     def returned(self, value: Any) -> None:
-        """The function has returned."""
+        """Report that the function returned `value`."""
         result: Any = ()
         if self.record.home:
             from meshrt.continuity.http_codec import response_to_wire
@@ -88,8 +88,11 @@ class _Task:
         self._over = True
 
     def ended(self, process: Process) -> None:
-        """The process has ended, by itself or not. What ends with the program has not failed: the
-        others will miss this node, and go on with it."""
+        """Report a failure if the process exited before the function returned.
+
+        An exit during program shutdown is not a failure. The other nodes will detect the loss of
+        this node and retry the work.
+        """
         reason = process.exit_reason
         if not self._over and reason is not None and not scheduler.ending:
             error = f"{'panic' if reason.kind == 'error' else 'exit'}: {reason.text}"
@@ -102,7 +105,7 @@ def _work(me: Process, task: _Task) -> Generator[Any, Any, Any]:
     if value.__class__ is GeneratorType:
         value = yield from value
     if value.__class__ is Err:
-        # The process fails with it.
+        # Returning the `Err` crashes the process.
         return value
     task.returned(value)
     return None

@@ -1,4 +1,4 @@
-"""A program as a node of a cluster. The modules here connect `wire` and `state` on Trio.
+"""Distribution: the program as a cluster node. These modules connect `wire` and `state` on Trio.
 
 wire                        authenticated connections that carry messages over TLS
 state                       the cluster's state machine, without I/O

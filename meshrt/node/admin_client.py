@@ -1,4 +1,4 @@
-"""What a tool does to ask a node how it is: one authenticated connection, one answer."""
+"""The admin protocol's client. Each query uses its own authenticated connection to the node."""
 
 from __future__ import annotations
 
@@ -29,12 +29,15 @@ from meshrt.node.wire.terms import TermCodec
 
 
 class AdminRequestError(Exception):
-    """No answer; the text says why, for a person."""
+    """A failed admin query. The message is suitable for display to the user."""
 
 
 def ask_status(target: str, cookie: str, timeout: float) -> dict[str, Any]:
-    """How the node `target` is: the fields of a `StatusReply`, records as dictionaries, pids as
-    text. `timeout` in seconds. Raises `AdminRequestError`."""
+    """Return the status of the node `target`, with a timeout in seconds.
+
+    The result has the fields of a `StatusReply`, with records as dicts and pids as strings. Raises
+    `AdminRequestError`.
+    """
     reply = _ask_node(target, cookie, timeout, StatusRequest(1))
     assert isinstance(reply, StatusReply)
     found = asdict(reply)
@@ -47,8 +50,10 @@ def ask_status(target: str, cookie: str, timeout: float) -> dict[str, Any]:
 def ask_about(
     subject: str, key: str, limit: int, target: str, cookie: str, timeout: float
 ) -> dict[str, Any]:
-    """What the node `target` says of a part of its runtime (`admin_server.INQUIRIES`). Raises
-    `AdminRequestError`."""
+    """Query the node `target` about `subject` (see `admin_server.INQUIRIES`).
+
+    Returns the decoded JSON. Raises `AdminRequestError`.
+    """
     call = Call(1, 0, subject, 2, "(String, Int)", "String", (key, limit))
     reply = _ask_node(target, cookie, timeout, call)
     assert isinstance(reply, CallReply)
@@ -61,8 +66,10 @@ def ask_about(
 async def request(
     subject: str, arguments: tuple[Any, ...], target: str, cookie: str, timeout: float
 ) -> tuple[Any, ...]:
-    """The answer of the node `target` to a question of `admin_server.CONVERSATIONS`, from a program
-    that runs under Trio. Raises `AdminRequestError`."""
+    """Send a query from `admin_server.CONVERSATIONS` to the node `target`, and return the reply.
+
+    Raises `AdminRequestError`.
+    """
     call = Call(1, 0, subject, len(arguments), "", "", arguments)
     reply = await _ask(*_introduced(target, cookie), timeout, call)
     assert isinstance(reply, CallReply)
@@ -79,7 +86,7 @@ def _ask_node(
 
 
 def _introduced(target: str, cookie: str) -> tuple[Identity, names.NodeName]:
-    """Who asks, and whom."""
+    """Return a new client identity and the parsed name of the target node."""
     try:
         name = names.parse(target)
     except names.InvalidName as error:
@@ -127,7 +134,8 @@ def _advice(failure: DialFailed, name: names.NodeName) -> str:
     if failure.tcp:
         return f"no node answers there: {text}"
     if failure.cut_off or "CERTIFICATE" in text:
-        # With TLS 1.3 the side that dials is done before its certificate has been looked at.
+        # In TLS 1.3, the client finishes its handshake before the server checks its certificate, so
+        # a rejection looks like a closed connection.
         return f"certificates do not agree (MESH_TLS_CA, MESH_TLS_CERT, MESH_TLS_KEY)? {text}"
     if "TLS error" in text:
         return f"what listens at {name.host} port {name.port} is not a Mesh node: {text}"
@@ -135,22 +143,22 @@ def _advice(failure: DialFailed, name: names.NodeName) -> str:
 
 
 class _Asker:
-    """The owner of the tool's end of the connection."""
+    """The client's `ConnectionOwner`, which collects the reply."""
 
     def __init__(self) -> None:
         self.reply: StatusReply | CallReply | None = None
         self.lost = ""
 
     def messages_received(self, connection: Connection, messages: list[Message]) -> None:
-        """The answer, if it is one."""
+        """Store the reply and close the connection."""
         for message in messages:
             if isinstance(message, StatusReply | CallReply):
                 self.reply = message
         connection.abort("answered")
 
     def message_dropped(self, connection: Connection, message: Message, name: str) -> None:
-        """An answer contains no values."""
+        """Do nothing, because admin replies contain no user-defined types."""
 
     def connection_lost(self, connection: Connection, reason: str) -> None:
-        """The end."""
+        """Record why the connection closed."""
         self.lost = reason

@@ -1,7 +1,7 @@
-"""Connections of operators' tools: each asks one thing, is answered, and ends.
+"""The admin protocol's server. Each connection carries one query and one reply.
 
-A tool has proved the cookie like a node, but is none: it has no session, is in no list, and
-nothing is sent to it but the answer.
+An admin tool authenticates with the cookie like a node, but does not join the cluster. It has no
+session, appears in no node list, and receives only the reply.
 """
 
 from __future__ import annotations
@@ -31,15 +31,17 @@ if TYPE_CHECKING:
     from meshrt.node.wire.transport import TlsConnection
 
 DEADLINE: Final = 10.0
-"""Seconds that a tool may stay."""
+"""The maximum lifetime of an admin connection, in seconds."""
 
 MOST_NAMES: Final = 1000
 _MOST_SESSIONS: Final = 1024
 
 
 INQUIRIES: Final[dict[str, Callable[[str, int], str]]] = per_run({})
-"""What other parts of the runtime tell of themselves, as JSON: asked by one of the names in
-`SUBJECTS`, for a key (empty: for all) and a number of entries."""
+"""Synchronous query handlers, keyed by the names in `SUBJECTS`.
+
+A handler takes a key (empty for all) and a maximum number of entries, and returns JSON.
+"""
 
 
 async def _overview(_tool: str, arguments: tuple[Any, ...]) -> str:
@@ -51,8 +53,10 @@ async def _overview(_tool: str, arguments: tuple[Any, ...]) -> str:
 CONVERSATIONS: Final[dict[str, Callable[[str, tuple[Any, ...]], Awaitable[Any]]]] = {
     "processes": _overview
 }
-"""What may take its time, or answers with more than a text: called with the name of the tool, and
-what it has sent. A ValueError is an answer, too."""
+"""Asynchronous query handlers, which may return any serializable value.
+
+A handler takes the tool's name and the query's arguments. A ValueError becomes an error reply.
+"""
 
 _NOT_ALLOWED = "this node does not allow that: it has to be started with MESH_REPL=allow"
 
@@ -62,21 +66,21 @@ _CONVERSATIONS: Final = frozenset({"repl", "messages", *CONVERSATIONS})
 
 
 class Host(Protocol):
-    """The node, as far as tools are concerned."""
+    """The part of the node that the admin server uses."""
 
     cluster: Cluster
     started_at: float
 
     @property
     def strangers(self) -> int:
-        """How many connections have not proved themselves yet."""
+        """The number of connections that have not authenticated yet."""
 
     def flush(self) -> None:
-        """Carry out what the cluster wants done."""
+        """Execute the cluster's pending effects."""
 
 
 class AdminServer:
-    """Serves tools; the owner of their connections."""
+    """The server for admin tools, and the `ConnectionOwner` of their connections."""
 
     def __init__(self, host: Host) -> None:
         self._host = host
@@ -84,19 +88,19 @@ class AdminServer:
         self._asked: set[Connection] = set()
 
     async def serve(self, connection: TlsConnection) -> None:
-        """Serve one tool until it, or its time, is gone."""
+        """Serve one connection until it closes or `DEADLINE` expires."""
         self._connections.add(connection)
         with trio.move_on_after(DEADLINE):
             await connection.run(self)
         self._connections.discard(connection)
 
     def close(self) -> None:
-        """The node stops."""
+        """Abort all admin connections, because the node is stopping."""
         for connection in self._connections:
             connection.abort("the node stops")
 
     def tell(self, connection: Connection, request: int) -> None:
-        """Answer a request for the status, and end the connection."""
+        """Reply to a status request and close the connection."""
         if connection in self._connections:
             connection.send(self._status(request))
             connection.close("answered")
@@ -137,10 +141,10 @@ class AdminServer:
             None if round_trip is None else max(0, round(round_trip * 1e6)),
         )
 
-    # ----------------------------------------------------------- from the connections
+    # ----------------------------------------------------------- connection callbacks
 
     def messages_received(self, connection: Connection, messages: list[Message]) -> None:
-        """A tool asks."""
+        """Handle the connection's single query. Abort the connection on any other message."""
         message = messages[0]
         asks = len(messages) == 1 and connection not in self._asked
         if asks and isinstance(message, StatusRequest):
@@ -158,11 +162,11 @@ class AdminServer:
             connection.abort("not a question of a tool")
 
     def message_dropped(self, connection: Connection, message: Message, name: str) -> None:
-        """Tools send no values."""
+        """Abort the connection, because admin queries contain no user-defined types."""
         connection.abort("not a question of a tool")
 
     def connection_lost(self, connection: Connection, reason: str) -> None:
-        """A tool has gone."""
+        """Discard the state of a closed connection."""
         self._asked.discard(connection)
 
 
@@ -179,7 +183,7 @@ async def _converse(connection: Connection, call: Call) -> None:
 
 
 def _inquire(call: Call) -> CallReply:
-    """Answer a question about a part of the runtime. A tool calls no functions of the program."""
+    """Handle a query from `SUBJECTS`. This never calls a function of the user's program."""
     answer = INQUIRIES.get(call.name)
     match call.args:
         case (str(key), int(limit)) if answer is not None:

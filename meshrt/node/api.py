@@ -1,7 +1,7 @@
-"""What `Node.*` and `Global.*` do. The functions that may wait are generators.
+"""The implementation of `Node.*` and `Global.*`. Functions that may suspend are generators.
 
-The program's `Node` is made when it is first needed, and stops with the program: what is queued
-for other nodes leaves, and they hear a goodbye.
+The program's `Node` is created on first use and stops with the program. It then flushes its queued
+messages and sends `Goodbye` to its peers.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ _node: RunLocal[Node] = RunLocal()
 
 
 def program_node() -> Node:
-    """The node of the program that runs."""
+    """Return the node of the running program, creating it on first use."""
     if _node.value is None:
         node = _node.value = Node(scheduler.nursery)
 
@@ -50,13 +50,15 @@ def program_node() -> Node:
 
 
 def start(me: Process, name: str, cookie: str) -> IntLater:
-    """0; -1 already started, -2 cannot bind, -3 bad name or cookie."""
+    """Start the node. Return 0, -1 (already started), -2 (cannot bind) or -3 (bad name or
+    cookie).
+    """
     code: int = yield from me.trio(program_node().start, name, cookie)
     return code
 
 
 def start_from_env(me: Process) -> Generator[Any, Any, Any]:
-    """`Ok(BootstrapStatus)`, or `Err` with what is wrong with the environment."""
+    """Start the node from environment variables. Return `Ok(BootstrapStatus)` or `Err(message)`."""
     try:
         wanted = plan(os.environ, socket.gethostname())
     except BadEnvironment as error:
@@ -74,13 +76,15 @@ def start_from_env(me: Process) -> Generator[Any, Any, Any]:
 
 
 def stop(me: Process) -> IntLater:
-    """0; 1 if not started. Returns when all connections are closed."""
+    """Stop the node and wait for all connections to close. Return 0, or 1 if it is not started."""
     stopped = yield from me.trio(program_node().stop, "stop")
     return 0 if stopped else 1
 
 
 def connect(me: Process, name: str) -> IntLater:
-    """0 when connected; -1 not started, -2 nobody answers, -3 refused or bad name."""
+    """Connect to a node. Return 0, -1 (not started), -2 (unreachable) or -3 (rejected or bad
+    name).
+    """
     node = program_node()
     if node.cluster.started and not _is_name(name):
         node.report(f"connect: not a node name: {name}")
@@ -90,12 +94,12 @@ def connect(me: Process, name: str) -> IntLater:
 
 
 def ping(me: Process, name: str) -> Generator[Any, Any, bool]:
-    """Whether the node answers; it is connected then."""
+    """Connect to a node if necessary, and return whether it is connected."""
     return (yield from connect(me, name)) == CONNECTED
 
 
 def disconnect(name: str) -> int:
-    """0; 1 if there is no such connection."""
+    """Disconnect from a node. Return 0, or 1 if it is not connected."""
     node = program_node()
     ended = node.cluster.disconnect(name, _now())
     node.flush()
@@ -103,18 +107,18 @@ def disconnect(name: str) -> int:
 
 
 def self_name() -> str:
-    """This node's name; empty if it is not started."""
+    """Return this node's name, or "" if it is not started."""
     cluster = program_node().cluster
     return cluster.name if cluster.started else ""
 
 
 def nodes() -> list[str]:
-    """The connected nodes, sorted."""
+    """Return the names of the connected nodes, sorted."""
     return program_node().cluster.nodes()
 
 
 def monitor(name: str) -> int:
-    """0; 1 if not started or the name is empty."""
+    """Monitor the node `name`. Return 0, or 1 if this node is not started or `name` is empty."""
     node = program_node()
     if not node.cluster.started or not name:
         return 1
@@ -126,12 +130,12 @@ def monitor(name: str) -> int:
 
 
 def monitor_all() -> None:
-    """As `monitor`, of all nodes, also of those that will come."""
+    """Monitor all nodes, including those that connect later."""
     program_node().monitor_all(current().number)
 
 
 def demonitor(name: str) -> int:
-    """0; 1 if the calling process does not monitor that node."""
+    """Stop monitoring a node. Return 0, or 1 if the caller was not monitoring it."""
     return 0 if program_node().cluster.demonitor_node(current().number, name) else 1
 
 
@@ -143,7 +147,10 @@ def spawn(
     entry: Callable[..., Any],
     args: tuple[Any, ...],
 ) -> Generator[Any, Any, Pid]:
-    """Start `function` (name, arity, signature) at `where`, or `entry` if that is this node."""
+    """Spawn `function` (name, arity, signature) on the node `where`, and return its pid.
+
+    If `where` is this node, `entry` is spawned directly. Returns the null pid on failure.
+    """
     node = program_node()
     if where == self_name() and where:
         process = spawn_here(entry, *args)
@@ -162,8 +169,11 @@ def call(
     function: tuple[str, int, str, str],
     args: tuple[Any, ...],
 ) -> Generator[Any, Any, Any]:
-    """What `function` (name, arity, signature, result) returns at `where`: `Ok(value)`, or `Err`
-    with a text of those in `calls`. `patience` in seconds; None is the node's own."""
+    """Call `function` (name, arity, signature, result type) on the node `where`.
+
+    Returns `Ok(value)`, or `Err` with one of the reasons listed in `state.calls`. `timeout` is in
+    seconds, and None selects the node's default.
+    """
     node = program_node()
     seconds = node.cluster.settings.call_time if patience is None else patience
     end = _now() + seconds
@@ -178,8 +188,7 @@ def call(
 def _reach(
     me: Process, node: Node, where: str, patience: float | None = None
 ) -> Generator[Any, Any, bool]:
-    """Connect to the node `where`, if that is needed; False if the outcome is not known in time
-    (seconds)."""
+    """Connect to the node `where` if necessary. Return False only after `timeout` seconds."""
     cluster = node.cluster
     if not cluster.started or where == cluster.name or cluster.sessions.find(where) is not None:
         return True
@@ -193,8 +202,11 @@ def _reach(
 
 
 def register(me: Process, name: str, pid: Pid) -> IntLater:
-    """0 when all connected nodes know the name; 1 if it is taken, empty or too long, or the
-    process has ended."""
+    """Register a global name, and return 0 once all connected nodes have it.
+
+    Returns 1 if the name is taken, empty or too long, or if the process has exited. Returns 2 if
+    the registration is undecided after the timeout.
+    """
     node = program_node()
     triple = pid_to_triple(pid, node.cluster)
     if triple is None or not is_global_name(name):
@@ -206,14 +218,17 @@ def register(me: Process, name: str, pid: Pid) -> IntLater:
 
 
 def unregister(me: Process, name: str) -> IntLater:
-    """0 when no connected node knows the name any more; 1 if none did."""
+    """Unregister a global name, and return 0 once all connected nodes have removed it.
+
+    Returns 1 if the name is not registered, and 2 if its home node does not reply in time.
+    """
     node = program_node()
     code: int = yield from node.call(me, lambda key: node.cluster.unregister(name, key, _now()))
     return code
 
 
 def whereis(name: str) -> Pid:
-    """The process of that global name; the null pid if there is none."""
+    """Return the process with this global name, or the null pid if it is not registered."""
     node = program_node()
     triple = node.cluster.whereis(name)
     return NULL_PID if triple is None else node.pid(triple)

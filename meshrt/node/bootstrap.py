@@ -1,11 +1,11 @@
-"""A node from the environment: what a container is told, as the name, cookie and seed of a node.
+"""Node configuration from environment variables: name, cookie and discovery seed.
 
-`MESH_CLUSTER_COOKIE`, or `MESH_CLUSTER_COOKIE_FILE`, makes a program a node; without any of the
-variables it runs by itself. Half of a configuration is an error, so that a mistake in one variable
-does not silently make a cluster of one.
+Setting `MESH_CLUSTER_COOKIE` or `MESH_CLUSTER_COOKIE_FILE` enables clustering. Without any of the
+cluster variables, the program runs standalone. A partial configuration is an error, so that a typo
+in one variable does not silently create a one-node cluster.
 
-The name is `MESH_NODE_NAME`; else, on Fly.io, made of what the provider says about the machine;
-else of the machine's host name, with `MESH_NODE_HOST` as the address under which others reach it.
+The node name is `MESH_NODE_NAME` if that is set. Otherwise it is built from Fly.io's machine
+variables, if present, or from the host name, with `MESH_NODE_HOST` as the advertised address.
 """
 
 from __future__ import annotations
@@ -29,12 +29,12 @@ _PROVIDER = ("FLY_APP_NAME", "FLY_REGION", "FLY_MACHINE_ID", "FLY_PRIVATE_IP")
 
 
 class BadEnvironment(Exception):
-    """The variables do not describe a node; the text says why."""
+    """The environment variables are not a valid node configuration."""
 
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """What to start. `name` is empty if the program is to run by itself."""
+    """A node configuration. `name` is empty if the program runs standalone."""
 
     name: str = ""
     cookie: str = field(default="", repr=False)
@@ -43,8 +43,10 @@ class Plan:
 
 
 def plan(environment: Mapping[str, str], host_name: str) -> Plan:
-    """What the environment asks for. `host_name` is that of the machine. Raises
-    `BadEnvironment`."""
+    """Read the node configuration from `environment`. Raises `BadEnvironment`.
+
+    `host_name` is the machine's host name.
+    """
     port = cluster_port(environment)
     try:
         cookie = cookie_from(environment)
@@ -71,7 +73,7 @@ def plan(environment: Mapping[str, str], host_name: str) -> Plan:
 
 
 def cluster_port(environment: Mapping[str, str]) -> int:
-    """The port of all nodes of the cluster. Raises `BadEnvironment`."""
+    """Return the port that all nodes of the cluster listen on. Raises `BadEnvironment`."""
     text = environment.get(PORT, "").strip()
     if not text:
         return DEFAULT_PORT
@@ -81,7 +83,7 @@ def cluster_port(environment: Mapping[str, str]) -> int:
 
 
 def discovery_interval(environment: Mapping[str, str]) -> float:
-    """Seconds between two looks at the seed; what makes no sense is ignored."""
+    """Return the seconds between two DNS lookups of the seed. Invalid values are ignored."""
     text = environment.get(INTERVAL, "").strip()
     if text.isascii() and text.isdigit() and int(text) > 0:
         return int(text) / 1000
@@ -101,5 +103,5 @@ def _name(environment: Mapping[str, str], host_name: str, port: int) -> str:
 
 
 def _bracketed(host: str) -> str:
-    """An IPv6 address needs brackets before a port."""
+    """Put brackets around an IPv6 address, so that a port can follow it."""
     return f"[{host}]" if ":" in host and not host.startswith("[") else host

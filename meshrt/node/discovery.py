@@ -1,10 +1,13 @@
-"""Finding members by DNS: which of the addresses behind a seed name are to be dialled.
+"""DNS discovery: the rules for choosing which addresses of a seed to dial.
 
-A seed is a name that stands for the addresses of all members (a headless service, the name of a
-group of containers). Addresses say nothing about node names, so an address is dialled without
-expecting any, and what is learnt by that is kept: whose address it is, or that it is our own. One
-that refuses because it has a connection with us already is left alone as long as we lose nobody,
-but not for ever: its connection may be one that has broken without its having noticed.
+A seed is a DNS name that resolves to the addresses of all members, such as a headless service or a
+container group. An address does not reveal the node's name, so it is dialled without an expected
+name. The result is cached: either the name of the node at that address, or the fact that the
+address is this node's own.
+
+An address that rejects the dial as already connected is skipped until a session is lost or
+`CONTENT_ROUNDS` lookups have passed. It must be retried eventually, because the peer's connection
+may be half-open.
 """
 
 from __future__ import annotations
@@ -12,14 +15,14 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 
 CONTENT_ROUNDS = 10
-"""For how many rounds an address is left alone that has refused us."""
+"""The number of lookups for which an address is skipped after it reports "already connected"."""
 
 MOST = 1024
-"""Addresses of one seed that count."""
+"""The maximum number of addresses that are used from one seed."""
 
 
 class Discovery:
-    """What is known of the addresses of a seed."""
+    """The cached results of dialling a seed's addresses."""
 
     def __init__(self) -> None:
         self._own: set[str] = set()
@@ -29,8 +32,10 @@ class Discovery:
         self._said = ""
 
     def to_dial(self, addresses: Iterable[str], connected: Collection[str]) -> list[str]:
-        """The addresses to dial, each once, in order. `connected`: the nodes with which this
-        one has a session."""
+        """Return the addresses to dial, in order and without duplicates.
+
+        `connected` lists the nodes that this node has a session with.
+        """
         found = list(dict.fromkeys(addresses))[:MOST]
         known = set(found)
         self._round += 1
@@ -38,7 +43,8 @@ class Discovery:
             for address in [address for address in table if address not in known]:
                 del table[address]
         if known:
-            # Nobody has to prove that an address is ours, and it may become another's.
+            # The claim that an address is our own is unauthenticated, and addresses can be
+            # reassigned.
             self._own &= known
         return [address for address in found if self._wanted(address, connected)]
 
@@ -52,22 +58,23 @@ class Discovery:
         return self._round > until or not sessions.issubset(connected)
 
     def is_own(self, address: str) -> None:
-        """This node itself listens there."""
+        """Record that `address` belongs to this node."""
         self._own.add(address)
 
     def is_of(self, address: str, name: str) -> None:
-        """The node `name` listens there."""
+        """Record that `address` belongs to the node `name`."""
         self._names[address] = name
 
     def is_content(self, address: str, connected: Iterable[str]) -> None:
-        """Whoever listens there is connected with this node, which has these sessions."""
+        """Record that the node at `address` is already connected. `connected` lists current
+        peers.
+        """
         sessions = frozenset(connected)
         if sessions:
             self._content[address] = (sessions, self._round + CONTENT_ROUNDS)
 
     def news(self, seed: str, count: int, failures: Iterable[str]) -> str | None:
-        """A line about a round, if it differs from the last one: how many addresses the seed
-        has, and why some cannot be reached."""
+        """Return a log line with the address count and dial errors, or None if it is unchanged."""
         reasons = sorted(set(failures))
         line = f"discovery: {seed} has {count} address{'' if count == 1 else 'es'}"
         if reasons:

@@ -1,4 +1,4 @@
-"""The task that looks for members by DNS, as long as the node is one. See `discovery`."""
+"""The Trio task that runs DNS discovery while the node is started. See `discovery`."""
 
 from __future__ import annotations
 
@@ -21,29 +21,31 @@ if TYPE_CHECKING:
 
 
 MAX_DIALS = 64
-"""Addresses dialled at a time: each takes a socket."""
+"""The maximum number of concurrent dials. Each one uses a socket."""
 PROOF_TIME = 2.0
-"""Seconds between the name that somebody gives and the proof. As long as it is awaited, the node of
-that name may be kept waiting."""
+"""The seconds that a peer has to authenticate after it claims a name.
+
+The limit is short because connections to the real node of that name may be delayed until then.
+"""
 
 
 class Host(Protocol):
-    """The node, as far as finding others needs it."""
+    """The part of the node that discovery uses."""
 
     cluster: Cluster
 
     def arrived(self, connection: TlsConnection) -> None:
-        """A connection has passed the handshake."""
+        """Adopt a connection that has completed the handshake."""
 
     def dial_failed(self, name: str, attempt: int, failure: DialFailed) -> None:
-        """A dial to a node that the cluster knew of came to nothing."""
+        """Report the failure of a dial that the cluster was tracking."""
 
     def report(self, text: str, /) -> None:
-        """One line for the people who run the node."""
+        """Write a line to the node's log."""
 
 
 class DiscoveryTask:
-    """Looks at the seed every `interval` seconds and dials port `port` of its addresses."""
+    """A task that resolves the seed every `interval` seconds and dials its addresses on `port`."""
 
     def __init__(
         self, host: Host, wire: TransportConfig, seed: str, port: int, interval: float
@@ -56,13 +58,13 @@ class DiscoveryTask:
         self._discovery = Discovery()
 
     async def run(self) -> None:
-        """Until cancelled."""
+        """Run discovery until cancelled."""
         while True:
             await self.look()
             await trio.sleep(self._interval)
 
     async def look(self) -> None:
-        """One round: dial the addresses that are not known."""
+        """Resolve the seed once and dial the addresses that are not connected."""
         failures: list[str] = []
         try:
             addresses = await _resolve(self._seed)
@@ -77,7 +79,8 @@ class DiscoveryTask:
                 nursery.start_soon(self._try_and_leave, places, address, failures)
         line = self._discovery.news(self._seed, len(addresses), failures)
         if line is not None:
-            # Whoever answers for the seed decides how often there is news.
+            # The seed's DNS server controls how often this line changes, so use the rate limit for
+            # unauthenticated peers.
             report = self._wire.report_stranger or self._host.report
             report(line)
 
@@ -102,7 +105,7 @@ class DiscoveryTask:
         scope = trio.CancelScope()
 
         def inspect(peer: PeerInfo) -> str | None:
-            """Whether to go on with the node that listens there; why not, if not."""
+            """Return None to continue the handshake with `peer`, or the reason to abandon it."""
             self._discovery.is_of(address, peer.name)
             attempt = self._host.cluster.meet(peer.name, trio.current_time())
             if attempt is None:
@@ -120,7 +123,7 @@ class DiscoveryTask:
             if met:
                 self._host.dial_failed(*met[0], failure)
                 if failure.refusal is not None:
-                    # The cluster says what there is to say.
+                    # The cluster logs the rejection if necessary.
                     return
             elif failure.own_name or failure.refusal == Refusal.OWN_NAME:
                 self._discovery.is_own(address)
@@ -138,7 +141,7 @@ class DiscoveryTask:
 def discovery_task_from(
     environment: Mapping[str, str], host: Host, wire: TransportConfig
 ) -> DiscoveryTask | None:
-    """What looks for members, if the environment names a seed."""
+    """Create the discovery task. Return None if no seed is set or the port is invalid."""
     seed = environment.get(SEED, "").strip()
     if not seed:
         return None
@@ -151,7 +154,7 @@ def discovery_task_from(
 
 
 async def _resolve(seed: str) -> list[str]:
-    """The addresses of a host name, sorted. Raises OSError."""
+    """Return the sorted addresses of a host name. Raises OSError."""
     try:
         found = await trio.socket.getaddrinfo(seed, None, type=socket.SOCK_STREAM)
     except UnicodeError:
@@ -160,7 +163,7 @@ async def _resolve(seed: str) -> list[str]:
 
 
 def outcome_of(failure: DialFailed) -> Outcome:
-    """A failed dial in the words of the state half."""
+    """Convert a dial failure to the state machine's `Outcome`."""
     from meshrt.node.handshake_errors import outcome_of_refusal
 
     return Outcome.NO_ANSWER if failure.tcp else outcome_of_refusal(failure.refusal)

@@ -1,13 +1,13 @@
-"""The cluster over Trio: carries out what `cluster` decides.
+"""The node driver, which runs the cluster state machine on Trio and executes its effects.
 
-One `Node` exists for a running program, from its first use of `Node` or `Global`. Before
-`Node.start` it has no tasks and no peers, only the table of global names. Events come from three
-sides: calls of programs (in the dispatcher's turn), connections (in their own tasks), and one
-task that keeps the time. All are synchronous up to `flush`, so the state needs no locks.
+A running program has one `Node`, created on the first use of `Node` or `Global`. Until
+`Node.start`, it has no tasks or peers, only the table of global names. Events come from three
+sources: calls from processes (in the dispatcher), connections (in their own tasks), and a timer
+task. Each event is handled synchronously up to `flush`, so the state needs no locks.
 
-What processes send, and how they wait for room, is in `sending`; what comes for them, in
-`receiving`; what they ask for, and how they wait for an answer, in `pending_requests`; what runs
-here for others, in `rpc_server`.
+Related modules are `sending` (outgoing messages and backpressure), `receiving` (incoming messages),
+`pending_requests` (requests that wait for a reply) and `rpc_server` (work on behalf of other
+nodes).
 """
 
 from __future__ import annotations
@@ -54,23 +54,24 @@ if TYPE_CHECKING:
     from meshrt.process.core.pid import Pid
 
 STARTED, ALREADY_STARTED, CANNOT_BIND, BAD_NAME = 0, -1, -2, -3
-"""What `Node.start` returns."""
+"""The return codes of `Node.start`."""
 
 HOLD = "node"
 
 
 class Node:
-    """This program as a node. `nursery`: of the program's background tasks."""
+    """The local node. `nursery` runs the program's background tasks."""
 
     def __init__(self, nursery: trio.Nursery) -> None:
         self.nursery = nursery
         self.report = Reporter()
-        # The system may take the processor away between the two clocks: the best of some tries.
+        # The OS may preempt this thread between the two clock reads, so take the best of five
+        # samples.
         epoch = max(time.time_ns() - int(trio.current_time() * 1e9) for _ in range(5))
         self.cluster = Cluster(Settings.from_environment(os.environ), self.attend, epoch)
         self.find = PROCESSES.get
         self._attended: set[int] = set()
-        # Processes that hear of all nodes.
+        # The processes that monitor all nodes.
         self._watchful: set[int] = set()
         self._flushing = False
         self._starting = False
@@ -80,7 +81,7 @@ class Node:
         self._alarm = trio.CancelScope()
         self.started_at = 0.0
         self._connections: set[Connection] = set()
-        # To whom the cluster has said something since the last `push`.
+        # The connections with control messages queued since the last `push`.
         self._told: set[Connection] = set()
         self._all_closed = trio.Event()
         self._sender = Sender(self)
@@ -114,17 +115,17 @@ class Node:
 
     @property
     def now(self) -> float:
-        """In seconds of Trio's clock, which is that of the connections."""
+        """The current time in seconds, on Trio's clock, which the connections also use."""
         return trio.current_time()
 
     def pid(self, triple: PidTriple) -> Pid:
-        """The pid of a triple."""
+        """Convert a triple to a pid."""
         return triple_to_pid(triple, self)
 
     # ------------------------------------------------------------------ start and stop
 
     async def start(self, text: str, cookie: str) -> int:
-        """Become the node `text`: a code of `Node.start`."""
+        """Start the node with the name `text`, and return the code for `Node.start`."""
         if self.cluster.started or self._starting:
             self.report("start: this node is already started")
             return ALREADY_STARTED
@@ -135,7 +136,7 @@ class Node:
             self._starting = False
 
     async def _start(self, text: str, cookie: str) -> int:
-        # These take a tenth of a second to import, which only a node has to spend.
+        # These imports take 0.1 s, so only programs that start a node should pay for them.
         from meshrt.node.wire.codec import MessageCodec
         from meshrt.node.wire.dialling import HANDSHAKE_DEADLINE, TransportConfig, bind
         from meshrt.node.wire.handshake import Identity
@@ -144,7 +145,7 @@ class Node:
         creation = secrets.randbits(32) or 1
         try:
             name = names.parse(text, allow_port_zero=True)
-            # The port is not known yet; the rest of the identity can be checked.
+            # Validate the identity now, with a placeholder if the port is not known yet.
             Identity(name.with_port(1).text if name.port == 0 else text, creation, cookie)
         except ValueError as error:
             self.report(f"start: {error}")
@@ -184,7 +185,7 @@ class Node:
         return STARTED
 
     async def stop(self, reason: str) -> bool:
-        """Say goodbye, let what is queued leave, and be no node any more; False if it is none."""
+        """Send `Goodbye`, flush queued messages and stop the node. Return False if not started."""
         if not self.cluster.started:
             return False
         self._wire = None
@@ -203,7 +204,7 @@ class Node:
 
     @property
     def strangers(self) -> int:
-        """How many connections to this node have not proved themselves yet."""
+        """The number of incoming connections that have not authenticated yet."""
         return 0 if self._listener is None else self._listener.strangers
 
     async def _serve(
@@ -217,7 +218,7 @@ class Node:
                 await listener.serve(wire, self._decide, self._welcome, self._confirm)
 
     async def _keep_time(self) -> None:
-        """Call `tick` whenever the cluster wants it."""
+        """Call the cluster's `tick` at each of its deadlines."""
         while self.cluster.started:
             with trio.CancelScope() as self._alarm:
                 self._set_alarm()
@@ -234,13 +235,16 @@ class Node:
         if due != self._alarm.deadline:
             self._alarm.deadline = due
 
-    # -------------------------------------------------------- for processes of this node
+    # -------------------------------------------------------- local processes
 
     def answer_call(
         self, connection: Connection | None, reply: CallReply, number: int
     ) -> str | None:
-        """Send the answer of the local process `number` (0: of none), or give it to this program
-        itself. Why its value cannot be sent; None if it was."""
+        """Send the reply of the local process `number`, or of the node itself if that is 0.
+
+        If `connection` is None, the caller is local. Returns None on success, and otherwise the
+        reason why the value cannot be sent.
+        """
         if connection is None:
             self.cluster.call_ended(None, reply)
             return None
@@ -251,7 +255,9 @@ class Node:
         return None
 
     def attend(self, number: int) -> bool:
-        """Whether the local process lives; if so, the cluster will hear when it ends."""
+        """Arrange to notify the cluster when a local process exits. Return False if it already
+        has.
+        """
         process = PROCESSES.get(number)
         if process is None:
             return False
@@ -261,7 +267,7 @@ class Node:
         return True
 
     def monitor_all(self, number: int) -> None:
-        """The local process hears of every node that comes or goes, whatever its name is."""
+        """Make a local process monitor all current and future nodes."""
         if self.attend(number):
             self._watchful.add(number)
             for name in self.cluster.nodes():
@@ -301,7 +307,7 @@ class Node:
             self.arrived(connection)
 
     def arrived(self, connection: TlsConnection) -> None:
-        """A connection has passed the handshake."""
+        """Adopt a connection that has completed the handshake."""
         self.cluster.connection_up(connection, self.now)
         for number in self._watchful:
             self.cluster.monitor_node(number, connection.peer.name)
@@ -314,21 +320,20 @@ class Node:
         scheduler.wake()
 
     def messages_received(self, connection: Connection, messages: list[Message]) -> None:
-        """From a connection's reader."""
+        """Deliver messages from a connection's reader task."""
         scheduler.hooks.in_turn(receive, self, connection, messages)
 
     def serve(self, connection: Connection, request: Request) -> None:
-        """A call or a cast has come for a service."""
+        """Deliver a remote call or cast to a local service."""
         serve(self, connection, request)
 
     def push(self) -> None:
-        """Let what the cluster has said to other nodes leave now, as much of it as the system
-        takes."""
+        """Write queued control messages now, as far as the sockets accept them."""
         while self._told:
             self._told.pop().push()
 
     def message_dropped(self, connection: Connection, message: Message, name: str) -> None:
-        """It contained the type `name`, which this program does not have."""
+        """Fail the request or reply `message`, which contained the unknown type `name`."""
         if isinstance(message, Spawn):
             text = f"unknown type {name} in an argument of {message.name}"
             self.cluster.process_started(connection, message, None, text)
@@ -347,7 +352,7 @@ class Node:
             scheduler.wake()
 
     def connection_lost(self, connection: Connection, reason: str) -> None:
-        """From a connection's tasks, when all of its messages have been received."""
+        """Handle a closed connection. Its task calls this after delivering all messages."""
         self._connections.discard(connection)
         self._told.discard(connection)
         self.cluster.connection_lost(connection, reason, self.now)
@@ -371,7 +376,7 @@ class Node:
             connection.abort("the node has stopped")
 
     def dial_failed(self, name: str, attempt: int, failure: DialFailed) -> None:
-        """A dial came to nothing."""
+        """Report a failed dial to the cluster."""
         outcome = outcome_of(failure)
         self.cluster.dial_did_fail(name, attempt, outcome, failure.reason, self.now)
         self.flush()
@@ -380,7 +385,7 @@ class Node:
     # -------------------------------------------------------------------------- effects
 
     def flush(self) -> None:
-        """Carry out what the cluster wants done, also what comes of that."""
+        """Execute the cluster's pending effects, including any that they trigger."""
         if self._flushing:
             return
         self._flushing = True
@@ -431,7 +436,7 @@ class Node:
 
 
 def _make_credentials() -> tuple[Credentials, ssl.SSLContext]:
-    """The certificate of this node, and its settings for dialling. Raises ValueError."""
+    """Return this node's server credentials and its client TLS context. Raises ValueError."""
     from meshrt.node.wire.ca_certificates import authority_from
     from meshrt.node.wire.self_signed import client_context, make_credentials
 

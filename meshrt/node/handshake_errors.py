@@ -1,5 +1,4 @@
-"""Who is not let in, and why: decisions of the state half in the words of the handshake, and
-back."""
+"""Conversion of rejection reasons between the state machine and the handshake."""
 
 from __future__ import annotations
 
@@ -16,17 +15,18 @@ _WORDS = {
 
 
 def refusal_of(decision: Decision | None, own_name: str) -> tuple[Refusal, str] | None:
-    """What the node `own_name` answers to a peer: None if it lets it in."""
+    """Return the handshake rejection that the node `own_name` sends, or None to admit the peer."""
     if decision is None:
         return None
     if decision in (Decision.CONNECTED, Decision.CONNECTING):
-        # The peer may have dialled another name, and would wait for that.
+        # Include this node's name. The peer may have dialled a different name, and would otherwise
+        # wait for a connection from that node.
         return _WORDS[decision], own_name
     return _WORDS[decision], decision.value
 
 
 def outcome_of_refusal(reason: int | None) -> Outcome:
-    """What a dial has come to that was refused for that reason."""
+    """Return the outcome of a dial that was rejected with `reason`."""
     if reason in (Refusal.ALREADY_CONNECTED, Refusal.ALREADY_CONNECTING):
         return Outcome.GAVE_WAY
     if reason == Refusal.NAME_IN_USE:

@@ -1,9 +1,8 @@
-"""What processes of this node ask of the cluster, and wait for: that a peer is connected, a name
-registered, a process started, a function or a service called.
+"""Blocking requests of local processes: connect, register, spawn, function call and service call.
 
-Each request has a key, under which the cluster tells the outcome when it is known. One that carries
-values of the program waits for room in the connection first, as a message does; that counts towards
-its time limit.
+Each request has a key, which the cluster resolves with the outcome. Requests that carry user values
+are subject to backpressure, like messages. The time spent waiting for buffer space counts towards
+the timeout.
 """
 
 from __future__ import annotations
@@ -32,23 +31,27 @@ if TYPE_CHECKING:
 
 
 class Host(Protocol):
-    """The node, as far as requests need it."""
+    """The part of the node that requests use."""
 
     cluster: Cluster
 
     def attend(self, number: int) -> bool:
-        """Whether the local process lives; if so, the cluster will hear when it ends."""
+        """Arrange to notify the cluster when a local process exits. Return False if it already
+        has.
+        """
 
     def flush(self) -> None:
-        """Carry out what the cluster wants done."""
+        """Execute the cluster's pending effects."""
 
     def wait_for_room(self, connection: Connection, patience: float = inf) -> bool:
-        """Park the running process while the connection is full, for `patience` seconds at most;
-        whether it is not full any more."""
+        """Park the running process while the connection is full.
+
+        Returns False if it is still full after `timeout` seconds.
+        """
 
 
 class Requests:
-    """The requests under way."""
+    """The pending requests of local processes."""
 
     def __init__(self, host: Host) -> None:
         self._host = host
@@ -58,8 +61,10 @@ class Requests:
     def call(
         self, me: Process, begin: Callable[[int], object], patience: float | None = None
     ) -> Generator[Any, Any, Any]:
-        """The value with which the key given to `begin` is resolved; None after `patience`
-        seconds. To be iterated by `me`."""
+        """Call `begin(key)` with a new key, and suspend `me` until the key is resolved.
+
+        Returns the resolved value, or None after `timeout` seconds.
+        """
         key = next(self._keys)
         token = me.awaiting = object()
         self._waiting[key] = (me, token)
@@ -81,7 +86,7 @@ class Requests:
                 me.awaiting = None
 
     def _carry_out(self, request: int | None, withdraw: Callable[[int], None]) -> None:
-        """Send a request, or take it back if its values cannot be sent."""
+        """Send a request, and withdraw it if its values cannot be serialized."""
         try:
             self._host.flush()
         except Panic:
@@ -97,7 +102,7 @@ class Requests:
         function: tuple[str, int, str],
         args: tuple[Any, ...],
     ) -> Generator[Any, Any, PidTriple | None]:
-        """Start a process on another node."""
+        """Spawn a process on another node. Return its triple, or None on failure."""
         cluster = self._host.cluster
         self._host.attend(me.number)
         session = cluster.sessions.find(node)
@@ -120,7 +125,7 @@ class Requests:
         args: tuple[Any, ...],
         patience: float,
     ) -> Generator[Any, Any, CallReply]:
-        """Call a function on another node, or here. `patience` in seconds."""
+        """Call a function on any node, including this one. `timeout` is in seconds."""
         cluster = self._host.cluster
         end = trio.current_time() + patience
         session = cluster.sessions.find(node)
@@ -143,7 +148,7 @@ class Requests:
         args: tuple[Any, ...],
         ms: int | None,
     ) -> Generator[Any, Any, tuple[Any, str | None]]:
-        """Call a service on another node: the reply, or None and why there is none."""
+        """Call a remote service. Return `(reply, None)` or `(None, reason)`."""
         cluster = self._host.cluster
         patience = inf if ms is None else max(ms, 0) / 1000
         end = trio.current_time() + patience
@@ -159,12 +164,12 @@ class Requests:
         reply: CallReply = yield from self.call(me, begin)
         if reply.ok:
             return reply.value, None
-        # That of a peer has the number of the request.
+        # A local timeout has request number 0. An error from the peer has the real number.
         timeout = reply.request == 0 and reply.text == TIMEOUT
         return None, timeout_message(handler, ms or 0) if timeout else reply.text
 
     def resolve(self, effect: Resolve) -> None:
-        """Give the outcome to the process that waits for it, if it still does."""
+        """Resume the process that waits for the key, if it is still waiting."""
         waiting = self._waiting.pop(effect.key, None)
         if waiting is not None:
             process, token = waiting

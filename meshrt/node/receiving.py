@@ -1,6 +1,6 @@
-"""Messages of other nodes: what is for a process goes straight to it, all else to the cluster.
+"""Dispatch of incoming messages: directly to local processes, or to the cluster state machine.
 
-Whoever drives the state of a node receives by this: the program, the simulation and the tests.
+The real node, the simulation and the tests all use this module.
 """
 
 from __future__ import annotations
@@ -16,39 +16,39 @@ if TYPE_CHECKING:
 
 
 class Receiver(Protocol):
-    """A process, as far as messages for it are concerned."""
+    """A process that can receive messages."""
 
     def send(self, message: Any, /) -> None:
-        """Put it into the mailbox."""
+        """Append a message to the mailbox."""
 
     def send_all(self, messages: tuple[Any, ...], /) -> None:
-        """`send` each of them."""
+        """Append several messages to the mailbox, in order."""
 
 
 class Host(Protocol):
-    """The node, as far as receiving needs it."""
+    """The part of the node that message dispatch uses."""
 
     cluster: Cluster
 
     @property
     def now(self) -> float:
-        """In seconds of the connections' clock."""
+        """The current time in seconds, on the connections' clock."""
 
     def find(self, number: int, /) -> Receiver | None:
-        """The local process, if it lives."""
+        """Return the live local process with this number, or None."""
 
     def flush(self) -> None:
-        """Carry out what the cluster wants done."""
+        """Execute the cluster's pending effects."""
 
     def serve(self, connection: Connection, request: Request) -> None:
-        """A call or a cast has come for a process, which may not live or be no service."""
+        """Deliver a call or cast. Its target may be dead or may not be a service."""
 
     def push(self) -> None:
-        """Let what is queued for other nodes leave now."""
+        """Write the queued control messages now."""
 
 
 def receive(host: Host, connection: Connection, messages: list[Message]) -> None:
-    """Some messages arrived, in order."""
+    """Dispatch a batch of messages from `connection`, in order."""
     cluster = host.cluster
     if cluster.sessions.of(connection) is None:
         return
@@ -56,7 +56,7 @@ def receive(host: Host, connection: Connection, messages: list[Message]) -> None
     find = host.find
     others = False
     for message in messages:
-        # Nearly every message is one of these: they need nothing of what the others do.
+        # Fast path: almost all messages are sends, which do not involve the state machine.
         if message.__class__ is SendMany:
             if message.creation == creation:
                 _deliver_many(message, find)
@@ -74,13 +74,13 @@ def receive(host: Host, connection: Connection, messages: list[Message]) -> None
             if cluster.sessions.of(connection) is None:
                 break
     if others:
-        # What this node says to that is on its way before a process goes on, which may make
-        # known that, for example, it is connected.
+        # Write the replies before any process resumes. Otherwise a process could announce, for
+        # example, that it is connected before the peer knows.
         host.push()
 
 
 def _deliver_many(message: SendMany, find: Callable[[int], Receiver | None]) -> None:
-    """To each process what is for it."""
+    """Deliver each run of messages in a batch to its receiver."""
     receivers, messages = message.receivers, message.messages
     at = 0
     for number, many in zip(receivers[::2], receivers[1::2], strict=True):

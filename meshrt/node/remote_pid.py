@@ -1,8 +1,8 @@
-"""Processes of other nodes, as the process core and programs see them.
+"""Remote pids: the `Pid` implementation for processes on other nodes.
 
-A pid is the triple (node name, creation, number): it may be stored, compared, sent to third
-nodes and home again. On its own node, and in its own incarnation, it is the local process; of an
-earlier incarnation of this node it is a process that has ended.
+On the wire, a pid is the triple (node name, creation, number). It can be stored, compared,
+forwarded to third nodes and sent back. On the node and incarnation that created it, it resolves to
+the local process. A pid from an earlier incarnation of this node behaves like a dead process.
 """
 
 from __future__ import annotations
@@ -22,23 +22,25 @@ if TYPE_CHECKING:
     from meshrt.node.state.cluster import Cluster
 
 LONGEST_REASON = 4096
-"""Characters of an exit reason that go to, or count from, another node. Each process that hears of
-an end gets its text, and there may be thousands."""
+"""The maximum length in characters of an exit reason that is sent to or received from a node.
+
+The reason is copied to every link and monitor, and there may be thousands of them.
+"""
 
 
 class Router(Protocol):
-    """The node, as far as a remote pid needs it."""
+    """The part of the node that remote pids use."""
 
     cluster: Cluster
 
     def send(self, pid: RemotePid, message: object) -> None:
-        """Send a message of the running process."""
+        """Send a message on behalf of the running process."""
 
     def check(self, pid: RemotePid, message: object) -> None:
-        """Fail the running process if that message could not be sent."""
+        """Panic if `message` cannot be serialized."""
 
     def cast(self, pid: RemotePid, handler: tuple[str, str, str], args: tuple[Any, ...]) -> None:
-        """Send a cast of the running process."""
+        """Send a cast on behalf of the running process."""
 
     def ask(
         self,
@@ -48,16 +50,16 @@ class Router(Protocol):
         args: tuple[Any, ...],
         ms: int | None,
     ) -> Generator[Any, Any, tuple[Any, str | None]]:
-        """Make a call: as `Pid.call`."""
+        """Call a remote service. See `Pid.call`."""
 
     def flush(self) -> None:
-        """Carry out what the cluster wants done."""
+        """Execute the cluster's pending effects."""
 
 
 class RemotePid(Pid):
-    """A process of another node, or of an earlier incarnation of this one.
+    """A process on another node, or on an earlier incarnation of this node.
 
-    `outbox`: of the connection over which the last message went.
+    `outbox` caches the outbox of the connection that carried the last message.
     """
 
     __slots__ = ("outbox", "router", "triple")
@@ -89,7 +91,7 @@ class RemotePid(Pid):
             try:
                 data = outbox.pack(message)
             except Exception:
-                # The router says what is wrong with it.
+                # The slow path reports the error.
                 self.router.send(self, message)
                 return
             if len(data) < SMALL_TERM:
@@ -146,7 +148,7 @@ class RemotePid(Pid):
 
 
 def pid_to_triple(pid: object, cluster: Cluster) -> PidTriple | None:
-    """The triple of a pid, None for anything else."""
+    """Convert a pid to a triple. Return None for any other value."""
     if pid.__class__ is RemotePid:
         return pid.triple
     if isinstance(pid, Process):
@@ -155,7 +157,7 @@ def pid_to_triple(pid: object, cluster: Cluster) -> PidTriple | None:
 
 
 def triple_to_pid(triple: PidTriple, router: Router) -> Pid:
-    """The pid of a triple."""
+    """Convert a triple to a local or remote pid."""
     cluster = router.cluster
     if triple.number == 0:
         return NULL_PID
@@ -165,28 +167,28 @@ def triple_to_pid(triple: PidTriple, router: Router) -> Pid:
 
 
 def reason_to_wire(reason: Reason, cluster: Cluster) -> WireReason:
-    """An exit reason for another node."""
+    """Serialize an exit reason."""
     pid = None if reason.pid is None else pid_to_triple(reason.pid, cluster)
-    # Its process did not end in order for those elsewhere: they lose it with its node.
+    # To other nodes, a program's shutdown is the loss of a node rather than an orderly exit.
     kind = "noconnection" if reason is PROGRAM_END else reason.kind
     return WireReason(kind, text_to_wire(reason.text), pid)
 
 
 def text_to_wire(text: str) -> str:
-    """The text of an exit reason for another node: not too long, and valid Unicode."""
+    """Truncate the text of an exit reason, and replace any invalid Unicode."""
     return text if text.isascii() and len(text) <= LONGEST_REASON else _fitting(text)
 
 
 @lru_cache(maxsize=1)
 def _fitting(text: str) -> str:
-    # One for all who hear of an end.
+    # Cached, because the same reason is sent to every link and monitor.
     if len(text) > LONGEST_REASON:
         text = text[: LONGEST_REASON - 1] + "…"
     return text.encode(errors="replace").decode()
 
 
 def reason_from_wire(reason: WireReason, router: Router) -> Reason:
-    """An exit reason from another node; a kind that is not known is an error."""
+    """Deserialize an exit reason. An unknown kind becomes `error`."""
     kind = reason.kind if reason.kind in KINDS else "error"
     pid = None if reason.pid is None else triple_to_pid(reason.pid, router)
     return Reason(cast(Kind, kind), reason.text[:LONGEST_REASON], pid)

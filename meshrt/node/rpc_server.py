@@ -1,9 +1,7 @@
-"""What this node does for others: processes that they start here, functions and services that they
-call.
+"""The RPC server: spawns, function calls and service calls on behalf of other nodes.
 
-A called function runs in a process of its own, which answers when the function has returned, or
-when it has ended without that. Its answer waits, like any message of a process, while the
-connection is full.
+Each called function runs in its own process. The reply is sent when the function returns, or when
+the process exits without returning. Like any other message, a result is subject to backpressure.
 """
 
 from __future__ import annotations
@@ -30,34 +28,33 @@ if TYPE_CHECKING:
 
 
 class Host(Protocol):
-    """The node, as far as what runs for others needs it."""
+    """The part of the node that the RPC server uses."""
 
     cluster: Cluster
 
     def pid(self, triple: PidTriple) -> Pid:
-        """The pid of a triple."""
+        """Convert a triple to a pid."""
 
     def flush(self) -> None:
-        """Carry out what the cluster wants done."""
+        """Execute the cluster's pending effects."""
 
     def find(self, number: int, /) -> Process | None:
-        """The local process, if it lives."""
+        """Return the live local process with this number, or None."""
 
     def answer_call(
         self, connection: Connection | None, reply: CallReply, number: int
     ) -> str | None:
-        """Send the answer of a process, or give it to this program itself. Why its value cannot be
-        sent; None if it was."""
+        """Send a reply to a remote or local caller. Return why it cannot be sent, or None."""
 
     def wait_for_room(self, connection: Connection, /) -> bool:
         """Park the running process while the connection is full."""
 
     def report(self, text: str, /) -> None:
-        """One line for the people who run the node."""
+        """Write a line to the node's log."""
 
 
 def start_process(host: Host, effect: StartProcess) -> None:
-    """Start a process for a peer, already linked if that is wanted."""
+    """Spawn a process for a peer. If requested, it is linked before it runs."""
     request = effect.spawn
     cluster = host.cluster
     found = find_function(FUNCTIONS, request.name, request.arity, request.signature)
@@ -73,7 +70,7 @@ def start_process(host: Host, effect: StartProcess) -> None:
 
 
 def start_call(host: Host, effect: StartCall) -> None:
-    """Run a function for a peer, or for this program itself."""
+    """Run a function for a peer or for a local caller."""
     call, connection = effect.call, effect.connection
     found = find_function(FUNCTIONS, call.name, call.arity, call.signature, call.result)
     if isinstance(found, str) or len(call.args) != call.arity:
@@ -94,7 +91,7 @@ def _caller(host: Host, connection: Connection | None, call: Call) -> Pid:
 
 
 def refuse_call(host: Host, connection: Connection | None, call: Call, text: str) -> None:
-    """Answer that the function cannot be called, and why."""
+    """Reject a call with the reason `text`."""
     if connection is not None:
         host.report(f"call from {connection.peer.name} refused: {text}")
     host.answer_call(connection, CallReply(call.request, False, None, f"refused: {text}"), 0)
@@ -102,7 +99,7 @@ def refuse_call(host: Host, connection: Connection | None, call: Call, text: str
 
 
 def serve(host: Host, connection: Connection, request: Request) -> None:
-    """Give a call or a cast of a peer to the service that it is for."""
+    """Deliver a peer's call or cast to the target service."""
     process = host.find(request.number) if request.creation == host.cluster.creation else None
     client = None
     if request.request:
@@ -116,13 +113,15 @@ def serve(host: Host, connection: Connection, request: Request) -> None:
     if client is not None:
         client.fail(why)
     elif process is not None:
-        # Nobody waits who could be told.
+        # A cast has no reply, so log the error.
         host.report(f"cast from {connection.peer.name} dropped: {why}")
 
 
 class _Asker:
-    """Who waits for an answer: at the other end of `connection`, or here if that is None. `number`
-    is that of the process which gives the answer."""
+    """A caller that waits for a reply from the local process `number`.
+
+    The caller is at the other end of `connection`, or on this node if that is None.
+    """
 
     def __init__(
         self, host: Host, connection: Connection | None, request: int, number: int
@@ -133,7 +132,9 @@ class _Asker:
         self._number = number
 
     def reply(self, value: Any) -> None:
-        """Give it a value, in the turn of that process; if the value cannot be sent, say so."""
+        """Reply with `value`, or with an error if it cannot be sent. Runs in the replying
+        process.
+        """
         if self._connection is not None:
             self._host.wait_for_room(self._connection)
         why = self._answer(CallReply(self._request, True, value, ""))
@@ -141,7 +142,7 @@ class _Asker:
             self.fail(f"refused: {why}")
 
     def fail(self, text: str) -> None:
-        """Say why there is no value."""
+        """Reply with the error `text`."""
         self._answer(CallReply(self._request, False, None, text_to_wire(text)))
 
     def _answer(self, reply: CallReply) -> str | None:
@@ -151,7 +152,7 @@ class _Asker:
 
 
 class _CallTask:
-    """What a process does that runs one called function."""
+    """One remote function call that runs on this node."""
 
     def __init__(self, host: Host, effect: StartCall) -> None:
         self._host = host
@@ -159,12 +160,12 @@ class _CallTask:
         self._answered = False
 
     def returned(self, me: Process, value: object) -> None:
-        """The function has returned."""
+        """Reply with the function's return value."""
         self._asker(me).reply(value)
         self._answered = True
 
     def ended(self, process: Process) -> None:
-        """The process has ended, by itself or not."""
+        """Reply with an error if the process exited before the function returned."""
         reason = process.exit_reason
         if not self._answered and reason is not None:
             word = "panic" if reason.kind == "error" else "exit"
@@ -181,6 +182,6 @@ def _perform(
 ) -> Generator[Any, Any, None]:
     value = entry(me, *args)
     if value.__class__ is GeneratorType:
-        # A function that may suspend.
+        # The function may suspend.
         value = yield from value
     task.returned(me, value)

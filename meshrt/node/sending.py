@@ -1,11 +1,12 @@
-"""Messages of processes to other nodes.
+"""Sending to remote processes, with backpressure.
 
-Back-pressure: a process that sends to a node whose connection is full (`HIGH_WATER` bytes wait
-there) is parked, with its stack, until the connection has drained or is lost; so is one that starts
-a process there, calls a function or a service, or answers a call. Others go on, and so does the
-node: what it says on its own account, such as the end of a process or names, waits in the
-connection, however much it is. The reader of a connection never waits for room in any. So two nodes
-whose processes all wait to send to each other go on reading, which makes room.
+A connection is full when more than `HIGH_WATER` bytes are queued. A process that sends to it is
+parked until the connection drains or is lost. The same applies to remote spawns, function calls,
+service calls and replies. Other processes continue.
+
+Control messages, such as exit signals and name updates, never block and are queued without limit. A
+connection's reader never waits for buffer space either. Two nodes whose processes are all blocked
+on sending to each other therefore continue to read, and cannot deadlock.
 """
 
 from __future__ import annotations
@@ -28,29 +29,29 @@ if TYPE_CHECKING:
 
 
 class Host(Protocol):
-    """The node, as far as sending needs it. `nursery`: of the program's background tasks."""
+    """The part of the node that sending uses. `nursery` runs the program's background tasks."""
 
     cluster: Cluster
     nursery: trio.Nursery
 
     def report(self, text: str, /) -> None:
-        """One line for the people who run the node."""
+        """Write a line to the node's log."""
 
 
 class Sender:
-    """Sends what processes send."""
+    """The send path for messages from local processes."""
 
     def __init__(self, host: Host) -> None:
         self._host = host
         self._stalled: dict[Connection, list[tuple[Process, object]]] = {}
 
     def send(self, pid: RemotePid, message: object) -> None:
-        """Send a message of the running process, once the connection has room for it."""
+        """Send a message from the running process, which is parked while the connection is full."""
         triple = pid.triple
         self._send(pid, Send(triple.number, triple.creation, message))
 
     def check(self, pid: RemotePid, message: object) -> None:
-        """Fail the running process if that message could not be sent."""
+        """Panic if `message` cannot be serialized."""
         session = self._host.cluster.session_with(pid.triple)
         if session is None:
             return
@@ -60,7 +61,7 @@ class Sender:
             self.fail(why_unsendable(error))
 
     def cast(self, pid: RemotePid, handler: tuple[str, str, str], args: tuple[Any, ...]) -> None:
-        """`send` a cast to a service, for the handler of that name."""
+        """Like `send`, but send a cast to the service handler `handler`."""
         triple = pid.triple
         running = scheduler.running
         sender = running.number if running.__class__ is Process else 0
@@ -88,8 +89,10 @@ class Sender:
             self.fail(why_unsendable(error))
 
     def wait_for_room(self, connection: Connection, patience: float = inf) -> bool:
-        """Park the running process while the connection is full, for `patience` seconds at most;
-        whether it is not full any more."""
+        """Park the running process while the connection is full.
+
+        Returns False if it is still full after `timeout` seconds.
+        """
         sender = scheduler.running
         end = monotonic() + patience
         while connection.full and not connection.closed and sender.__class__ is Process:
@@ -99,10 +102,10 @@ class Sender:
         return True
 
     def fail(self, text: str) -> None:
-        """A value of the running process cannot be sent."""
+        """Panic with `text` in the running process, because a value cannot be sent."""
         if scheduler.running.__class__ is Process:
             raise Panic(text) from None
-        # A timer sends it: there is nobody to fail.
+        # The sender is a timer, so there is no process to crash.
         self._host.report(text)
 
     def _hold_up(self, sender: Process, connection: Connection, end: float = inf) -> None:
@@ -130,8 +133,8 @@ class Sender:
 
 
 def why_unsendable(error: Exception) -> str:
-    """What to tell the program about a message that was not sent; other errors are raised on."""
-    # Not at the top: it takes long, and programs without a node need none of it.
+    """Return the panic message for a serialization error. Re-raise any other exception."""
+    # This import is slow, and programs that start no node do not need it.
     from meshrt.node.wire.terms import Unsendable
 
     if isinstance(error, TooLarge):

@@ -1,7 +1,7 @@
-"""Processes on Trio: actors with their messages, links, monitors, names and timers.
+"""The actor runtime on Trio: processes, messages, links, monitors, names and timers.
 
-The contract is in docs/internals/overview.md, "Emitted code" and "The process core". Importing this
-package does not import Trio; running a program does.
+See "Emitted code" and "The process core" in docs/internals/overview.md for the contract with
+compiled code. Trio is imported when a program runs, not when this package is imported.
 
     core               processes, mailboxes, links, monitors and the scheduler's state
     scheduling         the dispatcher, preemption and non-blocking output
@@ -62,9 +62,10 @@ __all__ = [
 
 
 def run(main: Callable[..., Any], *, halt: bool = False) -> int:
-    """Run `main(process)` as process 1, and all that it starts: the exit status.
+    """Run `main(process)` as process 1 until the program stops, and return the exit status.
 
-    See `meshrt.process.lifecycle.run`."""
+    See `meshrt.process.lifecycle.run`.
+    """
     from meshrt.process import lifecycle
 
     return lifecycle.run(main, halt=halt)

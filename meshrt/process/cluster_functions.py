@@ -1,5 +1,7 @@
-"""What a program declares as work of the whole cluster: `@cluster` functions, and the handlers of
-clustered routes. Other nodes ask for it by its name."""
+"""The registry of `@cluster` functions and clustered route handlers.
+
+Other nodes request them by name.
+"""
 
 from __future__ import annotations
 
@@ -8,10 +10,15 @@ from typing import Final
 
 
 class DeclaredWork:
-    """`works` are the `@cluster` functions by name: the number of parameters, and of nodes that
-    know of the work. `routes` are names of handlers. `wanted` says that the program takes part in
-    clustered work at all, if it is a node. `begin` is called when a server listens, whose `main`
-    will not return."""
+    """The clustered work that the program declares.
+
+    Attributes:
+        works: The arity and replication count of each `@cluster` function, by name.
+        routes: The names of the clustered route handlers.
+        wanted: Whether the program takes part in clustered work when it runs as a node.
+        begin: The callback that starts the work when a server begins to listen, because `main` does
+            not return in that case.
+    """
 
     __slots__ = ("begin", "routes", "wanted", "works")
 
@@ -23,14 +30,14 @@ class DeclaredWork:
 
 
 def _nothing() -> None:
-    """Nothing is to begin."""
+    """Do nothing. This is the default for `DeclaredWork.begin`."""
 
 
 DECLARED: Final = DeclaredWork()
 
 
 def declare_works(works: Mapping[str, tuple[int, int]], routes: tuple[str, ...]) -> None:
-    """Add what a module declares."""
+    """Register the `@cluster` functions and clustered routes of a module."""
     DECLARED.works.update(works)
     DECLARED.routes.update(routes)
     DECLARED.wanted = True

@@ -1,10 +1,15 @@
-"""The life of a program: from the first process to the exit status.
+"""Program lifecycle: startup, graceful shutdown and the exit status.
 
-A program ends when `main` failed; or when `main` has returned, nothing is runnable, sleeping,
-in a timed wait or in a Trio operation, and nothing holds it (a started node does); or at
-SIGINT or SIGTERM. Then servers finish the requests under way; all processes that are left get
-`shutdown`, and run their terminate clauses; what is queued for other nodes is flushed; and Trio's
-nursery is cancelled.
+A program stops in any of these cases:
+
+* `main` crashes.
+* `main` has returned, no process is runnable, sleeping, in a timed wait or in a Trio operation, and
+  there are no holds. A started node is a hold.
+* It receives SIGINT or SIGTERM.
+
+During shutdown, servers first finish their in-flight requests. The remaining processes then receive
+`shutdown` and run their terminate clauses. Finally, messages queued for other nodes are flushed and
+Trio's nursery is cancelled.
 """
 
 from __future__ import annotations
@@ -35,16 +40,16 @@ from meshrt.system.gc_tuning import set_collector
 from meshrt.system.recursion_limit import allow_recursion
 from meshrt.system.stdio import write_error
 
-# How deep processes may recurse, in calls.
+# The recursion limit for processes, in calls.
 _DEPTH: Final = 150_000
 
 # The environment variables that enable `mailbox_watch`.
 _WATCHING: Final = {"MESH_CRASH", "MESH_MAILBOX_WARN"}
 
-# For all that processes are to finish before they end: less than a supervisor of services waits.
+# The timeout of the `before_shutdown` hooks. It is shorter than the grace period of an init system.
 _FINISHING_SECONDS: Final = 10.0
 
-# For all shutdown hooks together, and for what has been printed.
+# The timeout for running the `at_shutdown` hooks and flushing printed output.
 _FLUSH_SECONDS: Final = 5.0
 
 # The exit status of a program whose standard output was closed.
@@ -66,7 +71,7 @@ class _Program:
         self.signalled = 0
 
     async def root(self) -> None:
-        """The root task of Trio."""
+        """Run the program. This is Trio's root task."""
         self.token = scheduler.token = current_trio_token()
         scheduler.hooks = Hooks(
             admit=assign_carrier,
@@ -89,9 +94,9 @@ class _Program:
                 around.cancel_scope.cancel()
 
     def check(self) -> None:
-        """Has the program come to its end?"""
+        """Stop the program if it has finished, or continue a shutdown that is in progress."""
         if scheduler.ending:
-            # Those that have ended may still have to tell others of it.
+            # Processes that have exited may still be sending exit signals in the background.
             if not PROCESSES and not scheduler.background:
                 self.empty.set()
             return
@@ -106,23 +111,26 @@ class _Program:
             self.stop(0)
 
     def stop(self, status: int) -> None:
-        """End the program with that status, unless it is ending."""
+        """Stop the program with this exit status, unless it is already stopping."""
         if not self.ended.is_set():
-            # After a signal it is that which ends the program, whatever comes to an end by itself
-            # meanwhile.
+            # A signal determines the exit status, even if the program finishes before the signal's
+            # callback runs.
             self.status = self.signalled or status
             self.ended.set()
 
     def on_request(self, request: BaseException) -> None:
-        """A process asks the program to end, by `exit(status)` or another SystemExit. No process
-        goes any further, whatever is in the queue before Trio gets its turn."""
+        """Stop the program because a process called `exit(status)` or raised SystemExit.
+
+        All processes are interrupted here, so that none in the run queue continues before Trio
+        starts the shutdown.
+        """
         self.stop(_status_of(request))
         scheduler.ending = True
         for process in list(PROCESSES.values()):
             process.interrupt(PROGRAM_END)
 
     def on_signal(self, number: int, _frame: FrameType | None) -> None:
-        """SIGINT or SIGTERM: end cleanly; the second time, at once."""
+        """Shut down gracefully on SIGINT or SIGTERM. Exit immediately on a second signal."""
         if self.interrupted or self.token is None:
             os._exit(128 + number)
         self.interrupted = True
@@ -130,7 +138,7 @@ class _Program:
         self.token.run_sync_soon(self.stop, 128 + number)
 
     async def end_processes(self) -> None:
-        """End those that are left; terminate clauses run, for a bounded time."""
+        """Stop the remaining processes, and kill those whose terminate clauses time out."""
         scheduler.ending = True
         for reason, seconds in ((PROGRAM_END, TERMINATE_SECONDS + 1), (KILLED, 1.0)):
             for process in list(PROCESSES.values()):
@@ -142,12 +150,12 @@ class _Program:
                 return
 
     async def flush(self) -> None:
-        """Call what `at_shutdown` was given, and write what processes have printed."""
+        """Run the `at_shutdown` hooks and flush printed output."""
         await _call_all([async_stdio.drained, *scheduler.shutdown_hooks], _FLUSH_SECONDS)
 
 
 def _tell_signal(reason: Reason) -> None:
-    """Say what ended `main`, if it was an exit signal; of a panic the report has been made."""
+    """Report the exit signal that terminated `main`. A panic has already been reported."""
     if reason.kind == "error":
         return
     origin = "" if reason.pid is None else f", by its link with {reason.pid}"
@@ -157,7 +165,7 @@ def _tell_signal(reason: Reason) -> None:
 
 
 async def _call_all(hooks: list[Callable[[], Awaitable[object]]], seconds: float) -> None:
-    """Await them all at once, for so long at most."""
+    """Run the hooks concurrently, with a timeout of `seconds`."""
     if hooks:
         with trio.move_on_after(seconds):
             async with trio.open_nursery() as nursery:
@@ -175,8 +183,10 @@ async def _call(hook: Callable[[], Awaitable[object]]) -> None:
 def run(main: Callable[..., Any], *, halt: bool = False) -> int:
     """Run `main(process)` as process 1 until the program stops, and return the exit status.
 
-    `main` is a plain function or a generator function. The status is 0, or 1 if `main` failed, or
-    130 and 143 after SIGINT and SIGTERM. With `halt`, holds do not keep the program alive."""
+    `main` is an ordinary function or a generator function. The status is 0 on success, 1 if `main`
+    crashed, 130 after SIGINT and 143 after SIGTERM. With `halt`, holds do not keep the program
+    alive.
+    """
     program = _Program(main, halt)
     _reset()
     if _WATCHING & os.environ.keys():
@@ -229,14 +239,14 @@ def _reset() -> None:
 
 
 def _status_of(failure: BaseException) -> int:
-    """The exit status for what came out of Trio's loop; a defect is reported."""
+    """Return the exit status for an exception from Trio's loop, and report unexpected ones."""
     leaves = list(_leaves(failure))
     for leaf in leaves:
         if isinstance(leaf, SystemExit):
             code = leaf.code
             if code is None or isinstance(code, int):
                 return code or 0
-            # As Python has it for `sys.exit("…")`.
+            # Match Python's behaviour for `sys.exit("…")`.
             write_error(f"{code}\n")
             return 1
     if any(isinstance(leaf, KeyboardInterrupt) for leaf in leaves):
@@ -255,13 +265,13 @@ def _leaves(failure: BaseException) -> Iterator[BaseException]:
 
 
 def _flush_output() -> bool:
-    """Write out what standard output still holds; False if nobody reads it any more."""
+    """Flush standard output. Return False if it has been closed."""
     if sys.stdout is None:
         return True
     try:
         sys.stdout.flush()
     except (OSError, ValueError):
-        # Or the interpreter tries again when it ends, and complains.
+        # Otherwise the interpreter would flush again at exit and print an error.
         with suppress(OSError, ValueError):
             os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         return False
@@ -270,7 +280,7 @@ def _flush_output() -> bool:
 
 @contextmanager
 def _signals(handler: Callable[[int, FrameType | None], None]) -> Iterator[None]:
-    """Handle SIGINT and SIGTERM by `handler`, where there are signals to be had."""
+    """Install `handler` for SIGINT and SIGTERM. Does nothing outside of the main thread."""
     if threading.current_thread() is not threading.main_thread():
         yield
         return

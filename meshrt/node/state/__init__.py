@@ -1,5 +1,6 @@
-"""The cluster's state machine. It turns messages, disconnections and time into effects, without
-I/O.
+"""The cluster state machine, which turns messages, disconnections and time into effects.
+
+It performs no I/O.
 
     cluster                          the state of a node, composed of the other modules
     effects                          the effects that the driver carries out

@@ -1,17 +1,16 @@
-"""Functions called on other nodes: the calls of this node that wait for a result.
+"""Pending remote calls of functions and services.
 
-In the manner of Erlang's `erpc`: the function runs in a process of its own on the other node, and
-the caller gets what it returns, or one of
+As with Erlang's `erpc`, a function runs in its own process on the remote node. The caller receives
+the return value or one of these errors:
 
-    panic: TEXT      the function failed there
-    exit: TEXT       its process was ended there by an exit signal
-    refused: TEXT    the other node has no such function, or cannot send the result
-    noconnection     the other node cannot be reached, or was lost; it may have run the function
-    timeout          no answer in time; the function may still run
+    panic: TEXT      The function panicked.
+    exit: TEXT       An exit signal terminated its process.
+    refused: TEXT    The remote node has no such function, or cannot send the result.
+    noconnection     The node is unreachable or was lost. The function may have run.
+    timeout          No reply arrived in time. The function may still be running.
 
-A call belongs to a session and ends with it. An answer that comes too late is dropped.
-
-So it is with calls of services on other nodes, whose answers are the same messages.
+A call fails when its session closes, and late replies are dropped. Remote service calls use the
+same reply message and follow the same rules.
 """
 
 from __future__ import annotations
@@ -27,25 +26,25 @@ from meshrt.node.wire.messages import Call, CallReply, PidTriple, Request
 
 TIMEOUT = "timeout"
 
-# With fewer deadlines than this it does not matter how many of them are of calls that have ended.
+# A deadline heap of up to this size is not rebuilt to remove finished calls.
 _FEW = 64
 
 
 @dataclass(slots=True)
 class Waiting:
-    """A call under way: on `session`, None for this node itself; the call `key` waits."""
+    """A pending call, which resolves `key`. `session` is None for a call to this node."""
 
     key: int
     session: Session | None
 
 
 class CallRequests:
-    """The calls under way."""
+    """The pending calls of this node."""
 
     def __init__(self, emit: Emit) -> None:
         self._emit = emit
         self._calls: dict[int, Waiting] = {}
-        # When calls end at the latest, also of such as have ended before.
+        # A heap of (deadline, request number). Finished calls are removed lazily.
         self._deadlines: list[tuple[float, int]] = []
         self._count = 0
 
@@ -58,10 +57,9 @@ class CallRequests:
         args: tuple[Any, ...],
         deadline: float,
     ) -> int:
-        """Ask, for the local process `requester`, for the result of `function` (name, arity,
-        signature, result): the request number.
+        """Call `function` (name, arity, signature, result type) for the local process `requester`.
 
-        `key` is resolved with a `CallReply`.
+        Returns the request number. `key` is later resolved with a `CallReply`.
         """
         request = self._expect(key, session, deadline)
         name, arity, signature, result = function
@@ -82,9 +80,11 @@ class CallRequests:
         args: tuple[Any, ...],
         deadline: float,
     ) -> int:
-        """Ask, for the local process `requester`, the process `service` of the peer for the answer
-        of `handler` (names of service and handler, types): the request number. `key` is resolved as
-        by `start`."""
+        """Call `handler` of the remote service `service` for the local process `requester`.
+
+        `handler` is (service name, handler name, signature). Returns the request number. `key` is
+        later resolved with a `CallReply`.
+        """
         request = self._expect(key, session, deadline)
         message = Request(request, requester, service.number, service.creation, *handler, args)
         self._emit(Transmit(session.connection, message))
@@ -102,35 +102,35 @@ class CallRequests:
         return self._count
 
     def withdraw(self, request: int) -> None:
-        """The request was not sent: nobody waits for it."""
+        """Discard a request that could not be sent."""
         self._calls.pop(request, None)
 
     def answered(self, session: Session | None, reply: CallReply) -> None:
-        """An answer came."""
+        """Resolve the call that `reply` belongs to, if it is still pending."""
         waiting = self._calls.get(reply.request)
         if waiting is not None and waiting.session is session:
             del self._calls[reply.request]
             self._emit(Resolve(waiting.key, reply))
 
     def fail(self, key: int, text: str) -> None:
-        """The call gets an error."""
+        """Resolve `key` with the error `text`."""
         self._emit(Resolve(key, CallReply(0, False, None, text)))
 
     def session_closed(self, session: Session | None) -> None:
-        """Nothing will be answered on `session` any more; None: this is no node any more."""
+        """Fail all calls on `session` with `noconnection`. None selects the calls to this node."""
         for request, waiting in list(self._calls.items()):
             if waiting.session is session:
                 del self._calls[request]
                 self.fail(waiting.key, NOCONNECTION.text)
 
     def tick(self, now: float) -> None:
-        """Let deadlines pass."""
+        """Fail the calls that have timed out."""
         while (due := self.next_deadline()) is not None and due <= now:
             _, request = heappop(self._deadlines)
             self.fail(self._calls.pop(request).key, TIMEOUT)
 
     def next_deadline(self) -> float | None:
-        """When `tick` is needed next."""
+        """Return the time at which `tick` must next run, or None."""
         deadlines = self._deadlines
         while deadlines and deadlines[0][1] not in self._calls:
             heappop(deadlines)

@@ -1,11 +1,11 @@
-"""The state of a node in its cluster: what a connection, a message, a call or the time changes.
+"""The cluster state of a node, and its transitions on connections, messages, calls and time.
 
-`Cluster` puts the pieces of this folder together. It does no I/O and reads no clock: time comes
-as an argument, in the seconds of the connections' clock, and what is to be done comes out of
-`take_effects`, in order. Messages for processes do not come here (`meshrt.node.receiving`).
+`Cluster` composes the other modules of this package. It performs no I/O and reads no clock. The
+time is an argument, in seconds on the connections' clock, and `take_effects` returns the resulting
+actions in order. Messages for processes bypass this class (see `meshrt.node.receiving`).
 
-When a session ends every observer sees the same order: the peer is gone from the list of nodes
-and its global names are gone; then come exit signals and DOWN messages; then `(:nodedown, …)`.
+When a session closes, all observers see the same order of events. First, the peer and its global
+names disappear. Then exit signals and DOWN messages are delivered, and finally `(:nodedown, …)`.
 """
 
 from __future__ import annotations
@@ -69,14 +69,18 @@ if TYPE_CHECKING:
     from meshrt.node.wire.connection import Connection
 
 NO_NODE = "nonode@nohost"
-"""The home of global names before the node is started."""
+"""The node name that is used for global names until the node is started."""
 DISCONNECT = "disconnect"
-"""Why a node says goodbye when its program wants that."""
+"""The `Goodbye` reason for an explicit `Node.disconnect`."""
 
 
 class Cluster:
-    """A node's state. `alive(number)` tells whether a local process runs; `epoch` (ns) turns
-    the time of events into nanoseconds since 1970."""
+    """The cluster state of one node.
+
+    Args:
+        alive: Returns whether the local process with a given number is alive.
+        epoch: The offset in nanoseconds from event time to Unix time.
+    """
 
     def __init__(self, settings: Settings, alive: Callable[[int], bool], epoch: int = 0) -> None:
         self.settings = settings
@@ -100,26 +104,26 @@ class Cluster:
         self._heartbeat_at: float | None = None
 
     def take_effects(self) -> list[Effect]:
-        """What is to be done now, in order; it is the caller's from then on."""
+        """Remove and return the pending effects, in execution order."""
         effects = self._effects[:]
         self._effects.clear()
         return effects
 
-    # ---------------------------------------------------------------- life of the node
+    # ---------------------------------------------------------------- node lifecycle
 
     @property
     def started(self) -> bool:
-        """Whether this is a node that others can see."""
+        """Whether the node has been started."""
         return self.creation != 0
 
     def start(self, name: str, creation: int, now: float) -> None:
-        """The node `name` exists, in the incarnation `creation` (not 0)."""
+        """Start the node as `name`, with the non-zero incarnation number `creation`."""
         self.name, self.creation = name, creation
         self.sessions.own_name = name
         self._names.rename(name, creation, now)
 
     def stop(self, reason: str, now: float) -> None:
-        """Say goodbye to everybody; the node is none any more."""
+        """Send `Goodbye` to all peers and stop the node."""
         for session in self.sessions.all():
             self._leave(session, reason, now, stops=True)
         self._calls.session_closed(None)
@@ -130,11 +134,11 @@ class Cluster:
         self._names.rename(NO_NODE, 0, now)
 
     def nodes(self) -> list[str]:
-        """The names of the connected nodes, sorted."""
+        """Return the names of the connected nodes, sorted."""
         return self.sessions.ready_names()
 
     def connect(self, name: str, key: int, now: float) -> None:
-        """Resolve `key` with the code of `Node.connect`."""
+        """Connect to `name`, and resolve `key` with the code for `Node.connect`."""
         if not self.started:
             self._emit(Report("connect: this node is not started"))
             self._emit(Resolve(key, NOT_STARTED))
@@ -144,7 +148,7 @@ class Cluster:
             self.sessions.want(name, now, key)
 
     def disconnect(self, name: str, now: float) -> bool:
-        """End the session with `name` and do not restore it; False if there is none."""
+        """Close the session with `name` and do not reconnect. Return False if not connected."""
         self._membership.forget(name)
         session = self.sessions.find(name)
         if session is None:
@@ -159,11 +163,11 @@ class Cluster:
     # --------------------------------------------------------- events from connections
 
     def admit(self, name: str, creation: int) -> Refusal | None:
-        """May this peer, which dialled this node, have a session? See `Sessions.admit`."""
+        """Decide whether to admit a peer that has dialled this node. See `Sessions.admit`."""
         return self.sessions.admit(name, creation)
 
     def confirm(self, name: str, creation: int, now: float) -> Refusal | None:
-        """As `admit`, for a peer that has proved the cookie: `connection_up` follows a yes."""
+        """Repeat `admit` for an authenticated peer. If it is admitted, `connection_up` follows."""
         refusal = self.sessions.admit(name, creation)
         session = self.sessions.find(name)
         if refusal is None and session is not None and not session.connection.closed:
@@ -175,38 +179,40 @@ class Cluster:
         return refusal
 
     def connection_up(self, connection: Connection, now: float) -> None:
-        """A connection has passed the handshake."""
+        """Handle a connection that has completed the handshake."""
         if self.started:
             self.sessions.connected(connection, now)
         else:
-            # It was under way when the node stopped.
+            # The node stopped during the handshake.
             self._emit(Close(connection, "the node has stopped", abort=True))
 
     def connection_lost(self, connection: Connection, reason: str, now: float) -> None:
-        """A connection has ended; all its messages have been received."""
+        """Handle a closed connection, after all of its messages have been received."""
         session = self.sessions.of(connection)
         if session is not None:
             self._lost(session, reason, now)
 
     def meet(self, name: str, now: float) -> int | None:
-        """A dial to a discovered address has reached `name`: the attempt that it is from now on,
-        or None if it is not needed. See `Sessions.meet`."""
+        """Record that a discovery dial has reached `name`. See `Sessions.meet`.
+
+        Returns the dial's attempt number, or None if the connection is not needed.
+        """
         return self.sessions.meet(name, now)
 
     def dial_did_fail(
         self, name: str, attempt: int, outcome: Outcome, text: str, now: float
     ) -> None:
-        """The dial `attempt` came to nothing; `text` says why."""
+        """Record that the dial `attempt` failed with the reason `text`."""
         self.sessions.dial_failed(name, attempt, outcome, text, now)
 
     def receive(self, connection: Connection, message: Message, now: float) -> None:
-        """A message arrived that is for the node, not for one of its processes."""
+        """Handle a control message, which is addressed to the node rather than to a process."""
         session = self.sessions.of(connection)
         if session is None:
             return
         match message:
             case Ping():
-                # Where much waits to be sent, that is a sign of life already.
+                # On a full connection, the queued data already serves as a heartbeat.
                 if not connection.full:
                     self._emit(Transmit(connection, Pong(message.token)))
             case Pong():
@@ -240,7 +246,7 @@ class Cluster:
         self._emit(Report(f"lost {session.name}: {reason}"))
         self.sessions.end(session, Cause.LOST, reason, now)
 
-    # --------------------------------------------------------------- what sessions do
+    # --------------------------------------------------------------- session callbacks
 
     def session_opened(self, session: Session, now: float) -> None:
         self._membership.opened(session)
@@ -262,15 +268,15 @@ class Cluster:
     def dial_failed(self, name: str, now: float, *, name_in_use: bool) -> None:
         self._membership.dial_failed(name, now, name_in_use=name_in_use)
 
-    # ------------------------------------------------------------- processes elsewhere
+    # ------------------------------------------------------------- pids
 
     def session_with(self, pid: PidTriple) -> Session | None:
-        """The session over which the process `pid` of another node can be reached."""
+        """Return the session with the node and incarnation of `pid`, or None."""
         session = self.sessions.find(pid.node)
         return session if session is not None and session.creation == pid.creation else None
 
     def own_pid(self, number: int) -> PidTriple:
-        """The process `number` of this node."""
+        """Return the triple of the local process `number`."""
         return PidTriple(self.name, self.creation, number)
 
     # ----------------------------------------------------------------------- spawning
@@ -285,10 +291,10 @@ class Cluster:
         args: tuple[Any, ...],
         now: float,
     ) -> int | None:
-        """Start `function` (name, arity, signature) on `node` for the local `requester`.
+        """Spawn `function` (name, arity, signature) on `node` for the local process `requester`.
 
-        `key` is resolved with a `PidTriple`, or with None. Returns the request number, by which
-        `withdraw_spawn` cancels what could not be sent.
+        `key` is resolved with a `PidTriple`, or with None on failure. Returns the request number
+        for `withdraw_spawn`, or None if the node is not connected.
         """
         session = self.sessions.find(node)
         if session is None:
@@ -299,11 +305,11 @@ class Cluster:
         return self._spawns.start(key, session, own, linked, function, args, now)
 
     def withdraw_spawn(self, request: int) -> None:
-        """The request could not be sent."""
+        """Discard a spawn request that could not be sent."""
         self._spawns.withdraw(request)
 
     def link_before_start(self, connection: Connection, spawn: Spawn, number: int) -> None:
-        """The new process `number` is linked to its requester; to be called before it runs."""
+        """Link the new process `number` to its requester. Call this before the process runs."""
         session = self.sessions.of(connection)
         if session is not None:
             session.links.add_link(number, spawn.requester.number)
@@ -311,7 +317,7 @@ class Cluster:
     def process_started(
         self, connection: Connection, spawn: Spawn, number: int | None, text: str
     ) -> None:
-        """What came of `StartProcess`: the number of the process, or None and why not."""
+        """Reply to a spawn request with the new process's number, or with None and an error."""
         if number is None:
             self._emit(Report(f"spawn for {spawn.requester.node} refused: {text}"))
         reply = SpawnReply(spawn.request, number is not None, number or 0, text)
@@ -327,11 +333,11 @@ class Cluster:
         patience: float,
         now: float,
     ) -> int | None:
-        """Call `function` (name, arity, signature, result) on `node`, which may be this one, for
-        the local process `requester`.
+        """Call `function` (name, arity, signature, result type) on `node`, which may be this node.
 
-        `key` is resolved with a `CallReply`, after `patience` seconds at the latest. Returns the
-        request number, by which `withdraw_call` cancels what could not be sent.
+        `requester` is the calling local process. `key` is resolved with a `CallReply` within
+        `timeout` seconds. Returns the request number for `withdraw_call`, or None if the node is
+        not connected.
         """
         session = self.sessions.find(node)
         if session is None and not (self.started and node == self.name):
@@ -349,9 +355,10 @@ class Cluster:
         patience: float,
         now: float,
     ) -> int | None:
-        """Call `handler` (names of service and handler, types) of the process `service` of another
-        node, for the local process `requester`. `key` is resolved as by `call`; `patience` in
-        seconds may be infinite."""
+        """Like `call`, but call `handler` of the remote service `service`.
+
+        `handler` is (service name, handler name, signature). `timeout` may be infinite.
+        """
         session = self.session_with(service)
         if session is None:
             reason = NOPROC if service.node == self.name else NOCONNECTION
@@ -360,11 +367,11 @@ class Cluster:
         return self._calls.ask(key, session, requester, service, handler, args, now + patience)
 
     def withdraw_call(self, request: int) -> None:
-        """The request could not be sent."""
+        """Discard a call that could not be sent."""
         self._calls.withdraw(request)
 
     def call_ended(self, connection: Connection | None, reply: CallReply) -> None:
-        """What came of `StartCall`."""
+        """Send the result of a `StartCall` effect to the caller."""
         if connection is None:
             self._calls.answered(None, reply)
         else:
@@ -373,38 +380,38 @@ class Cluster:
     # ------------------------------------------------------- node monitors, global names
 
     def monitor_node(self, number: int, name: str) -> None:
-        """The local process wants to hear of the node's coming and going."""
+        """Subscribe the local process `number` to `nodeup` and `nodedown` events for `name`."""
         session = self.sessions.find(name)
         connected = name == self.name or (session is not None and session.ready)
         self._node_monitors.add(number, name, connected=connected)
 
     def demonitor_node(self, number: int, name: str) -> bool:
-        """Take `monitor_node` back; False if there is nothing to take back."""
+        """Cancel `monitor_node`. Return False if no such monitor exists."""
         return self._node_monitors.remove(number, name)
 
     def register(self, name: str, pid: PidTriple, key: int, now: float) -> None:
-        """Resolve `key` with the code of `Global.register`."""
+        """Register a global name, and resolve `key` with the code for `Global.register`."""
         self._names.register(name, pid, key, now)
 
     def unregister(self, name: str, key: int, now: float) -> None:
-        """Resolve `key` with the code of `Global.unregister`."""
+        """Unregister a global name, and resolve `key` with the code for `Global.unregister`."""
         self._names.unregister(name, key, now)
 
     def whereis(self, name: str) -> PidTriple | None:
-        """The process of that global name."""
+        """Return the process with this global name, or None."""
         entry = self._names.table.whereis(name)
         return entry.pid if entry is not None else None
 
     def some_names(self, limit: int) -> tuple[list[tuple[str, PidTriple]], int]:
-        """At most `limit` global names with their processes, sorted; and how many there are."""
+        """Return up to `limit` sorted (name, pid) pairs, and the total number of global names."""
         return self._names.table.some(limit), len(self._names.table)
 
     def request_status(self, connection: Connection, request: int, now: float) -> None:
-        """A tool asks how this node is: `TellStatus` when the peers have been asked too."""
+        """Handle an admin status request: ping all peers, and then emit `TellStatus`."""
         self._status_requests.start(connection, request, self.sessions.all(), now)
 
     def process_gone(self, number: int, reason: WireReason, now: float) -> None:
-        """The local process has ended. Call this before its links and monitors hear of it."""
+        """Clean up after a local process. Call this before its links and monitors are notified."""
         self._names.process_gone(number, now)
         self._node_monitors.process_gone(number)
         self._spawns.process_gone(number, reason)
@@ -412,7 +419,7 @@ class Cluster:
     # --------------------------------------------------------------------------- time
 
     def tick(self, now: float) -> None:
-        """Let deadlines pass and look after the sessions."""
+        """Send heartbeats, detect failed peers and process expired deadlines."""
         if self._heartbeat.held_up(now):
             for session in self.sessions.all():
                 session.alive_from = now
@@ -433,7 +440,7 @@ class Cluster:
         self._heartbeat_at = self._heartbeat.schedule(self.sessions.all(), now)
 
     def next_deadline(self, now: float) -> float | None:
-        """When `tick` is needed next; None: not before something else happens."""
+        """Return the time at which `tick` must next run, or None if there is no deadline."""
         if self._heartbeat_at is None and self.sessions.all():
             self._heartbeat_at = self._heartbeat.schedule(self.sessions.all(), now)
         times = [

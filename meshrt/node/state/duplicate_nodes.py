@@ -1,13 +1,14 @@
-"""Nodes that come under the name of a connected peer.
+"""Name conflicts: a new connection that claims the name of a connected peer.
 
-Such a newcomer is the peer itself, started again after an end that has not been noticed here; or it
-is a second node, to which somebody has given the same name by mistake. So the peer is asked for a
-sign of life, and the newcomer to come again. If the peer is alive then, both are: it stays, and the
-newcomer is refused, and asks less and less often (see `membership`). A silent peer has to make room
-much earlier than the tick time says.
+Either the peer has restarted and this node has not detected the failure yet, or a second node was
+misconfigured with the same name. To find out, this node pings the peer and rejects the newcomer
+temporarily. If the peer has responded when the newcomer retries, the peer stays. The newcomer is
+then rejected and retries with exponential backoff (see `membership`). An unresponsive peer is
+replaced long before the tick time expires.
 
-Two such nodes that join a cluster through different members may each be let in by some. That is
-noticed, and said, only when one of them dials a member that has the other.
+If two nodes with the same name join through different members, each may be admitted by part of the
+cluster. This is detected and logged only when one of them dials a member that is connected to the
+other.
 """
 
 from __future__ import annotations
@@ -17,21 +18,25 @@ from meshrt.node.state.session import Refusal, Session
 from meshrt.node.wire.messages import Ping
 
 PATIENCE = 5.0
-"""Seconds that a peer has for a sign of life, or a quarter of the tick time if that is less."""
+"""The seconds that the peer has to respond, capped at a quarter of the tick time."""
 
 MOST_CLAIMS = 64
 
 
 class DuplicateNodes:
-    """Decides between a connected peer and newcomers. `ticktime` in seconds."""
+    """The arbiter between a connected peer and newcomers with its name. `ticktime` is in
+    seconds.
+    """
 
     def __init__(self, emit: Emit, ticktime: float) -> None:
         self._emit = emit
         self._patience = min(PATIENCE, ticktime / 4)
 
     def refuse(self, session: Session, creation: int, now: float) -> Refusal | None:
-        """Why a newcomer of the incarnation `creation`, which has proved the cookie, cannot take
-        the place of `session` now; None if it can, because the peer of `session` is silent."""
+        """Return why the authenticated incarnation `creation` cannot replace `session` now.
+
+        Returns None if it can, because the current peer is unresponsive.
+        """
         asked = session.claims.get(creation)
         if asked is not None and session.connection.last_received <= asked:
             return Refusal.CONNECTING if now - asked < self._patience else None

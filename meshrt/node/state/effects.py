@@ -1,9 +1,8 @@
-"""What the state half of the cluster asks of the world.
+"""Effects: the actions that the cluster state machine requests from its driver.
 
-The state machines of this package do no I/O. They are told of events (a connection, a message,
-a call of the program, the time) and append effects, in the order in which they must happen, to
-one list. Whoever drives them carries the effects out: `driver` over Trio, the tests over a
-simulated network.
+The state machines in this package perform no I/O. They receive events (connections, messages, calls
+from the program and time) and append effects to one list, in execution order. `driver` executes the
+effects on Trio, and the tests execute them on a simulated network.
 """
 
 from __future__ import annotations
@@ -22,7 +21,7 @@ NOPROC = WireReason("error", "noproc")
 
 
 class Effect:
-    """Something to be done by the driver."""
+    """An action for the driver to execute."""
 
     __slots__ = ()
 
@@ -45,7 +44,7 @@ class Dial(Effect):
 
 @dataclass(frozen=True, slots=True)
 class Close(Effect):
-    """End `connection`: after what is queued has left, or at once (`abort`)."""
+    """Close `connection` after flushing its queue, or immediately if `abort` is set."""
 
     connection: Connection
     reason: str
@@ -54,9 +53,9 @@ class Close(Effect):
 
 @dataclass(frozen=True, slots=True)
 class Notify(Effect):
-    """Put `(:kind, name)` into the mailbox of the local process `number`.
+    """Send `(:kind, name)` to the local process `number`.
 
-    A `global_conflict` is only for a process that traps exits.
+    `global_conflict` is delivered only if the process traps exits.
     """
 
     number: int
@@ -66,7 +65,7 @@ class Notify(Effect):
 
 @dataclass(frozen=True, slots=True)
 class AddLink(Effect):
-    """The local process `number` is linked to `remote`: add its end."""
+    """Add the local side of a link between the process `number` and `remote`."""
 
     number: int
     remote: PidTriple
@@ -74,7 +73,7 @@ class AddLink(Effect):
 
 @dataclass(frozen=True, slots=True)
 class DropLink(Effect):
-    """`remote` unlinked: take away the end of the local process `number`."""
+    """Remove the local side of a link between the process `number` and `remote`."""
 
     number: int
     remote: PidTriple
@@ -82,7 +81,7 @@ class DropLink(Effect):
 
 @dataclass(frozen=True, slots=True)
 class SignalExit(Effect):
-    """An exit signal from `sender` for the local process `number`."""
+    """Deliver an exit signal from `sender` to the local process `number`."""
 
     number: int
     sender: PidTriple
@@ -92,7 +91,7 @@ class SignalExit(Effect):
 
 @dataclass(frozen=True, slots=True)
 class AddMonitor(Effect):
-    """`watcher` watches the local process `number` under `ref`."""
+    """Add the monitor `ref` that `watcher` holds on the local process `number`."""
 
     number: int
     ref: int
@@ -101,7 +100,7 @@ class AddMonitor(Effect):
 
 @dataclass(frozen=True, slots=True)
 class DropMonitor(Effect):
-    """`watcher` no longer watches the local process `number` under `ref`."""
+    """Remove the monitor `ref` that `watcher` holds on the local process `number`."""
 
     number: int
     ref: int
@@ -110,7 +109,7 @@ class DropMonitor(Effect):
 
 @dataclass(frozen=True, slots=True)
 class SignalDown(Effect):
-    """`target`, watched by the local process `number` under `ref`, has ended."""
+    """Notify the local process `number` that `target`, which it monitors as `ref`, has exited."""
 
     number: int
     ref: int
@@ -120,8 +119,7 @@ class SignalDown(Effect):
 
 @dataclass(frozen=True, slots=True)
 class StartProcess(Effect):
-    """A peer asks for a process: start it, already linked if `spawn.linked`, then report
-    `process_started`."""
+    """Spawn a process for a peer, linked if `spawn.linked`, and then report `process_started`."""
 
     connection: Connection
     spawn: Spawn
@@ -129,8 +127,7 @@ class StartProcess(Effect):
 
 @dataclass(frozen=True, slots=True)
 class StartCall(Effect):
-    """A peer, or (without a connection) this program, calls a function: run it, then report
-    `call_ended`."""
+    """Run a function and then report `call_ended`. `connection` is None for a local caller."""
 
     connection: Connection | None
     call: Call
@@ -138,7 +135,7 @@ class StartCall(Effect):
 
 @dataclass(frozen=True, slots=True)
 class Resolve(Effect):
-    """The call of the program that waits under `key` returns `value`."""
+    """Complete the pending request `key` with `value`."""
 
     key: int
     value: object
@@ -146,7 +143,7 @@ class Resolve(Effect):
 
 @dataclass(frozen=True, slots=True)
 class TellStatus(Effect):
-    """The peers have been asked for a sign of life: answer the tool at `connection`."""
+    """Send the node's status to the admin tool on `connection`, now that the pings are done."""
 
     connection: Connection
     request: int
@@ -154,7 +151,7 @@ class TellStatus(Effect):
 
 @dataclass(frozen=True, slots=True)
 class Report(Effect):
-    """One line for the people who run the node."""
+    """Write a line to the node's log."""
 
     text: str
 

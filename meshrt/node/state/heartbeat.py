@@ -1,17 +1,16 @@
-"""Whether a peer is still there.
+"""Heartbeats and failure detection.
 
-After Erlang's `net_kernel`: with the tick time T a node that had nothing to say for T/4 sends a
-ping, so a healthy peer is never silent for long; any byte from it counts as life. A peer that
-is silent for T is lost, and so is one that has not taken a byte for T while the queue for it is
-full.
+The design follows Erlang's `net_kernel`. With a tick time of T, a node sends a ping on a connection
+that has been idle for T/4, and any received byte counts as a heartbeat. A peer is considered lost
+if nothing arrives from it for T, or if it accepts no data for T while its send queue is full.
 
-In a large cluster that is nothing to do but this, it is all that there is to do, and to be woken
-costs most of it. So the end that has dialled pings, and the other, whose answer is a sign of life
-too, is a little more patient. And who pings one peer pings all those that would be due soon.
+In a large idle cluster, heartbeats are the only work, and wakeups are most of their cost. Normally
+only the dialling side pings. The accepting side uses a longer interval, and its pongs serve as its
+heartbeats. Pings that are almost due are also sent early, so that they share a wakeup.
 
-A node that was itself held up (stopped, swapped out, a blocked event loop) has read nothing in
-the meantime and must not blame its peers: when ticks come late, silence counts from now on, so
-that what waits in the sockets is read before anybody is judged.
+If this node itself was stalled (stopped, swapped out or blocked in its event loop), it has not read
+its sockets and must not blame its peers. When a tick is late, the timeouts therefore restart, so
+that buffered data is read first.
 """
 
 from __future__ import annotations
@@ -19,22 +18,22 @@ from __future__ import annotations
 from meshrt.node.state.session import Session
 
 TICKS = 4
-"""Pings in one tick time."""
+"""The number of pings per tick time."""
 
 
 class Heartbeat:
-    """Looks after sessions. `ticktime` in seconds."""
+    """The heartbeat scheduler and failure detector. `ticktime` is in seconds."""
 
     def __init__(self, ticktime: float) -> None:
         self.ticktime = ticktime
         self._due: float | None = None
 
     def held_up(self, now: float) -> bool:
-        """Whether this node itself slept through its own deadlines."""
+        """Return whether this node was stalled, which shows as a late tick."""
         return self._due is not None and now - self._due >= self.ticktime / TICKS
 
     def lost(self, session: Session, now: float) -> str | None:
-        """Why the peer counts as lost; None if it does not."""
+        """Return the reason why the peer is considered lost, or None if it is healthy."""
         connection = session.connection
         heard = max(connection.last_received, session.alive_from)
         if now - heard >= self.ticktime:
@@ -45,7 +44,7 @@ class Heartbeat:
         return None
 
     def wants_ping(self, session: Session, now: float) -> bool:
-        """Whether this node has been silent for long enough, or nearly."""
+        """Return whether a ping is due or almost due on this session."""
         early = self.ticktime / TICKS / (2 if session.connection.peer.dialled else 4)
         return now - _spoke(session) >= self._patience(session) - early
 
@@ -54,7 +53,9 @@ class Heartbeat:
         return quarter if session.connection.peer.dialled else 1.5 * quarter
 
     def schedule(self, sessions: list[Session], now: float) -> float | None:
-        """When to look again: at the first time at which something could be due."""
+        """Schedule the next check for the earliest possible ping or timeout, and return its
+        time.
+        """
         if not sessions:
             self._due = None
             return None
@@ -63,8 +64,8 @@ class Heartbeat:
         for session in sessions:
             heard = max(session.connection.last_received, session.alive_from)
             due = min(due, _spoke(session) + self._patience(session), heard + self.ticktime)
-        # Never at once again: a timer that fires a trifle early must not spin, and one look at
-        # many sessions is cheaper than many.
+        # Enforce a minimum delay. A timer that fires slightly early must not cause a busy loop, and
+        # checking many sessions together is cheaper.
         self._due = max(due, now + quarter / 4)
         return self._due
 

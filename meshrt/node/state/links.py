@@ -1,8 +1,8 @@
-"""Links and monitors of local processes with processes elsewhere: what is said about them.
+"""The protocol for links and monitors between local and remote processes.
 
-What exists is recorded in the `SessionLinks` of the session with the other node, and ends with it.
-A process that is not connected, or that belongs to another incarnation of its node, is answered
-for here, at once.
+Each session records its links and monitors in a `SessionLinks`, which is discarded with the
+session. If the target's node is not connected, or is a different incarnation, the exit signal or
+DOWN message is generated locally and immediately.
 """
 
 from __future__ import annotations
@@ -37,17 +37,17 @@ from meshrt.node.wire.messages import (
 
 
 class Home(Protocol):
-    """The node, as far as links need it."""
+    """The part of the cluster state that links use."""
 
     name: str
     creation: int
     alive: Callable[[int], bool]
 
     def session_with(self, pid: PidTriple) -> Session | None:
-        """The session over which the process `pid` of another node can be reached."""
+        """Return the session with the node and incarnation of `pid`, or None."""
 
     def own_pid(self, number: int) -> PidTriple:
-        """The process `number` of this node."""
+        """Return the triple of the local process `number`."""
 
 
 class Links:
@@ -58,7 +58,7 @@ class Links:
         self._home = home
 
     def link(self, number: int, pid: PidTriple) -> None:
-        """The local process `number` has linked itself to `pid`."""
+        """Link the local process `number` to `pid`."""
         session = self._home.session_with(pid)
         if session is None:
             reason = NOPROC if pid.node == self._home.name else NOCONNECTION
@@ -67,7 +67,7 @@ class Links:
             self._emit(Transmit(session.connection, Link(self._home.own_pid(number), pid)))
 
     def unlink(self, number: int, pid: PidTriple) -> None:
-        """The local process `number` has taken back its link to `pid`."""
+        """Unlink the local process `number` from `pid`."""
         session = self._home.session_with(pid)
         id_ = None if session is None else session.links.unlink(number, pid.number)
         if session is not None and id_ is not None:
@@ -75,7 +75,7 @@ class Links:
             self._emit(Transmit(session.connection, Unlink(own, pid, id_)))
 
     def exit(self, number: int, pid: PidTriple, reason: WireReason, linked: bool) -> None:
-        """An exit signal of the local process `number` to `pid`."""
+        """Send an exit signal from the local process `number` to `pid`."""
         session = self._home.session_with(pid)
         if session is None:
             return
@@ -85,7 +85,7 @@ class Links:
         self._emit(Transmit(session.connection, signal))
 
     def monitor(self, number: int, ref: int, pid: PidTriple) -> None:
-        """The local process `number` watches `pid` under `ref`."""
+        """Create the monitor `ref` from the local process `number` to `pid`."""
         session = self._home.session_with(pid)
         if session is None:
             reason = NOPROC if pid.node == self._home.name else NOCONNECTION
@@ -95,7 +95,7 @@ class Links:
         self._emit(Transmit(session.connection, Monitor(self._home.own_pid(number), pid, ref)))
 
     def demonitor(self, number: int, ref: int, pid: PidTriple) -> None:
-        """The local process `number` does not watch `pid` under `ref` any more."""
+        """Remove the monitor `ref` from the local process `number` to `pid`."""
         session = self._home.session_with(pid)
         if session is not None and session.links.watching.pop(ref, None) is not None:
             self._emit(
@@ -103,7 +103,9 @@ class Links:
             )
 
     def down(self, number: int, ref: int, watcher: PidTriple, reason: WireReason) -> None:
-        """The local process `number` has ended; `watcher` watched it under `ref`."""
+        """Notify `watcher`, which holds the monitor `ref`, that the local process `number`
+        exited.
+        """
         session = self._home.session_with(watcher)
         watched = session.links.watched if session is not None else {}
         if session is not None and watched.pop((watcher.number, ref), None) is not None:
@@ -115,8 +117,11 @@ class Links:
         session: Session,
         message: Link | Unlink | Unlinked | Exit | Monitor | Demonitor | MonitorExit,
     ) -> None:
-        """A link or monitor message: it must be from the peer's own process. One for another
-        incarnation of this node finds no process."""
+        """Handle a link or monitor message from a peer.
+
+        It is ignored unless it comes from one of the peer's own processes. A target in another
+        incarnation of this node is treated as dead.
+        """
         links = session.links
         match message:
             case MonitorExit(target=remote, watcher=local):
@@ -140,7 +145,8 @@ class Links:
                 elif links.link_of_peer(number, remote.number):
                     self._emit(AddLink(number, remote))
             case Unlink(id=id_):
-                # Before anything else that this process may have to say to the other.
+                # The acknowledgement must precede any other signal from this process to the remote
+                # one.
                 self._emit(Transmit(session.connection, Unlinked(local, remote, id_)))
                 if here and links.drop_link(number, remote.number):
                     self._emit(DropLink(number, remote))
@@ -151,7 +157,7 @@ class Links:
                     self._emit(SignalExit(number, remote, reason, linked))
             case Monitor(ref=ref):
                 if here and self._home.alive(number):
-                    # A reference is used once.
+                    # Ignore a reference that is already in use for another process.
                     if links.watched.setdefault((remote.number, ref), number) == number:
                         self._emit(AddMonitor(number, ref, remote))
                 else:
@@ -167,7 +173,7 @@ class Links:
                     self._emit(SignalDown(number, ref, remote, reason))
 
     def session_closed(self, session: Session) -> None:
-        """All links and monitors with that node are gone."""
+        """Break all links and monitors with the peer, with the reason `noconnection`."""
         links = session.links
         for local, remote in sorted(links.linked):
             self._emit(SignalExit(local, session.triple(remote), NOCONNECTION, True))

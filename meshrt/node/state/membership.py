@@ -1,22 +1,28 @@
-"""How a connection to one member becomes a connection to all, and stays so.
+"""Cluster membership: forming the full mesh, reconnecting, and handling partitions.
 
-*Full mesh.* After each handshake both sides send the names of their other peers, and each dials
-those it lacks. Dials that fail are repeated with growing pauses, and so are dials to a node that
-was lost or has stopped, because it may come back (healing); a node that is not reached for an hour
-is forgotten, and one that said goodbye to this node alone at once.
+*Full mesh.* After each handshake, both sides send the names of their other peers, and each dials
+the nodes that it is not connected to. Failed dials are retried with exponential backoff. Nodes that
+were lost or have stopped are redialled too, because they may return (healing). A node is forgotten
+after an hour of failed dials, or immediately if it disconnected from this node only.
 
-*Disjoint groups.* If A loses B while C still has both, the cluster is no longer a full mesh and
-replicas of names would differ. As in OTP's `global` (`prevent_overlapping_partitions`, OTP 25),
-a node that loses a peer tells all others, and a node that is told of one which it cannot reach
-tells those who have it. A node that has both ends of a missing connection gives its owners a
-grace to make it, asks the other end for a sign of life, and if there is still no connection while
-both live, keeps only a group of members among whom no connection is known to be missing: members
-in the order of their names, each that has a connection to all taken before. All nodes compute the
-same, so what remains is full meshes without overlap. Of a single broken connection that drops the
-end with the higher name. A node so dropped is not dialled again by those who dropped it as long as
-they are connected to the other end of what broke. That end is told who was dropped for its sake:
-when it finds the node again, or had just found it, it brings all together. The other members are
-told too: what they knew may have led them to another choice, and then they have to make one again.
+*Overlapping partitions.* If A loses B while C is still connected to both, the cluster is no longer
+a full mesh and the replicas of the global names would diverge. As in OTP's `global`
+(`prevent_overlapping_partitions`, OTP 25), the cluster then splits into disjoint groups:
+
+1. A node that loses a peer notifies all other peers. A node that cannot reach a newly announced
+   member notifies the peers that are connected to it.
+2. A node that is connected to both ends of a missing connection pings the other end, and allows the
+   two a grace period to reconnect.
+3. If both are alive and still disconnected, it selects a group. It visits the members in name order
+   and adds each one that has no known missing connection to those already added. It disconnects
+   from the rest. For a single broken connection, this drops the end with the higher name.
+
+All nodes compute the same group, so the result is a set of disjoint full meshes.
+
+A dropped node is not redialled while the other end of the broken connection is still connected.
+That end is notified of the drop, and reunites the cluster when it reaches the node again, or if it
+has just done so. The other members are notified too, because they may have chosen a different group
+from older information and must then choose again.
 """
 
 from __future__ import annotations
@@ -33,21 +39,28 @@ from meshrt.node.wire.names import InvalidName, parse
 
 MAX_PEERS = 1024
 MAX_DIALS = 128
-"""Dials of the mesh at a time: each takes a socket, of which a process has a limited number."""
+"""The maximum number of concurrent dials. Each uses a socket, and file descriptors are limited."""
 FIRST_PAUSE = 0.5
 LONGEST_PAUSE = 60.0
 GIVE_UP_AFTER = 3600.0
 DIALLING = math.inf
 NEVER_MET = 0
-"""In place of the creation of a peer that could not be reached."""
+"""The `LostPeer.creation` of a peer that could not be reached."""
 DROPPED = 0xFFFF_FFFF
-"""The same, of one that was given up for the sake of whoever is told."""
+"""The `LostPeer.creation` of a peer that was dropped because the recipient cannot reach it."""
 
 
 @dataclass(slots=True)
 class Redial:
-    """A node to be dialled: `at`, again after `pause`, not after `until`. `known_to`: peers that
-    say they are connected to it, and have not heard that this node cannot reach it."""
+    """The backoff state of a node that should be dialled.
+
+    Attributes:
+        at: The time of the next dial.
+        pause: The delay after the next failure, in seconds.
+        until: The time after which the node is forgotten.
+        known_to: The peers that are connected to the node and have not yet been notified that this
+            node cannot reach it.
+    """
 
     at: float
     pause: float
@@ -57,9 +70,9 @@ class Redial:
 
 @dataclass(slots=True)
 class Break:
-    """A connection between two members that was announced as lost.
+    """A connection between two other members that was reported as lost.
 
-    `heard_after`: when it was announced; the members are judged at `due`, if they live.
+    `heard_after` is the time of the report. At `due`, the group is split if both members are alive.
     """
 
     heard_after: float
@@ -68,15 +81,17 @@ class Break:
 
 @dataclass(slots=True)
 class Dropped:
-    """A node that was given up, with its creation, for the sake of these members. Who gives up a
-    node is the one that has to find it again."""
+    """A node that was dropped because `members` cannot reach it.
+
+    The node that drops a peer is responsible for redialling it later.
+    """
 
     creation: int
     members: set[str]
 
 
 class Membership:
-    """Whom to dial, and whom to let go."""
+    """The policy that decides which nodes to dial and which to disconnect."""
 
     def __init__(self, emit: Emit, sessions: Sessions, settings: Settings) -> None:
         self._emit = emit
@@ -85,15 +100,17 @@ class Membership:
         self._grace = settings.ticktime / 4
         self._redials: dict[str, Redial] = {}
         self._breaks: dict[tuple[str, str], Break] = {}
-        # Of whom others were told that somebody lacks them, and until when that is enough.
+        # For each missing connection that one end was prompted to dial, the time until which the
+        # prompt is not repeated.
         self._told: dict[tuple[str, str], float] = {}
         self._announced: set[str] = set()
-        # With these a program has wanted no connection, at either end: others bring none about.
+        # Nodes that were explicitly disconnected by either side. Peer lists do not trigger dials to
+        # them.
         self._unwanted: set[str] = set()
         self._dropped: dict[str, Dropped] = {}
 
     def clear(self) -> None:
-        """The node stops."""
+        """Discard all state when the node stops."""
         self._redials.clear()
         self._breaks.clear()
         self._told.clear()
@@ -101,15 +118,15 @@ class Membership:
         self._unwanted.clear()
         self._dropped.clear()
 
-    # ------------------------------------------------------------------- from sessions
+    # ------------------------------------------------------------------- session events
 
     def opened(self, session: Session) -> None:
-        """A new peer: tell it of the others. If it had been announced as lost, it is back."""
+        """Send the peer list to a new peer. If it was reported as lost, announce its return."""
         self._redials.pop(session.name, None)
         self._unwanted.discard(session.name)
         dropped = self._dropped.get(session.name)
         if dropped is not None and dropped.creation == session.creation:
-            # And not a second node of that name.
+            # The creation check rules out a second node with the same name.
             del self._dropped[session.name]
         others = [peer for peer in self._sessions.all() if peer is not session]
         known = tuple(peer.name for peer in others[:MAX_PEERS])
@@ -120,7 +137,7 @@ class Membership:
                 self._emit(Transmit(peer.connection, PeerList((session.name,))))
 
     def closed(self, session: Session, cause: Cause, now: float) -> None:
-        """A peer is gone."""
+        """Handle a closed session: report the loss and schedule a redial, depending on `cause`."""
         name = session.name
         for pairs in (self._breaks, self._told):
             for pair in [pair for pair in pairs if name in pair]:
@@ -129,14 +146,14 @@ class Membership:
         if cause is Cause.LOST:
             self._announce(name, session.creation)
         elif cause is Cause.STOPPED:
-            # It has told the others itself.
+            # The peer has notified the other members itself.
             self._tell_when_back(name)
         else:
             self._redials.pop(name, None)
             self._look_for_dropped(name, now)
             return
         if self._settings.heal:
-            # The end with the lower name dials first: the other then seldom needs to.
+            # The node with the lower name dials first, so the other one rarely needs to.
             pause = FIRST_PAUSE if self._sessions.own_name < name else 2 * FIRST_PAUSE
             first = 0.0 if self._sessions.own_name < name else FIRST_PAUSE
             self._redials[name] = Redial(now + first, pause, now + GIVE_UP_AFTER)
@@ -147,26 +164,28 @@ class Membership:
         self._tell_when_back(name)
 
     def _tell_when_back(self, name: str) -> None:
-        """The others are to hear when there is a connection to `name` again."""
+        """Remember to notify the other peers when `name` reconnects."""
         if len(self._announced) >= MAX_PEERS:
             self._announced.clear()
         self._announced.add(name)
 
     def _reconsider_dropped(self, gone: str, now: float) -> None:
-        """The member `gone` was perhaps the only reason to have dropped another."""
+        """Reconsider the nodes that were dropped because of the departed member `gone`."""
         for name in list(self._dropped):
             self._reconsider(name, gone, now)
 
     def _reconsider(self, name: str, member: str, now: float) -> None:
-        """`name` was dropped, and the member is no reason for that any more, if it was."""
+        """Remove `member` from the reasons for dropping `name`, and redial if none remain."""
         dropped = self._dropped.get(name)
         if dropped is not None and member in dropped.members:
             dropped.members.discard(member)
             self._look_for_dropped(name, now)
 
     def _look_for_dropped(self, name: str, now: float) -> None:
-        """Dial a node that was dropped, if there is no reason for that any more. While another one
-        of its name is connected it cannot be reached."""
+        """Redial a dropped node if no reason for the drop remains.
+
+        It cannot be dialled while another node with the same name is connected.
+        """
         dropped = self._dropped.get(name)
         if dropped is None or dropped.members or self._sessions.find(name) is not None:
             return
@@ -176,8 +195,11 @@ class Membership:
             self._redials.setdefault(name, redial)
 
     def dial_failed(self, name: str, now: float, *, name_in_use: bool) -> None:
-        """Try again later, if this is a node that the mesh wants. That it refuses this node for its
-        name is no reason for others to part with it."""
+        """Schedule a retry with backoff, if `name` should be part of the mesh.
+
+        A rejection because of a duplicate name is not reported, since other members should not drop
+        the peer for that.
+        """
         redial = self._redials.get(name)
         if redial is None:
             return
@@ -195,14 +217,14 @@ class Membership:
         redial.pause = min(2 * redial.pause, LONGEST_PAUSE)
 
     def _tell_those_connected(self, name: str, redial: Redial) -> None:
-        """They may have come since it was announced that this node lacks `name`."""
+        """Report `name` as unreachable to peers that may have joined since the first report."""
         for peer in sorted(redial.known_to):
             session = self._sessions.find(peer)
             if session is not None:
                 self._emit(Transmit(session.connection, LostPeer(name, NEVER_MET)))
 
     def peers_of(self, session: Session, known: Iterable[str], now: float) -> None:
-        """`session` is connected to `known`."""
+        """Handle a peer list: the peer of `session` is connected to the nodes in `known`."""
         for name in known:
             pair = _pair(session.name, name)
             self._breaks.pop(pair, None)
@@ -222,14 +244,15 @@ class Membership:
                 self._redials[name] = Redial(now, FIRST_PAUSE, until, {session.name})
 
     def lost_by(self, session: Session, lost: LostPeer, now: float) -> None:
-        """`session` has no connection to `lost` any more, or never got one."""
+        """Handle a report that the peer of `session` has lost or cannot reach the node `lost`."""
         other = self._sessions.find(lost.name)
         if other is session:
             return
         unmet = lost.creation in (NEVER_MET, DROPPED)
         if other is None:
             if lost.creation == DROPPED:
-                # Both have given it up for each other's sake: both could reach it.
+                # Each of the two nodes dropped it because of the other, so both could in fact reach
+                # it.
                 self._reconsider(lost.name, session.name, now)
             foreign = lost.name != self._sessions.own_name and _dialable(lost.name)
             if unmet and foreign:
@@ -237,8 +260,8 @@ class Membership:
             return
         pair = _pair(session.name, lost.name)
         if unmet:
-            # Whoever is told answers in kind while it cannot reach the other either: without a
-            # pause the three would do nothing else.
+            # Rate-limit this. The recipient replies with `LostPeer` while it cannot connect either,
+            # so the three nodes would exchange messages in a loop.
             if self._told.get(pair, 0.0) <= now:
                 self._told[pair] = now + LONGEST_PAUSE
                 self._emit(Transmit(other.connection, PeerList((session.name,))))
@@ -249,7 +272,7 @@ class Membership:
             self._emit(Transmit(other.connection, Ping(0)))
 
     def forget(self, name: str) -> None:
-        """This program does not want `name` any more, or that one does not want this node."""
+        """Stop dialling `name` after an explicit disconnect by either side."""
         self._forget(name)
         if len(self._unwanted) >= MAX_PEERS:
             self._unwanted.clear()
@@ -258,7 +281,9 @@ class Membership:
     # --------------------------------------------------------------------------- time
 
     def tick(self, now: float) -> list[Session]:
-        """Dial what is due. Returns the sessions that must go to keep the groups disjoint."""
+        """Start the dials that are due. Return the sessions to close to keep the groups
+        disjoint.
+        """
         due_dials = [item for item in self._redials.items() if item[1].at <= now]
         due_dials.sort(key=lambda item: item[1].at)
         for name, redial in due_dials[: self._room_for_dials()]:
@@ -285,16 +310,16 @@ class Membership:
                 end = self._sessions.find(member)
                 if end is None:
                     continue
-                # Others may see it differently, and must not keep both ends of what is missing
-                # now. And news that those at odds have found each other may be under way, over
-                # the session that is about to end: they are asked to tell again.
+                # Other members may have a different view, and must not stay connected to both ends
+                # of the now missing connection. A report that the two ends have reconnected may
+                # also be in flight on the closing session, so prompt them to repeat it.
                 creation = DROPPED if member in at_odds else session.creation
                 self._emit(Transmit(end.connection, LostPeer(session.name, creation)))
             self._emit(Report(f"giving up {session.name}: other members cannot reach it"))
         return leaving
 
     def next_deadline(self) -> float | None:
-        """When `tick` is needed next."""
+        """Return the time at which `tick` must next run, or None."""
         times = []
         if self._room_for_dials():
             times = [redial.at for redial in self._redials.values() if redial.at != DIALLING]
@@ -306,7 +331,7 @@ class Membership:
         return max(0, MAX_DIALS - under_way)
 
     def _both_live(self, pair: tuple[str, str], item: Break) -> bool:
-        """Whether both ends have given a sign of life since their connection was lost."""
+        """Return whether both nodes have sent data since their connection was reported as lost."""
         ends = [self._sessions.find(name) for name in pair]
         return all(end and end.connection.last_received > item.heard_after for end in ends)
 

@@ -1,4 +1,4 @@
-"""The ballots of a node: its attempts to register names, and removals that others confirm."""
+"""Ballots: this node's pending registrations and removals of global names."""
 
 from __future__ import annotations
 
@@ -22,9 +22,14 @@ class Phase(Enum):
 
 @dataclass(eq=False, slots=True)
 class Ballot:
-    """An attempt to register, or a removal to be confirmed. `since`: when it was wanted. `asked`:
-    nodes that were sent the request, in order; `awaited`: those that have not answered. A
-    repetition has another `number`, so that late votes of the one before do not count."""
+    """A registration attempt, or a removal that awaits confirmation.
+
+    Attributes:
+        number: The ballot number. It changes on each retry, so that stale votes are ignored.
+        since: The time at which the operation was requested.
+        asked: The nodes that were sent the request, in order.
+        awaited: The nodes that have not replied yet.
+    """
 
     number: int
     entry: Entry
@@ -37,8 +42,11 @@ class Ballot:
     attempts: int = 0
 
     def granted_by_most(self) -> bool:
-        """Whether those that granted it are so many that no rival can have as many: more than half
-        of the asked, or half of them with the one whose name sorts lowest."""
+        """Return whether a quorum has granted the lock.
+
+        A quorum is more than half of the nodes in `asked`, or exactly half including the node with
+        the lowest name. Two rivals cannot both have one.
+        """
         for_it, all_votes = len(self.asked) - len(self.awaited), len(self.asked)
         if 2 * for_it == all_votes:
             return min(self.asked) not in self.awaited
@@ -46,29 +54,29 @@ class Ballot:
 
 
 class Ballots:
-    """The ballots under way."""
+    """The active ballots."""
 
     def __init__(self) -> None:
         self._by_number: dict[int, Ballot] = {}
         self._by_process: dict[int, dict[Ballot, None]] = {}
-        # When one of them is to be looked at; also of such as have ended.
+        # A heap of (wakeup time, ballot number). Finished ballots are removed lazily.
         self._times: list[tuple[float, int]] = []
 
     def __len__(self) -> int:
         return len(self._by_number)
 
     def get(self, number: int) -> Ballot | None:
-        """The ballot of that number, if it has not ended or been repeated."""
+        """Return the ballot with this number, or None if it has finished or been retried."""
         return self._by_number.get(number)
 
     def add(self, ballot: Ballot) -> None:
-        """It begins; its deadline is known."""
+        """Add a ballot whose deadline has been set."""
         self._by_number[ballot.number] = ballot
         self._by_process.setdefault(ballot.entry.pid.number, {})[ballot] = None
         heappush(self._times, (ballot.deadline, ballot.number))
 
     def remove(self, ballot: Ballot) -> None:
-        """It has ended."""
+        """Remove a ballot."""
         del self._by_number[ballot.number]
         number = ballot.entry.pid.number
         of_process = self._by_process[number]
@@ -77,31 +85,30 @@ class Ballots:
             del self._by_process[number]
 
     def wake(self, ballot: Ballot, time: float) -> None:
-        """It is `due` at that time too."""
+        """Schedule an additional wakeup for `ballot` at `time`."""
         heappush(self._times, (time, ballot.number))
 
     def running(self) -> Iterator[Ballot]:
-        """The ballots of now, without those that end while the caller goes through them."""
+        """Iterate over the current ballots, skipping any that finish during the iteration."""
         for number in list(self._by_number):
             ballot = self._by_number.get(number)
             if ballot is not None:
                 yield ballot
 
     def of_process(self, number: int) -> Iterator[Ballot]:
-        """Those for the local process `number`, without those that end while the caller goes
-        through them."""
+        """Like `running`, but only for ballots of the local process `number`."""
         ballots = self._by_process.get(number, {})
         for ballot in list(ballots):
             if ballot in ballots:
                 yield ballot
 
     def due(self, now: float) -> Iterator[Ballot]:
-        """Those whose deadline has passed, or which were to be woken."""
+        """Yield the ballots whose deadline or wakeup time has passed."""
         while (time := self.next_deadline()) is not None and time <= now:
             yield self._by_number[heappop(self._times)[1]]
 
     def next_deadline(self) -> float | None:
-        """When one will be `due`."""
+        """Return the earliest deadline or wakeup time, or None."""
         times = self._times
         while times and times[0][1] not in self._by_number:
             heappop(times)

@@ -1,4 +1,4 @@
-"""What this node asks of others: to register one of their processes, or to take its name away."""
+"""Requests to register or unregister a remote process, which are forwarded to its home node."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from meshrt.node.state.timeouts import Timeouts
 
 
 class ForwardedRequests:
-    """The requests under way. `patience`: seconds from one answer of a home to the next."""
+    """The pending forwarded requests. `timeout` is the maximum gap between replies, in seconds."""
 
     def __init__(self, emit: Emit, patience: float) -> None:
         self._emit = emit
@@ -19,30 +19,30 @@ class ForwardedRequests:
         return len(self._requests)
 
     def begin(self, request: int, session: Session, key: int, now: float) -> None:
-        """The home has been asked; `key` is resolved with its answer."""
+        """Record a request that was sent to the home node. Its reply resolves `key`."""
         self._requests[request] = (session, key)
         self._timeouts.begin(session, request, now)
 
     def answered(self, request: int, session: Session, code: int, now: float) -> None:
-        """The home answers."""
+        """Resolve a request with the home node's reply."""
         if self._requests.get(request, (None,))[0] is session:
             self._timeouts.end(session, request, now)
             self._resolve(request, code)
 
     def closed(self, session: Session, code: int) -> None:
-        """The home is lost: that gives `code`."""
+        """Resolve all requests on a closed session with `code`."""
         for request, (at, _) in list(self._requests.items()):
             if at is session:
                 self._timeouts.end(session, request)
                 self._resolve(request, code)
 
     def tick(self, now: float, code: int) -> None:
-        """Who has waited for too long gets `code`."""
+        """Resolve the requests that have timed out with `code`."""
         for request in self._timeouts.overdue(now):
             self._resolve(request, code)
 
     def next_deadline(self) -> float | None:
-        """When `tick` is needed next."""
+        """Return the time at which `tick` must next run, or None."""
         return self._timeouts.next_deadline()
 
     def _resolve(self, request: int, code: int) -> None:

@@ -1,19 +1,18 @@
-"""Locks on global names: who may register a name at this node just now.
+"""This node's locks on global names, which serialize competing registrations.
 
-A lock is held by one attempt, (node, ballot). An attempt that asks to wait is queued and
-answered when its turn comes. Attempts beyond what a node keeps in mind do not get the lock; they
-are repeated.
+A lock is held by one attempt, identified by (node, ballot). An attempt that is willing to wait is
+queued until the lock is free. Attempts beyond the size limits are denied and retry later.
 """
 
 from __future__ import annotations
 
 MOST_LOCKS = 65_536
-"""Names that are locked at a time."""
+"""The maximum number of locked names."""
 MOST_WAITING = 4096
-"""Attempts that wait for one name."""
+"""The maximum number of queued attempts per name."""
 
 Holder = tuple[str, int]
-"""The node that registers, and its ballot."""
+"""The registering node and its ballot number."""
 
 
 class NameLocks:
@@ -24,7 +23,7 @@ class NameLocks:
         self._queues: dict[str, dict[Holder, None]] = {}
 
     def acquire(self, name: str, holder: Holder, *, wait: bool) -> bool | None:
-        """True: `holder` has the lock. False: another has it. None: queued behind it."""
+        """Try to lock `name`. Return True if granted, False if denied, and None if queued."""
         present = self._holders.get(name)
         if present is None:
             if len(self._holders) >= MOST_LOCKS:
@@ -42,8 +41,7 @@ class NameLocks:
         return None
 
     def release(self, name: str, holder: Holder) -> Holder | None:
-        """`holder` gives the lock back, or its place in the queue. The attempt that has the
-        lock thereby, if any."""
+        """Release the lock or queue entry of `holder`. Return the lock's new holder, if any."""
         if self._holders.get(name) != holder:
             queue = self._queues.get(name)
             if queue is not None and holder in queue:
@@ -61,8 +59,11 @@ class NameLocks:
         return heir
 
     def held_by_node(self, node: str) -> list[tuple[str, Holder]]:
-        """All locks and places in queues of `node`: places first, so that releasing in this
-        order hands nothing to the node itself."""
+        """Return all queue entries and locks of `node`.
+
+        Queue entries come first, so that releasing in this order never passes a lock to `node`
+        itself.
+        """
         waiting = [(n, h) for n, queue in self._queues.items() for h in queue if h[0] == node]
         return waiting + [(n, h) for n, h in self._holders.items() if h[0] == node]
 

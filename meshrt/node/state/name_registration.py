@@ -1,26 +1,27 @@
-"""Registering a global name: decided once, by the connected nodes, before it returns.
+"""The registration protocol for global names.
 
-In the manner of OTP's `global`, each name has a lock at every node. To register, the home of the
-process
+As in OTP's `global`, each name has a lock on every node. The home node of the process registers the
+name in three steps:
 
-1. locks the name at the node whose name sorts lowest (the boss; itself, perhaps), waiting for
-   its turn there: rivals with the same view of the cluster meet here and cannot deadlock;
-2. locks it at all other nodes at once, without waiting. A lock held by an attempt with another
-   view of the cluster makes it let go of everything and try again a little later;
-3. commits: adds the entry and tells every node now connected, which adds it and lets go of its
-   lock. When all have confirmed, every connected node resolves the name, and the call returns 0.
+1. It locks the name on the *boss*, the node with the lowest name (possibly itself), and waits in
+   the queue there. Rivals with the same view of the cluster are serialized here and cannot
+   deadlock.
+2. It locks the name on all other nodes in parallel, without queueing. If an attempt with a
+   different view holds a lock, it releases all locks and retries after a backoff.
+3. It commits: it adds the entry and sends it to every connected node, which adds it and releases
+   its lock. Once all have confirmed, the name resolves everywhere and the call returns 0.
 
-A node at which the name is taken refuses. If this node knows the holder too, the name is taken;
-if not, one of the two is behind with news, and the attempt is repeated. A node that is lost
-does not count any more.
+A node that already has the name denies the lock. If this node also knows the holder, the name is
+taken. Otherwise one of the two nodes is out of date, and the attempt is retried. A lost node no
+longer has a vote.
 
-Nobody waits for a node that does not answer (`suspected_peers`), as long as most have granted the
-lock: of two rivals only one can have most of the locks, and a node that goes on and wants the name
-then has to ask the others, who know. If too many are silent, nobody can tell what rivals behind
-them do: the name is undecided until they answer or are lost.
+Unresponsive nodes (see `suspected_peers`) are skipped, provided that a majority has granted the
+lock. Only one of two rivals can have a majority, and a node that recovers must consult the others
+before it can register the name. Without a majority, rivals cannot be ruled out, so the name stays
+undecided until the nodes respond or are lost.
 
-Registering and unregistering somebody else's process is asked of its home. Entries from two
-sides of a healed partition clash without any attempt: see `GlobalNames.learn`.
+Requests for a remote process are forwarded to its home node. When a partition heals, entries from
+the two sides can conflict without any vote. `GlobalNames.learn` resolves that.
 """
 
 from __future__ import annotations
@@ -53,19 +54,24 @@ from meshrt.node.wire.messages import (
 )
 
 DONE, DENIED, UNDECIDED = 0, 1, 2
-"""What `Global.register` and `Global.unregister` return."""
+"""The return codes of `Global.register` and `Global.unregister`."""
 
 BACKOFF = 0.01
-"""Seconds before the first repetition, times the rank of this node, so that rivals part."""
+"""The first retry delay in seconds. It is multiplied by the node's rank to separate rivals."""
 LONGEST_BACKOFF = 0.2
 MOST_AT_ONCE = 256
-"""Registrations of a node that are voted on at a time; the others wait for their turn."""
+"""The maximum number of concurrent ballots per node. Further registrations are queued."""
 SYNC_PIECE = 1024
 
 
 class GlobalNames:
-    """The global names of a node. `alive(number)` tells whether a local process runs; `epoch`
-    (ns) turns the driver's time into nanoseconds since 1970; `patience`: seconds for one vote."""
+    """The global name registry of one node.
+
+    Args:
+        alive: Returns whether the local process with a given number is alive.
+        epoch: The offset in nanoseconds from the driver's time to Unix time.
+        timeout: The timeout of one vote, in seconds.
+    """
 
     def __init__(
         self,
@@ -87,14 +93,14 @@ class GlobalNames:
         self._waiting: deque[Ballot] = deque()
         self._beginning = False
         self._decided_at = 0.0
-        # A home bounds its own work; the rest of the time lets its answer arrive.
+        # The home node applies its own timeout. The extra time allows its reply to arrive.
         self._forwarded = ForwardedRequests(emit, 2 * patience)
         self._suspected = SuspectedPeers(emit, sessions)
         self._look_at = 0.0
         self._numbers = count(1)
 
     def rename(self, home: str, creation: int, now: float) -> None:
-        """The node was started, or stopped; it has no sessions at that time."""
+        """Change this node's identity when it starts or stops. It must have no sessions."""
         waiting, self._waiting = self._waiting, deque()
         for ballot in waiting:
             ballot.answer(UNDECIDED)
@@ -103,11 +109,13 @@ class GlobalNames:
         self._creation = creation
         self.table.rename_home(home, creation)
 
-    # ----------------------------------------------------------- calls of the program
+    # ----------------------------------------------------------- local operations
 
     def register(self, name: str, pid: PidTriple, key: int, now: float) -> None:
-        """Resolve `key` with 0 when every node knows `name`, 1 if it is taken, 2 if nobody could
-        tell in time."""
+        """Register `name`, and resolve `key` with the result.
+
+        The result is 0 once every node has the name, 1 if it is taken, and 2 if it is undecided.
+        """
         if not name or self.table.whereis(name) is not None:
             self._emit(Resolve(key, DENIED))
         elif pid.node == self.table.home and pid.creation == self._creation:
@@ -123,8 +131,11 @@ class GlobalNames:
             self._emit(Transmit(session.connection, message))
 
     def unregister(self, name: str, key: int, now: float) -> None:
-        """Resolve `key` with 0 when no node knows `name` any more, 1 if none did, 2 if its home
-        did not answer in time."""
+        """Unregister `name`, and resolve `key` with the result.
+
+        The result is 0 once every node has removed the name, 1 if it is not registered, and 2 if
+        its home node does not reply in time.
+        """
         entry = self.table.whereis(name)
         if entry is None:
             self._emit(Resolve(key, DENIED))
@@ -140,7 +151,9 @@ class GlobalNames:
             self._emit(Transmit(session.connection, message))
 
     def process_gone(self, number: int, now: float) -> None:
-        """The local process has ended: its names go, before its links and monitors hear."""
+        """Release the names of an exited local process, before its links and monitors are
+        notified.
+        """
         for ballot in self._ballots.of_process(number):
             if ballot.phase is not Phase.CONFIRMING:
                 self._finish(ballot, DENIED, now)
@@ -149,10 +162,10 @@ class GlobalNames:
             if entry is not None:
                 self._withdraw(entry)
 
-    # ------------------------------------------------------------------ from sessions
+    # ------------------------------------------------------------------ session events
 
     def opened(self, session: Session) -> None:
-        """Tell a new peer of this node's names."""
+        """Send a snapshot of this node's names to a new peer."""
         entries = self.table.own_entries()
         pieces = [entries[i : i + SYNC_PIECE] for i in range(0, len(entries), SYNC_PIECE)] or [[]]
         for piece in pieces:
@@ -160,7 +173,7 @@ class GlobalNames:
             self._emit(Transmit(session.connection, sync))
 
     def closed(self, session: Session, now: float) -> None:
-        """A peer is lost: its entries and locks go, and it has no vote any more."""
+        """Remove the entries, locks and votes of a lost peer."""
         self.table.remove_home(session.name)
         for name, holder in self._locks.held_by_node(session.name):
             self._unlock(name, holder, now)
@@ -172,7 +185,7 @@ class GlobalNames:
                 self._proceed(ballot, now)
 
     def receive(self, session: Session, message: Message, now: float) -> bool:
-        """A message of the registry; False if it is none."""
+        """Handle a registry message. Return False for any other kind of message."""
         match message:
             case RegisterRequest():
                 self._vote(session, message)
@@ -217,8 +230,11 @@ class GlobalNames:
         return True
 
     def learn(self, session: Session, entry: Entry) -> None:
-        """The peer says that `entry` stands. If this node has the name too, the younger of the
-        two registrations gives way, and its own home is the one to take it back."""
+        """Merge an entry from a peer.
+
+        If a local process has the same name, the older registration wins. The home node of the
+        newer one withdraws it.
+        """
         pid = entry.pid
         if entry.home != session.name or not is_global_name(entry.name):
             return
@@ -234,7 +250,7 @@ class GlobalNames:
     # --------------------------------------------------------------------------- time
 
     def tick(self, now: float) -> None:
-        """Let deadlines pass."""
+        """Process ballot timeouts and retries, and check for unresponsive peers."""
         for ballot in self._ballots.due(now):
             if ballot.deadline <= now:
                 self._overdue(ballot, now)
@@ -245,7 +261,7 @@ class GlobalNames:
             self._look(now)
 
     def _look(self, now: float) -> None:
-        """See who is silent: votes have been awaited for a while."""
+        """Check for unresponsive peers, and advance the ballots that were waiting for them."""
         self._look_at = now + INTERVAL
         if self._suspected.look(now):
             for ballot in self._ballots.running():
@@ -253,7 +269,7 @@ class GlobalNames:
                     self._proceed(ballot, now)
 
     def next_deadline(self) -> float | None:
-        """When `tick` is needed next."""
+        """Return the time at which `tick` must next run, or None."""
         look_at = self._look_at if self._ballots else None
         times = (self._ballots.next_deadline(), self._forwarded.next_deadline(), look_at)
         return min((time for time in times if time is not None), default=None)
@@ -273,9 +289,9 @@ class GlobalNames:
         self._begin_next(now)
 
     def _begin_next(self, now: float) -> None:
-        """Vote on what waits for its turn, as much as may be at once."""
+        """Start queued registrations, up to the concurrency limit."""
         if self._beginning:
-            # What ends at once makes room for others, which the loop below finds.
+            # A ballot finished synchronously. The loop in the outer call uses the free slot.
             return
         self._beginning = True
         while self._waiting and len(self._ballots) < MOST_AT_ONCE:
@@ -305,19 +321,19 @@ class GlobalNames:
         self._request(ballot, self._members()[:1], now)
 
     def _proceed(self, ballot: Ballot, now: float) -> None:
-        """Go on to the next phase when nobody's answer is awaited any more but that of nodes
-        which are silent."""
+        """Advance to the next phase once all responsive nodes have replied."""
         if ballot.awaited and not self._suspected.excuses(ballot.awaited):
             return
         if ballot.phase is Phase.BOSS:
             members = self._members()
             if len(ballot.awaited) < len(ballot.asked):
                 ballot.phase = Phase.OTHERS
-                # Silent ones again, without waiting: their turns may come in any order.
+                # Include unresponsive nodes again, without queueing, since they may grant locks in
+                # any order.
                 granted = ballot.asked.keys() - ballot.awaited
                 self._request(ballot, [name for name in members if name not in granted], now)
             else:
-                # Who is lost or silent is no boss: the next one is.
+                # The boss is lost or unresponsive, so try the next node.
                 left = [name for name in members if name not in ballot.asked]
                 self._request(ballot, left[:1], now)
         elif ballot.phase is Phase.OTHERS:
@@ -327,7 +343,7 @@ class GlobalNames:
             self._finish(ballot, DONE, now)
 
     def _request(self, ballot: Ballot, names: list[str], now: float) -> None:
-        """Ask for the lock; an answer that is known at once counts at once."""
+        """Request the lock from the nodes in `names`. This node's own vote counts immediately."""
         ballot.asked.update(dict.fromkeys(names))
         ballot.awaited.update(names)
         wait = ballot.phase is Phase.BOSS
@@ -370,7 +386,7 @@ class GlobalNames:
     def _commit(self, ballot: Ballot, now: float) -> None:
         entry = ballot.entry
         if ballot.deadline <= now:
-            # This node was held up, and its peers may have gone on without it.
+            # This node was stalled, and its peers may have proceeded without it.
             self._overdue(ballot, now)
             return
         if self.table.whereis(entry.name) is not None or not self._alive(entry.pid.number):
@@ -378,7 +394,8 @@ class GlobalNames:
             return
         self.table.add(entry)
         ballot.phase = Phase.CONFIRMING
-        # It is decided. Who answers will know it before this ends, however long the vote took.
+        # The name is decided. Restart the timeout, so that responsive nodes can confirm however
+        # long the vote took.
         ballot.deadline = now + self._patience
         self._ballots.wake(ballot, ballot.deadline)
         for session in self._sessions.all():
@@ -405,7 +422,7 @@ class GlobalNames:
         self._emit(Report(text))
         since = now - self._patience
         if self._decided_at <= since:
-            # Nothing gets decided: those behind it need not begin.
+            # No ballot is making progress, so fail the queued ones that have waited as long.
             while self._waiting and self._waiting[0].since <= since:
                 self._waiting.popleft().answer(UNDECIDED)
         self._finish(ballot, UNDECIDED, now)
@@ -430,7 +447,7 @@ class GlobalNames:
             self._unlock(ballot.entry.name, (self.table.home, ballot.number), now)
 
     def _take_back(self, entry: Entry, answer: Answer, now: float) -> None:
-        """Remove an entry of this node and answer when everybody has."""
+        """Remove a local entry, and call `answer` once all peers have confirmed."""
         ballot = Ballot(next(self._numbers), entry, answer, now, Phase.CONFIRMING)
         self._run(ballot, now)
         ballot.awaited.update(session.name for session in self._sessions.all())
@@ -457,7 +474,9 @@ class GlobalNames:
             self._emit(Transmit(session.connection, vote))
 
     def _unlock(self, name: str, holder: tuple[str, int], now: float) -> None:
-        """Free a lock, and tell the attempts whose turn it is: no more than one gets it."""
+        """Release a lock and grant it to the next queued attempt. If the name is taken, deny
+        them.
+        """
         heir = self._locks.release(name, holder)
         while heir is not None:
             node, number = heir
@@ -480,7 +499,7 @@ class GlobalNames:
                         return
             heir = self._locks.release(name, heir)
 
-    # ------------------------------------------------------------------------- answers
+    # ------------------------------------------------------------------------- helpers
 
     def _members(self) -> list[str]:
         return sorted([self.table.home, *(session.name for session in self._sessions.all())])

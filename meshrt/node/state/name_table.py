@@ -1,16 +1,16 @@
-"""The replica of the global names that every node holds.
+"""The global name table, which is replicated on every node.
 
-Every entry has one home, the node of its process, and only the home adds and removes it; all
-others learn of that from the home itself, over the one ordered session with it. So the table is,
-for each connected node, what that node says of its own processes, and a removal can neither be
-overtaken by the addition nor undone by a third node's older snapshot. Losing the session with a
-home removes its entries, here only: everybody notices their own loss.
+Each entry has one *home*, the node of its process. Only the home adds or removes the entry, and
+other nodes learn of changes directly from the home over a single ordered session. A removal can
+therefore neither overtake the addition nor be undone by an older snapshot from a third node. When a
+session is lost, its home's entries are removed only locally, because each node detects the loss
+itself.
 
-Two nodes may come together and both have a process of the same name. Until one of them gives
-way, the table holds both entries; the older registration is the one that counts (`whereis`), by
-an order that all nodes compute alike. This is a state-based replica in the sense of
-Shapiro et al., "Conflict-free Replicated Data Types" (2011): the view is a function of the homes'
-statements, so nodes that see the same homes agree.
+Two nodes that connect may each have a process with the same name. The table holds both entries
+until one is withdrawn, and `whereis` returns the older registration, using an order that is the
+same on all nodes. This is a state-based replica in the sense of Shapiro et al., "Conflict-free
+Replicated Data Types" (2011): the table is a function of the homes' entries, so nodes that are
+connected to the same homes agree.
 """
 
 from __future__ import annotations
@@ -21,11 +21,11 @@ from itertools import islice
 from meshrt.node.wire.messages import Entry, PidTriple
 
 LONGEST_NAME = 4096
-"""Bytes of a global name: a snapshot of names has to fit into messages."""
+"""The maximum length of a global name in bytes, so that snapshots fit into messages."""
 
 
 def is_global_name(name: str) -> bool:
-    """Whether a process can have this name."""
+    """Return whether `name` is a valid global name."""
     try:
         return 0 < len(name) <= LONGEST_NAME and len(name.encode()) <= LONGEST_NAME
     except UnicodeError:
@@ -33,12 +33,12 @@ def is_global_name(name: str) -> bool:
 
 
 def conflict_order(entry: Entry) -> tuple[int, str, int]:
-    """The order of entries that clash: the least one stands."""
+    """Return the sort key for conflicting entries. The smallest entry wins."""
     return (entry.time, entry.home, entry.registration)
 
 
 class NameTable:
-    """Names → entries. `home` is this node's name."""
+    """A table of entries by name. `home` is this node's name."""
 
     def __init__(self, home: str) -> None:
         self.home = home
@@ -47,7 +47,7 @@ class NameTable:
         self._own_names: dict[int, set[str]] = {}
 
     def whereis(self, name: str) -> Entry | None:
-        """The entry that counts."""
+        """Return the winning entry for `name`, or None."""
         entries = self._by_name.get(name)
         if entries is None:
             return None
@@ -59,32 +59,32 @@ class NameTable:
         return len(self._by_name)
 
     def some(self, limit: int) -> list[tuple[str, PidTriple]]:
-        """Names with the processes that they mean, sorted: all, or `limit` of very many."""
+        """Return up to `limit` (name, pid) pairs, sorted by name."""
         chosen = sorted(islice(self._by_name, limit))
         found = [(name, self.whereis(name)) for name in chosen]
         return [(name, entry.pid) for name, entry in found if entry is not None]
 
     def own(self, name: str) -> Entry | None:
-        """The entry of a process of this node, whether it counts or not."""
+        """Return this node's own entry for `name`, even if it has lost a conflict."""
         return self._by_home.get(self.home, {}).get(name)
 
     def own_entries(self) -> list[Entry]:
-        """What this node says of its processes."""
+        """Return the entries of local processes."""
         return list(self._by_home.get(self.home, {}).values())
 
     def names_of(self, number: int) -> list[str]:
-        """The names of the local process `number`, sorted."""
+        """Return the names of the local process `number`, sorted."""
         return sorted(self._own_names.get(number, ()))
 
     def add(self, entry: Entry) -> None:
-        """The home of `entry` registered it."""
+        """Add an entry that its home node has registered."""
         self._by_name.setdefault(entry.name, {})[entry.home] = entry
         self._by_home.setdefault(entry.home, {})[entry.name] = entry
         if entry.home == self.home:
             self._own_names.setdefault(entry.pid.number, set()).add(entry.name)
 
     def remove(self, home: str, name: str, registration: int) -> Entry | None:
-        """`home` takes back one registration; a newer one under the name stays."""
+        """Remove and return one registration of `home`. A newer one with the same name stays."""
         entry = self._by_home.get(home, {}).get(name)
         if entry is None or entry.registration != registration:
             return None
@@ -92,12 +92,12 @@ class NameTable:
         return entry
 
     def remove_home(self, home: str) -> None:
-        """The node `home` is gone."""
+        """Remove all entries of the node `home`."""
         for entry in list(self._by_home.get(home, {}).values()):
             self._forget(entry)
 
     def rename_home(self, home: str, creation: int) -> None:
-        """This node has another name from now on; its processes and their names stay."""
+        """Change this node's name and incarnation, preserving the names of its processes."""
         entries = self.own_entries()
         self.remove_home(self.home)
         self.home = home

@@ -1,6 +1,6 @@
-"""Who is to hear `(:nodedown, name)` and `(:nodeup, name)`.
+"""Node monitors: subscriptions to `(:nodedown, name)` and `(:nodeup, name)` messages.
 
-A subscription stays until the process ends or takes it back; twice is as good as once.
+A subscription lasts until the process cancels it or exits. Subscribing is idempotent.
 """
 
 from __future__ import annotations
@@ -16,13 +16,13 @@ class NodeMonitors:
         self._by_name: dict[str, dict[int, None]] = {}
 
     def add(self, number: int, name: str, *, connected: bool) -> None:
-        """The process `number` watches `name`. If it is not connected, it is down already."""
+        """Subscribe the process `number` to `name`. Send `nodedown` now if it is not connected."""
         self._by_name.setdefault(name, {})[number] = None
         if not connected:
             self._emit(Notify(number, "nodedown", name))
 
     def remove(self, number: int, name: str) -> bool:
-        """Take a subscription back; False if there was none."""
+        """Cancel a subscription. Return False if it does not exist."""
         watchers = self._by_name.get(name)
         if watchers is None or number not in watchers:
             return False
@@ -32,16 +32,16 @@ class NodeMonitors:
         return True
 
     def process_gone(self, number: int) -> None:
-        """The process has ended."""
+        """Cancel all subscriptions of a process that has exited."""
         for name in [name for name, watchers in self._by_name.items() if number in watchers]:
             self.remove(number, name)
 
     def up(self, name: str) -> None:
-        """A session with `name` was established."""
+        """Send `nodeup` to the subscribers of `name`."""
         for number in self._by_name.get(name, ()):
             self._emit(Notify(number, "nodeup", name))
 
     def down(self, name: str) -> None:
-        """The session with `name` is lost."""
+        """Send `nodedown` to the subscribers of `name`."""
         for number in self._by_name.get(name, ()):
             self._emit(Notify(number, "nodedown", name))

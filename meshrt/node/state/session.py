@@ -1,23 +1,21 @@
-"""Sessions: how two nodes come together and part. Every state and transition is in this file.
+"""The session state machine: connection setup and teardown between two nodes.
 
-For each peer *name* there is at most one session, of one incarnation (creation) of that node,
-over one connection. The table `TRANSITIONS` is the whole state machine; its actions are the
-methods `_dial`, `_fail`, … below.
+Each peer *name* has at most one session, which covers one incarnation (creation) of that node and
+one connection. `TRANSITIONS` defines the whole state machine, and `Sessions._step` runs its
+actions.
 
-Simultaneous connects. Of two connections dialled at the same time the one dialled by the node
-whose name sorts lower wins (as in Erlang's distribution handshake, `ok_simultaneous`). The
-acceptor decides, by `admit`, when the peer has given its name, and again when it has proved the
-cookie. After that second consent, while the last message of the handshake is on its way, it does
-not dial that peer any more. So of two connections between a pair of nodes only one is ever
-admitted, and the other has carried nothing. A dial that was turned away for that reason waits for
-the peer's own connection, and is repeated if that does not come. A
-dial to a discovered address counts from when somebody there has given a name.
+If two nodes dial each other simultaneously, the connection from the node with the lower name wins,
+as with `ok_simultaneous` in Erlang's distribution handshake. The acceptor decides in `admit`, once
+when the peer claims its name and again when the peer has authenticated. After the second approval,
+the acceptor does not dial that peer while the last handshake message is in flight. Only one of the
+two connections is therefore admitted, and the other never carries a message. The losing dialler
+waits for the peer's connection, and dials again if it does not arrive. A discovery dial takes part
+in this from the moment the peer claims a name.
 
-A connected peer whose name another incarnation claims is asked whether it is alive: see
-`duplicate_nodes`.
+`duplicate_nodes` handles a different incarnation that claims the name of a connected peer.
 
-A session is *ready* when the peer's first snapshot of global names is merged. Only then does the
-peer appear in `Node.list()` and does `Node.connect` return.
+A session is *ready* once the peer's first snapshot of global names has been merged. Only then does
+the peer appear in `Node.list()` and `Node.connect` return.
 """
 
 from __future__ import annotations
@@ -34,37 +32,37 @@ if TYPE_CHECKING:
     from meshrt.node.wire.connection import Connection
 
 CONNECTED, NOT_STARTED, NO_ANSWER, REFUSED = 0, -1, -2, -3
-"""What `Node.connect` returns."""
+"""The return codes of `Node.connect`."""
 
 RETRY_AFTER = 0.25
-"""Seconds after which a dial that gave way to the peer's own is tried again."""
+"""The delay in seconds before retrying a dial that lost to the peer's simultaneous dial."""
 
 
 class State(Enum):
-    """Of the relation to a peer name."""
+    """The connection state for one peer name."""
 
     ABSENT = "absent"
     DIALLING = "dialling"
-    MEETING = "meeting"  # somebody at a discovered address claims the name
-    WAITING = "waiting"  # our dial gave way to one of the peer's
+    MEETING = "meeting"  # a node at a discovered address claims the name
+    WAITING = "waiting"  # our dial lost to the peer's simultaneous dial
     SYNCING = "syncing"  # connected; the peer's snapshot is not complete
     READY = "ready"
 
 
 class Event(Enum):
     WANTED = "wanted"  # the program, the mesh or healing wants a connection
-    MET = "met"  # a dial to an address has found out whose it is
-    NO_ANSWER = "no answer"  # our dial did not reach anybody
-    REFUSED = "refused"  # our dial reached somebody, but the handshake failed
+    MET = "met"  # a discovery dial has learned the peer's name
+    NO_ANSWER = "no answer"  # our dial could not reach the peer
+    REFUSED = "refused"  # our dial reached the peer, but the handshake failed
     NAME_IN_USE = "name in use"  # ... because the peer is connected to a live node of our name
-    GAVE_WAY = "gave way"  # our dial was turned away in favour of another connection
-    ADMITTED = "admitted"  # the peer's dial has passed the handshake but for the last message
+    GAVE_WAY = "gave way"  # our dial was rejected in favour of another connection
+    ADMITTED = "admitted"  # the peer's dial needs only the last handshake message
     RETRY = "retry"  # time to dial again
-    EXPIRED = "expired"  # nobody waits any longer
-    CONNECTED = "connected"  # a connection, and no live session
-    DUPLICATE = "duplicate"  # a second connection, while the session lives
+    EXPIRED = "expired"  # the connect timeout has expired
+    CONNECTED = "connected"  # a new connection, with no live session
+    DUPLICATE = "duplicate"  # a second connection, with a live session
     SYNCED = "synced"  # the peer's snapshot is merged
-    ENDED = "ended"  # the connection is gone, or must go
+    ENDED = "ended"  # the connection was lost or must be closed
 
 
 A, D, M = State.ABSENT, State.DIALLING, State.MEETING
@@ -102,12 +100,15 @@ TRANSITIONS: dict[tuple[State, Event], tuple[State, str | None]] = {
     (S, Event.ENDED): (A, "lose"),
     (R, Event.ENDED): (A, "lose"),
 }
-"""(state, event) → (next state, action). What is not here changes nothing: the outcome of a dial
-that an incoming connection has overtaken, the end of a connection that is no session any more."""
+"""The transition table: (state, event) → (next state, action).
+
+Other combinations are ignored, such as the result of a dial that an incoming connection has
+superseded, or the loss of a connection that no longer has a session.
+"""
 
 
 class Outcome(Enum):
-    """How a dial ended without a connection."""
+    """The result of a failed dial."""
 
     NO_ANSWER = Event.NO_ANSWER
     REFUSED = Event.REFUSED
@@ -116,7 +117,7 @@ class Outcome(Enum):
 
 
 class Refusal(Enum):
-    """Why a connection from a peer is not admitted."""
+    """The reason for rejecting an incoming connection."""
 
     OWN_NAME = "own name"
     CONNECTED = "already connected"
@@ -125,11 +126,11 @@ class Refusal(Enum):
 
 
 class Cause(Enum):
-    """Why a session ended."""
+    """The reason why a session closed."""
 
-    LOST = "lost"  # nobody meant it
-    LEFT = "left"  # the peer said goodbye: it does not want this node
-    STOPPED = "stopped"  # the peer said goodbye to everybody
+    LOST = "lost"  # an unexpected failure
+    LEFT = "left"  # the peer disconnected from this node only
+    STOPPED = "stopped"  # the peer stopped and disconnected from all nodes
     CLOSED = "closed"  # this node closed it
     RESTARTED = "restarted"  # the peer came back as another incarnation
 
@@ -138,9 +139,13 @@ class Cause(Enum):
 class Session:
     """A live connection to one incarnation of a peer.
 
-    `ready`: it has been announced to the program. `alive_from`: the peer's silence counts from
-    then at the earliest. `round_trip`: seconds, when it was last measured. `claims`: when it was
-    last asked for a sign of life because of another incarnation; `contested`: it gave one.
+    Attributes:
+        alive_from: The earliest time from which the heartbeat timeout is measured.
+        ready: Whether the peer is visible to the program.
+        round_trip: The last measured round-trip time, in seconds.
+        claims: For each other incarnation that claims the name, the time at which the peer was last
+            pinged because of it.
+        contested: Whether the peer has responded to such a ping.
     """
 
     connection: Connection
@@ -156,31 +161,38 @@ class Session:
     contested: bool = False
 
     def triple(self, number: int) -> PidTriple:
-        """The process `number` of the peer."""
+        """Return the triple of the peer's process `number`."""
         return PidTriple(self.name, self.creation, number)
 
 
 class Observer(Protocol):
-    """Who hears of sessions."""
+    """The receiver of session events."""
 
     def session_opened(self, session: Session, now: float) -> None:
-        """Messages may be sent; the peer's own come next."""
+        """Handle a new session. It can send messages, and has not received any yet."""
 
     def session_ready(self, session: Session, now: float) -> None:
-        """The peer is a member as far as programs can tell."""
+        """Handle a session that has become visible to the program."""
 
     def session_closed(self, session: Session, cause: Cause, now: float) -> None:
-        """Gone, and no longer among the sessions."""
+        """Handle a closed session, which has already been removed."""
 
     def dial_failed(self, name: str, now: float, *, name_in_use: bool) -> None:
-        """Nobody waits for `name` any longer, and there is no session. `name_in_use`: because it
-        has one with a live node of this node's name."""
+        """Handle a failed attempt to connect to `name`.
+
+        `name_in_use` is set if the peer is connected to another live node with this node's name.
+        """
 
 
 @dataclass(slots=True)
 class _Relation:
-    """To one peer name. `waiters`: calls of `Node.connect`, each with its deadline. `failure`: of
-    the last dial, its code and why; `name_in_use`: because of another node of this node's name."""
+    """The connection state for one peer name, with its session and pending connects.
+
+    Attributes:
+        waiters: The key and deadline of each pending `Node.connect`.
+        failure: The return code and reason of the last failed dial.
+        name_in_use: Whether that dial failed because another node has this node's name.
+    """
 
     name: str
     state: State = State.ABSENT
@@ -197,7 +209,7 @@ class _Relation:
 
 
 class Sessions:
-    """All relations of a node to its peers. `connect_time`: seconds a dial may take in all."""
+    """The sessions with all peers. `connect_time` is the overall connect timeout in seconds."""
 
     def __init__(self, emit: Emit, observer: Observer, connect_time: float) -> None:
         self.own_name = ""
@@ -206,37 +218,37 @@ class Sessions:
         self._connect_time = connect_time
         self._relations: dict[str, _Relation] = {}
         self._by_connection: dict[Connection, Session] = {}
-        # Those with deadlines, and some that had one.
+        # The relations that have deadlines. Entries are removed lazily.
         self._timed: dict[str, _Relation] = {}
         self._attempts = 0
         self._reported_duplicate = False
 
-    # ------------------------------------------------------------------- questions
+    # ------------------------------------------------------------------- queries
 
     def find(self, name: str) -> Session | None:
-        """The session with `name`, ready or not."""
+        """Return the session with `name`, even if it is not ready, or None."""
         relation = self._relations.get(name)
         return relation.session if relation is not None else None
 
     def of(self, connection: Connection) -> Session | None:
-        """The session that `connection` carries."""
+        """Return the session that uses `connection`, or None."""
         return self._by_connection.get(connection)
 
     def all(self) -> list[Session]:
-        """Every session, in the order in which they began."""
+        """Return all sessions, oldest first."""
         return list(self._by_connection.values())
 
     def ready_names(self) -> list[str]:
-        """The peers that programs see, sorted."""
+        """Return the sorted names of the peers that are visible to the program."""
         return sorted(s.name for s in self._by_connection.values() if s.ready)
 
     def state(self, name: str) -> State:
-        """Of the relation to that peer."""
+        """Return the connection state for the peer `name`."""
         relation = self._relations.get(name)
         return State.ABSENT if relation is None else relation.state
 
     def connecting(self) -> list[str]:
-        """The peers with which there is no session yet, sorted."""
+        """Return the sorted names of the peers to which a connection is being set up."""
         return sorted(
             relation.name
             for relation in self._relations.values()
@@ -244,8 +256,11 @@ class Sessions:
         )
 
     def admit(self, name: str, creation: int) -> Refusal | None:
-        """May this peer, which dialled us, have a session? To be asked when it has given its
-        name, and again when it has proved the cookie (see `admitted`)."""
+        """Return the reason to reject a peer that has dialled this node, or None to admit it.
+
+        Call this when the peer claims its name, and again when it has authenticated (see
+        `admitted`).
+        """
         if name == self.own_name:
             return Refusal.OWN_NAME
         relation = self._relations.get(name)
@@ -259,7 +274,7 @@ class Sessions:
         return None
 
     def next_deadline(self) -> float | None:
-        """When `tick` is needed next."""
+        """Return the time at which `tick` must next run, or None."""
         if not self._timed:
             return None
         deadlines: list[float] = []
@@ -274,13 +289,13 @@ class Sessions:
     # ---------------------------------------------------------------------- events
 
     def admitted(self, name: str, now: float) -> None:
-        """The second `admit` said yes: `connected` is about to follow."""
+        """Record that the second `admit` succeeded, so that `connected` is about to be called."""
         relation = self._relations.setdefault(name, _Relation(name))
         relation.expires = max(relation.expires, now + RETRY_AFTER)
         self._step(relation, Event.ADMITTED, now)
 
     def want(self, name: str, now: float, waiter: int | None = None) -> None:
-        """There should be a session with `name`; `waiter` is resolved with the outcome."""
+        """Connect to `name` if necessary, and resolve the key `waiter` with the result."""
         relation = self._relations.setdefault(name, _Relation(name))
         relation.expires = now + self._connect_time
         if waiter is not None:
@@ -289,11 +304,13 @@ class Sessions:
         self._step(relation, Event.WANTED, now)
 
     def meet(self, name: str, now: float) -> int | None:
-        """A dial to an address that discovery gave has reached `name`. The attempt that this
-        dial is from now on; None if there is, or will be, a session anyway.
+        """Record that a discovery dial has reached a node that claims to be `name`.
 
-        The name is only a claim. If it comes to nothing, those who want that node meanwhile get a
-        dial to the address in its name, and otherwise nobody is dialled because of it."""
+        Returns the dial's attempt number, or None if a session exists or is being set up.
+
+        The claim is unauthenticated. If the handshake fails, the address in `name` is dialled only
+        if a connection to that node was requested during the attempt.
+        """
         relation = self._relations.get(name)
         if relation is not None and relation.state is not State.ABSENT:
             return None
@@ -303,7 +320,7 @@ class Sessions:
         return relation.attempt
 
     def dial_failed(self, name: str, attempt: int, outcome: Outcome, text: str, now: float) -> None:
-        """The dial `attempt` came to nothing; `text` says why."""
+        """Record that the dial `attempt` failed with the reason `text`."""
         relation = self._relations.get(name)
         if relation is None or relation.attempt != attempt:
             return
@@ -313,7 +330,7 @@ class Sessions:
         self._step(relation, outcome.value, now)
 
     def connected(self, connection: Connection, now: float) -> None:
-        """A connection has passed the handshake."""
+        """Handle a connection that has completed the handshake."""
         peer = connection.peer
         relation = self._relations.setdefault(peer.name, _Relation(peer.name))
         session = relation.session
@@ -324,12 +341,12 @@ class Sessions:
         self._step(relation, Event.DUPLICATE if alive else Event.CONNECTED, now)
 
     def synced(self, session: Session, now: float) -> None:
-        """The peer's snapshot of global names is merged."""
+        """Record that the peer's snapshot of global names has been merged."""
         relation = self._relations[session.name]
         self._step(relation, Event.SYNCED, now)
 
     def end(self, session: Session, cause: Cause, reason: str, now: float) -> None:
-        """`session` is over. Its connection is closed (or aborted, when it was lost)."""
+        """Close `session`. The connection is aborted unless `cause` is `Cause.CLOSED`."""
         relation = self._relations.get(session.name)
         if relation is None or relation.session is not session:
             return
@@ -337,14 +354,14 @@ class Sessions:
         self._step(relation, Event.ENDED, now)
 
     def clear(self) -> None:
-        """The node stops, and has ended its sessions: nobody is wanted any more."""
+        """Fail all pending connects when the node stops. Its sessions must already be closed."""
         for relation in self._relations.values():
             self._answer(relation, NOT_STARTED)
         self._relations.clear()
         self._timed.clear()
 
     def tick(self, now: float) -> None:
-        """Let deadlines pass."""
+        """Process connect timeouts and dial retries."""
         for relation in list(self._timed.values()):
             late = [key for key, deadline in relation.waiters if deadline <= now]
             if late:
@@ -408,7 +425,7 @@ class Sessions:
 
     def _disappoint(self, relation: _Relation) -> None:
         code, text = relation.failure
-        # All members will say the same, again and again.
+        # Log a duplicate name only once, because every member rejects every retry.
         news = relation.name_in_use and not self._reported_duplicate
         if relation.waiters or news:
             self._emit(Report(f"cannot connect to {relation.name}: {text}"))

@@ -1,15 +1,15 @@
-"""Links and monitors between processes of this node and of one peer.
+"""The links and monitors between local processes and the processes of one peer.
 
-One `SessionLinks` belongs to one session: when the session ends, what it holds says which local
-processes get exit signals and DOWN messages, and nothing carries over to the next session.
-Numbers are process numbers: `local` here, `remote` at the peer.
+Each session has its own `SessionLinks`. When the session closes, it determines which local
+processes receive exit signals and DOWN messages. No state carries over to the next session. `local`
+and `remote` are process numbers on this node and on the peer.
 
-Links follow Erlang's link protocol (OTP documentation, "Distribution Protocol", "Link Protocol"),
-because both ends may link and unlink at the same time, and have to agree in the end. An unlink has
-an id, and the peer acknowledges it before it says anything else about that link. What comes before
-the acknowledgement was said by somebody who did not know of the unlink, and will take the link for
-gone when it hears of it: so a link is not made, and an exit signal does not count. Only a new link
-of the local process's own ends that wait.
+Both ends may link and unlink concurrently and must converge, so links follow Erlang's link protocol
+(OTP documentation, "Distribution Protocol", "Link Protocol"). Each unlink has an id, and the peer
+acknowledges it before sending anything else about that link. Links and exit signals that arrive
+before the acknowledgement are ignored: the peer sent them before it saw the unlink, and will remove
+the link when it does. A new link by the local process also cancels the wait for the
+acknowledgement.
 
     event               linked              unlinking           neither
     the program links   -                   linked, Link        linked, Link
@@ -24,11 +24,13 @@ from __future__ import annotations
 
 
 class SessionLinks:
-    """What connects local processes with those of one peer.
+    """The link and monitor tables of one session.
 
-    `linked`: (local, remote). `unlinking`: (local, remote) → the id of an unlink that is not
-    acknowledged. `watching`: reference → (local watcher, remote target). `watched`: (remote
-    watcher, its reference) → local target.
+    Attributes:
+        linked: The linked (local, remote) pairs.
+        unlinking: (local, remote) → the id of an unacknowledged unlink.
+        watching: reference → (local watcher, remote target).
+        watched: (remote watcher, reference) → local target.
     """
 
     __slots__ = ("_unlinks", "linked", "unlinking", "watched", "watching")
@@ -41,8 +43,9 @@ class SessionLinks:
         self._unlinks = 0
 
     def add_link(self, local: int, remote: int) -> bool:
-        """The local process links itself, or both were linked when one was started; False if they
-        are linked."""
+        """Add a link that the local process or a linked spawn created. Return False if it
+        exists.
+        """
         if (local, remote) in self.linked:
             return False
         self.unlinking.pop((local, remote), None)
@@ -50,13 +53,13 @@ class SessionLinks:
         return True
 
     def link_of_peer(self, local: int, remote: int) -> bool:
-        """The remote process has linked itself; False if that changes nothing."""
+        """Add a link that the remote process requested. Return False if this has no effect."""
         if (local, remote) in self.unlinking:
             return False
         return self.add_link(local, remote)
 
     def unlink(self, local: int, remote: int) -> int | None:
-        """The local process takes the link back: the id of that; None if they are not linked."""
+        """Start an unlink by the local process. Return its id, or None if there is no link."""
         if not self.drop_link(local, remote):
             return None
         self._unlinks += 1
@@ -64,13 +67,12 @@ class SessionLinks:
         return self._unlinks
 
     def unlinked(self, local: int, remote: int, id_: int) -> None:
-        """The peer has acknowledged the unlink `id_`."""
+        """Record that the peer has acknowledged the unlink `id_`."""
         if self.unlinking.get((local, remote)) == id_:
             del self.unlinking[local, remote]
 
     def drop_link(self, local: int, remote: int) -> bool:
-        """The remote process has taken the link back, or one of them has ended; False if they are
-        not linked."""
+        """Remove a link after a remote unlink or an exit. Return False if there is no link."""
         if (local, remote) not in self.linked:
             return False
         self.linked.remove((local, remote))

@@ -1,6 +1,7 @@
-"""The times and switches of a node, in seconds.
+"""Node settings: timeouts, in seconds, and feature switches.
 
-`ticktime` is Erlang's `net_ticktime`: a peer of which nothing is heard for so long is lost.
+`ticktime` corresponds to Erlang's `net_ticktime`. A peer that sends nothing for that long is
+considered lost.
 """
 
 from __future__ import annotations
@@ -13,10 +14,12 @@ _MIN_TICKTIME = 0.05
 
 @dataclass(frozen=True, slots=True)
 class Settings:
-    """What a node can be told before it starts.
+    """The settings of a node, which are fixed before it starts.
 
-    `disjoint`: give up connections so that a partly broken network falls into groups in which
-    everybody is connected to everybody (see `membership`). `heal`: dial nodes again that are gone.
+    Attributes:
+        disjoint: Whether to drop connections so that a partial partition becomes a set of disjoint
+            full meshes (see `membership`).
+        heal: Whether to redial nodes that were lost or have stopped.
     """
 
     ticktime: float = 60.0
@@ -29,8 +32,11 @@ class Settings:
 
     @staticmethod
     def from_environment(environment: Mapping[str, str]) -> Settings:
-        """`MESH_NET_TICKTIME_MS` (a number), `MESH_NET_DISJOINT` and `MESH_NET_HEAL` (`0`
-        switches it off). What makes no sense is ignored."""
+        """Read the settings from environment variables, ignoring invalid values.
+
+        `MESH_NET_TICKTIME_MS` sets the tick time. Setting `MESH_NET_DISJOINT` or `MESH_NET_HEAL` to
+        `0` disables that feature.
+        """
         ticktime = Settings().ticktime
         digits = environment.get("MESH_NET_TICKTIME_MS", "")
         if digits.isascii() and digits.isdigit() and int(digits) > 0:

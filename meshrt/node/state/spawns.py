@@ -1,9 +1,9 @@
-"""Processes started on other nodes: the requests of this node that wait for an answer.
+"""Pending remote spawns.
 
-A request belongs to a session and ends with it. The requester of a linked process may be gone
-by the time the answer comes, by its own death or because it waited too long; the new process
-then gets the exit signal that it would have got from the link, so that it never outlives an
-atomic `spawn_link` that failed. An unlinked process whose answer is lost simply runs.
+A request fails when its session closes. The requester of a linked spawn may exit or time out before
+the reply arrives. The new process then receives the exit signal that the link would have delivered,
+so it never outlives a failed `spawn_link`. An unlinked process continues to run even if the reply
+is lost.
 """
 
 from __future__ import annotations
@@ -28,7 +28,11 @@ from meshrt.node.wire.messages import Exit, PidTriple, Spawn, SpawnReply, WireRe
 
 @dataclass(slots=True)
 class Request:
-    """`key`: the call that waits, None if it has ended; `why` is then for the new process."""
+    """A pending spawn.
+
+    `key` is None if the requester is no longer waiting. A linked process is then sent the exit
+    reason `why`.
+    """
 
     key: int | None
     session: Session
@@ -37,7 +41,7 @@ class Request:
 
 
 class SpawnRequests:
-    """The requests under way. `patience`: seconds from one answer of a peer to the next."""
+    """The pending spawns. `timeout` is the maximum gap between a peer's replies, in seconds."""
 
     def __init__(self, emit: Emit, patience: float) -> None:
         self._emit = emit
@@ -56,9 +60,10 @@ class SpawnRequests:
         args: tuple[Any, ...],
         now: float,
     ) -> int:
-        """Ask for a process that runs `function` (name, arity, signature): the request number.
+        """Request a process that runs `function` (name, arity, signature).
 
-        `key` is resolved with a `PidTriple`, or None.
+        Returns the request number. `key` is later resolved with a `PidTriple`, or with None on
+        failure.
         """
         self._count += 1
         name, arity, signature = function
@@ -70,13 +75,13 @@ class SpawnRequests:
         return self._count
 
     def withdraw(self, request: int) -> None:
-        """The request could not be sent."""
+        """Discard a request that could not be sent."""
         withdrawn = self._requests.pop(request, None)
         if withdrawn is not None:
             self._release(request, withdrawn)
 
     def _release(self, number: int, request: Request, now: float | None = None) -> None:
-        """The requester does not wait any more. `now`: when the answer came, if it did."""
+        """Stop waiting for a request. `now` is the time of the reply, if one arrived."""
         self._timeouts.end(request.session, number, now)
         requester = request.spawn.requester.number
         waiting = self._of_requester.get(requester)
@@ -84,7 +89,7 @@ class SpawnRequests:
             del self._of_requester[requester]
 
     def answered(self, session: Session, reply: SpawnReply, now: float) -> None:
-        """The peer has started the process, or not."""
+        """Handle the peer's reply to a spawn request."""
         request = self._requests.get(reply.request)
         if request is None or request.session is not session:
             return
@@ -108,7 +113,7 @@ class SpawnRequests:
         self._emit(Resolve(request.key, child))
 
     def session_closed(self, session: Session) -> None:
-        """Nothing will be answered on `session` any more."""
+        """Fail all requests on a closed session."""
         for number, request in list(self._requests.items()):
             if request.session is not session:
                 continue
@@ -125,12 +130,12 @@ class SpawnRequests:
                 self._emit(signal)
 
     def process_gone(self, number: int, reason: WireReason) -> None:
-        """The local process `number` has ended; it may have been waiting here."""
+        """Abandon the pending requests of the local process `number`, which has exited."""
         for request in self._of_requester.pop(number, {}).values():
             request.key, request.why = None, reason
 
     def tick(self, now: float) -> None:
-        """Let deadlines pass."""
+        """Fail the requests that have timed out."""
         for number in self._timeouts.overdue(now):
             request = self._requests[number]
             self._release(number, request)
@@ -141,7 +146,7 @@ class SpawnRequests:
                 request.key = None
 
     def next_deadline(self) -> float | None:
-        """When `tick` is needed next."""
+        """Return the time at which `tick` must next run, or None."""
         return self._timeouts.next_deadline()
 
 
@@ -152,10 +157,10 @@ def find_function(
     signature: str,
     result: str | None = None,
 ) -> Any | str:
-    """The function a peer asks for, or the text of the refusal.
+    """Return the entry point of the function that a peer requests, or an error message.
 
-    `functions` is the table of what this program lets others start: name and arity → entry and
-    the printed types of its parameters and of its result. `result` counts where one is asked for.
+    `functions` maps (name, arity) to (entry point, parameter types, result type) for each function
+    that other nodes may start. The result type is compared only if `result` is given.
     """
     wanted = _printed(name, signature, result or "")
     known = functions.get((name, arity))

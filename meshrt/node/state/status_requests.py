@@ -1,7 +1,7 @@
-"""Questions of operators about this node, and the round trips that are measured for them.
+"""Admin status requests, and the round-trip measurements for them.
 
-Peers are pinged when somebody asks, so that the answer tells how long a round trip takes now;
-one that does not answer soon is left out.
+Each request pings all peers, so that the reply contains current round-trip times. A peer that does
+not respond quickly has no measurement.
 """
 
 from __future__ import annotations
@@ -17,12 +17,14 @@ if TYPE_CHECKING:
     from meshrt.node.wire.connection import Connection
 
 PATIENCE = 1.0
-"""Seconds for which the peers' signs of life are awaited."""
+"""The timeout for the peers' pongs, in seconds."""
 
 
 @dataclass(slots=True)
 class Waiting:
-    """`awaited`: the sessions that were pinged at `asked_at` and have not answered."""
+    """A pending request. `awaited` holds the sessions that owe a pong for the ping at
+    `asked_at`.
+    """
 
     connection: Connection
     request: int
@@ -31,7 +33,7 @@ class Waiting:
 
 
 class StatusRequests:
-    """The questions under way, by the token of their pings."""
+    """The pending status requests, by ping token."""
 
     def __init__(self, emit: Emit) -> None:
         self._emit = emit
@@ -41,7 +43,7 @@ class StatusRequests:
     def start(
         self, connection: Connection, request: int, sessions: list[Session], now: float
     ) -> None:
-        """Somebody at `connection` asks."""
+        """Ping all peers for a status request from `connection`."""
         self._count += 1
         self._waiting[self._count] = Waiting(connection, request, set(sessions), now)
         for session in sessions:
@@ -50,7 +52,7 @@ class StatusRequests:
         self._tell_if_done(self._count)
 
     def pong(self, session: Session, token: int, now: float) -> None:
-        """A peer gave a sign of life."""
+        """Record a peer's round-trip time."""
         waiting = self._waiting.get(token)
         if waiting is not None and session in waiting.awaited:
             session.round_trip = now - waiting.asked_at
@@ -58,20 +60,20 @@ class StatusRequests:
             self._tell_if_done(token)
 
     def session_closed(self, session: Session) -> None:
-        """That peer will not answer."""
+        """Stop waiting for a peer whose session has closed."""
         for token, waiting in list(self._waiting.items()):
             waiting.awaited.discard(session)
             self._tell_if_done(token)
 
     def tick(self, now: float) -> None:
-        """Let deadlines pass."""
+        """Complete the requests whose pings have timed out."""
         for token, waiting in list(self._waiting.items()):
             if now >= waiting.asked_at + PATIENCE:
                 waiting.awaited.clear()
                 self._tell_if_done(token)
 
     def next_deadline(self) -> float | None:
-        """When `tick` is needed next."""
+        """Return the time at which `tick` must next run, or None."""
         asked = min((waiting.asked_at for waiting in self._waiting.values()), default=None)
         return None if asked is None else asked + PATIENCE
 

@@ -1,9 +1,9 @@
-"""Which peers do not answer just now: they are stopped, swapped out or cut off, but not lost yet.
+"""Suspected peers: those that are unresponsive but not yet considered lost.
 
-Until the tick time has passed nobody knows what will become of such a peer. Whoever needs an answer
-of all peers looks at them every `INTERVAL` seconds meanwhile: one of whom nothing came since the
-last time gets a ping, and one of whom nothing came since that ping is silent, until something
-comes.
+Such a peer may be stopped, swapped out or partitioned, and it may recover until the tick time
+expires. An operation that needs a reply from every peer checks them every `INTERVAL` seconds. A
+peer that has sent nothing since the last check is pinged. If it has still sent nothing at the next
+check, it is suspected until data arrives.
 """
 
 from __future__ import annotations
@@ -15,11 +15,11 @@ from meshrt.node.state.session import Session, Sessions
 from meshrt.node.wire.messages import Ping
 
 INTERVAL = 1.0
-"""Seconds between two looks: a peer counts as silent after two of them."""
+"""The seconds between two checks. A peer becomes suspected after two checks."""
 
 
 class SuspectedPeers:
-    """The silent peers."""
+    """The set of suspected peers."""
 
     def __init__(self, emit: Emit, sessions: Sessions) -> None:
         self._emit = emit
@@ -29,7 +29,7 @@ class SuspectedPeers:
         self._looked_at = 0.0
 
     def look(self, now: float) -> bool:
-        """Judge all peers: whether one has fallen silent."""
+        """Check all peers, and return whether any has newly become suspected."""
         in_time = now - self._looked_at < 2 * INTERVAL
         self._looked_at = now
         before, self._pinged = self._pinged, {}
@@ -41,7 +41,8 @@ class SuspectedPeers:
                 silent.add(session.name)
                 self._pinged[session] = pinged_at
             elif unanswered or not _heard(session, now - INTERVAL):
-                # If this node was held up, the answer may be there and not have been read.
+                # If this node was stalled, a pong may be waiting unread, so ping instead of
+                # suspecting the peer.
                 self._emit(Transmit(session.connection, Ping(0)))
                 self._pinged[session] = now
         fallen = not silent <= self._silent
@@ -49,7 +50,7 @@ class SuspectedPeers:
         return fallen
 
     def excuses(self, names: Collection[str]) -> bool:
-        """Whether all of these are silent."""
+        """Return whether all of the nodes in `names` are suspected."""
         return len(names) <= len(self._silent) and all(map(self._is_silent, names))
 
     def _is_silent(self, name: str) -> bool:

@@ -1,8 +1,8 @@
-"""When requests to peers have waited for too long.
+"""Progress-based timeouts for requests to peers.
 
-Who is asked a thousand things at once answers one after the other, and is not to blame that the
-last answer takes its time. So the time of a request runs from the latest answer of that peer, if
-that came after it; and of all requests to a peer only the oldest can be overdue.
+A peer that receives a thousand requests at once replies to them in order, so the last reply can be
+slow even though the peer is healthy. A request's timeout therefore restarts whenever that peer
+replies to any request. Only the oldest request to each peer needs to be checked.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from meshrt.node.state.session import Session
 
 
 class Timeouts:
-    """The numbers of the requests that wait for an answer. `seconds`: from one to the next."""
+    """The deadlines of pending requests. `seconds` is the maximum gap between a peer's replies."""
 
     def __init__(self, seconds: float) -> None:
         self.seconds = seconds
@@ -21,11 +21,11 @@ class Timeouts:
         self._answered: dict[Session, float] = {}
 
     def begin(self, session: Session, request: int, now: float) -> None:
-        """The peer is asked."""
+        """Start the timeout of a request."""
         self._asked.setdefault(session, OrderedDict())[request] = now
 
     def end(self, session: Session, request: int, now: float | None = None) -> None:
-        """Nobody waits for that answer any more. `now`: when it came, if it did."""
+        """Cancel the timeout of a request. `now` is the time of the reply, if one arrived."""
         asked = self._asked.get(session)
         if asked is None:
             return
@@ -35,7 +35,7 @@ class Timeouts:
         self._forget_if_idle(session)
 
     def overdue(self, now: float) -> list[int]:
-        """The requests that have waited for too long; they are forgotten."""
+        """Remove and return the requests that have timed out."""
         found = []
         for session, asked in list(self._asked.items()):
             while asked and self._deadline(session, asked) <= now:
@@ -44,7 +44,7 @@ class Timeouts:
         return found
 
     def next_deadline(self) -> float | None:
-        """When there will be something in `overdue`."""
+        """Return the time at which the next request times out, or None."""
         return min((self._deadline(*item) for item in self._asked.items()), default=None)
 
     def _deadline(self, session: Session, asked: OrderedDict[int, float]) -> float:

@@ -1,16 +1,14 @@
-"""Whether to poll for the next bytes of a peer, or to sleep until they come.
+"""Adaptive busy polling: the choice between polling a peer's socket and sleeping.
 
-To be woken takes longer than all the rest that a message needs: on an idle processor 20 to 50 µs,
-which two nodes in conversation pay once in each direction. So whoever has just heard from a peer
-polls for more for a moment, one look in each turn of Trio's loop, in which everybody else goes on.
-Linux does so for sockets (`SO_BUSY_POLL`) and virtual machines (`halt_poll_ns`), and the BEAM's
-schedulers do (`+sbwt`).
+Waking up an idle CPU takes 20 to 50 µs, which is more than the rest of a message's cost, and a
+round trip pays it twice. After receiving data, the reader therefore polls briefly, once per
+iteration of Trio's loop, while other tasks continue. Linux does the same for sockets
+(`SO_BUSY_POLL`) and virtual machines (`halt_poll_ns`), as do the BEAM's schedulers (`+sbwt`).
 
-That is of use only if the answer comes soon. So there is no polling after a long wait, as when a
-peer gives a sign of life: only when messages have begun to go to and fro. And where they do, but
-the answer does not come in time (the peer is far away, or thinks, or other programs have its
-processor), there is none for a while, twice as long each time. So a node in no conversation uses no
-processor, and one whose peers are slow next to none.
+Polling helps only if the next message arrives soon. It starts only during a rapid exchange of
+messages, and not after a long wait such as a heartbeat interval. If polls miss because the peer is
+distant, busy or descheduled, polling is suspended with exponential backoff. An idle node therefore
+spends no CPU time on it, and a node with slow peers very little.
 """
 
 from __future__ import annotations
@@ -18,13 +16,13 @@ from __future__ import annotations
 from typing import Final
 
 LONGEST: Final = 0.0002
-"""Seconds that it lasts."""
+"""The duration of one poll, in seconds."""
 
 MISSES: Final = 3
-"""So many in vain, not made good by others, and there is none for a while."""
+"""The number of misses that suspends polling. Each hit cancels one miss."""
 
 BRISK: Final = 0.001
-"""Seconds. A wait that was longer does not belong to a conversation."""
+"""The longest wait, in seconds, that still counts as a rapid exchange."""
 
 _LEAST_REST: Final = 0.01
 _MOST_REST: Final = 1.0
@@ -32,7 +30,7 @@ _RECOVERY: Final = 0.95
 
 
 class Polling:
-    """One for each peer. Times are in seconds of a monotonic clock."""
+    """The polling state of one connection. Times are in monotonic seconds."""
 
     __slots__ = ("_brisk", "_misses", "_rest", "_resting_until")
 
@@ -43,17 +41,17 @@ class Polling:
         self._resting_until = 0.0
 
     def end(self, now: float) -> float:
-        """Until when to poll; not at all if that is `now`."""
+        """Return the time until which to poll. A result of `now` means no polling."""
         return now + LONGEST if self._brisk and now >= self._resting_until else now
 
     def worthwhile(self) -> None:
-        """Something has come in time."""
+        """Record a hit: data arrived during the poll."""
         if self._misses:
             self._misses -= 1
         self._rest = max(_LEAST_REST, self._rest * _RECOVERY)
 
     def in_vain(self, now: float) -> None:
-        """Nothing has come in time."""
+        """Record a miss: no data arrived during the poll."""
         self._misses += 1
         if self._misses == MISSES:
             self._misses = 0
@@ -61,5 +59,5 @@ class Polling:
             self._rest = min(_MOST_REST, 2 * self._rest)
 
     def slept(self, seconds: float) -> None:
-        """Nobody polled when it came, so long after what came before it."""
+        """Record that data arrived while the reader slept, `seconds` after the previous data."""
         self._brisk = seconds < BRISK

@@ -1,11 +1,12 @@
-"""Certificates that somebody signs, instead of those that nodes make for themselves.
+"""Mutual TLS with CA-signed certificates.
 
-`MESH_TLS_CA`, `MESH_TLS_CERT` and `MESH_TLS_KEY` name files in PEM form: the authority's
-certificates, this node's (with intermediate ones after it), and its private key. With them both
-ends of a connection show a certificate, and neither goes on with one that the authority has not
-signed; the proof of the cookie comes on top. So a stranger does not even get to say a name, and
-whoever is dialled sees no proof unless the authority knows him. Names in certificates do not count:
-a node is who its cookie says it is.
+`MESH_TLS_CA`, `MESH_TLS_CERT` and `MESH_TLS_KEY` name PEM files: the CA certificates, this node's
+certificate followed by any intermediates, and its private key. Both ends then present a certificate
+and reject any that the CA has not signed. The cookie handshake is still required.
+
+A peer without a valid certificate therefore cannot even claim a name, and never sees a cookie
+proof. Names in certificates are not checked, because the cookie handshake establishes a node's
+identity.
 """
 
 from __future__ import annotations
@@ -22,27 +23,26 @@ CA, CERTIFICATE, KEY = "MESH_TLS_CA", "MESH_TLS_CERT", "MESH_TLS_KEY"
 
 
 class BadCertificate(ValueError):
-    """The files do not serve; the text says why."""
+    """The certificate or key files are missing or unusable."""
 
 
 @dataclass(frozen=True, slots=True)
 class Authority:
-    """The files of a node in a cluster with an authority."""
+    """The paths of a node's CA, certificate and key files."""
 
     ca: str
     certificate: str
     key: str
 
     def credentials(self) -> Credentials:
-        """What this node presents to those who dial it, and whom it lets in. Raises
-        `BadCertificate`."""
+        """Return server credentials that require a client certificate. Raises `BadCertificate`."""
         context = server_context()
         self._load(context)
         with _of(CERTIFICATE, self.certificate):
             return Credentials(context, hash_of(_first_certificate(self.certificate)))
 
     def client_context(self) -> ssl.SSLContext:
-        """Settings for dialling. Raises `BadCertificate`."""
+        """Return the TLS context for outgoing connections. Raises `BadCertificate`."""
         context = client_context()
         self._load(context)
         return context
@@ -60,7 +60,7 @@ class Authority:
 
 
 def _first_certificate(path: str) -> bytes:
-    """The node's own certificate, in DER form: authorities may follow it in the file."""
+    """Return the first certificate in a PEM file, which is the node's own, in DER form."""
     with open(path, encoding="utf-8", errors="replace") as file:
         text = file.read()
     begin = text.index(ssl.PEM_HEADER)
@@ -69,8 +69,10 @@ def _first_certificate(path: str) -> bytes:
 
 
 def authority_from(environment: Mapping[str, str]) -> Authority | None:
-    """The files that the environment names; None if it names none. Raises `BadCertificate` if
-    it names only some."""
+    """Return the files that the environment configures, or None if mutual TLS is not enabled.
+
+    Raises `BadCertificate` if only some of the variables are set.
+    """
     paths = {name: environment.get(name, "") for name in (CA, CERTIFICATE, KEY)}
     missing = [name for name, path in paths.items() if not path]
     if len(missing) == len(paths):
@@ -82,7 +84,7 @@ def authority_from(environment: Mapping[str, str]) -> Authority | None:
 
 
 class _of:
-    """Says which variable an error is about."""
+    """A context manager that converts errors to `BadCertificate` and names the variable."""
 
     def __init__(self, name: str, path: str) -> None:
         self._about = f"{name}: {path}"
@@ -102,5 +104,5 @@ class _of:
 
 
 def _no_password() -> str:
-    # Without this OpenSSL would ask at the terminal.
+    # Without this callback, OpenSSL would prompt on the terminal.
     raise ValueError("the key has a password")

@@ -1,10 +1,10 @@
-"""Messages as bytes and back, driven by the annotations of `messages`.
+"""Message serialization, derived from the annotations in `messages`.
 
-A message is a msgpack array: its tag, then its fields in order. A record inside a message is an
-array of its fields, None where an optional one is absent. `encode` needs no table of its own:
-`attrgetter` takes the fields out and the packer asks about records as it does about any value it
-does not know. `decode` checks every field by a function derived from its annotation, so that the
-state half can rely on the declared types whatever the peer sends.
+A message is a msgpack array of its tag followed by its fields. A nested record is an array of its
+fields, or None if it is optional and absent. Encoding extracts the fields with `attrgetter` and
+handles records through the packer's hook for unknown types. Decoding validates every field with a
+function derived from its annotation, so the state machine can rely on the declared types for any
+input from a peer.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ _HEAD_OF_MANY = bytes((0x94, SendMany.tag))
 
 
 class MessageCodec:
-    """Encodes and decodes the messages of one node, with the terms in them."""
+    """The encoder for a node's messages. `terms` encodes and decodes the values in them."""
 
     def __init__(self, terms: TermCodec) -> None:
         self.terms = terms
@@ -53,9 +53,9 @@ class MessageCodec:
             terms.know(record, _fields_getter(record))
 
     def encode(self, message: Message) -> bytes:
-        """The bytes of a message. Raises `Unsendable` or `TooLarge`."""
+        """Serialize a message. Raises `Unsendable` or `TooLarge`."""
         if message.__class__ is Send:
-            # Nearly every message is this one.
+            # Fast path: almost every message is a `Send`.
             fields = (_SEND_TAG, message.number, message.creation, message.message)
         else:
             fields = _GETTERS[message.__class__](message)
@@ -65,17 +65,17 @@ class MessageCodec:
         return data
 
     def head_of_many(self, creation: int, receivers: list[int]) -> bytes:
-        """The bytes of a `SendMany` before its array of terms."""
+        """Serialize the part of a `SendMany` that precedes its array of terms."""
         return _HEAD_OF_MANY + self.terms.pack((creation, receivers))[1:]
 
 
 def message_of(fields: Any) -> Message:
-    """The message of a decoded array. Raises `ProtocolError`."""
+    """Validate a decoded array and convert it to a message. Raises `ProtocolError`."""
     if fields.__class__ is not tuple or not fields:
         raise ProtocolError("not a message")
     tag = fields[0]
     if tag == _SEND_TAG and len(fields) == 4:
-        # Nearly every message is this one: the general way below costs 0.5 µs more.
+        # Fast path: almost every message is a `Send`, and the general path costs 0.5 µs more.
         _, number, creation, value = fields
         if (
             number.__class__ is int
@@ -100,7 +100,7 @@ def message_of(fields: Any) -> Message:
 
 
 def _many_of(fields: tuple[Any, ...]) -> SendMany:
-    """The general way costs as much for each of the many."""
+    """Validate a `SendMany` in bulk, which avoids the general path's cost for each item."""
     if len(fields) == 4:
         _, creation, receivers, messages = fields
         if (
@@ -117,7 +117,7 @@ def _many_of(fields: tuple[Any, ...]) -> SendMany:
     raise ProtocolError("malformed SendMany")
 
 
-# ------------------------------------------------------- checks, one a kind of field
+# ------------------------------------------------------- field validators
 
 
 _INT = frozenset({int})

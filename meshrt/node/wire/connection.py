@@ -1,7 +1,7 @@
-"""The interface of a connection, which all but `transport` see: a stream that carries messages.
+"""The connection interface: an ordered stream of messages between two nodes.
 
-`transport` implements this over TLS; a simulated network implements it over queues. Messages
-arrive in the order in which they were sent, at most once, and none arrives after `closed`.
+`transport` implements it over TLS, and the simulated network over queues. Messages arrive in order
+and at most once. No message arrives after `closed`.
 """
 
 from __future__ import annotations
@@ -13,15 +13,17 @@ from meshrt.node.wire.messages import Message
 from meshrt.node.wire.outbox import Outbox
 
 TOOL = 1
-"""The flag of a tool, which asks one thing and is no node."""
+"""The handshake flag of an admin tool, which sends one query and does not join the cluster."""
 
 
 @dataclass(frozen=True, slots=True)
 class PeerInfo:
-    """The node at the other end, as the handshake proved it.
+    """The identity of a peer, as established by the handshake.
 
-    `dialled`: this side opened the connection. `version` is the protocol version in force,
-    `flags` the capability bits that the peer announced.
+    Attributes:
+        flags: The capability bits that the peer announced.
+        version: The protocol version in use.
+        dialled: Whether this side opened the connection.
     """
 
     name: str
@@ -32,7 +34,7 @@ class PeerInfo:
 
     @property
     def is_tool(self) -> bool:
-        """Whether it asks one thing and is no node."""
+        """Whether the peer is an admin tool rather than a node."""
         return bool(self.flags & TOOL)
 
 
@@ -41,11 +43,13 @@ class Connection(Protocol):
 
     @property
     def peer(self) -> PeerInfo:
-        """Who is at the other end."""
+        """The peer's identity."""
 
     @property
     def closed(self) -> bool:
-        """Nothing more can be sent; messages already received may still be on their way in."""
+        """Whether sending has stopped. Messages that were already received may still be
+        delivered.
+        """
 
     @property
     def queued_bytes(self) -> int:
@@ -53,7 +57,7 @@ class Connection(Protocol):
 
     @property
     def received_bytes(self) -> int:
-        """Bytes that have come since the handshake."""
+        """Bytes received since the handshake."""
 
     @property
     def sent_bytes(self) -> int:
@@ -61,55 +65,64 @@ class Connection(Protocol):
 
     @property
     def full(self) -> bool:
-        """More waits than should: processes that want to send wait for `drained`."""
+        """Whether the queue is above the high-water mark, so that senders must wait for
+        `drained`.
+        """
 
     @property
     def outbox(self) -> Outbox:
-        """Where small messages to processes may be added while it is open."""
+        """The buffer for small messages to processes, which senders may append to while it is
+        open.
+        """
 
     @property
     def last_received(self) -> float:
-        """When the last byte arrived, in seconds of the connection's clock (Trio's)."""
+        """The time of the last received byte, in seconds on the connection's (Trio's) clock."""
 
     @property
     def last_sent(self) -> float:
-        """When the last byte left, in the same clock."""
+        """The time of the last sent byte, on the same clock."""
 
     def send(self, message: Message, /, sender: int | None = None) -> None:
-        """Encode and queue a message; never waits. On a closed connection it is dropped.
+        """Serialize and queue a message without blocking. A closed connection drops it.
 
-        `sender`: the number of the process that sends it, if one does. What has one sender is
-        never reordered.
+        `sender` is the number of the sending process, if any. Messages from one sender are never
+        reordered.
 
-        Raises `Unsendable` or `TooLarge`; then nothing of the message was queued.
+        Raises `Unsendable` or `TooLarge`, in which case nothing is queued.
         """
 
     def push(self) -> None:
-        """Let what is queued leave now, as much of it as the system takes."""
+        """Write queued data now, as far as the socket accepts it."""
 
     async def drained(self) -> None:
         """Wait until the queue is below the low-water mark, or the connection is closed."""
 
     def close(self, reason: str = "", /) -> None:
-        """End the connection after what is queued has left (bounded by the write deadline).
+        """Close the connection after flushing its queue, subject to the write timeout.
 
-        The owner hears `connection_lost(connection, reason)`.
+        The owner is notified with `connection_lost(connection, reason)`.
         """
 
     def abort(self, reason: str = "", /) -> None:
-        """End the connection at once; what is queued is lost."""
+        """Close the connection immediately and discard queued data."""
 
 
 class ConnectionOwner(Protocol):
-    """Who receives from connections. The calls are synchronous, from the connection's tasks."""
+    """The receiver of connection events. The connection's tasks call it synchronously."""
 
     def messages_received(self, connection: Connection, messages: list[Message], /) -> None:
-        """Some messages arrived, in order. At least one."""
+        """Handle one or more received messages, in order."""
 
     def message_dropped(self, connection: Connection, message: Message, name: str, /) -> None:
-        """A message could not be delivered because it contains the type `name`, which this
-        program does not have; `message` has None in place of such values. A line on stderr
-        has been written. For a `Spawn`: answer that it failed."""
+        """Handle a message that was dropped because it contains the unknown type `name`.
+
+        In `message`, None replaces the unknown values. The drop has already been logged. If the
+        message is a request, such as a `Spawn`, the owner should reply with an error.
+        """
 
     def connection_lost(self, connection: Connection, reason: str, /) -> None:
-        """Called exactly once, after the last `messages_received`. `reason` is for people."""
+        """Handle the closed connection. `reason` is human-readable.
+
+        This is called exactly once, after the last `messages_received`.
+        """

@@ -1,7 +1,7 @@
-"""The cookie of a cluster, from the environment or a file.
+"""Loading of the cluster cookie from the environment or from a file.
 
-A file with a secret must be out of the reach of others, as Erlang demands of `.erlang.cookie` and
-ssh of its keys: one that the group or others can read or write is refused.
+A secret file must be private, as Erlang requires for `.erlang.cookie` and ssh for its keys. A file
+that the group or other users can read or write is rejected.
 """
 
 from __future__ import annotations
@@ -17,13 +17,13 @@ COOKIE_FILE = "MESH_CLUSTER_COOKIE_FILE"
 
 
 class NoCookie(Exception):
-    """There is no cookie to be had; the text says why."""
+    """The cookie cannot be loaded."""
 
 
 def read_cookie(path: str) -> str:
-    """The cookie in a file, without the white space around it. Raises `NoCookie`."""
+    """Read the cookie from a file and strip surrounding whitespace. Raises `NoCookie`."""
     try:
-        # Opened first and looked at then, so that what is looked at is what is read.
+        # Check the open descriptor rather than the path, to avoid a race between check and read.
         fd = os.open(path, os.O_RDONLY | os.O_CLOEXEC | os.O_NONBLOCK)
         with os.fdopen(fd, "rb") as file:
             status = os.fstat(fd)
@@ -48,7 +48,7 @@ def read_cookie(path: str) -> str:
 
 
 def why_not_private(status: os.stat_result) -> str | None:
-    """Why a file with a secret is in the reach of others; None if it is not."""
+    """Return the reason why a secret file is not private, or None if it is."""
     if os.name != "posix":
         return None
     if status.st_uid not in (os.geteuid(), 0):
@@ -59,8 +59,10 @@ def why_not_private(status: os.stat_result) -> str | None:
 
 
 def cookie_from(environment: Mapping[str, str]) -> str | None:
-    """The cookie that the environment gives, by its text or by a file; None if it gives neither.
-    Raises `NoCookie`."""
+    """Return the cookie that the environment provides directly or in a file, or None if unset.
+
+    Raises `NoCookie`.
+    """
     text, path = environment.get(COOKIE, ""), environment.get(COOKIE_FILE, "")
     if text.strip() and path:
         raise NoCookie(f"{COOKIE} and {COOKIE_FILE} are both set")

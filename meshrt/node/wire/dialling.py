@@ -1,7 +1,7 @@
-"""Dialling, listening, and the handshake over TLS.
+"""Connection setup: dialling, listening, and running the handshake over TLS.
 
-One deadline covers the TCP connection, TLS and the cookie proof, at both ends. A listener runs its
-handshakes concurrently, within the limits that `admission` sets.
+On both sides, one deadline covers the TCP connection, TLS and the cookie proof. A listener runs its
+handshakes concurrently, within the limits of `admission`.
 """
 
 from __future__ import annotations
@@ -53,11 +53,15 @@ _PAUSE_WITHOUT_DESCRIPTORS: Final = 0.1
 
 
 class DialFailed(Exception):
-    """No connection; the text says why, and `reason` does to those who know with whom.
+    """A failed attempt to connect to a node.
 
-    `tcp`: it failed before TLS began. `refusal`: the peer's reason, where it refused.
-    `own_name`: the peer has this node's name. `unwelcome`: this side does not want that peer.
-    `cut_off`: TLS was agreed on, and then the peer ended the connection without a word.
+    Attributes:
+        reason: The error without the peer's name, for messages that already include it.
+        tcp: Whether the attempt failed before TLS began.
+        refusal: The peer's rejection code, if it sent one.
+        own_name: Whether the peer has this node's name.
+        unwelcome: Whether this side rejected the peer.
+        cut_off: Whether the peer closed the connection without a reason after the TLS handshake.
     """
 
     def __init__(
@@ -82,10 +86,11 @@ class DialFailed(Exception):
 
 @dataclass(frozen=True, slots=True)
 class TransportConfig:
-    """What every connection of a node needs. Whoever only dials has no `credentials`.
+    """The configuration that all connections of a node share.
 
-    `report_stranger` is for lines that strangers can cause: with a limit of its own, they do not
-    keep others from being read.
+    `credentials` is None for a client that never listens. `report_stranger` logs events that
+    unauthenticated peers can trigger. It has its own rate limit, so that they cannot suppress other
+    log lines.
     """
 
     identity: Identity
@@ -105,10 +110,10 @@ async def dial(
     check_name: bool = True,
     inspect: Inspect | None = None,
 ) -> TlsConnection:
-    """Connect to the node `name` and prove membership both ways.
+    """Connect to the node `name` and authenticate in both directions. Raises `DialFailed`.
 
-    `check_name=False`: `name` is only an address, whoever answers there is fine, if `inspect`
-    agrees. The connection carries nothing before its `run`. Raises `DialFailed`.
+    With `check_name=False`, `name` only provides the address, and any node that `inspect` approves
+    is accepted. The connection transfers no messages until its `run` is called.
     """
     connected = False
     with trio.move_on_after(wire.deadline):
@@ -119,7 +124,7 @@ async def dial(
             _let_go_of_frames(error)
             raise DialFailed(f"cannot connect to {name}: {text}", reason=text, tcp=True) from None
         connected = True
-        # Trio has found an address that answers; TLS wants the plain socket.
+        # Trio has found a reachable address. `TlsStream` needs the underlying standard socket.
         sock = socket.socket(fileno=tcp.socket.detach())
         expected = name.text if check_name else None
         return await _initiate(wire, sock, name, expected, inspect)
@@ -167,7 +172,7 @@ async def _initiate(
 
 
 class _SocketOwner:
-    """Owns a socket, then the TLS stream made of it, until somebody else does."""
+    """A guard that closes a socket, or the TLS stream that wraps it, unless `keep` is called."""
 
     def __init__(self, sock: socket.socket) -> None:
         self._held: socket.socket | TlsStream | None = sock
@@ -207,16 +212,18 @@ def _connection(wire: TransportConfig, stream: TlsStream, event: Established) ->
 
 
 Decide = Callable[[PeerInfo], tuple[Refusal, str] | None]
-"""Asked when a stranger claims a name, or has proved to be a member of that name: None lets the
-handshake go on."""
+"""A callback that approves a peer when it claims a name or has authenticated.
+
+It returns None to continue the handshake, or a rejection.
+"""
 
 Welcome = Callable[[TlsConnection], Awaitable[None]]
-"""Called, in a task of its own, with an authenticated connection: it has to `run` or `abort` it."""
+"""A callback that receives each authenticated connection in a new task and must run or abort it."""
 
 
 @dataclass(frozen=True, slots=True)
 class _ListenConfig:
-    """What `Listener.serve` was given."""
+    """The arguments of `Listener.serve`."""
 
     wire: TransportConfig
     decide: Decide
@@ -225,7 +232,7 @@ class _ListenConfig:
 
 
 class Listener:
-    """A node's front door. Made by `bind`; `port` is the real one."""
+    """The listening sockets of a node, created by `bind`. `port` is the port actually bound."""
 
     def __init__(self, sockets: list[socket.socket]) -> None:
         self.port: int = sockets[0].getsockname()[1]
@@ -234,18 +241,18 @@ class Listener:
 
     @property
     def strangers(self) -> int:
-        """How many connections have not proved themselves yet."""
+        """The number of connections that have not authenticated yet."""
         return len(self._admission)
 
     async def serve(
         self, wire: TransportConfig, decide: Decide, welcome: Welcome, confirm: Decide | None = None
     ) -> None:
-        """Accept until cancelled or closed, and then wait for the `welcome`s to return.
+        """Accept connections until cancelled or closed, then wait for `welcome` calls to return.
 
-        `decide` is asked about the claimed name of each stranger. It may refuse on that ground,
-        but give nothing up: the claim is proved only when `confirm` is asked, which may refuse
-        because of what has happened meanwhile. Between its consent and `welcome` lies only the
-        last message of the handshake.
+        `decide` is called with each peer's claimed name. It may reject the peer, but must not close
+        an existing session, because the claim is unauthenticated. `confirm` is called after
+        authentication, and may still reject the peer if the state has changed. Only the last
+        handshake message is sent between `confirm` and `welcome`.
         """
         try:
             async with trio.open_nursery() as nursery:
@@ -256,7 +263,7 @@ class Listener:
             self.close()
 
     def close(self) -> None:
-        """Stop listening. Connections that were made stay."""
+        """Stop listening. Established connections stay open."""
         for sock in self._sockets:
             if sock.fileno() != -1:
                 trio.lowlevel.notify_closing(sock)
@@ -336,7 +343,7 @@ class Listener:
                 await trio.sleep(_PAUSE_AFTER_FAILED_PROOF)
                 return None
             except (StreamBroken, OSError):
-                # Port scanners, health checks and clients of other protocols: not worth a line.
+                # Do not log port scanners, health checks and clients of other protocols.
                 return None
             if event is None:
                 return None
@@ -376,16 +383,16 @@ async def _accept(
 
 
 def bind(name: NodeName) -> Listener:
-    """Listen at the address in `name`; its port may be 0. Raises OSError if that fails.
+    """Listen on the address in `name`, whose port may be 0. Raises OSError.
 
-    A host name that stands for several addresses is bound at all of them, with one port.
+    If the host name resolves to several addresses, all of them are bound with the same port.
     """
     addresses = _addresses(name.host)
     for attempt in range(_PORT_ATTEMPTS):
         try:
             return Listener(_bind_all(addresses, name.port))
         except OSError as error:
-            # With port 0 the port that the first address got may be taken at the second.
+            # With port 0, the port assigned for the first address may be in use on the second.
             if name.port or error.errno != errno.EADDRINUSE or attempt == _PORT_ATTEMPTS - 1:
                 raise
     raise OSError(errno.EADDRINUSE, "no free port")
@@ -409,7 +416,7 @@ def _bind_all(addresses: list[tuple[int, tuple[object, ...]]], port: int) -> lis
             failure = error
             if error.errno == errno.EADDRINUSE:
                 break
-            # For example a host without IPv6 whose name for itself has an IPv6 address.
+            # For example, the host has no IPv6 support but its name resolves to an IPv6 address.
             continue
         sockets.append(sock)
         port = sock.getsockname()[1]
@@ -436,8 +443,11 @@ def _bind_one(family: int, address: tuple[object, ...]) -> socket.socket:
 
 
 def _let_go_of_frames(error: BaseException) -> None:
-    """Trio keeps the errors of its attempts in a variable of the functions that raised them: a
-    cycle, which would wait for the collector."""
+    """Clear the tracebacks of `error` and its causes to break a reference cycle.
+
+    Trio stores connection errors in a local variable of the frames that raised them, so only the
+    cycle collector would free them.
+    """
     error.__traceback__ = None
     if isinstance(error, BaseExceptionGroup):
         for one in error.exceptions:
@@ -456,7 +466,7 @@ def _os_text(error: Exception) -> str:
         error = cause
     if isinstance(error, OSError) and error.strerror:
         if error.errno and not isinstance(error, ssl.SSLError | socket.gaierror):
-            # Trio's own text repeats the address.
+            # Trio's message would repeat the address.
             return os.strerror(error.errno)
         return error.strerror
     return str(error) or type(error).__name__

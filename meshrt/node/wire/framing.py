@@ -1,30 +1,28 @@
-"""Frames: how messages share a byte stream. No sockets, no clock.
+"""Framing: batching and fragmentation of messages on a byte stream, without I/O.
 
-A frame is a kind (u8), the length of its payload (u32, big-endian) and the payload, at most
-64 KiB of it:
+A frame consists of a kind (u8), a payload length (u32, big-endian) and up to 64 KiB of payload:
 
 =========  =====================================================================
 ONE        one encoded message
 MANY       a msgpack array of encoded messages, each below 1 KiB, or a `SendMany`
-PIECE      a piece of one encoded message that is too long for a frame; more follow
-LAST       the last piece of it
+PIECE      a fragment of a message that is too long for one frame; more follow
+LAST       the last fragment of such a message
 =========  =====================================================================
 
-Everything that is due when the stream can take more leaves as one write of up to 64 KiB, and the
-small messages in it as one frame: each costs its bytes and no header, and the receiver decodes
-them by one call. (The array is one more level of nesting, of which decoders have a limited
-number; a message below 1 KiB cannot have come near it.) Small messages that processes get without
-anything else in between are one message, `SendMany`; how they gather is in `outbox`.
+When the stream is writable, queued messages are sent in one write of up to 64 KiB. Small messages
+share a frame, so they need no header of their own and the receiver decodes them in one call. The
+array adds a level of nesting, but a message below 1 KiB cannot be near the decoder's depth limit.
+Consecutive small messages to processes are merged into one `SendMany` (see `outbox`).
 
-Between the pieces of a long message others may go, so that it holds up nobody on a slow line, and
-does not look like a dead peer (OTP fragments its messages for the same reasons): a `Ping` or
-`Pong` at once, and in every second write what other processes have sent since. Order is promised
-for what one process sends, so whatever comes from the sender of the long message waits for its
-last piece; and messages that speak for the whole node, like those about global names, wait with
-all that comes after them.
+Other messages may be interleaved with the fragments of a long message. This avoids head-of-line
+blocking on a slow link and false heartbeat timeouts, which is also why OTP fragments its messages.
+`Ping` and `Pong` are sent immediately, and every second write carries messages from other
+processes. Ordering is guaranteed per sender, so later messages from the long message's sender wait
+for its last fragment. Node-wide messages, such as those for global names, wait too, along with
+everything queued after them.
 
-A receiver never holds more than one frame and, of a message in pieces, the bytes that really
-came, up to `MAX_MESSAGE`; a length beyond 64 KiB is refused when the header is read.
+A receiver buffers at most one frame, plus the fragments that have actually arrived, up to
+`MAX_MESSAGE`. It rejects a frame longer than 64 KiB as soon as it reads the header.
 """
 
 from __future__ import annotations
@@ -62,7 +60,7 @@ from meshrt.node.wire.terms import MAX_ARRAY
 ONE, MANY, PIECE, LAST = 0, 1, 2, 3
 
 MAX_PAYLOAD = 65_536 - 5
-"""Longest payload: with its header, a frame is a write of 64 KiB."""
+"""The maximum payload size. With its header, a full frame is 64 KiB."""
 
 SMALL = 1024
 """Messages below this many bytes share a frame."""
@@ -72,17 +70,16 @@ Lane = int | None
 _HEADER = struct.Struct(">BI")
 _ARRAY_16 = struct.Struct(">BH")
 
-# At most so many bytes: of a `SendMany` apart from receivers and terms, and of one in `receivers`
-# (a process number has 9, a count 3).
+# Upper bounds in bytes for the fixed part of a `SendMany`, and for the average item of `receivers`
+# (9 for a process number and 3 for a count).
 _MANY_FIXED = 16
 _MANY_RECEIVER = 6
 
 
 class FrameWriter:
-    """Queues messages and hands out frames.
+    """A queue that accepts messages and produces frames.
 
-    `queued_bytes` counts what is queued, without headers, and what is in the `outbox` only when
-    that is closed.
+    `queued_bytes` excludes frame headers and the contents of an open `outbox`.
     """
 
     def __init__(self, codec: MessageCodec) -> None:
@@ -92,8 +89,8 @@ class FrameWriter:
         self._codec = codec
         self._queue: deque[bytes | Batch] = deque()
         self._urgent: deque[bytes | Batch] = deque()
-        # The long message under way: what is left of it, and how many writes belong to what
-        # was queued before it. Behind it waits what must not overtake it.
+        # The state of the message that is being fragmented: its unsent bytes, and the number of
+        # queue entries that precede it. `_waiting` holds the messages that must not overtake it.
         self._in_pieces: memoryview | None = None
         self._before = 0
         self._turn = False
@@ -102,13 +99,17 @@ class FrameWriter:
 
     @property
     def backlog(self) -> int:
-        """`queued_bytes` apart from the long message under way, which lets others pass."""
+        """`queued_bytes` without the message that is being fragmented, which others can
+        overtake.
+        """
         long = self._in_pieces
         return self.queued_bytes if long is None else self.queued_bytes - len(long)
 
     def put(self, message: Message, sender: int | None = None) -> None:
-        """Queue a message. `sender` is the number of the process that sends it. Raises
-        `Unsendable` or `TooLarge`, and then queues nothing."""
+        """Queue a message from the process number `sender`.
+
+        Raises `Unsendable` or `TooLarge`, in which case nothing is queued.
+        """
         if (
             self._queue
             and message.__class__ is Send
@@ -124,13 +125,13 @@ class FrameWriter:
         if self._outbox_used:
             self.close_outbox()
         if self._in_pieces is None and len(data) <= MAX_PAYLOAD:
-            # Nearly every message goes this way.
+            # This is the common case.
             self._queue.append(data)
         else:
             self._arrange(data, _lane(message, sender))
 
     def _put_in_outbox(self, message: Send) -> bool:
-        """Queue a message behind others, if it is small."""
+        """Add a small message to the outbox. Return False if it is too large."""
         outbox = self.outbox
         data = self._codec.terms.pack(message.message)
         if len(data) >= SMALL_TERM:
@@ -145,7 +146,7 @@ class FrameWriter:
         return True
 
     def close_outbox(self) -> None:
-        """What is in it gets its place in the queue."""
+        """Move the contents of the outbox to the queue."""
         self._outbox_used = False
         batch = self.outbox.close()
         if batch is not None:
@@ -153,7 +154,7 @@ class FrameWriter:
             self.queued_bytes += len(batch.data)
 
     def _arrange(self, data: bytes, lane: Lane) -> None:
-        """Queue a message while a long one is under way, or one that is long itself."""
+        """Queue a message that needs fragmentation, or that arrives while another is fragmented."""
         if self._in_pieces is None:
             if len(data) <= MAX_PAYLOAD:
                 self._queue.append(data)
@@ -175,18 +176,18 @@ class FrameWriter:
         while waiting and self._in_pieces is None:
             self._arrange(*waiting.popleft())
         if None in self._lanes:
-            # All that waits goes on waiting, in its order.
+            # Nothing may overtake a node-wide message, so the remaining messages stay in order.
             return
         self._waiting = deque()
         for data, lane in waiting:
             self._arrange(data, lane)
 
     def next_write(self) -> bytes:
-        """What to write next: whole frames, at most 64 KiB. Empty if nothing is queued."""
+        """Return up to 64 KiB of whole frames to write next, or b"" if nothing is queued."""
         if self._outbox_used:
             self.close_outbox()
         elif len(self._queue) == 1 and not self._urgent and self._in_pieces is None:
-            # A lone message, which somebody may wait for.
+            # Fast path for a single message, where latency matters most.
             alone = self._queue[0]
             if not isinstance(alone, Batch):
                 self._queue.popleft()
@@ -218,7 +219,7 @@ class FrameWriter:
         return frame
 
     def _whole(self, queue: deque[bytes | Batch], room: int) -> bytes:
-        """A frame of whole messages of a queue, empty if there is no room for the first."""
+        """Build a frame of whole messages from `queue`. Return b"" if the first does not fit."""
         first = queue[0]
         if isinstance(first, Batch) or len(first) < SMALL:
             return self._many(queue, room - _HEADER.size - _ARRAY_16.size)
@@ -254,8 +255,7 @@ class FrameWriter:
         return b"".join(due)
 
     def _take_batches(self, queue: deque[bytes | Batch], room: int) -> bytes:
-        """The message of the batch that is first in the queue, together with those behind it;
-        empty if there is no room."""
+        """Merge the batches at the front of `queue` into a `SendMany`. Return b"" if none fits."""
         batch = queue[0]
         assert isinstance(batch, Batch)
         creation = batch.creation
@@ -301,11 +301,10 @@ class FrameWriter:
 
 
 class FrameReader:
-    """Takes bytes as they come and gives the messages that are complete.
+    """An incremental parser that converts received bytes to messages.
 
-    A message that contains a type which this program does not have is dropped: instead of it
-    being returned, `on_unknown(name, message)` is called, with None in place of such values.
-    The stream goes on.
+    A message that contains an unknown type is dropped and passed to `on_unknown(name, message)`,
+    with None replacing the unknown values. Parsing then continues.
     """
 
     def __init__(self, codec: MessageCodec, on_unknown: Callable[[str, Message], None]) -> None:
@@ -315,9 +314,9 @@ class FrameReader:
         self._pieces = bytearray()
 
     def receive(self, data: bytes) -> list[Message]:
-        """The messages completed by `data`, in order.
+        """Consume `data` and return the messages that it completes, in order.
 
-        Raises `ProtocolError`; the stream cannot be read further then.
+        Raises `ProtocolError`, after which the stream is unusable.
         """
         buffer = self._buffer + data if self._buffer else data
         messages: list[Message] = []
@@ -354,12 +353,12 @@ class FrameReader:
             self._on_unknown(terms.unknown, message)
 
     def _each(self, payload: bytes, message: SendMany, messages: list[Message]) -> None:
-        """Some of the messages in `message` contain what this program does not have."""
+        """Split a `SendMany` that contains an unknown type, and drop only the affected messages."""
         terms = self._terms
         *_, array = terms.split(payload)
         for send, part in zip(message.each(), terms.split(array), strict=True):
             terms.unknown = None
-            # Again, to learn which it is.
+            # Decode each message separately to find out whether it is affected.
             terms.unpack(b"\x91" + part)
             if terms.unknown is None:
                 messages.append(send)
@@ -393,17 +392,20 @@ _URGENT = frozenset((Ping, Pong))
 
 
 def _lane(message: Message, sender: int | None) -> Lane:
-    """Messages of one lane stay in order; those of the lane None keep their place among all."""
+    """Return the lane of a message. Messages in the same lane stay in order.
+
+    A message in the lane None stays in order with all other messages.
+    """
     if message.__class__ in _OF_SENDER:
         return sender
     own = _PROCESS_OF.get(message.__class__)
     return None if own is None else own(message)
 
 
-# Whoever sends one says for which process.
+# For these messages, the caller supplies the sending process.
 _OF_SENDER = frozenset((Send, SendMany, CallReply))
 
-# The local process for which a message speaks.
+# For these messages, a field identifies the sending process.
 _PROCESS_OF: dict[type[Message], Callable[[Any], Lane]] = {
     Link: lambda m: m.sender.number,
     Unlink: lambda m: m.sender.number,
@@ -413,7 +415,7 @@ _PROCESS_OF: dict[type[Message], Callable[[Any], Lane]] = {
     Demonitor: lambda m: m.watcher.number,
     MonitorExit: lambda m: m.target.number,
     Spawn: lambda m: m.requester.number,
-    # What the new process sends comes after the answer that there is one.
+    # Messages from the new process must not overtake the reply that announces it.
     SpawnReply: lambda m: m.number,
     Call: lambda m: m.requester,
     Request: lambda m: m.requester,

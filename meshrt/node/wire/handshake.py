@@ -1,6 +1,6 @@
-"""The cookie handshake, as two state machines without sockets (in the manner of h11).
+"""The cookie handshake, as two sans-I/O state machines in the style of h11.
 
-Rule: everything that decides whether a peer is let in lives in this file.
+All logic that decides whether a peer is authenticated belongs in this file.
 
     I                                                   A
     HELLO      magic, version, flags, name, creation, nonce  →
@@ -9,35 +9,35 @@ Rule: everything that decides whether a peer is let in lives in this file.
     PROOF      HMAC-SHA256(cookie, "mesh-I" ‖ T)         →
                ←  PROOF      HMAC-SHA256(cookie, "mesh-A" ‖ T)
 
-I dialled, A accepted. T is the SHA-256 of HELLO and CHALLENGE as they were sent and of the
-SHA-256 of A's TLS certificate as each side knows it. The labels keep a proof from being reflected
-to its author; T keeps it from being relayed over another TLS session, replayed, or made for other
-names, creations, versions or flags than the ones both sides saw. I proves first, so A says
-nothing about the cookie to a stranger. What remains: whoever is dialled sees one HMAC and can
-test guesses of a weak cookie.
+I is the initiator and A is the acceptor. The transcript hash T is the SHA-256 of HELLO and
+CHALLENGE as sent, followed by the SHA-256 of A's TLS certificate as each side sees it. The labels
+prevent reflection attacks. T prevents a proof from being relayed over another TLS session,
+replayed, or used for different names, creations, versions or flags. The initiator proves first, so
+the acceptor reveals nothing about the cookie to an unauthenticated peer. One risk remains: a
+dialled host sees one HMAC and can mount an offline guessing attack on a weak cookie.
 
-Machine  State           Event              Next            What happens
+Machine  State           Event              Next            Action
 -------  --------------  -----------------  --------------  ------------------------------------
 I        START           start()            HELLO_SENT      HELLO
 I        HELLO_SENT      CHALLENGE          PROOF_SENT      check version and name; PROOF
 I        HELLO_SENT      REFUSE             REFUSED         event Refused
-I        PROOF_SENT      PROOF, right       ESTABLISHED     event Established
+I        PROOF_SENT      valid PROOF        ESTABLISHED     event Established
 I        PROOF_SENT      REFUSE             REFUSED         event Refused
 A        WAIT_HELLO      HELLO              DECIDING        check version and name; event Hello
-A        WAIT_HELLO      HELLO, unfit       REFUSED         REFUSE; event Refused
+A        WAIT_HELLO      invalid HELLO      REFUSED         REFUSE; event Refused
 A        DECIDING        accept()           CHALLENGED      CHALLENGE
 A        DECIDING        refuse(…)          REFUSED         REFUSE; event Refused
-A        CHALLENGED      PROOF, right       ESTABLISHED     PROOF; event Established
-A        CHALLENGED      right, unconfirmed REFUSED         REFUSE; event Refused
+A        CHALLENGED      valid PROOF        ESTABLISHED     PROOF; event Established
+A        CHALLENGED      `confirm` rejects  REFUSED         REFUSE; event Refused
 both     any             anything else      FAILED          `HandshakeFailed`
 
-Every message is a u32 length, at most 4096, and a payload that begins with its tag. All integers
-are big-endian, names are preceded by a u16 length.
+Each message is a u32 length of at most 4096, followed by a payload that begins with a tag. Integers
+are big-endian, and names have a u16 length prefix.
 
-The name in a HELLO is only a claim until the state is ESTABLISHED: to refuse because of it is
-safe, to give up an existing session because of it is not. What A decided at the HELLO may be out
-of date by the PROOF (another connection with the same peer has got ahead), so A may think again
-then, by `confirm`.
+The name in a HELLO is unauthenticated until the state is ESTABLISHED. It is safe to reject a peer
+because of it, but not to close an existing session. The acceptor's decision at HELLO may be out of
+date when the PROOF arrives, for example if another connection with the same peer has completed. It
+can therefore decide again in `confirm`.
 """
 
 from __future__ import annotations
@@ -82,7 +82,7 @@ class State(enum.Enum):
 
 
 class Refusal(enum.IntEnum):
-    """Why A lets nobody in under that name now; the number on the wire."""
+    """The acceptor's reason for rejecting a peer. The values are used on the wire."""
 
     BAD_VERSION = 1
     BAD_NAME = 2
@@ -93,14 +93,14 @@ class Refusal(enum.IntEnum):
 
 
 _NAMING = (Refusal.ALREADY_CONNECTED, Refusal.ALREADY_CONNECTING)
-"""With these goes the name of A."""
+"""The rejections whose text is the acceptor's name."""
 
 Inspect = Callable[[PeerInfo], str | None]
-"""Whether I goes on with the node that listens at an address; why not, if not."""
+"""The initiator's check of a discovered node. It returns None to continue, or a reason to stop."""
 
 
 class HandshakeFailed(Exception):
-    """The peer is not let in; the text says why. `peer` is the name it claimed, if any."""
+    """The handshake failed. `peer` is the name that the peer claimed, if any."""
 
     def __init__(self, text: str, peer: str = "") -> None:
         super().__init__(text)
@@ -109,10 +109,10 @@ class HandshakeFailed(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Identity:
-    """What a node says about itself, and the secret it shares with its peers.
+    """A node's identity, and the secret that it shares with its peers.
 
-    Raises ValueError for an empty cookie or one that is not valid Unicode, a creation that is
-    not a positive 32-bit number, and a name that is not a node name.
+    Raises ValueError if the cookie is empty or not valid Unicode, the creation is not a positive
+    32-bit number, or the name is invalid.
     """
 
     name: str
@@ -132,14 +132,16 @@ class Identity:
 
 @dataclass(frozen=True, slots=True)
 class Hello:
-    """A stranger introduces itself as `peer`: answer with `accept` or `refuse`."""
+    """An unauthenticated peer claims to be `peer`. Respond with `accept` or `refuse`."""
 
     peer: PeerInfo
 
 
 @dataclass(frozen=True, slots=True)
 class Refused:
-    """`reason` is a plain number where the peer's is none of ours."""
+    """The acceptor rejected the connection. `reason` may be a code that `Refusal` does not
+    define.
+    """
 
     reason: int
     text: str
@@ -147,7 +149,7 @@ class Refused:
 
 @dataclass(frozen=True, slots=True)
 class Established:
-    """Both sides have proved themselves. `trailing`: bytes after the handshake."""
+    """Both sides are authenticated. `trailing` holds the bytes received after the handshake."""
 
     peer: PeerInfo
     trailing: bytes
@@ -157,15 +159,15 @@ Event = Hello | Refused | Established
 
 
 class SelfConnection(HandshakeFailed):
-    """The peer has the name of this node: most likely it is this node."""
+    """The peer has this node's name, so the node has probably dialled itself."""
 
 
 class UnwantedPeer(HandshakeFailed):
-    """I, who dialled an address, does not want the node that listens there."""
+    """The initiator's `inspect` callback rejected the node at a discovered address."""
 
 
 class _Machine:
-    """Framing and transcript, which both roles share."""
+    """The framing and transcript handling that both roles share."""
 
     def __init__(self, identity: Identity, certificate_hash: bytes, nonce: bytes | None) -> None:
         self.state = State.START
@@ -178,8 +180,10 @@ class _Machine:
         self._peer: PeerInfo | None = None
 
     def receive(self, data: bytes) -> list[Event]:
-        """Take bytes from the peer. Raises `HandshakeFailed`, also on an empty `data`, which
-        means the end of the stream."""
+        """Consume bytes from the peer and return the resulting events.
+
+        Raises `HandshakeFailed`, also for empty `data`, which signals the end of the stream.
+        """
         try:
             if not data:
                 raise HandshakeFailed("connection closed during the handshake")
@@ -195,7 +199,7 @@ class _Machine:
             raise
 
     def data_to_send(self) -> bytes:
-        """What has to be sent now; the caller takes it over."""
+        """Remove and return the bytes that the caller must send."""
         data, self._out = self._out, b""
         return data
 
@@ -220,7 +224,7 @@ class _Machine:
         return data
 
     def _note(self, payload: bytes) -> None:
-        """A received HELLO or CHALLENGE becomes part of the transcript as it was sent."""
+        """Add a received HELLO or CHALLENGE to the transcript, exactly as it was sent."""
         self._transcript.update(_LENGTH.pack(len(payload)) + payload)
 
     def _introduction(self) -> bytes:
@@ -260,11 +264,12 @@ class _Machine:
 
 
 class Initiator(_Machine):
-    """The side that dialled.
+    """The dialling side of the handshake.
 
-    `certificate_hash` is that of the certificate the server presented on this connection;
-    `expected_name` the dialled name, or None for an address found by discovery: then `inspect`
-    decides, before this node proves anything.
+    Args:
+        certificate_hash: The hash of the certificate that the server presented on this connection.
+        expected_name: The name that was dialled, or None for a discovered address.
+        inspect: A check of the peer's identity, which runs before this node sends its proof.
     """
 
     def __init__(
@@ -281,7 +286,7 @@ class Initiator(_Machine):
         self._expected_name = expected_name
 
     def start(self) -> None:
-        """Say HELLO."""
+        """Send HELLO."""
         if self.state is not State.START:
             raise RuntimeError(f"start() in state {self.state.name}")
         self._transcript.update(self._send(bytes([_HELLO]) + _MAGIC + self._introduction()))
@@ -289,7 +294,7 @@ class Initiator(_Machine):
 
     def receive(self, data: bytes) -> list[Event]:
         if not data and self.state is State.PROOF_SENT:
-            # A does not say why. Nearly always it is this.
+            # The acceptor sends no reason, but the cause is almost always a cookie mismatch.
             name = self._peer.name if self._peer is not None else ""
             self.state = State.FAILED
             raise HandshakeFailed("the peer rejects the proof: do the cookies differ?", name)
@@ -337,15 +342,16 @@ class Initiator(_Machine):
         return [Refused(payload[1], escape_controls(text))]
 
     def _check_name(self, name: str) -> None:
-        """The node that was dialled calls itself `name`."""
+        """Check that the name that the acceptor reports is the one that was dialled."""
         if self._expected_name is not None and name != self._expected_name:
             raise HandshakeFailed(f"the node at {self._expected_name} is {name}", name)
 
 
 class Acceptor(_Machine):
-    """The side that was dialled. `certificate_hash` is that of its own certificate.
+    """The accepting side of the handshake.
 
-    `confirm` is asked about a peer that has proved the cookie; it may still refuse it.
+    `certificate_hash` is the hash of this node's certificate. `confirm` is called once the peer has
+    authenticated, and may still reject it.
     """
 
     def __init__(
@@ -361,14 +367,14 @@ class Acceptor(_Machine):
         self.state = State.WAIT_HELLO
 
     def accept(self) -> None:
-        """Go on with the peer of the event `Hello`."""
+        """Continue the handshake after a `Hello` event."""
         if self.state is not State.DECIDING:
             raise RuntimeError(f"accept() in state {self.state.name}")
         self._transcript.update(self._send(bytes([_CHALLENGE]) + self._introduction()))
         self.state = State.CHALLENGED
 
     def refuse(self, reason: Refusal, text: str) -> Refused:
-        """Send the peer of the event `Hello` away."""
+        """Reject the peer after a `Hello` event."""
         if self.state is not State.DECIDING:
             raise RuntimeError(f"refuse() in state {self.state.name}")
         return self._refuse(reason, text)
@@ -391,7 +397,7 @@ class Acceptor(_Machine):
     def _on_hello(self, payload: bytes) -> list[Event]:
         if payload[1:9] != _MAGIC:
             raise HandshakeFailed("not a Mesh node")
-        # The version stands where it will stand in every version; the rest may change.
+        # The version field has the same offset in all protocol versions. The rest may change.
         if len(payload) >= 11 and (version := int.from_bytes(payload[9:11])) != PROTOCOL_VERSION:
             text = f"protocol version {version} is not {PROTOCOL_VERSION}"
             return [self._refuse(Refusal.BAD_VERSION, text)]

@@ -1,25 +1,24 @@
-"""The messages that nodes exchange, as values.
+"""The message types of the distribution protocol.
 
-One dataclass a message. Its fields and their annotations are the whole description of
-its form on the wire: `codec` derives encoder, decoder and validation from them, so a new
-message is a new dataclass here and nothing else. The catalogue follows the Erlang distribution
-protocol (OTP documentation, "Distribution Protocol", control messages) with registry messages
-in the manner of OTP's `global`.
+Each message is a dataclass whose field annotations fully describe its wire format. `codec` derives
+the encoder, decoder and validation from them, so adding a message only requires a new dataclass
+here. The messages follow the Erlang distribution protocol (OTP documentation, "Distribution
+Protocol", control messages), and the registry messages are modelled on OTP's `global`.
 
-Field annotations and what they mean:
+The supported field annotations are:
 
 =====================  ==========================================================
-``U32``, ``U64``       non-negative integer below 2**32; below 2**63
-``I64``                signed 64-bit integer
-``bool``, ``str``      themselves
+``U32``, ``U64``       a non-negative integer below 2**32 or 2**63, respectively
+``I64``                a signed 64-bit integer
+``bool``, ``str``      a Boolean or a string
 ``Term``               any sendable Mesh value (see `terms`)
 a record class         a nested dataclass declared with ``@record``
-``X | None``           an X, or nothing
-``tuple[X, ...]``      at most 2048 times X
+``X | None``           an optional X
+``tuple[X, ...]``      up to 2048 values of type X
 =====================  ==========================================================
 
-Tags are part of the protocol: never reuse one. A receiver ignores no tag; what a peer may send
-is settled by the version and flags of the handshake.
+Tags are part of the protocol and must never be reused. An unknown tag is a protocol error. The
+version and flags in the handshake determine which messages a peer may send.
 """
 
 from __future__ import annotations
@@ -30,14 +29,16 @@ from itertools import chain, repeat
 from typing import Annotated, Any, ClassVar, TypeVar, dataclass_transform
 
 PROTOCOL_VERSION = 2
-"""Version in the HELLO of the handshake; raised when a message changes its meaning or form."""
+"""The version in the handshake's HELLO. Increase it when a message changes its meaning or
+format.
+"""
 
 MAX_MESSAGE = 64 * 1024 * 1024
-"""Largest encoded message in bytes; more raises `TooLarge` at the sender.
+"""The maximum size of an encoded message in bytes. A larger one raises `TooLarge` at the sender.
 
-Longer ones could travel, in pieces. But a message is encoded and decoded in one go, while nobody
-else on the node runs: 64 MiB of text take a third of a second on either side, collections
-longer."""
+Fragmentation would allow larger messages, but encoding and decoding block the whole node. A 64 MiB
+string takes a third of a second on each side, and collections take longer.
+"""
 
 U32 = Annotated[int, "u32"]
 U64 = Annotated[int, "u64"]
@@ -48,14 +49,13 @@ T = TypeVar("T")
 
 
 class ProtocolError(Exception):
-    """The peer broke the protocol. Whatever hostile bytes do, decoding raises only this."""
+    """The peer violated the protocol. Decoding raises only this exception, even for hostile
+    input.
+    """
 
 
 class TooLarge(Exception):
-    """A message is longer than `MAX_MESSAGE` once encoded; nothing of it was sent.
-
-    `size` is its length in bytes.
-    """
+    """An encoded message exceeds `MAX_MESSAGE` and was not sent. `size` is its length in bytes."""
 
     def __init__(self, size: int) -> None:
         super().__init__(f"message of {size} bytes exceeds the limit of {MAX_MESSAGE}")
@@ -63,22 +63,23 @@ class TooLarge(Exception):
 
 
 class Message:
-    """What the state half sends and receives. Subclasses are the catalogue below."""
+    """The base class of all protocol messages."""
 
     __slots__ = ()
     tag: ClassVar[int]
 
 
 MESSAGES: dict[int, type[Message]] = {}
-"""Tag → message class: filled by `message`."""
+"""The message classes by tag, as registered by the `message` decorator."""
 
 
 @dataclass_transform(frozen_default=True)
 def message(tag: int) -> Callable[[type[T]], type[T]]:
-    """Declare a message: a slotted, hashable dataclass known under `tag` on the wire.
+    """Declare a message: a slotted, hashable dataclass with the wire tag `tag`.
 
-    Messages are frozen for the type checker only. At run time a frozen dataclass takes three
-    times as long to make (0.49 µs against 0.15 µs for `Send`), half of the cost of receiving.
+    Messages are frozen only for the type checker. At run time, a frozen dataclass takes three times
+    as long to construct (0.49 µs instead of 0.15 µs for `Send`), which is half the cost of
+    receiving.
     """
 
     def declare(cls: type[T]) -> type[T]:
@@ -94,7 +95,9 @@ def message(tag: int) -> Callable[[type[T]], type[T]]:
 
 @dataclass_transform(frozen_default=True)
 def record(cls: type[T]) -> type[T]:
-    """Declare a group of fields that messages contain: frozen as messages are."""
+    """Declare a record that is nested in messages. Like them, it is frozen only for type
+    checking.
+    """
     return dataclass(slots=True, unsafe_hash=True)(cls)
 
 
@@ -103,10 +106,10 @@ def record(cls: type[T]) -> type[T]:
 
 @record
 class PidTriple:
-    """A process, named so that every node understands it, also third ones.
+    """A process identifier that is valid on every node.
 
-    `node` is the exact node name, `creation` the incarnation of that node, `number` the
-    process number there.
+    `node` is the exact node name, `creation` identifies the node's incarnation, and `number` is the
+    process number on that node.
     """
 
     node: str
@@ -116,9 +119,10 @@ class PidTriple:
 
 @record
 class WireReason:
-    """An exit reason: its kind by name, its text, and for `linked` the process that crashed.
+    """A serialized exit reason.
 
-    `text` is that of the innermost reason, as programs see it.
+    `text` is the innermost reason, as programs see it. For the kind `linked`, `pid` is the process
+    that crashed.
     """
 
     kind: str
@@ -128,12 +132,15 @@ class WireReason:
 
 @record
 class Entry:
-    """One registered global name.
+    """A registered global name.
 
-    `home` is the node on which the process lives, and the only one that adds and removes the
-    entry; `registrar` the node that asked for it. (`home`, `registration`) identifies this
-    registration and no other, so a stale removal cannot hit a newer entry. `time` (nanoseconds
-    since the epoch, by the clock of `home`) orders entries that clash after a partition.
+    Attributes:
+        home: The node of the process. Only this node adds and removes the entry.
+        registrar: The node that requested the registration.
+        registration: A number that is unique within `home`, so that a stale removal cannot delete a
+            newer entry.
+        time: The Unix time in nanoseconds on the clock of `home`. It orders conflicting entries
+            after a partition.
     """
 
     name: str
@@ -146,8 +153,13 @@ class Entry:
 
 @record
 class SessionStatus:
-    """A session as its node sees it. `state` is that of `session.State`; `silent_ms` the time
-    since the last byte came; `round_trip_us` is absent if the peer did not answer in time."""
+    """The status of one session.
+
+    Attributes:
+        state: A value of `session.State`.
+        silent_ms: The time since the last received byte.
+        round_trip_us: The round-trip time, or None if the peer did not respond in time.
+    """
 
     name: str
     creation: U32
@@ -163,18 +175,18 @@ class SessionStatus:
 
 @record
 class NameStatus:
-    """A global name and the process that it means."""
+    """A global name and its process."""
 
     name: str
     pid: PidTriple
 
 
-# ------------------------------------------------------------------- life of a session
+# ------------------------------------------------------------------- session lifecycle
 
 
 @message(0xF0)
 class Ping(Message):
-    """Sent when nothing else was for a while; answered by `Pong` with the same token."""
+    """A heartbeat or liveness probe. The receiver replies with a `Pong` with the same token."""
 
     token: U64
 
@@ -186,8 +198,11 @@ class Pong(Message):
 
 @message(0xF2)
 class Goodbye(Message):
-    """The sender ends the connection on purpose; the stream ends after this. `stops`: because it
-    is no node any more, and not because it does not want this peer."""
+    """The last message before a deliberate disconnect.
+
+    `stops` is true if the sending node is stopping, and false if it disconnects from this peer
+    only.
+    """
 
     reason: str
     stops: bool
@@ -195,26 +210,28 @@ class Goodbye(Message):
 
 @message(0x12)
 class PeerList(Message):
-    """Nodes the sender is connected to, at most 1024 names: the receiver dials the others."""
+    """Up to 1024 nodes that the sender is connected to. The receiver dials those that it lacks."""
 
     names: tuple[str, ...]
 
 
 @message(0x1E)
 class LostPeer(Message):
-    """The sender lost its connection to a node, or (creation 0) cannot get one, so that all
-    members can agree on who is in."""
+    """A report that the sender has lost a node, or cannot reach it (creation 0).
+
+    Members use these reports to agree on the membership.
+    """
 
     name: str
     creation: U32
 
 
-# ----------------------------------------------------------- processes: send, link, watch
+# ----------------------------------------------------------- processes: send, link, monitor
 
 
 @message(0x10)
 class Send(Message):
-    """A value for a process of the receiving node, named by creation and number."""
+    """A message for the process `number` in the incarnation `creation` of the receiving node."""
 
     number: U64
     creation: U32
@@ -223,15 +240,17 @@ class Send(Message):
 
 @message(0x11)
 class SendMany(Message):
-    """Values for processes of the receiving node, sent in this order. `receivers`: the number of a
-    process, how many of them are for it, the number of the next process, and so on."""
+    """An ordered batch of messages for processes on the receiving node.
+
+    `receivers` is run-length encoded: process numbers alternate with message counts.
+    """
 
     creation: U32
     receivers: tuple[U64, ...]
     messages: tuple[Term, ...]
 
     def each(self) -> Iterator[Send]:
-        """One by one."""
+        """Yield the batch as individual `Send` messages."""
         numbers = self.receivers[::2]
         one_each = chain.from_iterable(map(repeat, numbers, self.receivers[1::2]))
         for number, message in zip(one_each, self.messages, strict=True):
@@ -240,7 +259,7 @@ class SendMany(Message):
 
 @message(0x13)
 class Link(Message):
-    """`sender` (at the sending node) links to `target`; record the reverse link."""
+    """A request to link `sender`, on the sending node, with `target`."""
 
     sender: PidTriple
     target: PidTriple
@@ -248,9 +267,10 @@ class Link(Message):
 
 @message(0x14)
 class Unlink(Message):
-    """`sender` takes its link to `target` back; answered by `Unlinked` with the same `id`.
+    """A request to unlink `sender` from `target`, acknowledged by `Unlinked` with the same `id`.
 
-    Links and linked exit signals that come before the answer count no more: see `session_links`.
+    Links and linked exit signals that arrive before the acknowledgement are ignored (see
+    `session_links`).
     """
 
     sender: PidTriple
@@ -260,8 +280,10 @@ class Unlink(Message):
 
 @message(0x1F)
 class Unlinked(Message):
-    """`sender` has heard that `target` took their link back, in the `Unlink` of that `id`. What it
-    says about a link after this is news."""
+    """The acknowledgement by `sender` of the `Unlink` with this `id` from `target`.
+
+    Subsequent link messages from `sender` are valid again.
+    """
 
     sender: PidTriple
     target: PidTriple
@@ -270,7 +292,9 @@ class Unlinked(Message):
 
 @message(0x15)
 class Exit(Message):
-    """An exit signal. `linked`: it travels over a link (which is gone now); else it was sent."""
+    """An exit signal. It is explicit, or if `linked` is set, it comes from a link and removes
+    it.
+    """
 
     sender: PidTriple
     target: PidTriple
@@ -280,7 +304,7 @@ class Exit(Message):
 
 @message(0x16)
 class Monitor(Message):
-    """`watcher` wants a `MonitorExit` with `ref` when `target` ends."""
+    """A request to send `watcher` a `MonitorExit` with `ref` when `target` exits."""
 
     watcher: PidTriple
     target: PidTriple
@@ -304,9 +328,9 @@ class MonitorExit(Message):
 
 @message(0x19)
 class Spawn(Message):
-    """Start the function `name`/`arity` whose parameter types print as `signature`.
+    """A request to spawn the function `name`/`arity` with the parameter types `signature`.
 
-    `linked`: the new process is linked to `requester` before it can run.
+    If `linked` is set, the new process is linked to `requester` before it runs.
     """
 
     request: U64
@@ -320,7 +344,7 @@ class Spawn(Message):
 
 @message(0x1A)
 class SpawnReply(Message):
-    """`ok`: the process `number` runs; otherwise `text` says why there is none."""
+    """The reply to `Spawn`: the new process's `number` if `ok`, and otherwise the error `text`."""
 
     request: U64
     ok: bool
@@ -330,9 +354,10 @@ class SpawnReply(Message):
 
 @message(0x1B)
 class Call(Message):
-    """Run the function `name`/`arity` whose parameter types print as `signature` and whose
-    result type as `result`, and answer with what it returns. The process `requester` of the
-    sending node waits for it."""
+    """A request from the process `requester` to call the function `name`/`arity`.
+
+    `signature` and `result` are the formatted parameter types and result type.
+    """
 
     request: U64
     requester: U64
@@ -345,7 +370,7 @@ class Call(Message):
 
 @message(0x1C)
 class CallReply(Message):
-    """`ok`: the function returned `value`; otherwise `text` says why it did not."""
+    """The reply to a call: the returned `value` if `ok`, and otherwise the error `text`."""
 
     request: U64
     ok: bool
@@ -355,9 +380,11 @@ class CallReply(Message):
 
 @message(0x1D)
 class Request(Message):
-    """A call or a cast, by the process `requester` of the sending node, for the service process
-    that is named as in `Send`. `types` are those of the handler as the sender knows it. A call is
-    answered by `CallReply`; the `request` of a cast is 0."""
+    """A call or cast from the process `requester` to a service, which is addressed as in `Send`.
+
+    `types` is the handler's signature on the sending node. The reply to a call is a `CallReply`.
+    For a cast, `request` is 0.
+    """
 
     request: U64
     requester: U64
@@ -374,9 +401,10 @@ class Request(Message):
 
 @message(0x20)
 class RegisterRequest(Message):
-    """First round of a registration: may `entry` be registered? `ballot` marks the attempt.
+    """Phase one of a registration: a request for the lock on the name in `entry`.
 
-    `wait`: if another attempt holds the lock on the name, answer when it has let go.
+    `ballot` identifies the attempt. If `wait` is set and another attempt holds the lock, the vote
+    is deferred until the lock is released.
     """
 
     ballot: U64
@@ -386,8 +414,10 @@ class RegisterRequest(Message):
 
 @message(0x21)
 class RegisterVote(Message):
-    """Answer to a request. A refusal names the `holder` of the name, or none if another
-    attempt holds the lock."""
+    """The reply to `RegisterRequest`.
+
+    In a denial, `holder` is the name's current entry, or None if another attempt holds the lock.
+    """
 
     ballot: U64
     granted: bool
@@ -396,7 +426,7 @@ class RegisterVote(Message):
 
 @message(0x22)
 class RegisterCommit(Message):
-    """Second round: every member granted it; the entry stands."""
+    """Phase two of a successful registration: add `entry` and release the lock."""
 
     ballot: U64
     entry: Entry
@@ -404,7 +434,7 @@ class RegisterCommit(Message):
 
 @message(0x23)
 class RegisterAbort(Message):
-    """Second round: give the lock on `name` back."""
+    """Phase two of a failed registration: release the lock on `name`."""
 
     ballot: U64
     name: str
@@ -419,9 +449,9 @@ class Registered(Message):
 
 @message(0x25)
 class Unregister(Message):
-    """The sender takes back its `registration` of `name`; others are untouched.
+    """The removal of the sender's `registration` of `name`. Other registrations are unaffected.
 
-    A `ballot` other than 0 asks for `Registered`.
+    If `ballot` is not 0, the receiver confirms with `Registered`.
     """
 
     ballot: U64
@@ -431,7 +461,7 @@ class Unregister(Message):
 
 @message(0x26)
 class RegistrySync(Message):
-    """A piece of the sender's table, at most 1024 entries; `last` marks the final piece."""
+    """A chunk of up to 1024 of the sender's global names. `last` marks the final chunk."""
 
     entries: tuple[Entry, ...]
     last: bool
@@ -439,7 +469,7 @@ class RegistrySync(Message):
 
 @message(0x27)
 class RegisterAtHome(Message):
-    """Please register your process `number` under `name`: answered by `HomeReply`."""
+    """A request to register the receiver's process `number` as `name`. The reply is `HomeReply`."""
 
     request: U64
     name: str
@@ -448,7 +478,7 @@ class RegisterAtHome(Message):
 
 @message(0x28)
 class UnregisterAtHome(Message):
-    """Please take back your `registration` of `name`: answered by `HomeReply`."""
+    """A request to remove the receiver's `registration` of `name`. The reply is `HomeReply`."""
 
     request: U64
     name: str
@@ -457,27 +487,32 @@ class UnregisterAtHome(Message):
 
 @message(0x29)
 class HomeReply(Message):
-    """What the program gets: 0, or 1 for a name that is taken (or not registered)."""
+    """The result of a forwarded request: 0 (done), 1 (taken or not registered) or 2 (undecided)."""
 
     request: U64
     code: U32
 
 
-# --------------------------------------------------------------------- tools of operators
+# --------------------------------------------------------------------- admin tools
 
 
 @message(0x30)
 class StatusRequest(Message):
-    """A tool asks how the node is; on a connection of its own, which the answer ends."""
+    """An admin tool's request for the node's status. The connection closes after the reply."""
 
     request: U64
 
 
 @message(0x31)
 class StatusReply(Message):
-    """How the node is. `connecting`: peers that it dials; `names`: at most 1000 of the
-    `names_total` global names; `runnable`: processes that wait for the processor; `strangers`:
-    connections that have not proved themselves yet."""
+    """The status of a node.
+
+    Attributes:
+        connecting: The peers that the node is dialling.
+        names: Up to 1000 of the `names_total` global names.
+        runnable: The number of processes that are waiting for the CPU.
+        strangers: The number of connections that have not authenticated yet.
+    """
 
     request: U64
     name: str

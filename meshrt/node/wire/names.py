@@ -1,7 +1,7 @@
 """Node names: `PART@HOST[:PORT]`.
 
-The text is the identity of a node, compared byte for byte and never normalised: `app@localhost`
-and `app@localhost:9000` listen at the same address and are different nodes.
+The string is the node's identity. It is compared byte for byte and never normalized, so
+`app@localhost` and `app@localhost:9000` are different nodes even though they have the same address.
 """
 
 from __future__ import annotations
@@ -15,12 +15,12 @@ MAX_NAME_BYTES: Final = 255
 
 
 class InvalidName(ValueError):
-    """The text is not a node name; the message says why."""
+    """A string is not a valid node name."""
 
 
 @dataclass(frozen=True, slots=True)
 class NodeName:
-    """A node name taken apart. `text` is the identity, the rest says where to dial."""
+    """A parsed node name. `text` is the identity, and `host` and `port` are the address to dial."""
 
     text: str
     part: str
@@ -36,7 +36,7 @@ class NodeName:
         return (self.host, self.port)
 
     def with_port(self, port: int) -> NodeName:
-        """The name of a node that was started with port 0 and was given `port`."""
+        """Return the name with port 0 replaced by the `port` that the OS assigned."""
         head, _, zero = self.text.rpartition(":")
         if self.port != 0 or zero.strip("0"):
             raise InvalidName(f"{self.text} does not ask for any free port")
@@ -44,10 +44,9 @@ class NodeName:
 
 
 def parse(text: str, *, allow_port_zero: bool = False) -> NodeName:
-    """Take a node name apart.
+    """Parse a node name. Raises `InvalidName`.
 
-    `allow_port_zero`: only a node about to start may ask for "any free port" by port 0.
-    Raises `InvalidName`.
+    `allow_port_zero` permits port 0, which a starting node uses to request any free port.
     """
     if len(text.encode("utf-8", "surrogatepass")) > MAX_NAME_BYTES:
         raise InvalidName(f"node name longer than {MAX_NAME_BYTES} bytes")
@@ -70,7 +69,7 @@ def parse(text: str, *, allow_port_zero: bool = False) -> NodeName:
 
 
 def _split_address(address: str, text: str) -> tuple[str, str | None]:
-    """Host and the digits of the port, None where the default port holds."""
+    """Split an address into the host and the port's digits, which are None if there is no port."""
     if address.startswith("["):
         host, bracket, rest = address[1:].partition("]")
         if not bracket or (rest and not rest.startswith(":")) or not _is_ipv6(host):

@@ -1,13 +1,13 @@
-"""Where small messages to processes of another node wait, at the end of a connection's queue.
+"""The outbox: a batching buffer for small messages at the tail of a connection's queue.
 
-To find the way from a pid to the queue of a connection costs several times as much as to encode a
-small message. So a pid keeps the outbox of the connection over which its last message went, and
-as long as that is open adds to it. What is in an outbox leaves as one message, `SendMany`.
+Looking up the connection for a pid costs several times as much as encoding a small message. A pid
+therefore caches the outbox of the connection that it last used, and appends to it directly while it
+is open. The contents are sent as one `SendMany`.
 
-The writer of the connection opens its outbox when a message comes and others wait already, and
-closes it when something else is queued, when it is time to write, when the outbox is full, and
-when the connection ends. So what is open is the end of a queue that somebody is about to write:
-there is nothing else to look after when it gets one more message.
+The connection's writer opens the outbox when a message arrives while others are queued. It closes
+the outbox when another kind of message is queued, before each write, when the outbox is full, and
+when the connection closes. An open outbox is thus always the tail of a queue that is about to be
+written, so appending needs no further bookkeeping.
 """
 
 from __future__ import annotations
@@ -16,17 +16,24 @@ from collections.abc import Callable
 from typing import Any, Final, NamedTuple
 
 SMALL_TERM: Final = 1000
-"""Only terms of less bytes go into an outbox. (Around them are three arrays more, so no term in it
-comes near the depth of nesting at which decoders stop.)"""
+"""Only terms smaller than this many bytes enter an outbox.
+
+Even inside three enclosing arrays, such a term cannot reach the decoder's nesting limit.
+"""
 
 MOST: Final = 63
-"""Messages in an outbox, which are less than 64 KiB then: so they go into one frame, and whoever
-counts the bytes that wait learns of them in time."""
+"""The maximum number of messages in an outbox.
+
+This keeps it below 64 KiB, so it fits into one frame and backpressure is applied promptly.
+"""
 
 
 class Batch(NamedTuple):
-    """What was in an outbox. `receivers`: the number of a process, how many messages it gets, the
-    number of the next one, and so on. `data`: the `length` terms, encoded, one after the other."""
+    """The contents of a closed outbox.
+
+    `receivers` alternates process numbers with message counts. `data` is the concatenation of
+    `length` encoded terms.
+    """
 
     creation: int
     receivers: list[int]
@@ -35,11 +42,11 @@ class Batch(NamedTuple):
 
 
 class Outbox:
-    """For processes of one incarnation of a node.
+    """A buffer of messages for processes on one incarnation of a node.
 
-    `room`: how many messages may be added; 0 when it is closed. Whoever adds one takes 1 from
-    `room`, calls `turn` unless `to` is the receiver already, and calls `add` with the bytes that
-    `pack` has made of it, less than `SMALL_TERM` of them.
+    `room` is the number of messages that may still be added, or 0 if the outbox is closed. To add a
+    message, encode it with `pack` and check that it is smaller than `SMALL_TERM`. Then decrement
+    `room`, call `turn` unless `to` is already the receiver, and call `add` with the bytes.
     """
 
     __slots__ = ("_numbers", "_starts", "_terms", "add", "creation", "pack", "room", "to")
@@ -56,16 +63,16 @@ class Outbox:
 
     @property
     def size(self) -> int:
-        """Bytes that wait in it."""
+        """The number of buffered bytes."""
         return sum(map(len, self._terms))
 
     def open(self, creation: int) -> None:
-        """Take messages for that incarnation. The outbox has to be empty."""
+        """Open the outbox for the incarnation `creation`. It must be empty."""
         self.creation = creation
         self.room = MOST
 
     def turn(self, to: object, number: int) -> None:
-        """The next messages are for the process `number`, and `to` stands for it."""
+        """Address subsequent messages to the process `number`, whose pid is `to`."""
         self.to = to
         numbers = self._numbers
         if not numbers or numbers[-1] != number:
@@ -73,7 +80,7 @@ class Outbox:
             self._starts.append(len(self._terms))
 
     def close(self) -> Batch | None:
-        """Take no more messages; those that have come, if any."""
+        """Close the outbox and return its contents, or None if it is empty."""
         self.room = 0
         terms = self._terms
         if not terms:
@@ -94,4 +101,4 @@ class Outbox:
 
 
 NO_OUTBOX: Final = Outbox(bytes)
-"""One that is never open."""
+"""A placeholder outbox that is always closed."""

@@ -1,8 +1,9 @@
-"""Lines on stderr about peers that misbehave, as few as a person can read.
+"""The node's rate-limited log on stderr.
 
-Strangers can cause such lines as often as they like, so a bucket limits them: a burst, then one
-every few seconds; how many were left out is said with the next line. The same line is not said
-again for a while: who waits for another node to start asks for it all the time.
+Unauthenticated peers can trigger log lines at will, so a token bucket allows a burst and then one
+line every few seconds. The next line that is written reports how many were suppressed. Identical
+lines are also suppressed for a while, because a program that waits for another node to start
+retries constantly.
 """
 
 from __future__ import annotations
@@ -19,14 +20,14 @@ BURST: Final = 20
 SECONDS_A_LINE: Final = 5.0
 SECONDS_BETWEEN_EQUAL: Final = 60.0
 _LONGEST: Final = 300
-# How many lines are known again.
+# The number of recent lines that are remembered to suppress duplicates.
 _REMEMBERED: Final = 100
 
 
 class Reporter:
-    """Call it with one line of text; `mesh node: ` is put before it.
+    """A callable that logs one line with the prefix `mesh node: `.
 
-    `write` gets whole lines; `clock` gives seconds.
+    `write` receives complete lines, and `clock` returns the time in seconds.
     """
 
     def __init__(

@@ -1,12 +1,13 @@
-"""The certificate of a node, made at every start, and the TLS settings of both sides.
+"""The node's ephemeral self-signed certificate, and the TLS contexts for both sides.
 
-A node's certificate proves nothing about who it is: clients accept any. TLS gives secrecy and
-integrity; membership is proved by the cookie (`handshake`), and that proof covers the SHA-256 of
-the certificate as each side knows it, so a relay that terminates TLS in the middle fails.
+The certificate is generated at each start and does not authenticate the node, so clients accept any
+certificate. TLS provides confidentiality and integrity, and the cookie `handshake` proves
+membership. The proof covers the SHA-256 of the certificate as each side sees it, which defeats a
+man in the middle who terminates TLS. With mutual TLS (`ca_certificates`), a CA-signed certificate
+is required as well.
 
-Where an authority signs certificates (`authority`), that is required as well.
-
-TLS 1.3 only. Session tickets are off: every connection proves its membership anew.
+Only TLS 1.3 is allowed. Session tickets are disabled, so every connection performs a full
+handshake.
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
 SERVER_NAME: Final = "mesh-node"
-"""Common name of every certificate, and the server name every client asks for."""
+"""The common name of every certificate, and the server name that every client requests."""
 
 _LIFETIME = timedelta(days=3650)
 _CLOCK_SKEW = timedelta(hours=1)
@@ -35,7 +36,7 @@ _CLOCK_SKEW = timedelta(hours=1)
 
 @dataclass(frozen=True, slots=True)
 class Credentials:
-    """What a node presents to those who dial it.
+    """A node's credentials for incoming connections.
 
     `certificate_hash` is the SHA-256 of the certificate in DER form.
     """
@@ -45,7 +46,7 @@ class Credentials:
 
 
 def make_credentials() -> Credentials:
-    """A fresh ECDSA P-256 key with a self-signed certificate; nothing stays on disk."""
+    """Generate an ECDSA P-256 key and a self-signed certificate. Neither remains on disk."""
     key = ec.generate_private_key(ec.SECP256R1())
     name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, SERVER_NAME)])
     now = datetime.now(UTC)
@@ -72,7 +73,7 @@ def make_credentials() -> Credentials:
 
 
 def server_context() -> ssl.SSLContext:
-    """Settings for accepting, without a certificate yet: TLS 1.3, any client."""
+    """Return a TLS 1.3 server context that accepts any client and has no certificate yet."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.minimum_version = ssl.TLSVersion.TLSv1_3
     context.num_tickets = 0
@@ -80,7 +81,7 @@ def server_context() -> ssl.SSLContext:
 
 
 def client_context() -> ssl.SSLContext:
-    """Settings for dialling: TLS 1.3, any certificate."""
+    """Return a TLS 1.3 client context that accepts any certificate."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.minimum_version = ssl.TLSVersion.TLSv1_3
     context.check_hostname = False
@@ -89,14 +90,17 @@ def client_context() -> ssl.SSLContext:
 
 
 def hash_of(der: bytes) -> bytes:
-    """What both cookie proofs say about a certificate."""
+    """Return the certificate hash that binds the cookie proofs to the TLS connection."""
     return hashlib.sha256(der).digest()
 
 
 @contextmanager
 def _readable_path(data: bytes) -> Iterator[str]:
-    """A path under which OpenSSL can read `data` once: in memory where the system can do
-    that, else a file that only this user can read and that is deleted at once."""
+    """Yield a temporary path from which OpenSSL can read `data`.
+
+    It is an in-memory file if the OS supports that. Otherwise it is a private file, which is
+    deleted on exit from the context.
+    """
     if hasattr(os, "memfd_create") and os.path.isdir("/proc/self/fd"):
         fd = os.memfd_create("mesh-node", os.MFD_CLOEXEC)
         with os.fdopen(fd, "wb") as file:

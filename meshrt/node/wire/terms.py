@@ -1,8 +1,8 @@
-"""Mesh values as bytes and back: msgpack with two conventions.
+"""Term serialization: Mesh values encoded as msgpack.
 
-A msgpack **array is a tuple**; int, float, str, bytes, bool and nil are themselves. Everything else
-is a msgpack **map whose first key is a negative number that says what it is**; the other keys are
-positions or names:
+A msgpack **array is a tuple**, and int, float, str, bytes, bool and nil are encoded natively. Every
+other value is a msgpack **map whose first key is a negative type tag**. The remaining keys are
+positions or field names:
 
 ========  ===========================================================================
 STRUCT    ``{-1: "Main.Rgb#x0Zq-a", "red": 1, "green": 2}``: type name, fields by name
@@ -16,25 +16,26 @@ ATOM      ``{-8: "ok"}``
 PID       ``{-9: ["app@host:4000", creation, number]}``
 DECIMAL   ``{-10: "1.50"}``
 SQL       ``{-11: nil}``, ``{-11: ""}``, ``{-11: [data, text]}``: see `sql_strings`
-INSTANT   ``{-12: microseconds}``: a DateTime that is no whole millisecond
+INSTANT   ``{-12: microseconds}``: a DateTime with sub-millisecond precision
 ========  ===========================================================================
 
-What a program's own struct or variant is called ends with a digest of the types of its parts: two
-builds that differ in them do not take each other's values, which their code could not stand.
+The name of a user-defined struct or variant has a suffix with a digest of its field types. Two
+builds with different field types therefore reject each other's values, which their code could not
+handle.
 
-Maps are used because msgpack builds them in one pass: the packer asks a hook only about objects
-it does not know and goes on with what the hook answers, the unpacker calls a hook for maps only.
-Extension types would need a nested buffer and a nested decoder at every level, which costs a
-microsecond a value and time quadratic in the depth. A tuple of plain values costs one call of
-the hook to encode, and decodes in C alone: `(7, 12345, "order:42")` takes about 0.3 µs each way on
-CPython 3.11; each value that is a map adds about 1 µs for both ways.
+Maps are used because msgpack processes them in one pass. The packer calls a hook only for unknown
+objects and continues with its result, and the unpacker calls a hook only for maps. Extension types
+would need a nested buffer and decoder at every level, which costs a microsecond per value and time
+quadratic in the depth. A tuple of primitives takes one hook call to encode and is decoded entirely
+in C. On CPython 3.11, `(7, 12345, "order:42")` takes about 0.3 µs each way, and each value that is
+encoded as a map adds about 1 µs in total.
 
-Hostile input. msgpack executes nothing, but it allocates an array as long as its header says. The
-limit of 2048 items an array (which longer collections go around by pieces) and msgpack's own
-limit of 1024 nested containers bound what a peer can make us allocate without sending it, to
-16 MiB. Extension types are refused. Integers from 2**63, which msgpack knows and
-Mesh does not, can be excluded for nearly every frame by searching its bytes; what remains is
-decoded under hooks that look at every item.
+Input from peers is untrusted. msgpack executes no code, but it preallocates arrays from the length
+in their header. Arrays are limited to 2048 items (longer collections are chunked), and msgpack
+limits nesting to 1024 levels. A peer can therefore force at most 16 MiB of allocation without
+sending the data. Extension types are rejected. So are integers of 2**63 and above, which msgpack
+supports but Mesh does not. A byte search rules them out for almost every frame, and the remaining
+frames are decoded with hooks that check every item.
 """
 
 from __future__ import annotations
@@ -63,13 +64,13 @@ from meshrt.values.sql_strings import EMPTY, NULL, Blob, SqlString
 STRUCT, VARIANT, LIST, MAP, SET, QUEUE, RANGE, ATOM, PID, DECIMAL, SQL, INSTANT = range(-1, -13, -1)
 
 MAX_ARRAY: Final = 2048
-"""Items in one msgpack array or map."""
+"""The maximum number of items in a msgpack array or map."""
 MAX_ITEMS: Final = 1_000_000
-"""Items in one collection."""
+"""The maximum number of items in a collection."""
 MAX_ATOM: Final = 255
-"""Characters in the name of an atom."""
+"""The maximum length of an atom's name, in characters."""
 MAX_ATOMS: Final = 65_536
-"""Different atoms that peers may bring in: an atom is never freed."""
+"""The maximum number of new atoms that peers may create. Atoms are never freed."""
 INT_MAX: Final = 2**63 - 1
 
 _unpack: Callable[..., Any] = msgpack.unpackb
@@ -85,12 +86,12 @@ _LONG_ARRAY = re.compile(rb"\xdc(?!\x08\x00)[\x08-\xff]|\xdd")
 _LARGE_INT = re.compile(rb"\xcf[\x80-\xff]")
 
 
-# Imports what it needs, so that nothing that a peer sends makes us import anything.
+# Trigger the lazy imports now, so that data from a peer never causes an import.
 decimal_of(0)
 
 
 class Unsendable(Exception):
-    """A value cannot go to another node; `kind` says what it is, with its article."""
+    """A value cannot be serialized. `kind` describes it with an article, as in "a function"."""
 
     def __init__(self, kind: str) -> None:
         super().__init__(f"cannot send {kind} to another node")
@@ -98,7 +99,7 @@ class Unsendable(Exception):
 
 
 class UnknownType(Exception):
-    """A received term contains something this program does not have; `name` says what."""
+    """A received term contains the type `name`, which this program does not define."""
 
     def __init__(self, name: str) -> None:
         super().__init__(f"unknown type {name}")
@@ -106,11 +107,12 @@ class UnknownType(Exception):
 
 
 class TermCodec:
-    """Encoder and decoder of terms for one node.
+    """The term encoder and decoder of one node. It is neither thread-safe nor reentrant.
 
-    `to_triple(value)` gives the triple of a pid and None for anything else; it is asked only
-    about classes that nothing else knows. `from_triple` makes the pid of a received triple.
-    Not for use by several threads, nor from within its own hooks.
+    Args:
+        to_triple: Converts a pid to a triple, and returns None for other values. It is called only
+            for classes that have no other encoder.
+        from_triple: Converts a received triple to a pid.
     """
 
     def __init__(
@@ -119,12 +121,14 @@ class TermCodec:
         from_triple: Callable[[PidTriple], object],
     ) -> None:
         self.unknown: str | None = None
-        """The last thing a decoder met that this program does not have. Its place in the
-        value is then taken by None, so whoever decodes resets this before and looks after."""
+        """The last unknown type that the decoder encountered and replaced with None.
+
+        Callers reset this before decoding and check it afterwards.
+        """
         self._to_triple = to_triple
         self._from_triple = from_triple
         self._atoms: dict[str, Atom] = {}
-        # Those of them that peers have brought in.
+        # The number of atoms that peers have created.
         self._new_atoms = 0
         self._encoders: dict[type, Callable[[Any], Any]] = {
             tuple: list,
@@ -154,8 +158,10 @@ class TermCodec:
         # Without `strict_types`, msgpack would write a database's NULL as an empty string.
         packer = msgpack.Packer(default=self._encode_other, strict_types=True)
         self.pack_raw: Callable[[Any], bytes] = packer.pack
-        """As `pack`, without its checks: it raises anything, and does not look at the length of
-        tuples, which matters beyond 2048 bytes."""
+        """An unchecked `pack`, which may raise any exception.
+
+        It does not check the length of tuples, which matters only for results over 2048 bytes.
+        """
 
     # ------------------------------------------------------------------- encoding
 
@@ -164,7 +170,7 @@ class TermCodec:
         self._encoders[cls] = encoder
 
     def pack(self, value: object) -> bytes:
-        """The bytes of a value. Raises `Unsendable`."""
+        """Serialize a value. Raises `Unsendable`."""
         try:
             data = self.pack_raw(value)
         except ValueError as error:
@@ -202,7 +208,7 @@ class TermCodec:
     # ------------------------------------------------------------------- decoding
 
     def decode(self, data: bytes) -> Any:
-        """The value of `data`. Raises `ProtocolError` or `UnknownType`."""
+        """Deserialize a value. Raises `ProtocolError` or `UnknownType`."""
         self.unknown = None
         (value,) = self.unpack(b"\x91" + data)
         if self.unknown is not None:
@@ -210,13 +216,13 @@ class TermCodec:
         return value
 
     def unpack(self, data: bytes) -> Any:
-        """The value of `data`, which has to be a tuple. Raises `ProtocolError`.
+        """Deserialize `data`, which must encode a tuple. Raises `ProtocolError`.
 
-        Where the tuple contains what this program does not have, `unknown` is set.
+        Sets `unknown` if the tuple contains an unknown type.
         """
-        # CF begins an unsigned 64-bit integer, and also bytes of other things.
+        # 0xCF starts an unsigned 64-bit integer, but can also occur inside other values.
         strict = b"\xcf" in data and _LARGE_INT.search(data) is not None
-        # Keywords one by one: passing them as a dict doubles the time of a small message.
+        # Passing the keyword arguments as a dict would double the time for a small message.
         try:
             return _unpack(
                 data,
@@ -232,12 +238,12 @@ class TermCodec:
         except ProtocolError:
             raise
         except Exception as error:
-            # Beyond msgpack's own errors: code of the program, such as an `impl Eq`, that
-            # meets values no type checker has seen.
+            # Besides msgpack's errors, user code such as an `impl Eq` can fail on values that were
+            # never type-checked.
             raise ProtocolError(f"malformed data: {error or type(error).__name__}") from None
 
     def split(self, data: bytes) -> list[bytes]:
-        """The encoded items of an encoded array that `unpack` has accepted."""
+        """Split an encoded array, which `unpack` has accepted, into its encoded items."""
         unpacker = msgpack.Unpacker(max_buffer_size=len(data))
         unpacker.feed(data)
         count = unpacker.read_array_header()
@@ -302,8 +308,11 @@ class TermCodec:
         return self._hashed(Set.from_iterable, _joined(pairs, MAX_ITEMS))
 
     def _hashed(self, make: Callable[[Any], Any], items: Iterable[Any]) -> Any:
-        """Hashing may run the program's own `impl Hash`, which may fail: on an item from a
-        program that has another idea of the type, its failure is not ours."""
+        """Build a hashed collection, and treat a failure as an unknown type.
+
+        A user-defined `impl Hash` can fail on a value from a program that defines the type
+        differently.
+        """
         try:
             return make(items)
         except Exception as error:
@@ -344,7 +353,7 @@ class TermCodec:
 
 
 def triple_of(fields: Any) -> PidTriple:
-    """Check a received pid. Raises `ProtocolError`."""
+    """Validate a received pid and return its triple. Raises `ProtocolError`."""
     if fields.__class__ is not tuple or len(fields) != 3:
         raise ProtocolError("malformed pid")
     node, creation, number = fields
@@ -361,7 +370,7 @@ def triple_of(fields: Any) -> PidTriple:
 
 
 def _check_arrays(data: bytes) -> None:
-    """Only a tuple can be longer than receivers accept: other collections are cut up."""
+    """Raise `Unsendable` if `data` contains an oversized tuple. Other collections are chunked."""
     if _LONG_ARRAY.search(data) is None:
         return
     try:
@@ -371,7 +380,7 @@ def _check_arrays(data: bytes) -> None:
 
 
 def kind_of(value: object) -> str:
-    """What an unsendable value is, for `cannot send … to another node`."""
+    """Describe an unsendable value for the message `cannot send … to another node`."""
     if callable(value):
         return "a function"
     if value.__class__ is int:

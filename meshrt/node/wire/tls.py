@@ -1,9 +1,9 @@
-"""A TLS stream on Trio, straight over a non-blocking `SSLSocket`.
+"""A TLS stream for Trio that uses a non-blocking `SSLSocket` directly.
 
-`trio.SSLStream` works on memory buffers and takes locks for every operation; on a loopback
-connection that costs half of the round trip and nine tenths of the messages sent one by one.
-OpenSSL on the socket itself, with Trio waiting for the socket, has neither. One task may receive
-and another send at the same time.
+`trio.SSLStream` uses memory buffers and takes locks for every operation. On loopback, that accounts
+for half of the round-trip time and costs 90% of the throughput of individually sent messages. Here
+OpenSSL works on the socket itself and Trio only waits for readiness. One task may receive while
+another sends.
 """
 
 from __future__ import annotations
@@ -23,18 +23,20 @@ T = TypeVar("T")
 Wait = Callable[[Any], Awaitable[None]]
 
 RECEIVE_SIZE = 16_384
-"""What OpenSSL gives at most at a time, a record. Room for more, made anew for every call and
-given back but for what came, is of no use, and leaves holes in the memory of the process."""
+"""The size of a TLS record, which is the most that one OpenSSL read returns.
+
+A larger buffer would be allocated and shrunk on every call, which only fragments the heap.
+"""
 
 _CLASH_PAUSE = 0.001
 
 
 class StreamBroken(Exception):
-    """The stream ended other than by a proper end: reset, TLS error, closed here."""
+    """The stream failed because of a reset, a TLS error or a local close."""
 
 
 class TlsStream:
-    """One TLS connection. `peer_certificate_hash` is set by `handshake` at the client."""
+    """A TLS connection. On the client, `handshake` sets `peer_certificate_hash`."""
 
     def __init__(self, sock: socket.socket, context: ssl.SSLContext, *, server_side: bool) -> None:
         sock.setblocking(False)
@@ -54,7 +56,7 @@ class TlsStream:
             self._poll = readable.poll
 
     async def handshake(self) -> None:
-        """The TLS handshake. Raises `StreamBroken`."""
+        """Perform the TLS handshake. Raises `StreamBroken`."""
         await self._retry(self._socket.do_handshake)
         if not self._server_side:
             certificate = self._socket.getpeercert(binary_form=True)
@@ -63,21 +65,21 @@ class TlsStream:
             self.peer_certificate_hash = hash_of(certificate)
 
     async def receive(self) -> bytes:
-        """Some bytes; none at the proper end of the stream. Raises `StreamBroken`.
+        """Receive some bytes, or b"" at the end of the stream. Raises `StreamBroken`.
 
-        Does not yield to other tasks when bytes are there already.
+        Does not yield to other tasks if data is already available.
         """
         return await self._retry(self._receive)
 
     async def receive_later(self) -> bytes:
-        """As `receive`, when `receive_now` has just found nothing."""
+        """Like `receive`, but wait first. Use this after `receive_now` has returned None."""
         return await self._retry(self._receive, wait_readable)
 
     def receive_now(self) -> bytes | None:
-        """As `receive`, without waiting: None if there is nothing yet."""
-        # Most of the time there is nothing. That costs half a microsecond to ask, and several
-        # to hear from OpenSSL, which keeps nothing back: it reads no record before its turn,
-        # and gives all of it.
+        """Like `receive`, but return None instead of waiting."""
+        # Usually there is no data. `poll` detects that in 0.5 µs, whereas OpenSSL takes several.
+        # This is safe because OpenSSL buffers nothing: it does not read ahead, and returns whole
+        # records.
         if self._poll is not None and not self._poll(0):
             return None
         try:
@@ -96,43 +98,46 @@ class TlsStream:
             data = data[await self.send_some(data) :]
 
     async def send_some(self, data: bytes | memoryview) -> int:
-        """Send the beginning of `data`: how many bytes. Cancelled, it has sent none. Raises
-        `StreamBroken`.
+        """Send a prefix of `data` and return its length. Raises `StreamBroken`.
 
-        Does not yield to other tasks when the system takes the bytes at once.
+        If the call is cancelled, nothing has been sent. Does not yield to other tasks if the socket
+        is writable.
         """
         return await self._retry(lambda: self._socket.send(data))
 
     def send_now(self, data: bytes) -> int:
-        """As `send_some`, without waiting: 0 if the system takes nothing now, or if the stream is
-        broken, which the next `send_some` will say. What was not taken has to be sent next."""
+        """Like `send_some`, but return 0 instead of waiting or raising.
+
+        The next `send_some` reports any error. The unsent bytes must be the next data that is sent.
+        """
         try:
             return self._socket.send(data)
         except (OSError, ValueError):
             return 0
 
     def end_sending(self) -> None:
-        """Announce that this side sends nothing more.
+        """Half-close the connection.
 
-        By TCP alone: OpenSSL's way of saying so in TLS takes whatever the peer still sends for a
-        violation of the protocol. What `receive` gives from now on is good for nothing but
-        waiting for the peer's end.
+        This uses only a TCP shutdown, because after a TLS shutdown OpenSSL treats further data from
+        the peer as a protocol violation. From now on, `receive` is only useful to wait for the peer
+        to close.
         """
         try:
             self._socket.shutdown(socket.SHUT_WR)
         except OSError:
-            # The peer has reset the connection meanwhile: then there is nothing to announce.
+            # The peer has already reset the connection.
             return
 
     def close(self) -> None:
-        """Close the socket, at once. May be called again."""
+        """Close the socket immediately. This is idempotent."""
         if self._socket.fileno() != -1:
             trio.lowlevel.notify_closing(self._socket)
             self._socket.close()
 
     async def _retry(self, operation: Callable[[], T], wait: Wait | None = None) -> T:
-        """Do an operation of the socket, waiting for the network as often as it asks to. `wait`:
-        what it would ask to wait for at first."""
+        """Retry a socket operation until it no longer blocks. `wait`, if given, is awaited
+        first.
+        """
         while True:
             if wait is None:
                 try:
@@ -146,7 +151,8 @@ class TlsStream:
             try:
                 await wait(self._socket)
             except trio.BusyResourceError:
-                # TLS made one direction wait for the other, whose task waits for the same.
+                # TLS needs the other direction of the socket, which another task is already waiting
+                # for.
                 await trio.sleep(_CLASH_PAUSE)
             except (trio.ClosedResourceError, OSError, ValueError):
                 raise StreamBroken("closed") from None

@@ -1,22 +1,20 @@
-"""Connections over TLS: what carries messages once the handshake is done.
+"""The TLS transport, which carries messages after the handshake. See `dialling` for the setup.
 
-Each connection has one reader and one writer task (`TlsConnection.run`). `send` encodes and queues,
-and hands the first message of a turn of the dispatcher to the system there and then, if nothing was
-due. With a second one the writer is woken, which sends everything that is due when Trio next comes
-round as one write of up to 64 KiB, and after it what has become due meanwhile. So a lone message
-leaves at once and wakes nobody, and a burst costs two system calls for thousands of messages.
+Each connection has a reader task and a writer task (`TlsConnection.run`). `send` serializes and
+queues a message. If the queue was empty, the first message of a dispatcher turn is written
+immediately. A second message wakes the writer, which sends everything that is queued by the next
+iteration of Trio's loop, in writes of up to 64 KiB. A single message thus needs no wakeup, and a
+burst of thousands costs two system calls.
 
-The reader waits in two ways for what comes next: for a moment it looks again in every turn of
-Trio's loop, if that has been worth while of late (`busy_polling`), and then it sleeps.
+The reader polls briefly, once per iteration of Trio's loop, if that has recently paid off
+(`busy_polling`). Then it sleeps.
 
-Back-pressure: past `HIGH_WATER` queued bytes a connection is `full`, and whoever is able to should
-wait for `drained` (the way OTP suspends a sender whose distribution buffer is busy). What others
-send then is queued as well, however much it is: a slow peer is not lost for being slow. One that
-takes nothing for `write_timeout` is. A connection that is being closed has less patience. A
-deadline that this program itself slept through (it was stopped, or the machine was) says nothing
-about the peer, and is set anew.
-
-Dialling and listening are in `dialling`.
+For backpressure, a connection is `full` above `HIGH_WATER` queued bytes, and senders that can block
+should wait for `drained`. OTP similarly suspends a sender whose distribution buffer is busy.
+Messages from other senders are queued without limit, so a peer is never disconnected just for being
+slow. It is disconnected if it accepts no data for `write_timeout`, or for a shorter time while the
+connection is closing. If the deadline passes because this program or its machine was suspended, the
+timeout restarts.
 """
 
 from __future__ import annotations
@@ -39,7 +37,7 @@ from meshrt.process.core.scheduler import scheduler
 
 HIGH_WATER: Final = 1024 * 1024
 LOW_WATER: Final = 256 * 1024
-"""Bytes that wait, apart from one long message under way."""
+"""The backpressure thresholds in queued bytes, excluding a message that is being fragmented."""
 
 _WRITE_TIMEOUT: Final = 60.0
 _LINGER: Final = 5.0
@@ -48,11 +46,11 @@ _DROPS_REPORTED: Final = 100
 
 
 class TlsConnection:
-    """An authenticated connection to one node; implements `connection.Connection`.
+    """An authenticated connection to one node, which implements `connection.Connection`.
 
-    Messages may be sent from the start; nothing moves before `run`. One that is not going to be
-    run has to be aborted; no owner hears of that. `trailing` are bytes of the
-    peer that came together with the end of the handshake.
+    Messages may be queued immediately, but are not transferred until `run` is called. A connection
+    that will not be run must be aborted, which notifies no owner. `trailing` holds the bytes that
+    arrived with the last handshake message.
     """
 
     def __init__(
@@ -82,7 +80,7 @@ class TlsConnection:
         self._unsent = b""
         self._ended_because: str | None = None
         self._running = False
-        # The turn in which a message left at once.
+        # The last dispatcher turn in which a message was written immediately.
         self._turn = -1
         self._unknown_types: set[str] = set()
         self._scope = trio.CancelScope()
@@ -116,9 +114,11 @@ class TlsConnection:
             self._send_or_queue()
 
     def _send_or_queue(self) -> None:
-        """Nothing was due. The first message of a turn of the dispatcher leaves now, since most
-        stay alone. With the second the writer is woken, which sends it a turn of Trio's loop
-        later, with all that has become due by then, and what the system has not taken."""
+        """Write the first message of a dispatcher turn immediately, and batch any further ones.
+
+        Most turns send only one message. A second message wakes the writer, which sends all queued
+        data in the next iteration of Trio's loop.
+        """
         if self._turn == scheduler.turn:
             self._writer_parked.unpark()
             return
@@ -128,13 +128,12 @@ class TlsConnection:
             self._writer_parked.unpark()
 
     def push(self) -> None:
-        """Let what is queued leave now, as much of it as the system takes, if the writer is not
-        about to wait for the system anyway."""
+        """Write as much queued data as the socket accepts now, unless a write is in progress."""
         if self._running and not self._in_flight and self.queued_bytes:
             self._write_now()
 
     def _write_now(self) -> None:
-        # What the system does not take is left to the writer.
+        # The writer task sends whatever the socket does not accept.
         data = self._writer.next_write()
         sent = self._stream.send_now(data)
         if sent:
@@ -145,12 +144,12 @@ class TlsConnection:
             self._in_flight = len(self._unsent)
 
     async def drained(self) -> None:
-        """Wait until no more than `LOW_WATER` waits or the connection is closed."""
+        """Wait until at most `LOW_WATER` bytes are queued or the connection is closed."""
         while self._ended_because is None and self._writer.backlog > LOW_WATER:
             await self._drain_waiters.park()
 
     def close(self, reason: str = "closed") -> None:
-        """End the connection once everything queued has left. Later calls change nothing."""
+        """Close the connection after flushing its queue. Further calls have no effect."""
         if self._ended_because is not None:
             return
         self._end(reason)
@@ -158,7 +157,7 @@ class TlsConnection:
         self._writer_parked.unpark_all()
 
     def abort(self, reason: str = "aborted") -> None:
-        """End the connection now, whatever is queued."""
+        """Close the connection immediately and discard queued data."""
         self._end(reason)
         if self._running:
             self._scope.cancel()
@@ -166,9 +165,9 @@ class TlsConnection:
             self._stream.close()
 
     async def run(self, owner: ConnectionOwner) -> None:
-        """Carry messages until the connection ends; `owner` hears of all of it.
+        """Transfer messages and report events to `owner` until the connection closes.
 
-        Returns when the connection has ended and `owner.connection_lost` has been called.
+        Returns after `owner.connection_lost` has been called.
         """
         self._owner = owner
         self._running = True
@@ -189,9 +188,8 @@ class TlsConnection:
         if self._ended_because is None:
             self._ended_because = reason
             self._writer.close_outbox()
-        # It refers to this connection: without it, an ended connection goes with the last
-        # reference. Left to the collector, which seldom looks at what has lived long, each
-        # would keep its 10 KB, most of them OpenSSL's.
+        # Break the reference cycle through the reader. The garbage collector rarely scans old
+        # objects, so each closed connection would otherwise retain 10 KB, mostly in OpenSSL.
         self._reader = None
         self._drain_waiters.unpark_all()
 
@@ -205,8 +203,8 @@ class TlsConnection:
         except StreamBroken as broken:
             self._lose(str(broken))
             return
-        # What the peer has sent and we have not read would turn closing the socket into a reset,
-        # which destroys what we have just sent: so wait for the peer to close too.
+        # Closing a socket with unread data sends a reset, which can discard the data that we just
+        # sent. Wait for the peer to close its side.
         self._stream.end_sending()
         await trio.sleep(_LINGER)
         self._scope.cancel()
@@ -236,8 +234,9 @@ class TlsConnection:
                 await trio.lowlevel.checkpoint()
 
     async def _send_some(self, data: memoryview) -> int:
-        """How many bytes the system has taken; raises `StreamBroken` when it takes none for too
-        long."""
+        """Send a prefix of `data` and return its length. Raises `StreamBroken` on a write
+        timeout.
+        """
         timeout = self._write_timeout
         if self._ended_because is not None:
             timeout = min(timeout, _LINGER)
@@ -279,7 +278,7 @@ class TlsConnection:
                 await trio.lowlevel.checkpoint()
 
     async def _next(self) -> bytes:
-        """What the peer sends next; none if it has closed."""
+        """Wait for the peer's next bytes. Return b"" if it has closed the connection."""
         polling, receive = self._polling, self._stream.receive_now
         began = now = monotonic()
         end = polling.end(now)

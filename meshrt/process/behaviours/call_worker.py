@@ -1,4 +1,4 @@
-"""What a process is that runs one function for another process, which waits for the result."""
+"""Call workers: processes that run a single function while the caller waits for the result."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from meshrt.process.core.reason import Reason
 
 
 class CallWorker:
-    """The role of such a process. `caller` is the other one, of this or another node."""
+    """The role of a call worker. `caller` is the waiting process, which may be on another node."""
 
     __slots__ = ("caller",)
 
@@ -16,5 +16,5 @@ class CallWorker:
         self.caller = caller
 
     def exit_message(self, sender: Pid, reason: Reason, linked: bool) -> object:
-        """What an exit signal becomes when the process traps exits."""
+        """Convert a trapped exit signal to a message."""
         return (EXIT, sender, reason.text)

@@ -1,8 +1,8 @@
-"""Jobs: a function run in a process of its own, whose result its owner can wait for.
+"""Jobs: functions that run in their own process while the owner can await the result.
 
-Each job keeps its outcome in a slot of its own, so no message is ever taken for a result. A
-job's failure is an `Err` for its owner and touches nobody else. When the owner ends, its jobs
-are killed.
+A job stores its outcome in a slot instead of sending it, so a result cannot be confused with a
+message. If a job crashes, its owner gets an `Err` and no other process is affected. When the owner
+exits, its jobs are killed.
 """
 
 from __future__ import annotations
@@ -24,16 +24,17 @@ from meshrt.values import Err, Ok
 from meshrt.values.collections.list import List
 from meshrt.values.preemption_marks import preemptible_in_callback
 
-# How many jobs of one `Job.map` run at the same time.
+# The maximum number of concurrent jobs in one `Job.map`.
 MOST_AT_ONCE: Final = 1000
 
 _OWNER: Final = 0
 
 
 class Job(Pid):
-    """What a process is that runs a job. As a pid, it hears of the end of the owner.
+    """The role of a process that runs a job.
 
-    `outcome` is None until the job has ended."""
+    It implements `Pid` so that it can monitor the owner. `outcome` is None until the job finishes.
+    """
 
     __slots__ = ("outcome", "owner", "process")
 
@@ -49,7 +50,7 @@ class Job(Pid):
         return str(self.process)
 
     def exit_message(self, sender: Pid, reason: Reason, linked: bool) -> object:
-        """What an exit signal becomes when the process traps exits."""
+        """Convert a trapped exit signal to a message."""
         return (EXIT, sender, reason.text)
 
     def down(self, ref: int, target: Pid, reason: Reason) -> None:
@@ -57,7 +58,7 @@ class Job(Pid):
             self.process.interrupt(KILLED)
 
     def ended(self, process: Process) -> None:
-        """The process has ended: the owner can have the outcome."""
+        """Record the outcome when the job's process exits, and wake the owner if it is waiting."""
         reason = process.exit_reason
         assert reason is not None
         self.process = None
@@ -68,7 +69,7 @@ class Job(Pid):
 
 
 def start(owner: Process, function: Callable[..., Any], *arguments: Any) -> Process:
-    """Start a job of `owner` that calls a function value: its pid."""
+    """Start a job that calls a function value on behalf of `owner`, and return its pid."""
     job = Job(owner)
     process = job.process = spawn(_run, job, function, arguments)
     process.role = job
@@ -89,8 +90,11 @@ def _run(
 
 
 def wait(me: Process, pid: Pid, ms: int | None = None) -> Generator[Any, Any, Any]:
-    """The outcome of the job `pid`, which can be had once: `Ok(value)` or `Err(reason)`;
-    `Err("timeout")` if it takes longer than `ms` milliseconds, None being no limit."""
+    """Wait for the job `pid` and return `Ok(value)` or `Err(reason)`.
+
+    The outcome can be retrieved only once. Returns `Err("timeout")` after `ms` milliseconds, unless
+    `ms` is None.
+    """
     job = pid.role if isinstance(pid, Process) else None
     if not isinstance(job, Job):
         return Err("noproc")
@@ -117,7 +121,7 @@ def wait(me: Process, pid: Pid, ms: int | None = None) -> Generator[Any, Any, An
 def map_jobs(
     me: Process, items: Iterable[Any], function: Callable[..., Any]
 ) -> Generator[Any, Any, List]:
-    """The outcomes of one job for each item, in order. At most `MOST_AT_ONCE` run at once."""
+    """Run a job for each item, `MAX_CONCURRENT` at a time, and return the outcomes in order."""
     left = iter(items)
     running = deque(start(me, function, item) for item in islice(left, MOST_AT_ONCE))
     outcomes: list[Any] = []

@@ -1,11 +1,12 @@
-"""What a supervisor decides: whom to start again, whom to stop, and when to give up.
+"""Restart policy: a supervisor's decisions to restart children, stop them or escalate.
 
-Plain data: no processes, no clock. The supervisor's process (`supervisor`) tells it of every
-start and exit, and carries out what it gives back.
+This module uses no processes and no clock. The supervisor process (`supervisor`) reports every
+start and exit, and executes the `Plan` that is returned.
 
-The strategies, kinds of restart and the limit are Erlang/OTP's (Design Principles, "Supervisor
-Behaviour"). The limit is a sliding window: more than `max_restarts` failures within
-`max_seconds` are too many. A failure counts once, however many children start again with it.
+The strategies, restart types and restart intensity follow Erlang/OTP (Design Principles,
+"Supervisor Behaviour"). The intensity is a sliding window: the supervisor fails after more than
+`max_restarts` failures within `max_seconds`. A failure counts once, regardless of how many children
+it restarts.
 """
 
 from __future__ import annotations
@@ -19,9 +20,16 @@ from meshrt.process.core.reason import Reason
 
 
 class Child:
-    """A child: `start()` gives the pid of a new process for it. `restart` is `permanent`,
-    `transient` or `temporary`; `shutdown` how many milliseconds it gets to end by itself, None
-    for none. `pid` is its process, None while it does not run; `starts` how many it has had."""
+    """A child specification and its current process.
+
+    Attributes:
+        start: The function that starts a process for the child and returns its pid.
+        restart: The restart type: `permanent`, `transient` or `temporary`.
+        shutdown: The milliseconds that the child has to exit before it is killed, or None to kill
+            it immediately.
+        pid: The child's process, or None while it is not running.
+        starts: The number of times that the child has been started.
+    """
 
     __slots__ = ("name", "pid", "restart", "shutdown", "start", "starts")
 
@@ -39,18 +47,18 @@ class Child:
         self.starts = 0
 
     def copy(self) -> Child:
-        """Another child made from this one as a template."""
+        """Return a new child with the same specification."""
         return Child(self.name, self.start, self.restart, self.shutdown)
 
     def wants_restart(self, reason: Reason) -> bool:
-        """Whether it is to start again after it ended with `reason`."""
+        """Return whether the child should be restarted after it exits with `reason`."""
         if self.restart == "transient":
             return reason.crashing
         return self.restart == "permanent"
 
 
 class RestartIntensity:
-    """At most `most` restarts in `seconds`."""
+    """A limit of `max_restarts` restarts within `seconds` seconds."""
 
     __slots__ = ("_times", "most", "seconds")
 
@@ -60,7 +68,7 @@ class RestartIntensity:
         self._times: deque[float] = deque()
 
     def allows(self, now: float) -> bool:
-        """Record a restart at `now` (seconds); False if there have been too many."""
+        """Record a restart at `now` (seconds). Return False if it would exceed the limit."""
         times = self._times
         while times and times[0] < now - self.seconds:
             times.popleft()
@@ -74,8 +82,11 @@ class RestartIntensity:
 
 
 class Plan:
-    """What is to be done: `stop` these children, in order, then `start` these. `failure` is
-    the reason for which the supervisor gives up instead."""
+    """A supervisor's response to an exit: stop the children in `stop`, then start those in
+    `start`.
+
+    If `failure` is set, the supervisor exits with that reason instead of starting any child.
+    """
 
     __slots__ = ("failure", "start", "stop")
 
@@ -91,9 +102,10 @@ class Plan:
 
 
 class Supervision:
-    """The children of one supervisor, in the order of their start.
+    """The children of one supervisor, in start order.
 
-    With `simple_one_for_one` the (first) declared child is a template and does not run itself."""
+    With `simple_one_for_one`, the first declared child is only a template and is never started.
+    """
 
     __slots__ = ("_children", "_of", "limit", "strategy", "template")
 
@@ -102,8 +114,8 @@ class Supervision:
     def __init__(self, strategy: str, limit: RestartIntensity, children: Iterable[Child]) -> None:
         self.strategy = strategy
         self.limit = limit
-        # Any of them may go at any time, and the first is asked for: a dict would walk over those
-        # that have gone from its beginning.
+        # Children are removed at any time, and lookups start at the front. A `dict` would have to
+        # skip the deleted entries there.
         self._children = OrderedDict.fromkeys(children)
         self.template = None
         if strategy == "simple_one_for_one" and self._children:
@@ -113,11 +125,11 @@ class Supervision:
 
     @property
     def children(self) -> list[Child]:
-        """All children, whether they run or not."""
+        """All children, including those that are not running."""
         return list(self._children)
 
     def add(self) -> Child | None:
-        """A new child from the template; None if there is none."""
+        """Add a child from the template and return it. Return None if there is no template."""
         if self.template is None:
             return None
         child = self.template.copy()
@@ -125,43 +137,43 @@ class Supervision:
         return child
 
     def forget(self, child: Child) -> None:
-        """Take a child off the list."""
+        """Remove a child."""
         del self._children[child]
 
     def started(self, child: Child, pid: Pid) -> None:
-        """`child` runs as `pid` now, which is no other child's."""
+        """Record that `child` runs as `pid`, which must not belong to another child."""
         child.pid = pid
         child.starts += 1
         self._of[pid] = child
 
     def stopped(self, child: Child) -> None:
-        """`child` does not run any more; an exit of its process is of no interest."""
+        """Record that `child` has stopped, so that a later exit signal from it is ignored."""
         if child.pid is not None:
             del self._of[child.pid]
             child.pid = None
 
     def child_of(self, pid: Pid) -> Child | None:
-        """The running child with that process."""
+        """Return the running child whose process is `pid`, or None."""
         return self._of.get(pid)
 
     def named(self, name: str) -> Child | None:
-        """The first running child of that name."""
+        """Return the first running child with this name, or None."""
         for child in self._children:
             if child.name == name and child.pid is not None:
                 return child
         return None
 
     def running(self) -> list[Child]:
-        """The children that run, the last one first: the order in which they are stopped."""
+        """Return the running children in shutdown order, the reverse of start order."""
         return [child for child in reversed(self._children) if child.pid is not None]
 
     @property
     def count(self) -> int:
-        """How many children run."""
+        """The number of running children."""
         return len(self._of)
 
     def exited(self, pid: Pid, reason: Reason, now: float) -> Plan:
-        """The process `pid` ended with `reason`: what is to be done at time `now` (seconds)."""
+        """Record that `pid` exited with `reason` at `now` (seconds), and return the response."""
         child = self._of.get(pid)
         if child is None:
             return Plan()
@@ -180,8 +192,7 @@ class Supervision:
         return Plan(start=[child])
 
     def _together(self, group: list[Child]) -> Plan:
-        """Stop all of `group` that run, and start all of it again, but for temporary children:
-        they are dropped."""
+        """Plan a restart of the whole `group`. Temporary children are stopped and removed."""
         stop = [child for child in reversed(group) if child.pid is not None]
         start = [child for child in group if child.restart != "temporary"]
         for child in group:

@@ -1,23 +1,22 @@
-"""Services: processes with a state that handle calls and casts one at a time.
+"""Services: stateful processes that handle calls and casts one at a time.
 
     Till = Service("Main.Till")
     Till_peek = Till.call("peek", peek, brief=True)     # Till.peek(pid)
     Till_clear = Till.cast("clear", clear)              # Till.clear(pid)
     Till_start = …  Till.start(state)
 
-A handler is a function of the process, the state and the arguments. That of a call gives the
-new state and the reply, that of a cast the new state.
+A handler takes the process, the state and the arguments. A call handler returns the new state and
+the reply. A cast handler returns only the new state.
 
-A call goes into the mailbox of the service as a `Request`, and the caller waits for the answer
-to just that request: no message of its own is touched. When the service ends before it has
-answered, the caller fails with the reason.
+A call is delivered to the service's mailbox as a `Request`. The caller waits for the reply to that
+request, and its own mailbox is not affected. If the service exits before it replies, the caller
+panics with the exit reason.
 
-A *brief* handler does not wait, does not loop, and does not call anything that might. If the
-service waits for a message (so there is none before this one), such a handler is run in the
-caller's turn: the service cannot tell the difference, and two switches are saved. Its failure
-is that of the service. No other handler is run so, not even one that seldom waits: it may be
-pre-empted, or wait in plain code, and then its stack and that of the caller would be one stack,
-of which neither process could end without the other.
+A *brief* handler neither waits nor loops, directly or indirectly. If the service is idle, so that
+no earlier message is queued, a brief handler runs inline on the caller's stack. This saves two
+context switches and is not observable: a panic in the handler still crashes the service. No other
+handler runs inline, even if it rarely waits. If it were preempted, or blocked in non-suspending
+code, the two processes would share one stack and neither could exit without the other.
 
 A call times out after 5 seconds by default. The service continues, and its reply is dropped. An
 ordinary call reads no clock and starts no timer. Instead, a sweep checks all pending calls twice a
@@ -25,8 +24,8 @@ second and fails those that it has seen ten times before. A call can therefore t
 longer to time out. Time does not count while the whole program is stalled or a process is at a
 breakpoint. A service without pending calls leaves the sweep until its next call.
 
-Between nodes requests are messages of their own kind, which the node gives to `accept`: a process
-that is no such service never sees one.
+Requests from other nodes use dedicated protocol messages, which the node passes to `accept`. They
+are never delivered to a process that is not an instance of the requested service.
 """
 
 from __future__ import annotations
@@ -57,8 +56,13 @@ _watched: Final[list[Server]] = per_run([])
 
 
 class Request:
-    """A call or a cast that waits in a mailbox. `caller` waits for the answer; it is None for
-    a cast. `failure` says why a call was not answered. `limited`: the usual time limit holds."""
+    """A call or cast in a service's mailbox.
+
+    Attributes:
+        caller: The process that waits for the reply, or None for a cast.
+        failure: The reason why the call failed, or None.
+        limited: Whether the default timeout applies.
+    """
 
     __slots__ = ("arguments", "caller", "failure", "handler")
     limited: ClassVar[bool] = True
@@ -74,40 +78,40 @@ class Request:
         self.failure = None
 
     def mesh_display(self) -> str:
-        """The text form, in the report of a failure."""
+        """Format the request for a crash report."""
         arguments = ", ".join(map(display, self.arguments))
         return f"{self.handler.service.name}.{self.handler.name}({arguments})"
 
     def answer(self, reply: object) -> None:
-        """Give the caller the answer."""
+        """Deliver the reply to the caller."""
         if self.caller is not None:
             self.caller.answer(self, reply)
 
     def fail(self, reason: str) -> None:
-        """The service ended with `reason`."""
+        """Fail the call with `reason` and wake the caller."""
         self.failure = reason
         self.answer(None)
 
 
 class TimedRequest(Request):
-    """A call with a time limit of its own, or none."""
+    """A call with an explicit timeout, or with no timeout."""
 
     __slots__ = ()
     limited = False
 
 
 class Client(Protocol):
-    """Who makes a call from another node."""
+    """A caller on another node."""
 
     def reply(self, value: Any, /) -> None:
-        """The answer, in the turn of the service."""
+        """Send the reply. This runs in the service's process."""
 
     def fail(self, text: str, /) -> None:
-        """There will be no answer, and why."""
+        """Report that the call failed with the reason `text`."""
 
 
 class _RequestOfNode(Request):
-    """A call from another node, where the time is kept as well."""
+    """A call from another node. The calling node enforces the timeout."""
 
     __slots__ = ("client",)
     limited = False
@@ -124,9 +128,14 @@ class _RequestOfNode(Request):
 
 
 class Server:
-    """What makes a process one of a service: its state, and the calls not answered so far. One of
-    these that found the service idle is `handed`, which costs less than a place among the
-    `requests`. `is_unwatched`: the next call must add the server to the timeout sweep."""
+    """The role of a service process, with its state and its pending calls.
+
+    Attributes:
+        handed: A pending call that was handed directly to the idle service. This slot is cheaper
+            than an entry in `requests`.
+        requests: The other pending calls.
+        is_unwatched: Whether the next call must add the server to the timeout sweep.
+    """
 
     __slots__ = ("handed", "is_unwatched", "requests", "service", "state")
 
@@ -140,13 +149,13 @@ class Server:
         self.is_unwatched = service.limited
 
     def expect(self, request: Request) -> None:
-        """A call is about to be sent."""
+        """Record a call as pending before it is sent."""
         self.requests.add(request)
         if self.is_unwatched:
             watch(self)
 
     def forget(self, request: Request) -> None:
-        """A call is over."""
+        """Remove a call from the pending calls."""
         if self.handed is request:
             self.handed = None
         else:
@@ -154,20 +163,20 @@ class Server:
 
     @property
     def unanswered(self) -> list[Request]:
-        """The calls for which somebody waits."""
+        """All pending calls."""
         return [*self.requests] if self.handed is None else [self.handed, *self.requests]
 
     @property
     def is_awaited(self) -> bool:
-        """Whether somebody waits for an answer who will not do so for ever."""
+        """Whether any pending call is subject to the default timeout."""
         return any(request.limited for request in self.unanswered)
 
     def exit_message(self, sender: Pid, reason: Reason, linked: bool) -> object:
-        """What an exit signal becomes when the process traps exits."""
+        """Convert a trapped exit signal to a message."""
         return self.service.exit_message(sender, reason, linked)
 
     def ended(self, process: Process) -> None:
-        """The process has ended: nobody will be answered any more."""
+        """Fail all pending calls when the service's process exits."""
         reason = process.exit_reason
         assert reason is not None
         process.role = None
@@ -177,8 +186,11 @@ class Server:
 
 
 class Handler:
-    """One handler of a service. `send` is the client function of a cast; `requester` makes that
-    of a call. `types`: of its parameters and its result, printed."""
+    """A call or cast handler of a service.
+
+    The client function of a cast is `send`, and `requester` creates the client function of a call.
+    `types` is the formatted signature: the parameter types and the result type.
+    """
 
     __slots__ = ("function", "name", "replies", "service", "suspends", "types")
 
@@ -200,11 +212,11 @@ class Handler:
 
     @property
     def full_name(self) -> tuple[str, str, str]:
-        """Its service, name and types, by which other nodes know it."""
+        """The service name, handler name and signature, which identify the handler across nodes."""
         return self.service.name, self.name, self.types
 
     def send(self, pid: Pid, *arguments: Any) -> None:
-        """Cast to the service `pid`; lost if there is no such service."""
+        """Send a cast to `pid`. It is dropped if `pid` is not an instance of this service."""
         if pid.__class__ is not Process:
             pid.cast(self.full_name, arguments)
             return
@@ -214,7 +226,7 @@ class Handler:
 
 
 def requester(handler: Handler, brief: bool) -> Callable[..., Generator[Any, Any, Any]]:
-    """The client function of a call: the reply. Panics if there is none."""
+    """Create the client function of a call, which returns the reply or panics on failure."""
     service, function = handler.service, handler.function
     limit = CALL_TIMEOUT if service.limited else None
 
@@ -229,7 +241,7 @@ def requester(handler: Handler, brief: bool) -> Callable[..., Generator[Any, Any
             try:
                 server.state, reply = function(pid, server.state, *arguments)
             except RecursionError:
-                # It may be the caller that is deep; the service has a stack of its own.
+                # The caller's stack may be the deep one, so retry on the service's own stack.
                 pass
             except Exception as raised:
                 failure = raised
@@ -258,7 +270,7 @@ def requester(handler: Handler, brief: bool) -> Callable[..., Generator[Any, Any
             raise _failed(_not_served(pid, service.name))
         if pid is me:
             raise _failed("calling itself")
-        # What follows is `_requested`, `Process.send` and `_answer`, without their calls.
+        # `_requested`, `Process.send` and `_answer` are inlined here for speed.
         request = me.request
         if request is None:
             request = Request(handler, arguments, me)
@@ -287,8 +299,8 @@ def requester(handler: Handler, brief: bool) -> Callable[..., Generator[Any, Any
 
 
 def _requested(me: Process, handler: Handler, arguments: tuple[Any, ...]) -> Request:
-    # A process waits for one answer at a time. A request that has been answered is in nobody
-    # else's hands, so its process uses it again.
+    # A process waits for one reply at a time, and the service is done with a request once it has
+    # replied. The caller can therefore reuse the object.
     request: Request | None = me.request
     if request is None:
         return Request(handler, arguments, me)
@@ -301,8 +313,10 @@ def _requested(me: Process, handler: Handler, arguments: tuple[Any, ...]) -> Req
 def call_within(
     me: Process, ms: int | None, client: Any, pid: Pid, *arguments: Any
 ) -> Generator[Any, Any, Any]:
-    """What `client`, the client function of a call, gives when it may take `ms` milliseconds; None:
-    any time."""
+    """Perform the call of the client function `client` with a timeout, and return the reply.
+
+    `ms` is the timeout in milliseconds, or None to wait indefinitely.
+    """
     handler: Handler = client.handler
     if pid.__class__ is not Process:
         return (yield from _request_of_node(me, handler, pid, arguments, ms))
@@ -315,7 +329,7 @@ def call_within(
 
     def give_up(_timer: Timer) -> None:
         if scheduler.at_breakpoint:
-            # Somebody looks at a breakpoint: it has its time once more.
+            # A process is at a breakpoint, so restart the timeout.
             scheduler.timers.start(monotonic() + max(ms or 0, 100) / 1000, give_up, awaited=True)
             return
         server.forget(request)
@@ -356,14 +370,15 @@ def _answer(me: Process, request: Request) -> Generator[Any, Any, Any]:
 
 
 class Service:
-    """A service definition: `name` is qualified, `Main.Till`.
+    """A service definition. `name` is its qualified name, such as `Main.Till`.
 
-    `other(process, state, message)` is iterated for every message that is no request, and gives
-    the new state; without it they are dropped."""
+    The generator function `other(process, state, message)` handles messages that are not requests,
+    and returns the new state. If `other` is None, such messages are dropped.
+    """
 
     __slots__ = ("handlers", "name", "other")
 
-    # Whether calls of it have the usual time limit.
+    # Whether the default timeout applies to calls of this service.
     limited: ClassVar[bool] = True
 
     def __init__(
@@ -382,8 +397,10 @@ class Service:
         brief: bool = False,
         suspends: bool = False,
     ) -> Callable[..., Generator[Any, Any, Any]]:
-        """Add the handler of a call, known to other nodes by `name` and `types`: its client
-        function."""
+        """Register a call handler and return its client function.
+
+        Other nodes identify the handler by `name` and `types`.
+        """
         handler = self.handlers[name] = Handler(self, name, function, types, True, suspends)
         return requester(handler, brief)
 
@@ -396,12 +413,12 @@ class Service:
         brief: bool = False,
         suspends: bool = False,
     ) -> Callable[..., None]:
-        """Add the handler of a cast: its client function."""
+        """Register a cast handler and return its client function."""
         handler = self.handlers[name] = Handler(self, name, function, types, False, suspends)
         return handler.send
 
     def start(self, state: object) -> Process:
-        """Start a process of this service that begins with `state`."""
+        """Start an instance of this service with the initial state `state`."""
         server = Server(self, state)
         process = spawn(serve, server)
         process.role = server
@@ -409,13 +426,13 @@ class Service:
         return process
 
     def exit_message(self, sender: Pid, reason: Reason, linked: bool) -> object:
-        """What an exit signal becomes when a process of the service traps exits."""
+        """Convert an exit signal that an instance of this service has trapped to a message."""
         return None
 
 
 @preemptible_in_callback
 def serve(me: Process, server: Server) -> Generator[Any, Any, None]:
-    """The life of a service process: one message after the other, for ever."""
+    """Run the message loop of a service process until the process exits."""
     service = server.service
     other = service.other
     while True:
@@ -435,7 +452,7 @@ def serve(me: Process, server: Server) -> Generator[Any, Any, None]:
         handler = message.handler
         function = handler.function
         arguments = message.arguments
-        # Unpacking costs more than the rest of the call of a small handler.
+        # For a small handler, `*arguments` costs more than the rest of the call.
         if len(arguments) == 1:
             result = function(me, server.state, arguments[0])
         elif arguments:
@@ -453,7 +470,7 @@ def serve(me: Process, server: Server) -> Generator[Any, Any, None]:
             else:
                 server.requests.discard(message)
             if caller.awaiting is message:
-                # `Process.answer`, in the dispatcher's turn.
+                # `Process.answer` is inlined here. The dispatcher is running and needs no wakeup.
                 caller.awaiting = None
                 caller.out = reply
                 ready(caller)
@@ -470,7 +487,7 @@ def _failed(reason: str) -> Panic:
 
 
 def _not_served(process: Process, service: str) -> str:
-    """Why that process does not answer for the service of that name."""
+    """Return the reason why `process` cannot handle a request for `service`."""
     return f"the process is no {_shown(service)}" if process.alive else NOPROC.text
 
 
@@ -549,8 +566,11 @@ def timeout_message(handler: tuple[str, str, str], ms: int) -> str:
 def accept(
     process: Process, name: tuple[str, str, str], arguments: tuple[Any, ...], client: Client | None
 ) -> str | None:
-    """A cast, or the call of `client`, has come from another node for the handler of that name and
-    types. Why it cannot be handled; None if it will be."""
+    """Deliver a request from another node to the handler `name` (see `Handler.full_name`).
+
+    `client` is the remote caller, or None for a cast. Returns None if the request was queued, and
+    otherwise the reason for rejecting it.
+    """
     service, what, types = name
     server = process.role
     if not isinstance(server, Server) or server.service.name != service:
@@ -558,7 +578,7 @@ def accept(
     handler = server.service.handlers.get(what)
     if handler is None or handler.replies is not (client is not None):
         return f"refused: there is no {'cast' if client is None else 'call'} {what}{types}"
-    # The process and the state come first.
+    # A handler's first two parameters are the process and the state.
     if handler.types != types or handler.function.__code__.co_argcount != len(arguments) + 2:
         return f"refused: {what}{types} was asked for, but here it is {what}{handler.types}"
     if client is None:

@@ -1,7 +1,7 @@
-"""Services that make their first state in their own process.
+"""Service initialization in the service's own process.
 
-The monitors, links, timers and objects of Python's that `init` makes are then its own. Who starts
-such a service waits for that, and fails as `init` does.
+The service owns the monitors, links, timers and Python objects that `init` creates. The process
+that starts the service waits for `init` to finish, and panics if `init` panics.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from meshrt.values.preemption_marks import preemptible_in_callback
 
 
 class _Start:
-    """A start under way: `starter` waits for it; it is None when that is over."""
+    """A pending service start. `starter` is the waiting process, or None once it is notified."""
 
     __slots__ = ("starter",)
 
@@ -29,13 +29,13 @@ class _Start:
         self.starter = starter
 
     def over(self, failure: Exception | None) -> None:
-        """The service has a state, or there will be none."""
+        """Notify the starter that `init` succeeded, or that it raised `failure`."""
         starter, self.starter = self.starter, None
         if starter is not None:
             starter.answer(self, failure)
 
     def ended(self, process: Process) -> None:
-        """The process has ended, perhaps before it had a state."""
+        """Fail the start if the service's process exits before `init` finishes."""
         if self.starter is not None:
             assert process.exit_reason is not None
             self.over(Panic(f"service start failed: {process.exit_reason.text}"))
@@ -44,8 +44,11 @@ class _Start:
 def begin(
     service: Service, me: Process, init: Callable[..., Any], *arguments: Any
 ) -> Generator[Any, Any, Process]:
-    """Start a process of `service` that makes its first state by iterating
-    `init(process, *arguments)`, and wait until it has: its pid. Fails as that does."""
+    """Start an instance of `service`, wait until it is initialized, and return its pid.
+
+    The new process runs the generator `init(process, *arguments)` to create its initial state. An
+    exception from `init` is re-raised in the caller.
+    """
     server = Server(service, None)
     start = _Start(me)
     process = spawn(_begin, server, start, init, arguments)
@@ -56,7 +59,7 @@ def begin(
     try:
         failure = yield
     except ExitSignal:
-        # Nobody will ever know of that process.
+        # The starter is exiting, so no process would ever learn the service's pid.
         process.interrupt(SHUTDOWN)
         raise
     if failure is not None:
@@ -72,11 +75,11 @@ def _begin(
     init: Callable[..., Any],
     arguments: tuple[Any, ...],
 ) -> Generator[Any, Any, None]:
-    """The life of the process."""
+    """Run `init` and then the message loop, in the service's process."""
     try:
         server.state = yield from init(me, *arguments)
     except Exception as failure:
-        # It is the starter that fails, and is reported if nobody expects that.
+        # The starter re-raises the exception, so any crash report comes from the starter.
         start.over(failure)
         raise ExitSignal(error(message_of(failure))) from None
     start.over(None)

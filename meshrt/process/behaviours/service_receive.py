@@ -1,4 +1,4 @@
-"""Services with a `receive`, which take messages besides calls and casts."""
+"""Services with a `receive` block, which handle ordinary messages as well as requests."""
 
 from __future__ import annotations
 
@@ -9,12 +9,14 @@ from meshrt.process.core.reason import Reason
 
 
 class ReceivingService(Service):
-    """A service that takes messages: `other(process, state, message)` is iterated for each that is
-    no request, and gives the new state."""
+    """A service that also handles ordinary messages.
+
+    The generator function `other(process, state, message)` handles each message that is not a
+    request, and returns the new state.
+    """
 
     __slots__ = ()
 
     def exit_message(self, sender: Pid, reason: Reason, linked: bool) -> object:
-        """What an exit signal becomes when a process of the service traps exits: as for an
-        actor."""
+        """Convert a trapped exit signal to the same message that an actor would receive."""
         return (EXIT, sender, reason.text)

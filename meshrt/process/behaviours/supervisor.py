@@ -1,18 +1,19 @@
-"""The supervisor process: starts its children, is linked to them, and restarts them.
+"""The supervisor process, which starts its children, links to them and restarts them.
 
-It is a service, whose state is a `Supervision`, and which traps exits: what it is asked
-(`Supervisor.count` and so on) are calls, the exits of its children are other messages. It
-ends when it is told to, when its owner ends, or when it gives up; it stops its children first,
-the last one first.
+A supervisor is a service that traps exits and holds a `Supervision` in its state. Queries such as
+`Supervisor.count` are calls, and the exits of children arrive as ordinary messages. It exits when
+it receives an explicit exit signal, when its owner exits, or when it cannot keep its children
+running. It first stops its children in reverse start order.
 
-Its owner is the process that started it, provided that the two are linked, as by `spawn_link`: for
-most, their own supervisor. Trapping exits is for those of children; that of the owner always ends a
-supervisor (`gen_server`, "EXIT" of the parent), and that of any other process never. `main` alone
-may return and leave the rest to its actors. What a function starts that another node has called
-belongs to the caller, since the process in which it runs ends as soon as it has returned.
+The owner is the process that started the supervisor, provided that the two are linked, as by
+`spawn_link`. Usually this is the parent supervisor. The owner's exit always stops the supervisor,
+like the parent's "EXIT" in `gen_server`. The exit of any other linked process does not. The
+exception is `main`, which may return normally and leave its actors running. A supervisor that is
+started by a remote call is owned by the remote caller, because the process that runs the call exits
+as soon as the function returns.
 
-A child that is stopped gets `shutdown` and its time to end, then it is killed; so a supervisor
-below it stops its own children first.
+To stop a child, the supervisor sends it a `shutdown` exit signal and kills it after its shutdown
+timeout. This leaves a nested supervisor time to stop its own children.
 """
 
 from __future__ import annotations
@@ -38,7 +39,7 @@ __all__ = ["Child", "start_supervisor", "supervise", "supervisor_state"]
 
 
 class _Exit:
-    """An exit signal that reached the supervisor."""
+    """An exit signal that the supervisor has trapped."""
 
     __slots__ = ("linked", "reason", "sender")
 
@@ -49,7 +50,10 @@ class _Exit:
 
 
 class _Supervisors(Service):
-    """The service that all supervisors are. To start a child, or to stop one, takes any time."""
+    """The service definition of all supervisors.
+
+    Its calls have no timeout, because starting or stopping a child can take arbitrarily long.
+    """
 
     __slots__ = ()
     limited = False
@@ -59,14 +63,18 @@ class _Supervisors(Service):
 
 
 class _NotStarted(Reason):
-    """The reason of a supervisor that could not start all its children."""
+    """The exit reason of a supervisor that failed to start one of its children."""
 
     __slots__ = ()
 
 
 class SupervisorState:
-    """The state of a supervisor's process. `owner` is the process with which it ends, if they are
-    linked. `starter` waits until all children have been started; it is None then."""
+    """The state of a supervisor process.
+
+    Attributes:
+        owner: The process whose exit stops the supervisor, if the two are linked.
+        starter: The process that waits for all children to start, or None after that.
+    """
 
     __slots__ = ("name", "owner", "starter", "supervision")
 
@@ -80,14 +88,14 @@ class SupervisorState:
         self.supervision = Supervision("one_for_one", RestartIntensity(0, 0), ())
 
     def ready(self, _process: Process | None = None) -> None:
-        """All children run, or there will be none: the starter can go on."""
+        """Wake the starter, because all children have started or the supervisor has exited."""
         starter, self.starter = self.starter, None
         if starter is not None:
             starter.answer(self, None)
 
 
 def supervisor_state(pid: Pid | None) -> SupervisorState | None:
-    """What makes a process of this node a supervisor; None if it is none."""
+    """Return the state of `pid` if it is a local supervisor, or None."""
     role = pid.role if pid.__class__ is Process else None
     if role.__class__ is Server and role.state.__class__ is SupervisorState:
         state: SupervisorState = role.state
@@ -98,8 +106,11 @@ def supervisor_state(pid: Pid | None) -> SupervisorState | None:
 def start_supervisor(
     me: Process, entry: Callable[..., Any], link: bool
 ) -> Generator[Any, Any, Process]:
-    """Start the supervisor `entry`, linked to its owner if wanted, and wait until it has started
-    its children: its pid, of a dead process if it could not."""
+    """Start the supervisor `entry`, wait for its children to start, and return its pid.
+
+    The supervisor is linked to its owner if `link` is set or the caller is a supervisor. If a child
+    fails to start, the returned process has already exited.
+    """
     owner = me.role.caller if me.role.__class__ is CallWorker else me
     state = SupervisorState(owner, me)
     process = spawn(entry)
@@ -121,12 +132,12 @@ def supervise(
     max_seconds: int,
     children: Iterable[Child],
 ) -> Generator[Any, Any, None]:
-    """The life of a supervisor process."""
+    """Start the children and run the supervisor's message loop."""
     me.trap_exit = True
     server = me.role
     if not isinstance(server, Server):
-        # It has been spawned as a function value: nobody waits for it, and only `spawn_link` can
-        # have linked it so early.
+        # The supervisor was spawned as a function value, so it has no starter. A link that exists
+        # this early must come from `spawn_link`.
         me.role = server = Server(_SERVICE, SupervisorState(next(iter(me.links), None), None))
         me.at_exit(server.ended)
     state: SupervisorState = server.state
@@ -138,7 +149,7 @@ def supervise(
     yield from serve(me, server)
 
 
-# ---------------------------------------------------------------- what reaches it
+# ---------------------------------------------------------------- message handlers
 
 
 def _other(
@@ -155,7 +166,10 @@ def _other(
 
 
 def _ends_with(state: SupervisorState, message: _Exit) -> bool:
-    """Whether that was the supervisor's owner, and it has not just left the rest to others."""
+    """Return whether the signal stops the supervisor because its owner exited.
+
+    A normal return of `main` does not count.
+    """
     sender = message.sender
     if sender != state.owner:
         return False
@@ -205,7 +219,7 @@ start_child: Final = _SERVICE.call("start_child", _start_child, suspends=True)
 stop_child: Final = _SERVICE.call("stop_child", _stop_child, suspends=True)
 
 
-# ---------------------------------------------------------------- what it does
+# ---------------------------------------------------------------- starting and stopping children
 
 
 def _exited(
@@ -234,9 +248,11 @@ def _start_all(
 
 
 def _start(me: Process, state: SupervisorState, child: Child) -> Generator[Any, Any, str | None]:
-    """Start a child: why it did not.
+    """Start a child. Return None on success, and otherwise the reason for the failure.
 
-    What has been started when that comes to nothing does not stay behind without a supervisor."""
+    If the start function fails, the processes that it spawned are killed, so that they do not keep
+    running unsupervised.
+    """
     start = child.start
     started = STARTED[me] = []
     try:
@@ -245,7 +261,7 @@ def _start(me: Process, state: SupervisorState, child: Child) -> Generator[Any, 
         else:
             pid = start()
     except ExitSignal:
-        # As if they were linked already.
+        # Link the new processes, so that the supervisor's exit propagates to them.
         for process in started:
             process.add_link(me)
             me.add_link(process)
@@ -272,7 +288,7 @@ def _start(me: Process, state: SupervisorState, child: Child) -> Generator[Any, 
     if isinstance(reason, _NotStarted):
         state.supervision.stopped(child)
         return reason.text
-    # It has ended already: as if the link had told.
+    # The child has already exited. Simulate the exit signal that the link would have delivered.
     me.send(_Exit(pid, reason, True))
     return None
 
@@ -283,7 +299,7 @@ def _discard(processes: list[Process]) -> None:
 
 
 def _taken(me: Process, state: SupervisorState, pid: Pid) -> str | None:
-    """Why the process that a start function gave cannot be a child."""
+    """Return the reason why `pid`, the result of a start function, cannot be a child, or None."""
     if pid is me:
         return "its process is the supervisor itself"
     other = state.supervision.child_of(pid)
@@ -308,7 +324,7 @@ def _stop(
 
 
 def _ends(me: Process, pid: Process, reason: Reason, ms: int | None) -> Generator[Any, Any, bool]:
-    """Tell a process to end, and wait until it has: False if it takes more than `ms`."""
+    """Send an exit signal and wait for `pid` to exit. Return False after `ms` milliseconds."""
     if not pid.alive:
         return True
     token = object()
@@ -328,13 +344,15 @@ def _ends(me: Process, pid: Process, reason: Reason, ms: int | None) -> Generato
 
 
 def _give_up(state: SupervisorState, reason: Reason) -> None:
-    """End the supervisor, which has stopped its children. Its own supervisor hears of it; if
-    there is none, standard error does."""
+    """Exit with `reason`, after the children have been stopped.
+
+    The failure escalates to the parent supervisor. A top-level supervisor logs it to stderr.
+    """
     if supervisor_state(state.owner) is None:
         write_error(f"Mesh supervisor {state.name}: {reason.text}\n", report=True)
     raise ExitSignal(reason)
 
 
-# A start function may take long, as when it runs the `init` of a service.
+# A start function can run for a long time, for example in the `init` of a service.
 for _function in (supervise, _other, _exited, _carry_out, _start_all, _start, _start_child):
     preemptible_in_callback(_function)

@@ -1,21 +1,21 @@
 """Carriers: pooled Trio tasks, each of which runs one process at a time.
 
-The task runs the process's generator as part of its own coroutine. For Trio it is parked in
-`wait_task_rescheduled` all the time: the dispatcher steps the coroutine in Trio's place. When
-a process has ended its task is kept, parked, for the next one, since starting a Trio task
-costs several times as much as a process does otherwise.
+The task runs the process's generator as part of its own coroutine. From Trio's point of view the
+task stays parked in `wait_task_rescheduled`, while the dispatcher steps the coroutine instead. When
+the process exits, the task is pooled for reuse, because starting a Trio task costs several times as
+much as the rest of a spawn.
 
-A coroutine has one place at which it is suspended and two parties that may resume it. Who is
-next follows from what it last did:
+Either Trio or the dispatcher can resume the coroutine. The way it last suspended determines which
+of them is next:
 
-    yield park(self)         Trio got a trap: parked. The dispatcher is next.
-    reschedule(task); yield  The dispatcher got None. Trio is next.
-    yield                    The dispatcher got None, and is next again.
+    yield park(self)         Trio receives a trap and parks the task. The dispatcher is next.
+    reschedule(task); yield  The dispatcher receives None. Trio is next.
+    yield                    The dispatcher receives None and is next again.
 
-Trio resumes the task's coroutine, and with it the generators that it waits for, one through the
-other. The dispatcher resumes the innermost that it knows, the process's own generator, at once: to
-those around it that is the same, since all they do is wait for it. When it has ended the dispatcher
-resumes the coroutine, which finds that out (`done`), or is told of the failure (`throw`).
+Trio resumes the task's coroutine, which delegates down the chain of generators. The dispatcher
+skips the chain and resumes the process's own generator directly. This is equivalent, because the
+outer frames only delegate. When the generator finishes, the dispatcher resumes the coroutine with
+`done`, or with `throw` if the generator raised an exception.
 
 Trio does not support this use. `task.coro` is a public name, but Trio documents
 `temporarily_detach_coroutine_object` as the way to step a task from outside. pyproject.toml
@@ -46,18 +46,23 @@ if TYPE_CHECKING:
 
 GENERATOR: Final = types.GeneratorType
 
-# How many tasks without a process are kept.
+# The maximum number of idle carriers.
 _POOL_SIZE: Final = 1000
 _pool: Final[list[Carrier]] = per_run([])
 
-# How long, in seconds, a terminate clause may run.
+# The timeout of a terminate clause, in seconds.
 TERMINATE_SECONDS: Final = 5.0
 
 
 class Carrier:
-    """A Trio task for processes. `step` resumes what is to be resumed, `throw` raises an exception
-    there, and `done` resumes the task's coroutine when what `step` resumed has ended, with
-    `result`."""
+    """A Trio task that runs processes.
+
+    Attributes:
+        step: Resumes the process's generator, or the task's coroutine if there is no generator.
+        throw: Raises an exception at the point where the coroutine is suspended.
+        done: Resumes the task's coroutine after the process's generator has returned.
+        result: The return value of the process's generator.
+    """
 
     __slots__ = ("cancelled", "done", "process", "result", "step", "task", "throw")
 
@@ -72,19 +77,19 @@ class Carrier:
         process.carrier = self
 
     def abort(self, _raise_cancel: object) -> Abort:
-        """Trio cancels a scope around the task, which is parked."""
+        """Handle Trio's cancellation of the parked task."""
         self.cancelled = True
         process = self.process
         if process is None:
             _pool.remove(self)
             return Abort.SUCCEEDED
-        # A process runs nowhere but in the dispatcher, so that is where it has to end.
+        # Processes run only in the dispatcher, so the process must exit there.
         scheduler.post(lambda: process.interrupt(PROGRAM_END))
         return Abort.FAILED
 
     @types.coroutine
     def run_processes(self) -> Generator[Any, Any, None]:
-        """The life of the task: one process after the other."""
+        """Run processes one after another, until the task is cancelled or the pool is full."""
         self.task = task = current_task()
         self.step = self.done = task.coro.send
         self.throw = task.coro.throw
@@ -105,7 +110,7 @@ class Carrier:
                     pending.kind == "killed" or not hasattr(entry, "mesh_terminates")
                 ):
                     raise ExitSignal(pending)
-                # Unpacking costs more than the rest of the call.
+                # `*arguments` costs more than the rest of the call.
                 if len(arguments) == 1:
                     result = entry(process, arguments[0])
                 else:
@@ -122,7 +127,7 @@ class Carrier:
             except ExitSignal as signal:
                 reason = signal.reason
             except trio.Cancelled:
-                # Out of a Trio operation: the scope around all processes was cancelled.
+                # The scope around all processes was cancelled during a Trio operation.
                 self.cancelled = True
                 reason = PROGRAM_END
             except (SystemExit, KeyboardInterrupt) as request:
@@ -130,18 +135,18 @@ class Carrier:
                 reason = PROGRAM_END
             except Exception as failure:
                 if failure.__class__.__name__ == "BdbQuit":
-                    # Somebody has left the debugger in this process.
+                    # The user quit the debugger in this process.
                     scheduler.hooks.stop(SystemExit(1))
                     reason = PROGRAM_END
                 else:
                     reason = error(_reported(failure, process))
-            # Nothing of the old process is to live on in the pool.
+            # Drop references to the old process's data before the carrier is pooled.
             self.step = process.step = self.done
             del entry, arguments
             result = self.result = None
             process.exit_reason = reason
             if reason is not NORMAL:
-                # It may have been in a `receive`.
+                # The process may have been in a `receive` with a timeout.
                 process.stop_timer()
             if process.on_terminate is not None and reason is not KILLED:
                 yield from terminate(process)
@@ -152,7 +157,7 @@ class Carrier:
             _pool.append(self)
             resumed = yield
             if resumed is not None and resumed.__class__ is outcome.Error:
-                # Cancelled while it was in the pool, so it is Trio that resumes it.
+                # Trio resumed the task because it was cancelled while in the pool.
                 resumed.unwrap()
             process = self.process
             assert process is not None
@@ -161,23 +166,23 @@ class Carrier:
         yield
 
     async def main(self) -> None:
-        """What Trio runs."""
+        """Run the carrier. This is the entry point of the Trio task."""
         await self.run_processes()
 
 
 @preemptible_in_callback
 def _reported(failure: Exception, process: Process) -> str:
-    """Report the failure of a process: its message."""
+    """Write the crash report of a process and return the panic message."""
     try:
         return report(failure, process.mailbox)
     except ExitSignal:
-        # The program's own text form of its last message took so long that somebody told the
-        # process to end; but it has failed.
+        # An exit signal arrived while user code was formatting the last message. The process has
+        # still crashed, so report that without the message.
         return report(failure)
 
 
 def terminate(process: Process) -> Generator[Any, Any, None]:
-    """Run the terminate clause of `process`, for a bounded time."""
+    """Run the terminate clause of `process`, and kill it after `TERMINATE_SECONDS`."""
     process.pending = None
     limit = scheduler.timers.start(
         monotonic() + TERMINATE_SECONDS, lambda _timer: process.interrupt(KILLED)
@@ -190,21 +195,25 @@ def terminate(process: Process) -> Generator[Any, Any, None]:
     except (SystemExit, KeyboardInterrupt) as request:
         scheduler.hooks.stop(request)
     except (Exception, ExitSignal, trio.Cancelled):
-        # The clause is cleanup: its failure changes nothing, and is not reported.
+        # The clause only cleans up. Its failure is not reported and does not change the exit
+        # reason.
         pass
     finally:
         scheduler.timers.cancel(limit)
 
 
 def park(carrier: Carrier) -> Any:
-    """The trap that parks the carrier's task; to be yielded to Trio."""
+    """Return the trap that parks the carrier's task when it is yielded to Trio."""
     return wait_task_rescheduled(carrier.abort).send(None)
 
 
 @preemptible_in_callback
 def assign_carrier(process: Process) -> Any:
-    """The first step of a process: it gets a task. Not before, or a burst of short processes would
-    need one each, where one does for all of them."""
+    """Assign a carrier to a process. This is the first step of every process.
+
+    Doing this at spawn time would need one task for each process in a burst of short-lived
+    processes, which can otherwise share a single task.
+    """
     if _pool:
         carrier = process.carrier = _pool.pop()
         carrier.process = process

@@ -1,4 +1,4 @@
-"""Entry points of processes: the adapter for plain functions, and the code that an entry runs."""
+"""Process entry points: the adapter for non-suspending functions, and code lookup."""
 
 from __future__ import annotations
 
@@ -13,11 +13,13 @@ def call_plain(_process: object, function: Callable[..., Any], *arguments: Any) 
 
 
 def code_of(entry: Callable[..., Any], arguments: tuple[Any, ...]) -> CodeType | None:
-    """Return the Mesh code that a process with this entry and these arguments runs. Return None
-    for a library function."""
+    """Return the Mesh code object that a process with this entry point and these arguments runs.
+
+    Returns None for a standard library function.
+    """
     if entry is call_plain:
         entry = arguments[0]
-    # Unwrap a `Suspending`, whose module is above this one.
+    # Unwrap a `Suspending`. Importing the class here would create an import cycle.
     entry = getattr(entry, "generator", entry)
     if "__mesh__" not in getattr(entry, "__globals__", ()):
         return None

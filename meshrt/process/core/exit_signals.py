@@ -1,7 +1,7 @@
-"""How others hear that a process has ended: those linked with it, and those that monitor it.
+"""Exit propagation: notification of links and monitors when a process exits.
 
-To tell one on another node takes up to 0.1 ms, so a process that very many know tells them little
-by little, in the background, while others go on.
+Notifying a remote process takes up to 0.1 ms. A process with very many links or monitors therefore
+sends its signals in batches from the background queue, so that other processes can run.
 """
 
 from __future__ import annotations
@@ -17,8 +17,7 @@ if TYPE_CHECKING:
     from meshrt.process.core.pid import Pid
     from meshrt.process.core.reason import Reason
 
-# How many hear of it between two looks at the clock, and for how many seconds others may have to
-# wait for that.
+# The number of signals between two clock checks, and the length of one batch in seconds.
 _SIGNALS: Final = 50
 _PATIENCE: Final = 0.005
 
@@ -26,15 +25,17 @@ _PATIENCE: Final = 0.005
 def send_exit_signals(
     ended: Pid, reason: Reason, links: Iterable[Pid], monitors: Monitors | None
 ) -> None:
-    """Tell all whom it concerns that `ended` has ended with `reason`. Nobody changes `links` and
-    `monitors` any more."""
+    """Notify `links` and `monitors` that `ended` has exited with `reason`.
+
+    The caller must not modify either collection afterwards.
+    """
     _go_on(_signals(ended, reason, links, monitors))
 
 
 def _signals(
     ended: Pid, reason: Reason, links: Iterable[Pid], monitors: Monitors | None
 ) -> Iterator[None]:
-    """Tell one after the other; a pause is possible at each `yield`."""
+    """Send the signals, and yield at each point where sending may pause."""
     told = 0
     for pid in links:
         pid.exit(ended, reason, linked=True)
@@ -56,7 +57,7 @@ def _signals(
 
 
 def _go_on(signals: Iterator[None]) -> None:
-    """Send signals; what takes too long, in the background."""
+    """Send signals for one time slice, and schedule the rest in the background."""
     until = monotonic() + _PATIENCE
     for _ in signals:
         if monotonic() > until and not scheduler.ending:

@@ -1,8 +1,8 @@
-"""Whether greenlets may be switched at this point.
+"""A guard against switching greenlets near the C recursion limit.
 
-Where calls of C code are nearly as deep as the interpreter allows (10,000), what is dropped is not
-freed at once but kept for later. From Python 3.13 on, greenlet (3.5.6) frees it a second time when
-it is left and entered in between, which ends the interpreter.
+When the C call depth approaches the interpreter's limit (10,000), CPython defers deallocations. On
+Python 3.13 and later, greenlet 3.5.6 frees the deferred objects a second time if a greenlet is
+suspended and resumed in that state, which crashes the interpreter.
 """
 
 from __future__ import annotations
@@ -10,7 +10,8 @@ from __future__ import annotations
 import sys
 from typing import Any, Final
 
-# Within 50 calls of the limit things are kept. They are freed when 100 are left again.
+# CPython defers deallocation within 50 calls of the limit, and catches up once 100 calls are
+# available again.
 _CALLS: Final = 110 if sys.version_info >= (3, 13) else 0
 
 
@@ -25,10 +26,11 @@ _CLASSES: Final = _nested(_CALLS)
 
 
 def may_switch() -> bool:
-    """Whether enough calls of C code are left."""
+    """Return whether enough C recursion depth remains to switch greenlets safely."""
     if _CALLS:
         try:
-            # Takes a call for each tuple. The list is dropped behind it, which frees what was kept.
+            # This uses one C call per nested tuple. Dropping the list afterwards triggers the
+            # deferred deallocations.
             isinstance([], _CLASSES)
         except RecursionError:
             return False

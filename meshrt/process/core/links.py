@@ -1,7 +1,7 @@
-"""What an exit signal does to the process that it reaches.
+"""The effect of an exit signal on its receiver.
 
-After Erlang's rules (Reference Manual, "Processes"), with one difference of the language:
-an ordered stop (`shutdown`) of a process does not take its linked processes along.
+The rules follow Erlang (Erlang Reference Manual, "Processes"), with one difference: an exit with
+reason `shutdown` does not propagate to linked processes.
 """
 
 from __future__ import annotations
@@ -16,15 +16,17 @@ if TYPE_CHECKING:
 
 
 class Effect(Enum):
-    """Of an exit signal that does not end its receiver."""
+    """The effect of an exit signal that does not terminate its receiver."""
 
     IGNORED = "ignored"
     MESSAGE = "message"
 
 
 def from_link(sender: Pid, reason: Reason, trapping: bool) -> Reason | Effect:
-    """The linked process `sender` ended with `reason`: the reason with which the receiver
-    ends, or what happens otherwise."""
+    """Decide the effect of the linked process `sender` exiting with `reason`.
+
+    Returns the receiver's exit reason, or an `Effect` if the receiver survives.
+    """
     if trapping:
         return Effect.MESSAGE
     if reason.crashing:
@@ -33,9 +35,9 @@ def from_link(sender: Pid, reason: Reason, trapping: bool) -> Reason | Effect:
 
 
 def by_request(reason: Reason, trapping: bool) -> Reason | Effect:
-    """A process asks the receiver to end with `reason`: as `from_link`.
+    """Decide the effect of an explicit exit signal. The result is as for `from_link`.
 
-    A kill cannot be trapped; `normal` ends nobody.
+    A kill cannot be trapped, and `normal` never terminates the receiver.
     """
     if reason.kind == "killed":
         return reason

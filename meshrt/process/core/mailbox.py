@@ -1,14 +1,12 @@
-"""The messages that wait for a process, oldest first.
+"""Mailboxes: the FIFO queues of unread messages.
 
-Most processes wait for their messages, which are then handed to them directly: so a process
-begins with `EMPTY`, an immutable empty tuple that any number of them share, and gets a
-deque when a first message has to wait. (An empty one takes 600 bytes. It is of no subclass,
-whose methods Python would call more slowly.) A process that has ended has `CLOSED`, into which
-messages vanish.
+Most messages are handed directly to a waiting process. A process therefore starts with `EMPTY`, a
+shared empty tuple, and allocates a deque (600 bytes) only when a message must be queued. The deque
+is not subclassed, because that would slow down its method calls. A process that has exited has the
+mailbox `CLOSED`, which discards messages.
 
-A selective receive takes out one message after the other until one matches, and puts back those
-that did not, in order: to look into the middle of a deque takes the longer, the more messages there
-are.
+A selective receive pops messages until one matches, and then restores the others in order. It does
+not scan the deque in place, because indexing into a deque takes linear time.
 """
 
 from __future__ import annotations
@@ -23,7 +21,7 @@ EXIT: Final = Atom("exit")
 
 
 def flush_down(mailbox: deque[Any], ref: int) -> None:
-    """Remove the message that tells of the end of the process watched by `ref`."""
+    """Remove the `down` message of the monitor `ref`, if it is in the mailbox."""
     for at, message in enumerate(mailbox):
         if (
             message.__class__ is tuple
@@ -36,15 +34,15 @@ def flush_down(mailbox: deque[Any], ref: int) -> None:
 
 
 class _Closed(tuple[Any, ...]):
-    """Empty, and stays empty."""
+    """A mailbox that is always empty."""
 
     __slots__ = ()
 
     def append(self, message: object) -> None:
-        """Lose `message`."""
+        """Discard `message`."""
 
     def extend(self, messages: object) -> None:
-        """Lose them."""
+        """Discard `messages`."""
 
 
 EMPTY: Final[tuple[Any, ...]] = ()

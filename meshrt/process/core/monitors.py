@@ -1,7 +1,7 @@
-"""One-way watches: who is to hear of the end of a process, and whom it watches itself.
+"""Monitors: one-way notification of a process's exit.
 
-References are positive and unique on the node. A watcher on another node brings a reference
-of its own, so a watch is known by both: (watcher, reference).
+Monitor references are positive and unique within a node. A remote watcher supplies a reference from
+its own node, so a monitor is identified by the pair (watcher, reference).
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ _references = count(1)
 
 
 class Monitors:
-    """The watches on a process, and those that it holds on others."""
+    """The monitors on a process (`watchers`), and the monitors that it holds (`targets`)."""
 
     __slots__ = ("targets", "watchers")
 
@@ -25,19 +25,19 @@ class Monitors:
         self.targets: dict[int, Pid] = {}
 
     def watch(self, target: Pid) -> int:
-        """The process begins to watch `target`: a fresh reference."""
+        """Record that the process monitors `target`, and return a new reference."""
         ref = next(_references)
         self.targets[ref] = target
         return ref
 
     def unwatch(self, ref: int) -> Pid | None:
-        """The process gives up `ref`: whom it watched, None if it had no such watch."""
+        """Remove the process's monitor `ref`. Return its target, or None if `ref` is unknown."""
         return self.targets.pop(ref, None)
 
     def add(self, ref: int, watcher: Pid) -> None:
-        """`watcher` watches the process."""
+        """Record that `watcher` monitors the process."""
         self.watchers[watcher, ref] = None
 
     def remove(self, ref: int, watcher: Pid) -> None:
-        """`watcher` gave up its watch `ref`."""
+        """Remove the monitor `ref` that `watcher` holds on the process."""
         self.watchers.pop((watcher, ref), None)

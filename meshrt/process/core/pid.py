@@ -1,7 +1,7 @@
-"""Pids: what the process core asks of any process, wherever it runs.
+"""Pids: the common interface of local and remote processes.
 
-The core reaches processes through this interface only, so it knows nothing of nodes. A local
-`Process` is one implementation; the cluster has another for processes of other nodes.
+The core addresses processes only through this interface, so it does not depend on nodes. `Process`
+implements it for local processes, and `meshrt.node.remote_pid` for remote ones.
 """
 
 from __future__ import annotations
@@ -16,66 +16,73 @@ if TYPE_CHECKING:
 
 
 class Pid:
-    """A process identifier. Nothing here fails or blocks, whether the process lives or not."""
+    """A process identifier. Sending and signalling neither block nor fail if the process is
+    dead.
+    """
 
     __slots__ = ()
 
     mailbox: Any = ()
-    """The messages that wait for a process of this node. Emitted code may add to them, if there are
-    any."""
+    """The unread messages of a local process. Emitted code may append to it if it is not empty."""
 
     def send(self, message: object) -> None:
-        """Put `message` at the end of the mailbox; lost if there is no such process."""
+        """Append `message` to the mailbox. It is dropped if the process does not exist."""
         raise TypeError(f"{type(self).__name__} cannot be sent to")
 
     def check(self, message: object) -> None:
-        """Raise `Panic` if `message`, which is to be sent later, cannot be."""
+        """Raise `Panic` if `message` cannot be sent to this process. Used for delayed sends."""
 
     def link(self, other: Pid) -> None:
-        """Make this end of a link with the local process `other`, which has made its own.
+        """Create this side of a link with the local process `other`, which has created its side.
 
-        If there is no such process, `other` gets a linked exit signal with reason `noproc`.
+        If this process does not exist, `other` receives a linked exit signal with reason `noproc`.
         """
         raise TypeError(f"{type(self).__name__} cannot be linked to")
 
     def unlink(self, other: Pid) -> None:
-        """Take away this end of the link with `other`."""
+        """Remove this side of the link with `other`."""
         raise TypeError(f"{type(self).__name__} cannot be unlinked from")
 
     def exit(self, sender: Pid, reason: Reason, *, linked: bool) -> None:
-        """An exit signal from `sender`: because it ended (`linked`), or because it asks."""
+        """Deliver an exit signal. `linked` is true if `sender` exited, and false for a request."""
         raise TypeError(f"{type(self).__name__} cannot be sent exit signals")
 
     def monitor(self, ref: int, watcher: Pid) -> None:
-        """Tell `watcher` by `down(ref, …)` when this process ends (at once if it has)."""
+        """Call `watcher.down(ref, …)` when this process exits, or now if it already has."""
         raise TypeError(f"{type(self).__name__} cannot be monitored")
 
     def demonitor(self, ref: int, watcher: Pid) -> None:
-        """Take back `monitor(ref, watcher)`."""
+        """Cancel `monitor(ref, watcher)`."""
         raise TypeError(f"{type(self).__name__} cannot be monitored")
 
     def down(self, ref: int, target: Pid, reason: Reason) -> None:
-        """To a watcher: `target` ended with `reason`; the monitor `ref` is gone."""
+        """Notify this watcher that `target` exited with `reason`, which removes the monitor
+        `ref`.
+        """
         raise TypeError(f"{type(self).__name__} cannot watch")
 
     def cast(self, handler: tuple[str, str, str], arguments: tuple[Any, ...]) -> None:
-        """A cast for a service process of another node; lost if there is no such service.
-        `handler`: the names of the service and of the handler, and its types as both nodes print
-        them."""
+        """Send a cast to a remote service. It is dropped if the service does not exist.
+
+        `handler` is the service name, the handler name and the signature, as both nodes format it.
+        """
         raise TypeError(f"{type(self).__name__} is no service")
 
     def call(
         self, me: Pid, handler: tuple[str, str, str], arguments: tuple[Any, ...], ms: int | None
     ) -> Generator[Any, Any, tuple[Any, str | None]]:
-        """A call of a service process of another node, by the running process `me`, which waits for
-        `ms` milliseconds at most: the reply; or None and why there is none."""
+        """Call a remote service from the running process `me`, with a timeout of `ms`
+        milliseconds.
+
+        Returns `(reply, None)` on success and `(None, reason)` on failure.
+        """
         raise TypeError(f"{type(self).__name__} is no service")
 
     @property
     def maybe_alive(self) -> bool:
-        """False if it is certain that the process has ended."""
+        """False if the process is known to have exited."""
         return True
 
     def mesh_display(self) -> str:
-        """The text form in an interpolation."""
+        """Format the pid for string interpolation."""
         return str(self)

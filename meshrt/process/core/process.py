@@ -1,21 +1,23 @@
 """Local processes: messages, waiting, exit signals, links and monitors.
 
-The compiler emits `receive` inline (see docs/internals/overview.md). A message for a process that waits
-in `receive` becomes the value of its `yield` and never enters the mailbox.
+The compiler inlines `receive` (see docs/internals/overview.md). If the process is waiting in
+`receive`, a message becomes the value of its `yield` and bypasses the mailbox.
 
-A process is always in one of these states, and an exit signal finds it in any of them:
+An exit signal can arrive in any state of a process:
 
-    not begun      `start` is set                        the signal is seen when it begins
-    in the queue   in `QUEUE`, with `out` to be sent in  thrown in its turn
-    running        `scheduler.running`                   thrown when it next waits
-    waiting        `waiting`: the next message ends it   thrown at once
-    answerable     `awaiting`: only an answer ends it    thrown at once
-    in Trio        `operation` is its cancel scope       the operation is cancelled
-    pre-empted     in `scheduler.background`             thrown at once
-    ended          the mailbox is `CLOSED`               ignored
+    State           Marked by                        Exit signal
+    not started     `start` is set                   checked when the process starts
+    runnable        in `QUEUE`, resumes with `out`   thrown at its next step
+    running         `scheduler.running`              thrown when it next waits
+    receiving       `waiting`                        thrown immediately
+    awaiting reply  `awaiting`                       thrown immediately
+    in Trio         `operation` is its cancel scope  cancels the operation
+    preempted       in `scheduler.background`        thrown immediately
+    exited          the mailbox is `CLOSED`          ignored
 
-"Thrown" means raised at the `yield` that waits, or, where the process sits in a greenlet of
-its own (pre-empted, or plain code that blocks), at the point where the greenlet was left.
+"Thrown" means that `ExitSignal` is raised at the suspended `yield`. If the process is parked in its
+own greenlet, because it was preempted or blocked in non-suspending code, the exception is raised
+where the greenlet was switched out.
 """
 
 from __future__ import annotations
@@ -54,9 +56,9 @@ PROCESSES: Final[dict[int, Process]] = per_run({})
 NAMES: Final[Names[Process]] = per_run(Names())
 
 FAST_SEND: Final[list[None]] = [None]
-"""Has an item as long as a process may be given a message without `send`."""
+"""A flag that is non-empty while fast paths may deliver messages without calling `send`."""
 
-# How many greenlets are kept for the next process that is pre-empted or blocks.
+# The maximum number of idle greenlets, which are reused when a process is preempted or blocks.
 _IDLE_GREENLETS: Final = 64
 
 _CALLED_IN_PLACE: Final = (
@@ -64,7 +66,7 @@ _CALLED_IN_PLACE: Final = (
 )
 
 
-# A longer wait than this many milliseconds (300 years) is as good as for ever.
+# Timeouts are capped at this many milliseconds (300 years).
 _LONGEST: Final = 10**13
 
 
@@ -81,17 +83,17 @@ TIMEOUT: Final = _Timeout()
 
 
 class Role(Protocol):
-    """What a process is for its library module: one of a service, a job."""
+    """The behaviour that a process implements, such as a service or a job."""
 
     def exit_message(self, sender: Pid, reason: Reason, linked: bool) -> object:
-        """The message that an exit signal becomes when the process traps exits."""
+        """Convert a trapped exit signal to a message."""
 
 
 class Process(Pid):
-    """A process of this node; also the pid by which others know it, and a dead one's pid.
+    """A local process. The object also serves as its pid, even after the process has exited.
 
-    Emitted code and library functions call the methods of the process that is running. Made
-    by `spawn`, never directly.
+    Emitted code and standard library functions call the methods of the running process. Create
+    processes with `spawn`, not with the constructor.
     """
 
     __slots__ = (
@@ -158,7 +160,7 @@ class Process(Pid):
         self.trap_exit = False
         self.on_terminate = None
         self.role = None
-        # An answered request, for the next call of a service.
+        # A completed request, which the next service call reuses.
         self.request: Any = None
         self._greenlet = None
         self._timer = None
@@ -179,7 +181,9 @@ class Process(Pid):
 
     @property
     def alive(self) -> bool:
-        """Whether it has not ended. True while its terminate clause runs."""
+        """Whether the process has not exited yet. This is still true during its terminate
+        clause.
+        """
         return self.mailbox is not CLOSED
 
     @property
@@ -200,7 +204,7 @@ class Process(Pid):
                 self.mailbox = deque((message,))
 
     def send_all(self, messages: tuple[Any, ...]) -> None:
-        """`send` each of them."""
+        """Send each of `messages`, in order."""
         if self.waiting and messages:
             self.send(messages[0])
             messages = messages[1:]
@@ -211,18 +215,20 @@ class Process(Pid):
                 self.mailbox = deque(messages)
 
     def yield_turn(self) -> bool:
-        """`yield` the result to let all others go on first: the budget is used up."""
+        """Refill the exhausted budget. Yield the result to move to the back of the run queue."""
         self.budget = BUDGET
         return True
 
     def skip(self, message: object) -> list[object]:
-        """The first message that a selective `receive` does not want: the list for those that
-        follow."""
+        """Set aside the first message that a selective `receive` skips.
+
+        Returns the list to which further skipped messages are appended.
+        """
         self.passed = passed = [message]
         return passed
 
     def restore_skipped(self, passed: list[object]) -> None:
-        """That `receive` is over: the messages wait again, before those that came since."""
+        """Return the skipped messages to the front of the mailbox after a selective `receive`."""
         self.passed = ()
         if self.mailbox is EMPTY:
             self.mailbox = deque(passed)
@@ -231,12 +237,15 @@ class Process(Pid):
 
     @property
     def unread(self) -> int:
-        """How many messages wait."""
+        """The number of unread messages, including skipped ones."""
         return len(self.mailbox) + len(self.passed)
 
     def start_timer(self, ms: int) -> None:
-        """Let the `receive` that is under way end with `TIMEOUT` after `ms` milliseconds; 0:
-        after everything that is runnable now; negative: never. The first call counts."""
+        """Make the current `receive` return `TIMEOUT` after `ms` milliseconds.
+
+        With 0, it times out after all currently runnable processes have run. With a negative value,
+        it never times out. Calls have no effect while the timer is running.
+        """
         if self._timer is not None or ms < 0:
             return
         if ms:
@@ -247,7 +256,7 @@ class Process(Pid):
             ready(Posted(partial(self._expire, self._timer)))
 
     def stop_timer(self) -> None:
-        """The `receive` is over."""
+        """Cancel the timeout of the current `receive`."""
         if self._timer is not None:
             scheduler.timers.cancel(self._timer)
             self._timer = None
@@ -261,11 +270,12 @@ class Process(Pid):
             self.out = TIMEOUT
             ready(self)
         else:
-            # It has a message to look at first; if that does not match, it waits again.
+            # The process must check a message first. If that does not match, it waits again and the
+            # timeout fires then.
             ready(Posted(partial(self._expire, timer)))
 
     def receive(self) -> Generator[Any, Any, Any]:
-        """The next message, for a process of the runtime."""
+        """Wait for the next message and return it. Used by the runtime's own processes."""
         if not self.mailbox:
             self.waiting = True
             return (yield)
@@ -275,11 +285,10 @@ class Process(Pid):
             yield self.yield_turn()
         return self.mailbox.popleft()
 
-    # Ways to wait for something else than a message.
+    # Waiting for events other than messages.
 
     def answer(self, token: object, value: object) -> None:
-        """End the wait of a process that has set `awaiting` to `token`: its `yield` has
-        `value`. Ignored when it no longer waits for that."""
+        """Resume the process with `value` if its `awaiting` is `token`. Otherwise do nothing."""
         if self.awaiting is token:
             self.awaiting = None
             self.out = value
@@ -288,7 +297,7 @@ class Process(Pid):
                 scheduler.wake()
 
     def sleep(self, ms: int) -> Generator[Any, Any, None]:
-        """Wait `ms` milliseconds, at least; the mailbox is left alone."""
+        """Sleep for at least `ms` milliseconds without reading the mailbox."""
         timers = scheduler.timers
         due = monotonic() + min(ms, _LONGEST) / 1000
         timer = self.awaiting = timers.start(due, self._awake, awaited=True)
@@ -301,16 +310,19 @@ class Process(Pid):
         self.answer(timer, None)
 
     def trio(self, function: Callable[..., Any], *arguments: Any) -> Generator[Any, Any, Any]:
-        """The result of `await function(*arguments)`, done in the process's own Trio task.
+        """Run `await function(*arguments)` in the process's Trio task and return the result.
 
-        An exit signal cancels it. It keeps the program alive while it lasts."""
+        An exit signal cancels the operation. A pending operation keeps the program alive.
+        """
         from meshrt.process.core.trio_call import await_trio
 
         return await_trio(self, function, arguments)
 
     def block(self, yielded: object = None) -> Any:
-        """Wait from plain code: park the greenlet with the whole Python stack in it. What
-        would be the value of the `yield` is returned."""
+        """Wait in non-suspending code by parking the current greenlet with its whole stack.
+
+        Returns the value that `yield yielded` would have in suspending code.
+        """
         if scheduler.running is not self:
             raise RuntimeError("only the running process can wait")
         if CALLS_IN_PLACE or not may_switch():
@@ -326,16 +338,18 @@ class Process(Pid):
         return out
 
     def switch_out(self, why: object) -> Any:
-        """Park this greenlet and tell the dispatcher why; another takes over. Returns what it is
-        resumed with."""
+        """Park the current greenlet and pass `why` to the dispatcher, which picks another worker.
+
+        Returns the value with which the greenlet is resumed.
+        """
         self._greenlet = getcurrent()
         self.step = self._resume
         scheduler.running = None
         return scheduler.main_greenlet.switch(why)
 
     def _resume(self, out: object) -> None:
-        # Called by a greenlet that steps processes. It is left here, inside of that step,
-        # and may be used again later: then the step has been made by the other greenlet.
+        # The current worker greenlet is suspended here in the middle of a step and becomes idle. If
+        # it is reused later, this call returns, and `target` has already performed the step.
         target, self._greenlet = self._greenlet, None
         assert target is not None
         self.step = self.carrier.step
@@ -365,7 +379,7 @@ class Process(Pid):
             self.interrupt(effect)
 
     def interrupt(self, reason: Reason) -> None:
-        """End the process with `reason`, wherever it is, whether it traps exits or not."""
+        """Terminate the process with `reason`, in any state and even if it traps exits."""
         killing = reason.kind == "killed"
         if self.exit_reason is not None and (not killing or self.mailbox is CLOSED):
             return
@@ -395,14 +409,17 @@ class Process(Pid):
                 ready(self)
 
     def fail(self, failure: Exception) -> None:
-        """End the process, which was waiting and has just been sent a message, with a failure of
-        its own code that another process has run for it. An exit signal comes first."""
+        """Crash the process with `failure`, which its handler raised while running inline.
+
+        The process must have been waiting and must just have been sent a message. A pending exit
+        signal takes precedence.
+        """
         if self.pending is None:
             self.step = lambda _out: self.carrier.throw(failure)
 
     def _throw(self, _out: object) -> Any:
         if self._greenlet is not None:
-            # `block`, or the handler of the timer signal, raises it.
+            # `block` or the preemption handler raises the exit signal when the greenlet resumes.
             self._resume(None)
             return None
         assert self.pending is not None
@@ -410,16 +427,18 @@ class Process(Pid):
         return self.carrier.throw(ExitSignal(self.pending))
 
     def raise_pending(self) -> None:
-        """Raise an exit signal that the running process has just brought upon itself."""
+        """Raise an exit signal that the running process has just triggered for itself."""
         if self.pending is not None and scheduler.running is self:
             raise ExitSignal(self.pending)
 
     # Links and monitors.
 
     def link(self, other: Pid) -> None:
-        """Link with `other`, both ways; nothing if they are linked or `other` is this process.
+        """Link this process and `other` in both directions.
 
-        If `other` has ended this process gets an exit signal with reason `noproc`."""
+        Does nothing if they are already linked or are the same process. If `other` has exited, this
+        process receives an exit signal with reason `noproc`.
+        """
         if other is self:
             return
         if self.mailbox is CLOSED:
@@ -434,7 +453,7 @@ class Process(Pid):
         self.raise_pending()
 
     def add_link(self, other: Pid) -> None:
-        """Make this end of a link only: `other` knows."""
+        """Create only this side of a link. The caller is responsible for the other side."""
         if self.mailbox is CLOSED:
             other.exit(self, NOPROC, linked=True)
         elif self._links is None:
@@ -443,20 +462,20 @@ class Process(Pid):
             self._links.add(other)
 
     def unlink(self, other: Pid) -> None:
-        """Take away the link with `other`, both ways."""
+        """Remove the link with `other` in both directions."""
         if self._links is not None and other in self._links:
             self._links.discard(other)
             other.unlink(self)
 
     def remove_link(self, other: Pid) -> None:
-        """Take away this end of a link only: `other` knows."""
+        """Remove only this side of a link. The caller is responsible for the other side."""
         if self._links is not None:
             self._links.discard(other)
 
     # Names.
 
     def register(self, name: str) -> bool:
-        """Give it a name; False if that is empty or taken, or the process has ended."""
+        """Register a name. Return False if it is empty or taken, or if the process has exited."""
         return self.alive and NAMES.register(name, self)
 
     @property
@@ -476,11 +495,11 @@ class Process(Pid):
 
     @property
     def left_at(self) -> FrameType | None:
-        """The innermost frame of the greenlet in which the process was left, if it was."""
+        """The innermost frame of the greenlet in which the process is parked, or None."""
         return None if self._greenlet is None else self._greenlet.gr_frame
 
     def watch(self, target: Pid) -> int:
-        """Begin to monitor `target`: a reference, positive and unique."""
+        """Monitor `target` and return a unique positive reference."""
         if self._monitors is None:
             self._monitors = Monitors()
         ref = self._monitors.watch(target)
@@ -488,11 +507,13 @@ class Process(Pid):
         return ref
 
     def unwatch(self, ref: int) -> bool:
-        """Give up a monitor, also a message of it that waits in the mailbox; False if this
-        process has no such monitor."""
+        """Remove the monitor `ref`, or flush its `down` message if it has already fired.
+
+        Returns whether the monitor was still active.
+        """
         target = None if self._monitors is None else self._monitors.unwatch(ref)
         if target is not None:
-            # No message can have come of it yet.
+            # The monitor has not fired, so there is no message to flush.
             target.demonitor(ref, self)
             return True
         flush_down(self.mailbox, ref)
@@ -515,17 +536,22 @@ class Process(Pid):
             self.send((DOWN, ref, target, reason.text))
             scheduler.wake()
 
-    # The end.
+    # Termination.
 
     def begin(self, terminate: Callable[[], Any]) -> None:
-        """The first thing that an actor with a terminate clause does: `terminate()` runs when
-        it ends. Raises the exit signal that came before the actor had begun."""
+        """Install an actor's terminate clause, which runs when the actor exits.
+
+        An actor that has such a clause calls this first. Raises any exit signal that arrived before
+        the actor started.
+        """
         self.on_terminate = terminate
         self.raise_pending()
 
     def at_exit(self, callback: Callable[[Process], object]) -> None:
-        """Call `callback(process)` when it ends, before its links and monitors hear of it; at
-        once if it has ended."""
+        """Call `callback(process)` when the process exits, or now if it already has.
+
+        Callbacks run before links and monitors are notified.
+        """
         if self.mailbox is CLOSED:
             callback(self)
         elif self._callbacks is None:
@@ -534,8 +560,10 @@ class Process(Pid):
             self._callbacks.append(callback)
 
     def close(self) -> None:
-        """The process has ended with `exit_reason`: tell everyone. Names go first, so that
-        whoever hears of it can register them anew."""
+        """Clean up after the process has exited with `exit_reason`, and notify other processes.
+
+        Names are released first, so that a notified process can register them again.
+        """
         reason = self.exit_reason
         assert reason is not None
         self.mailbox = CLOSED
@@ -557,7 +585,7 @@ class Process(Pid):
 
 
 def dead(number: int) -> Process:
-    """The pid of a process of this node that has ended, or never was."""
+    """Return a local pid for a process that has exited or never existed."""
     process = Process(number, None)
     process.mailbox = CLOSED
     return process
@@ -567,12 +595,12 @@ NULL_PID: Final = dead(0)
 
 
 def local(number: int) -> Process:
-    """The process of this node with that number; a dead one if there is none."""
+    """Return the local process with this number, or a dead pid if it does not exist."""
     return PROCESSES.get(number) or dead(number)
 
 
 def current() -> Process:
-    """The running process. RuntimeError outside of one."""
+    """Return the running process. Raises RuntimeError outside of a process."""
     process = scheduler.running
     if process.__class__ is not Process:
         raise RuntimeError("no process is running")

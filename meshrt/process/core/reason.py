@@ -1,9 +1,9 @@
-"""Why a process ended, and the signal that ends it.
+"""Exit reasons, and the exception that terminates a process.
 
-The closed set of reasons is that of the language: `normal`, `error` (a panic), `killed`
-(cannot be trapped), `linked` (a linked process crashed), `shutdown` (an ordered stop),
-`custom` (a program's own) and `noconnection` (the node of the process was lost). Programs
-see a reason as text; of a `linked` one, the text of the crash that began it.
+The language defines a fixed set of reasons: `normal`, `error` (a panic), `killed` (cannot be
+trapped), `linked` (a linked process crashed), `shutdown` (an orderly stop), `custom` (defined by
+the program) and `noconnection` (the process's node was lost). Programs see a reason as a string.
+For `linked`, this is the string of the original crash.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ class Reason:
 
     @property
     def crashing(self) -> bool:
-        """Whether linked processes that do not trap exits end with it."""
+        """Whether the exit propagates to linked processes that do not trap exits."""
         return self.kind not in ("normal", "shutdown")
 
     def __eq__(self, other: object) -> bool:
@@ -53,27 +53,26 @@ NORMAL: Final = Reason("normal", "normal")
 KILLED: Final = Reason("killed", "killed")
 SHUTDOWN: Final = Reason("shutdown", "shutdown")
 PROGRAM_END: Final = Reason("shutdown", "shutdown")
-"""Nobody asked this process to end: its program does."""
+"""The reason of a process that is stopped because the whole program is shutting down."""
 NOCONNECTION: Final = Reason("noconnection", "noconnection")
 NOPROC: Final = Reason("error", "noproc")
 
 
 def error(text: str) -> Reason:
-    """The reason of a process that failed with the panic message `text`."""
+    """Return the exit reason for a panic with the message `text`."""
     return Reason("error", text)
 
 
 def linked(pid: object, reason: Reason) -> Reason:
-    """The reason of a process that ends because the linked process `pid` ended with `reason`.
+    """Return the exit reason of a process whose linked process `pid` crashed with `reason`.
 
-    A crash that goes through many links keeps only its origin's text, not one level a link:
-    a chain of any length costs the same.
+    Only the original message is retained, so the reason does not grow along a chain of links.
     """
     return Reason("linked", reason.text, pid)
 
 
 def requested(text: str) -> Reason:
-    """The reason that a program means by `text` when it sends an exit signal."""
+    """Convert the string argument of an explicit exit signal to a reason."""
     if text == "kill":
         return KILLED
     if text == "normal":
@@ -84,7 +83,7 @@ def requested(text: str) -> Reason:
 
 
 class ExitSignal(BaseException):
-    """Thrown into a process to end it with `reason`. Emitted code never catches it."""
+    """The exception that terminates a process with `reason`. Emitted code never catches it."""
 
     def __init__(self, reason: Reason) -> None:
         super().__init__(reason)

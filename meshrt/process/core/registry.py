@@ -1,7 +1,7 @@
-"""The names of local processes.
+"""The registry of local process names.
 
-One process a name, any number of names a process. A taken name is refused, also for the
-process that holds it. Names go with their process.
+A name refers to one process, and a process can have any number of names. Registering a taken name
+fails, even for the process that holds it. Names are released when their process exits.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ P = TypeVar("P")
 
 
 class Names(Generic[P]):
-    """A registry of processes by name. `held` has the names of each that has any."""
+    """A registry of processes by name. `held` maps each named process to its names."""
 
     __slots__ = ("_by_name", "find", "held")
 
@@ -22,11 +22,12 @@ class Names(Generic[P]):
     def __init__(self) -> None:
         self._by_name: dict[str, P] = {}
         self.held: dict[P, dict[str, None]] = {}
-        # The process of a name. C code, so that one who asks all the time can be interrupted.
+        # Look up a name. This is a C method, so a process that polls it in a loop stays
+        # preemptible.
         self.find = self._by_name.get
 
     def register(self, name: str, process: P) -> bool:
-        """Give the living `process` the name; False if it is empty or taken."""
+        """Register `name` for a live process. Return False if the name is empty or taken."""
         if not name or name in self._by_name:
             return False
         self._by_name[name] = process
@@ -34,7 +35,7 @@ class Names(Generic[P]):
         return True
 
     def unregister(self, name: str) -> bool:
-        """Free the name; False if nobody holds it."""
+        """Release `name`. Return False if it is not registered."""
         process = self._by_name.pop(name, None)
         if process is None:
             return False
@@ -45,15 +46,15 @@ class Names(Generic[P]):
         return True
 
     def of(self, process: P) -> list[str]:
-        """The names of `process`, the oldest first."""
+        """Return the names of `process`, oldest first."""
         return list(self.held.get(process, ()))
 
     def release(self, process: P) -> None:
-        """Free all names of `process`, which has ended."""
+        """Release all names of a process that has exited."""
         for name in self.held.pop(process, ()):
             del self._by_name[name]
 
     def clear(self) -> None:
-        """Forget everything."""
+        """Remove all names."""
         self._by_name.clear()
         self.held.clear()

@@ -1,12 +1,13 @@
-"""The state of the scheduler, shared by its parts, and what the rest of the runtime asks of it.
+"""The scheduler's shared state, and its interface to the rest of the runtime.
 
-A process that can go on is in `QUEUE`; the dispatcher takes it from there and calls its
-`step` with the value that its `yield` returns. One that was pre-empted is in `background`, as is
-work of the runtime's own for which others should not wait.
-Everything here happens in Trio's thread, and nothing in it switches: no locks are needed.
+`QUEUE` is the run queue. The dispatcher pops a process and calls its `step` with the value that the
+suspended `yield` should return. Preempted processes are in the lower-priority queue `background`,
+along with runtime work that should not delay other processes.
 
-Trio is imported by the parts that need it (`carrier`, `dispatcher`, `trio_call`, `lifecycle`) and
-not here: a compiler that reads the library's signatures does without.
+All of this runs in Trio's thread without context switches, so it needs no locks.
+
+Only the modules that need Trio import it (`carrier`, `dispatcher`, `trio_call`, `lifecycle`). The
+compiler can therefore read the standard library's signatures without loading Trio.
 """
 
 from __future__ import annotations
@@ -28,10 +29,10 @@ if TYPE_CHECKING:
 QUEUE: Final[deque[Any]] = per_run(deque())
 ready: Final = QUEUE.append
 
-# How many messages that had to wait an actor takes before it gives up the processor.
+# The number of queued messages that an actor may receive before it yields the CPU.
 BUDGET: Final = 128
 
-# Why a greenlet went back to the dispatcher with a process in it.
+# The reasons why a greenlet switches back to the dispatcher in the middle of a step.
 PREEMPTED: Final = "pre-empted"
 BLOCKED: Final = "blocked"
 
@@ -47,7 +48,7 @@ class Runnable(Protocol):
 
 
 class Posted:
-    """A callback in the run queue, shaped like a process."""
+    """A callback in the run queue, with the same interface as a process."""
 
     __slots__ = ("callback", "out")
 
@@ -56,7 +57,7 @@ class Posted:
         self.out = None
 
     def step(self, _out: object) -> None:
-        """Call the callback. What it raises is a defect of the runtime, and reported."""
+        """Run the callback. An exception is reported as a bug in the runtime."""
         try:
             self.callback()
         except Exception as failure:
@@ -66,14 +67,13 @@ class Posted:
 
 
 class Sockets(Protocol):
-    """Who waits for sockets: the dispatcher sees to it that this is not late because of actors that
-    compute."""
+    """A socket poller, which the scheduler checks so that CPU-bound actors do not delay I/O."""
 
     def pending(self) -> object:
-        """Whether one is ready."""
+        """Return whether any socket is ready."""
 
     def look(self) -> object:
-        """Make those runnable that wait for those that are ready."""
+        """Wake the processes whose sockets are ready."""
 
 
 class Hooks:
@@ -110,7 +110,7 @@ class Hooks:
 
 
 class Scheduler:
-    """The one scheduler of this operating-system process.
+    """The scheduler. There is one instance per OS process.
 
     Attributes:
         running: The process that is being stepped.
@@ -170,7 +170,7 @@ class Scheduler:
         self.reset()
 
     def reset(self) -> None:
-        """Forget the program that ran."""
+        """Discard the state of the previous run."""
         self.timers.clear()
         self.background.clear()
         self.idle.clear()
@@ -192,14 +192,16 @@ class Scheduler:
         self._shutdown_hooks: list[Callable[[], Awaitable[object]]] = []
 
     def wake(self) -> None:
-        """Let the dispatcher look at the run queue. After every change from outside of it."""
+        """Wake the dispatcher. Call this after changing the run queue from outside the
+        dispatcher.
+        """
         task = self.parked
         if task is not None:
             self.parked = None
             self.hooks.wake_task(task)
 
     def post(self, callback: Callable[[], object]) -> None:
-        """Call `callback()` in the dispatcher's turn, after everything that is runnable now."""
+        """Schedule `callback()` at the back of the run queue."""
         ready(Posted(callback))
         self.wake()
 
@@ -208,7 +210,7 @@ class Scheduler:
         self._holds[reason] = self._holds.get(reason, 0) + 1
 
     def release(self, reason: str) -> None:
-        """Take back one `hold(reason)`; nothing happens if there is none."""
+        """Release one `hold(reason)`. Does nothing if no such hold exists."""
         held = self._holds.pop(reason, 0)
         if held > 1:
             self._holds[reason] = held - 1
@@ -216,41 +218,49 @@ class Scheduler:
 
     @property
     def held(self) -> bool:
-        """Whether something holds the program alive."""
+        """Whether any hold keeps the program alive."""
         return bool(self._holds)
 
     def before_shutdown(self, hook: Callable[[], Awaitable[object]]) -> None:
-        """Await `hook()` when the program is to end, while all processes still run: to finish what
-        others wait for. All hooks together get 10 seconds."""
+        """Register a hook that is awaited at the start of shutdown, while all processes still run.
+
+        Use it to finish in-flight requests. The hooks share a timeout of 10 seconds.
+        """
         self._last_hooks.append(hook)
 
     @property
     def last_hooks(self) -> list[Callable[[], Awaitable[object]]]:
-        """What `before_shutdown` was given."""
+        """The hooks registered with `before_shutdown`."""
         return self._last_hooks
 
     def at_shutdown(self, hook: Callable[[], Awaitable[object]]) -> None:
-        """Await `hook()` on the way out, when all processes have ended: to flush what is
-        queued. All hooks together get 5 seconds."""
+        """Register a hook that is awaited after all processes have exited.
+
+        Use it to flush queued output. The hooks share a timeout of 5 seconds.
+        """
         self._shutdown_hooks.append(hook)
 
     @property
     def shutdown_hooks(self) -> list[Callable[[], Awaitable[object]]]:
-        """What `at_shutdown` was given."""
+        """The hooks registered with `at_shutdown`."""
         return self._shutdown_hooks
 
     def needs_trio(self) -> bool:
-        """Whether a process may be waiting for something that a turn of Trio's loop brings."""
+        """Return whether a process may be waiting for an event from Trio's loop."""
         return bool(self.starting or self.operations or self._holds or self.sockets or self.ending)
 
     def add_wait_check(self, check: Callable[[], bool]) -> None:
-        """Register a test for timed waits that have no timer of their own. The program is not
-        quiescent while `check()` is true. The registration holds for all runs."""
+        """Register a check for timed waits that have no timer of their own.
+
+        The program is not quiescent while `check()` is true. The registration persists across runs.
+        """
         self._wait_checks.append(check)
 
     def is_quiescent(self) -> bool:
-        """Whether all processes are in a `receive` that only a message from another process
-        could end: nothing is runnable, sleeping, in a timed wait, or in a Trio operation."""
+        """Return whether every process is in a `receive` that only another process could satisfy.
+
+        That is, no process is runnable, sleeping, in a timed wait or in a Trio operation.
+        """
         return not (
             QUEUE
             or self.background

@@ -1,8 +1,9 @@
-"""Messages of a type that the compiler does not know: no iterator may be in them.
+"""Run-time checks for messages whose type the compiler does not know.
 
-An iterator is a cursor that moves: it stays with its process. Looking must not cost what the
-message costs, so the first item of a collection speaks for all (they have one type), and only
-so many parts are looked at. What that misses is found where two processes pull at once.
+An iterator is a mutable cursor, so it must not be sent to another process. To keep the cost
+independent of the message size, the check inspects only the first item of each collection (all
+items have the same type) and a bounded number of values in total. An iterator that escapes the
+check is detected when two processes advance it concurrently.
 """
 
 from __future__ import annotations
@@ -20,15 +21,17 @@ _MOST_PARTS = 100
 
 
 def near(pid: Pid, kind: str) -> Pid:
-    """`pid`, which is to get an object of Python's of the class `kind`. Panics if it is of another
-    node: some such objects look like data there."""
+    """Return `pid`, the receiver of a Python object of class `kind`. Panics if `pid` is remote.
+
+    The check is needed because some Python objects would be serialized as ordinary data.
+    """
     if isinstance(pid, Process):
         return pid
     raise Panic(f"cannot send a value of type {kind} to another node")
 
 
 def sendable(message: Any) -> Any:
-    """The message. Panics where it is or holds an iterator."""
+    """Return `message`. Panics if it is or contains an iterator."""
     if message.__class__ in LEAVES:
         return message
     pending = [message]

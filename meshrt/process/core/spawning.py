@@ -1,4 +1,4 @@
-"""Starting processes, and the table of functions that other nodes may start here."""
+"""Process creation, and the table of functions that other nodes may spawn on this node."""
 
 from __future__ import annotations
 
@@ -13,12 +13,13 @@ from meshrt.process.core.run_state import per_run
 from meshrt.process.core.scheduler import ready, scheduler
 from meshrt.process.core.suspending import Suspending
 
-# (qualified name, arity) to (entry, printed parameter types, printed result or "" of an actor).
+# Maps (qualified name, arity) to (entry point, parameter types, result type). The types are
+# formatted strings, and the result type of an actor is "".
 FUNCTIONS: Final[dict[tuple[str, int], tuple[Callable[..., Any], str, str]]] = {}
 
 
-# What the start function of a supervisor's child has started so far, by the supervisor: nobody
-# else knows of these processes until it has returned.
+# For each supervisor, the processes that the running start function has spawned so far. Until that
+# function returns, this is the only record of them.
 STARTED: Final[dict[Process, list[Process]]] = per_run({})
 
 
@@ -28,7 +29,7 @@ _initialise = Process.__init__
 
 
 def restart_numbers() -> None:
-    """Number from 1 again, for a new program."""
+    """Restart process numbering at 1 for a new run."""
     global _numbers
     _numbers = count(1)
 
@@ -36,25 +37,28 @@ def restart_numbers() -> None:
 def register_functions(
     module: str, table: Mapping[tuple[str, int], tuple[Callable[..., Any], str, str]]
 ) -> None:
-    """Make the actors and functions of the Mesh module `module` known: name and arity to entry,
-    printed parameter types and printed result, which is empty for an actor. Those of `Main` go
-    by their bare name, others by their qualified one."""
+    """Add the actors and functions of the Mesh module `module` to `FUNCTIONS`.
+
+    `table` has the same format as `FUNCTIONS`, but with unqualified names. Functions of `Main` are
+    registered under their bare name, and all others under their qualified name.
+    """
     for (name, arity), function in table.items():
         FUNCTIONS[name if module == "Main" else f"{module}.{name}", arity] = function
 
 
 def terminating(entry: Callable[..., Any]) -> Callable[..., Any]:
-    """Mark an actor that calls `me.begin` first: its terminate clause runs even if an exit
-    signal comes before it has begun."""
+    """Mark an actor that starts by calling `me.begin`.
+
+    Its terminate clause runs even if an exit signal arrives before the actor has started.
+    """
     entry.mesh_terminates = True  # type: ignore[attr-defined]
     return entry
 
 
 def spawn(entry: Callable[..., Any], *arguments: Any) -> Process:
-    """Start a process that runs the actor `entry(process, *arguments)`. It may be sent to at
-    once."""
+    """Spawn a process that runs `entry(process, *arguments)`. It accepts messages immediately."""
     number = next(_numbers)
-    # To call the class takes longer: C code would stand between this function and that.
+    # Calling the class would be slower, because it reaches `__init__` through C code.
     process = PROCESSES[number] = _new(Process)
     _initialise(process, number, (entry, arguments))
     if STARTED and scheduler.running in STARTED:
@@ -70,7 +74,7 @@ def spawn(entry: Callable[..., Any], *arguments: Any) -> Process:
 
 
 def spawn_link(entry: Callable[..., Any], *arguments: Any) -> Process:
-    """As `spawn`, linked to the running process before it begins."""
+    """Spawn a process and link it to the running process before it starts."""
     process = spawn(entry, *arguments)
     current().link(process)
     return process
@@ -84,7 +88,7 @@ def spawn_value(function: Callable[..., Any], *arguments: Any) -> Process:
 
 
 def spawn_value_link(function: Callable[..., Any], *arguments: Any) -> Process:
-    """As `spawn_value`, linked to the running process before it begins."""
+    """Like `spawn_value`, but link the new process to the running process before it starts."""
     process = spawn_value(function, *arguments)
     current().link(process)
     return process

@@ -15,11 +15,11 @@ _GENERATOR: Final = types.GeneratorType
 
 
 class Suspending:
-    """A function that may suspend, as a value.
+    """A function value that may suspend.
 
-    Suspending code that has one calls `generator(process, …)` and iterates. Plain code, such
-    as a sort that was given a comparison, just calls it: then each wait parks the greenlet
-    with the whole stack of that code in it, and others go on meanwhile.
+    Suspending code calls `generator(process, …)` and delegates to the result. Non-suspending code,
+    such as a sort with a comparison callback, calls the object directly. Each wait then parks the
+    greenlet with the caller's whole stack while other processes run.
     """
 
     __slots__ = ("generator",)
@@ -50,7 +50,7 @@ class Suspending:
 
 @preemptible_in_callback
 def call(me: Process, function: Callable[..., Any], *arguments: Any) -> Generator[Any, Any, Any]:
-    """What a function value gives, which may wait. To be iterated by the process `me`."""
+    """Call a function value that may suspend. The process `me` must delegate to this generator."""
     if function.__class__ is not Suspending:
         return function(*arguments)
     result = function.generator(me, *arguments)

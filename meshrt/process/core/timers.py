@@ -1,11 +1,11 @@
-"""All timers of a node: one binary heap, ordered by due time.
+"""The timer heap: all timers of a node in one binary heap, ordered by deadline.
 
-A cancelled timer stays in the heap until its time comes or until such timers are more than
-half of it; then the heap is built anew. So starting and cancelling cost O(log n) whatever
-the delay, and memory stays proportional to the timers that run.
+Cancellation is lazy. A cancelled timer stays in the heap until it is due, or until cancelled timers
+are the majority and the heap is rebuilt. Starting and cancelling therefore take amortized O(log n)
+time for any delay, and memory is proportional to the number of active timers.
 
-A timer that an actor waits for keeps a program alive after `main` returned; so does a
-message to be delivered, while its receiver lives (`pid`).
+After `main` has returned, a timer keeps the program alive if an actor is waiting for it, or if it
+delivers a message to a live process.
 """
 
 from __future__ import annotations
@@ -18,16 +18,19 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from meshrt.process.core.pid import Pid
 
-# Below this size of the heap cancelled timers do not matter.
+# A heap of up to this size is not rebuilt to remove cancelled timers.
 _SMALL = 64
 
 
 class Timer:
-    """A timer: `action(timer)` is called once, not before `due` (seconds, monotonic).
+    """A one-shot timer.
 
-    `awaited`: a process waits for it. `pid`: the receiver of a delayed message. `number`: by which
-    the program knows it, 0 if it does not. `action` is None when it has been called or is not to
-    be.
+    Attributes:
+        due: The earliest time at which the timer fires, in monotonic seconds.
+        action: The callback, which takes the timer. None once the timer has fired or is cancelled.
+        awaited: Whether a process is waiting for the timer.
+        pid: The receiver, if the timer sends a delayed message.
+        number: The reference that the program uses for the timer, or 0.
     """
 
     __slots__ = ("action", "awaited", "due", "number", "pid")
@@ -53,7 +56,7 @@ class Timer:
 
 
 class Timers:
-    """A heap of timers. `numbered` are those that run and have a number."""
+    """A heap of timers. `numbered` maps references to the active timers that have one."""
 
     __slots__ = ("_awaited", "_heap", "_messages", "_order", "_running", "numbered")
 
@@ -77,7 +80,7 @@ class Timers:
         pid: Pid | None = None,
         number: int = 0,
     ) -> Timer:
-        """Call `action` when `due` (seconds, monotonic) is reached."""
+        """Start a timer that calls `action` at `due` (monotonic seconds)."""
         timer = Timer(due, action, awaited, pid, number)
         heappush(self._heap, (due, next(self._order), timer))
         self._running += 1
@@ -90,7 +93,7 @@ class Timers:
         return timer
 
     def cancel(self, timer: Timer) -> None:
-        """The action of `timer` is not to be called; nothing happens if it has been."""
+        """Cancel `timer`. Does nothing if it has already fired or been cancelled."""
         if timer.action is None:
             return
         self._stop(timer)
@@ -100,7 +103,7 @@ class Timers:
             heapify(heap)
 
     def next_due(self) -> float | None:
-        """When the next timer is due; None if there is none."""
+        """Return the earliest deadline, or None if no timer is active."""
         heap = self._heap
         while heap:
             if heap[0][2].action is not None:
@@ -109,7 +112,7 @@ class Timers:
         return None
 
     def fire(self, now: float) -> None:
-        """Call the actions of the timers that are due at `now`, in order of their due time."""
+        """Run the timers that are due at `now`, in deadline order."""
         heap = self._heap
         while heap and heap[0][0] <= now:
             timer = heappop(heap)[2]
@@ -119,7 +122,7 @@ class Timers:
                 action(timer)
 
     def keep_alive(self) -> bool:
-        """Whether there is something to wait for before the program may end."""
+        """Return whether any timer keeps the program alive."""
         if self._awaited:
             return True
         lost = []
@@ -134,7 +137,7 @@ class Timers:
         return found
 
     def clear(self) -> None:
-        """Forget everything."""
+        """Remove all timers."""
         self._heap.clear()
         self._messages.clear()
         self.numbered.clear()

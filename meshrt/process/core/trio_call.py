@@ -1,8 +1,9 @@
-"""Trio operations of processes.
+"""Calls of Trio functions from a process.
 
-While a process only sends, receives and computes, the dispatcher steps it. For anything that
-Trio has to do (a socket, a file, a thread) the process goes over to its own Trio task, where
-`current_task()`, cancel scopes and context variables are its own, and comes back.
+The dispatcher steps a process as long as it only sends, receives and computes. For an operation
+that needs Trio, such as socket, file or thread I/O, control passes to the process's carrier task
+and returns afterwards. The process thus has its own `current_task()`, cancel scopes and context
+variables.
 """
 
 from __future__ import annotations
@@ -25,7 +26,7 @@ if TYPE_CHECKING:
 def await_trio(
     process: Process, function: Callable[..., Any], arguments: tuple[Any, ...]
 ) -> Generator[Any, Any, Any]:
-    """The result of `await function(*arguments)`. To be iterated by `process`."""
+    """Return the result of `await function(*arguments)`. `process` delegates to this generator."""
     if process.nested:
         return (yield from _await_in_own_task(process, function, arguments))
     scope = process.operation = trio.CancelScope()
@@ -50,8 +51,8 @@ def await_trio(
 def _await_in_own_task(
     process: Process, function: Callable[..., Any], arguments: tuple[Any, ...]
 ) -> Generator[Any, Any, Any]:
-    # The process sits in a greenlet, under plain code, and so does its coroutine, which Trio
-    # therefore cannot step: the operation gets a task for itself.
+    # The carrier's coroutine is on a greenlet's stack below non-suspending code, so Trio cannot
+    # step it. Run the operation in a separate task.
     scope = trio.CancelScope()
     token = process.awaiting = object()
 

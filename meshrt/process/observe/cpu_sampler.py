@@ -1,8 +1,8 @@
-"""Which processes use the processor, found out while somebody asks for it.
+"""An on-demand sampling profiler that measures the CPU usage of each process.
 
-A timer of processor time (`ITIMER_PROF`) says every ten milliseconds who runs, so that a program
-which waits, or which nobody looks at, pays nothing. Such signals reach Python's main thread only,
-and there are none on Windows.
+A CPU-time timer (`ITIMER_PROF`) samples the running process every 10 ms. There is no overhead while
+the program is idle or is not being observed. Sampling needs Python's main thread, which receives
+the signals, and is not available on Windows.
 """
 
 from __future__ import annotations
@@ -19,21 +19,24 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
 
 WINDOW: Final = 1.0
-"""Seconds that a share is of."""
+"""The period over which CPU usage is averaged, in seconds."""
 
 _TICK: Final = 0.01
 
-# Seconds after the last question for which the signals go on.
+# Sampling stops this many seconds after the last query.
 _PATIENCE: Final = 10.0
 
-# When it was, who ran, and how much processor time had passed since the one before.
+# Each sample is (time, running process, CPU time since the previous sample).
 _samples: Final[deque[tuple[float, Process, float]]] = deque()
 _asked = _begun = _spent = 0.0
 
 
 def shares() -> dict[Process, float] | None:
-    """The part of a processor that each process has used in the last second, if any. None at the
-    first question, which begins the measurement, and where it cannot be measured."""
+    """Return the fraction of a CPU core that each active process used in the last second.
+
+    The first call starts sampling. Returns None until there are enough samples, or if sampling is
+    not available.
+    """
     global _asked, _begun, _spent
     now = monotonic()
     if not _begun:
@@ -54,7 +57,7 @@ def shares() -> dict[Process, float] | None:
 
 
 def _possible() -> bool:
-    """Whether there is such a timer, and nobody else has it."""
+    """Return whether the profiling timer is available and no other profiler is using it."""
     return (
         hasattr(signal, "setitimer")
         and threading.current_thread() is threading.main_thread()
@@ -76,8 +79,10 @@ def _on_tick(_number: int, _frame: FrameType | None) -> None:
 
 
 def _stop() -> None:
-    """No more signals. The handler stays: the last one may be on its way, and would end the
-    program."""
+    """Stop sampling.
+
+    The handler stays installed, because an unhandled pending signal would terminate the program.
+    """
     global _begun
     if _begun:
         _begun = 0.0

@@ -1,8 +1,8 @@
-"""Send interception: the only place that replaces `Process.send` or switches `FAST_SEND`.
+"""Send interception: the only module that replaces `Process.send` or changes `FAST_SEND`.
 
-Sending pays nothing for observation until a tool asks for it. `mailbox_watch` replaces the delivery
-of messages and `message_trace` sees them before delivery. Either one turns off the fast paths that
-bypass `Process.send`, and both are removed when the run ends.
+Observation adds no cost to sending until a tool enables it. `mailbox_watch` replaces the delivery
+of messages, and `message_trace` sees them before delivery. Both turn off the fast paths that bypass
+`Process.send`, and both are removed at the end of the run.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ class _Interceptors:
         self.tap: Send | None = None
 
     def clear(self) -> None:
-        """Restore the plain `send`."""
+        """Restore the original `send`."""
         self.deliver, self.tap = _PLAIN_SEND, None
         _apply()
 
@@ -71,7 +71,7 @@ def _apply() -> None:
 
 
 def _tapped_send(process: Process, message: object) -> None:
-    # A caller may have kept this function as a bound method after the tap was removed.
+    # A caller may still hold this function as a bound method after the tap was removed.
     if _interceptors.tap is not None:
         _interceptors.tap(process, message)
     _interceptors.deliver(process, message)

@@ -1,11 +1,10 @@
-"""Instruments that cost something and are off unless the environment asks for them.
+"""Optional mailbox diagnostics, enabled by environment variables.
 
-`MESH_CRASH=full`: each mailbox keeps the last message that its process looked at, for the
-report of a failure. `MESH_MAILBOX_WARN=n`: a process in whose mailbox `n` messages wait is
-reported, once.
+With `MESH_CRASH=full`, each mailbox records the last message that its process received, for use in
+crash reports. With `MESH_MAILBOX_WARN=n`, a warning is logged once for each process whose mailbox
+reaches `n` messages.
 
-They replace `Process.send` while a program runs, so that without them sending costs nothing
-more.
+Both replace `Process.send` for the duration of the run, so they cost nothing when disabled.
 """
 
 from __future__ import annotations
@@ -27,7 +26,7 @@ _limit: Final[RunLocal[int]] = RunLocal()
 
 
 class WatchedMailbox(deque[Any]):
-    """A mailbox that remembers: `last` is the message looked at last, once there is one."""
+    """A mailbox that records the most recently received message in `last`, initially unset."""
 
     __slots__ = ("last", "warned")
 
@@ -68,7 +67,7 @@ def _warn(process: Process) -> None:
 
 
 def install() -> None:
-    """Enable the instruments that the environment asks for, until the run ends."""
+    """Enable the diagnostics that the environment selects, for the rest of the run."""
     limit = os.environ.get("MESH_MAILBOX_WARN", "")
     _limit.value = int(limit) if limit.isdecimal() and int(limit) > 0 else None
     if _limit.value is not None or os.environ.get("MESH_CRASH") == "full":

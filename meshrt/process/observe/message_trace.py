@@ -1,7 +1,7 @@
-"""The messages of single processes, while somebody looks at them: as they come, or the last ones.
+"""Message tracing: live messages and recent message history of individual processes.
 
-Sending costs more meanwhile, for everyone: `Process.send` is another function, and nothing goes
-past it.
+Tracing slows down sending for all processes, because it replaces `Process.send` and disables the
+fast paths.
 """
 
 from __future__ import annotations
@@ -18,10 +18,10 @@ from meshrt.process.core.run_state import per_run
 from meshrt.process.observe.interception import set_tap
 
 MOST: Final = 20
-"""How many messages are kept of a process."""
+"""The number of messages in the history of a process."""
 
 RECORDS: Final[dict[Process, deque[object]]] = per_run({})
-"""By process, the oldest first."""
+"""The message history of each recorded process, oldest first."""
 
 _keepers: Final[dict[Process, Callable[[object], object]]] = per_run({})
 
@@ -29,14 +29,14 @@ _listeners: Final[dict[Process, list[Callable[[object], object]]]] = per_run({})
 
 
 def listen(process: Process, hear: Callable[[object], object]) -> None:
-    """From now on, call `hear` with each message that `process` is sent, before it gets it."""
+    """Call `hear` with each message that is sent to `process`, before it is delivered."""
     if not _listeners:
         set_tap(_notify)
     _listeners.setdefault(process, []).append(hear)
 
 
 def leave(process: Process, hear: Callable[[object], object]) -> None:
-    """Call `hear` no longer."""
+    """Remove a listener that was added with `listen`."""
     heard = _listeners[process]
     heard.remove(hear)
     if not heard:
@@ -52,7 +52,7 @@ def _notify(process: Process, message: object) -> None:
 
 
 def keep(process: Process) -> None:
-    """From now on, keep the last messages of `process`, those first that wait at present."""
+    """Start recording the message history of `process`, beginning with its unread messages."""
     if process in RECORDS:
         return
     newest_first = chain(reversed(process.mailbox), reversed(process.passed))
@@ -63,13 +63,13 @@ def keep(process: Process) -> None:
 
 
 def forget(process: Process) -> None:
-    """Keep them no longer."""
+    """Stop recording the history of `process` and discard it."""
     if RECORDS.pop(process, None) is not None:
         leave(process, _keepers.pop(process))
 
 
 def _kept(message: object) -> object:
-    """A request is used again for the next one of its caller."""
+    """Return the message to record. A request is copied, because its caller reuses it."""
     if isinstance(message, Request):
         return Request(message.handler, message.arguments, None)
     return message

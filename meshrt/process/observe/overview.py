@@ -1,8 +1,8 @@
-"""What operators see of all processes: those with the longest mailboxes, with most time, with most
-restarts; the tree of supervisors; and how the processes of each definition are.
+"""The process overview of `meshc observe`.
 
-There may be very many of them, and the program is to go on meanwhile: they are gone through by and
-by.
+It lists the top processes by mailbox length, CPU usage or restart count, the supervision trees, and
+statistics for each definition. Processes are scanned in batches, so that a program with very many
+of them stays responsive.
 """
 
 from __future__ import annotations
@@ -24,13 +24,16 @@ from meshrt.process.observe.process_info import definition, position, status
 
 ORDERS: Final = ("mailbox", "time", "restarts")
 
-# How many processes are looked at in one go.
+# The number of processes that are scanned between two Trio checkpoints.
 _PIECE: Final = 2000
 
 
 async def overview(*arguments: Any) -> str:
-    """The answer to a tool, as JSON: to an order and a number, `processes(…)`; to `definitions` and
-    any number, those. Raises ValueError for another question."""
+    """Handle a query from `meshc observe` and return the result as JSON.
+
+    The arguments `(order, limit)` select `processes`, and `("definitions", n)` with any integer
+    selects `definitions`. Raises ValueError for any other query.
+    """
     match arguments:
         case ("definitions", int()):
             return json.dumps(await definitions())
@@ -40,8 +43,10 @@ async def overview(*arguments: Any) -> str:
 
 
 async def processes(order: str, limit: int) -> dict[str, Any]:
-    """At most `limit` processes, those first that have most of `order`, and as many children of
-    each supervisor. `time` is a part of a processor, or None if it is not known yet."""
+    """Return the top `limit` processes by `order`, and up to `limit` children per supervisor.
+
+    `time` is a fraction of a CPU core, or None if it has not been measured yet.
+    """
     used = shares()
     overseers = _overseers()
     restarts = dict(_restarts(overseers))
@@ -78,8 +83,10 @@ async def processes(order: str, limit: int) -> dict[str, Any]:
 
 
 async def definitions() -> dict[str, dict[str, int]]:
-    """What each actor, service, supervisor and function has, by its qualified name: how many
-    processes live, the longest mailbox, and how often supervisors have restarted them."""
+    """Return statistics for each actor, service, supervisor and function, by qualified name.
+
+    They are the number of live processes, the longest mailbox and the number of restarts.
+    """
     restarts = dict(_restarts(_overseers()))
     found: dict[str, dict[str, int]] = {}
     async for piece in _pieces():
@@ -117,7 +124,7 @@ def _overseers() -> dict[Process, SupervisorState]:
 
 
 def _restarts(overseers: dict[Process, SupervisorState]) -> Iterator[tuple[Pid, int]]:
-    """The children that have been started more than once."""
+    """Yield the pid and restart count of each running child that has been restarted."""
     for state in overseers.values():
         for child in state.supervision.children:
             if child.starts > 1 and child.pid is not None:
@@ -125,7 +132,7 @@ def _restarts(overseers: dict[Process, SupervisorState]) -> Iterator[tuple[Pid, 
 
 
 def _trees(overseers: dict[Process, SupervisorState], limit: int) -> list[dict[str, Any]]:
-    """The supervisors that no other one has started, with all that they have."""
+    """Return the supervision tree of each top-level supervisor."""
     below = {
         child.pid
         for state in overseers.values()
@@ -141,8 +148,10 @@ def _trees(overseers: dict[Process, SupervisorState], limit: int) -> list[dict[s
 
 
 def _below(pid: Pid | None, left: dict[Process, SupervisorState], limit: int) -> dict[str, Any]:
-    """What a process has as a supervisor; nothing if it is none. Each is shown once, from
-    `left`."""
+    """Return the subtree of the supervisor `pid`, or an empty dict for any other process.
+
+    The supervisor is removed from `left`, so that it appears only once.
+    """
     state = left.pop(pid, None) if isinstance(pid, Process) else None
     if state is None:
         return {}

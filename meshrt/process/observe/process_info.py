@@ -1,4 +1,4 @@
-"""What an operator wants to see of a process: its state, and where in the program it is."""
+"""Process introspection: the status and source location of a process."""
 
 from __future__ import annotations
 
@@ -16,8 +16,10 @@ from meshrt.process.core.scheduler import scheduler
 
 
 def information(pid: Pid) -> list[tuple[str, str]]:
-    """Names and values, as text. Of a process of another node, or one that has ended, there
-    is only `pid` and `status`."""
+    """Return the fields of `Process.info` as pairs of strings.
+
+    A remote or exited process has only `pid` and `status`.
+    """
     if not isinstance(pid, Process):
         return [("pid", str(pid)), ("status", "remote")]
     if not pid.alive:
@@ -42,9 +44,11 @@ def _listing(pids: list[Pid] | frozenset[Pid]) -> str:
 
 
 def status(process: Process) -> str:
-    """What a living process does: `running`, `starting`, `receiving`, `waiting` (asleep, or for
-    an answer), `operating` (on a file, a socket), `computing` (was pre-empted), `ending` or
-    `runnable`."""
+    """Return the status of a live process.
+
+    It is `running`, `starting`, `receiving`, `waiting` (sleeping or awaiting a reply), `operating`
+    (in file or socket I/O), `computing` (preempted), `ending` or `runnable`.
+    """
     if process is scheduler.running:
         return "running"
     if process.exit_reason is not None:
@@ -61,9 +65,11 @@ def status(process: Process) -> str:
 
 
 def position(process: Process) -> tuple[str, str, int]:
-    """Function, file and line of the innermost frame of emitted code in which the process is.
-    A service that waits for a request is in none: its name and its first handler's line then.
-    Empty strings and 0 for what runs no code of the program."""
+    """Return the function, file and line of the process's innermost Mesh frame.
+
+    An idle service has no such frame, so its name and the line of its first handler are returned.
+    The result is `("", "", 0)` for a process that runs no user code.
+    """
     if process.start is not None:
         code = code_of(*process.start)
         return ("", "", 0) if code is None else (title(code), code.co_filename, code.co_firstlineno)
@@ -92,10 +98,12 @@ def _of_service(process: Process) -> tuple[str, str, int]:
 
 
 def definition(process: Process) -> tuple[str, str]:
-    """Module and name of the actor, service, supervisor or function that a process was started as.
-    Empty strings for what runs no code of the program, or has not begun."""
+    """Return the module and name of the actor, service, supervisor or function of a process.
+
+    Both are empty if the process runs no user code or has not started.
+    """
     role = process.role
-    # The library's own services, such as that of all supervisors, are in no module.
+    # Built-in services, such as the supervisor service, have no module.
     if isinstance(role, Server) and "." in role.service.name:
         module, _, name = role.service.name.rpartition(".")
         return module, name
@@ -113,20 +121,23 @@ def definition(process: Process) -> tuple[str, str]:
 
 
 _NAMES: Final[dict[int, tuple[str, str, CodeType]]] = {}
-"""What the functions are called that processes were in, by the identity of their code, since equal
-code may be in two modules. To ask each process for its frame would cost more, also memory, which it
-keeps."""
+"""A cache of module and function names, keyed by the `id` of the code object.
+
+Identity is needed because two modules can contain equal code objects. Without the cache, each
+process would have to materialize a frame object, which takes time and stays allocated.
+"""
 
 
 def _name_of(frame: FrameType | None) -> tuple[str, str, CodeType]:
-    """Module and name of the function of a frame, empty if it is none of the program, and its
-    code."""
+    """Return the module, function name and code of a frame. The names are empty for runtime
+    code.
+    """
     assert frame is not None
     code, module = frame.f_code, frame.f_globals.get("__mesh__", "")
     if not module or is_part(code):
         found = _NAMES[id(code)] = "", "", code
     elif " " in code.co_qualname:
-        # Several that are one loop: the line tells them apart.
+        # Several functions were merged into one loop, so the name depends on the line.
         found = module, title(code, frame.f_lineno), code
     else:
         found = _NAMES[id(code)] = module, title(code), code
@@ -150,8 +161,10 @@ def _innermost(frame: FrameType | None) -> FrameType | None:
 
 
 def _waiting(process: Process) -> Iterator[FrameType]:
-    """The frames of emitted code of a process that waits, the outermost first: along the chain of
-    coroutines and generators that wait for one another."""
+    """Yield the Mesh frames of a suspended process, outermost first.
+
+    This follows the chain of delegating coroutines and generators.
+    """
     steps: Any = process.carrier.task.coro
     while steps is not None:
         frame = getattr(steps, "cr_frame", None) or getattr(steps, "gi_frame", None)

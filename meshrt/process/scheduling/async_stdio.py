@@ -1,20 +1,18 @@
-"""What processes print, where a reader may be slow or stopped.
+"""Standard output and standard error with backpressure.
 
-A write to a pipe that is full waits until somebody reads, and with it would the whole node. So
-while processes run, standard output and standard error are outlets, which write what the
-descriptor takes at once. The rest they keep: the process that prints is parked, with its stack in
-its greenlet, and a Trio task goes on writing when the descriptor takes more. Whoever prints
-meanwhile queues up behind it, so that texts come out whole and in the order of the calls.
+A blocking write to a full pipe would stall the whole node. While processes run, each write
+therefore sends only as much as the descriptor accepts immediately, and queues the rest. The
+printing process is parked in its greenlet, and a Trio task continues when the descriptor is
+writable. Later writes join the same queue, so output is never interleaved or reordered.
 
-* A process that is killed while it waits takes its text with it, unless a part of that has been
-  written: then the rest follows, for a text is never cut.
-* In code that no other process may come into (a `hash` of the program's own, called in the middle
-  of a change of a map) the process cannot be parked: it goes on, and its text waits. Beyond
-  `MOST` bytes of such texts the node waits after all.
-* Nobody waits for the reports of the runtime. Beyond `MOST` bytes they are left out, and counted.
-* When the program ends, what is queued has the time that is given for flushing.
+* If a waiting process is killed, its write is dropped. A partial write is always completed.
+* A process cannot be parked in a critical section, such as a user-defined `hash` during a map
+  update. It continues, and its write stays queued. Once such writes exceed `MAX_UNATTENDED` bytes,
+  the node blocks.
+* Runtime reports never block. Beyond `MAX_UNATTENDED` bytes they are dropped and counted.
+* At shutdown, queued output is written until the flush timeout expires.
 
-This module does not allow pre-emption.
+Code in this module is not preemptible.
 """
 
 from __future__ import annotations
@@ -39,15 +37,17 @@ from meshrt.system.stdio import ERROR, OUTPUT, exit_on_write_error, write_now
 if TYPE_CHECKING:
     from meshrt.system.stdio import StdStream
 
-# How many bytes may be queued for which no process waits.
+# The maximum size in bytes of queued writes that no process is waiting for.
 MOST: Final = 1 << 20
 
-# How many texts are written between two looks at Trio's other work.
+# The number of writes between two Trio checkpoints.
 _TURN: Final = 16
 
 
 class PendingWrite:
-    """A text that waits to be written from `at` on; `process` waits for that, if there is one."""
+    """A queued write. `at` is the offset of the unwritten data, and `process` waits for it, if
+    set.
+    """
 
     __slots__ = ("at", "data", "process")
 
@@ -58,24 +58,26 @@ class PendingWrite:
 
 
 class WriteQueue:
-    """The texts that wait for one descriptor. `fail` is called when they cannot be written."""
+    """The queued writes for one file descriptor. `fail` is called if a write fails."""
 
     def __init__(self, descriptor: int, fail: Callable[[OSError], object]) -> None:
         self.sink = Sink(descriptor)
         self.texts: deque[PendingWrite] = deque()
         self._fail = fail
-        # The bytes of texts for which no process waits, and reports that found no room.
+        # The size of the writes that no process is waiting for, and the number of dropped reports.
         self._unattended = 0
         self._left_out = 0
         self._drained = trio.Event()
         self._drained.set()
 
     def join(self, data: bytes, sent: int, report: bool) -> None:
-        """Queue up what follows the first `sent` bytes. The running process waits until it has
-        been written; with `report` it does not."""
+        """Queue `data`, of which `sent` bytes have already been written.
+
+        The running process waits until the write completes, unless `report` is set.
+        """
         text = PendingWrite(data, sent, None)
         if threading.get_ident() != scheduler.thread:
-            # Python code of the program's, in a thread of its own, which may as well wait.
+            # User Python code in another thread can block without stalling the node.
             self._write_waiting(text)
             return
         process = None if report else parkable()
@@ -97,7 +99,7 @@ class WriteQueue:
             self._wait(process, text)
 
     async def drained(self) -> None:
-        """Wait until nothing is queued."""
+        """Wait until the queue is empty."""
         await self._drained.wait()
 
     def _wait(self, process: Process, text: PendingWrite) -> None:
@@ -146,7 +148,7 @@ class WriteQueue:
         text.at += self.sink.send(memoryview(text.data)[text.at :])
 
     def _take(self) -> None:
-        """The first text has been written, or is lost."""
+        """Remove the first write, which has completed or failed, and wake its process."""
         text = self.texts.popleft()
         if text.process is not None:
             text.process.answer(text, None)
@@ -160,21 +162,24 @@ class WriteQueue:
 
 
 class AsyncStream:
-    """The way to a standard stream. `fail` is called with an OSError that nobody else sees."""
+    """A non-blocking writer for a standard stream. `fail` receives errors of queued writes."""
 
     def __init__(self, standard: StdStream, fail: Callable[[OSError], object]) -> None:
         self._standard = standard
         self._fail = fail
-        # The line is that of the stream, and None for one that is a replacement. There is one
-        # for every stream that has been standard output, in case that changes.
+        # `_queue` belongs to `_stream`, and is None if that stream has no file descriptor. A
+        # program can replace `sys.stdout`, so `_queues` has a queue for every stream used so far.
         self._stream: Any = self
         self._queue: WriteQueue | None = None
         self._queues: list[WriteQueue] = []
         standard.write = self.write
 
     def write(self, stream: Any, text: str, report: bool) -> None:
-        """Write `text` to the stream. The running process waits if it has to; `report`: it does
-        not. Raises OSError and ValueError, and an exit signal that comes meanwhile."""
+        """Write `text` to the stream, and park the running process if the stream is full.
+
+        With `report`, the process never waits. Raises OSError, ValueError, or an exit signal that
+        arrives during the wait.
+        """
         if stream is not self._stream:
             self._look_at(stream)
         queue = self._queue
@@ -187,12 +192,12 @@ class AsyncStream:
             queue.join(data, sent, report)
 
     async def drained(self) -> None:
-        """Wait until nothing is queued."""
+        """Wait until all queues are empty."""
         for queue in self._queues:
             await queue.drained()
 
     def close(self) -> None:
-        """From now on text is written at once, however long that takes."""
+        """Restore blocking writes."""
         self._standard.write = write_now
         for queue in self._queues:
             queue.sink.close()
@@ -201,7 +206,7 @@ class AsyncStream:
         self._queue = None
         descriptor = _descriptor_of(stream)
         if descriptor is not None:
-            # What Python code has left in the buffer comes first.
+            # Output that Python code has buffered must be written first.
             stream.flush()
             self._queue = WriteQueue(descriptor, self._fail)
             self._queues.append(self._queue)
@@ -209,7 +214,7 @@ class AsyncStream:
 
 
 def _descriptor_of(stream: Any) -> int | None:
-    """The descriptor to which a Python stream writes, if it does nothing else."""
+    """Return the file descriptor of a Python stream that writes directly to one, or None."""
     binary = getattr(stream, "buffer", None)
     raw = getattr(binary, "raw", binary)
     return raw.fileno() if isinstance(raw, io.FileIO) else None
@@ -219,7 +224,7 @@ _streams: list[AsyncStream] = []
 
 
 def install() -> None:
-    """Let standard output and standard error hold up those that print, and no others."""
+    """Make writes to standard output and standard error block only the printing process."""
     _streams[:] = [
         AsyncStream(OUTPUT, exit_on_write_error),
         AsyncStream(ERROR, lambda _failure: None),
@@ -227,13 +232,13 @@ def install() -> None:
 
 
 def remove() -> None:
-    """As if `install` had not been called. What is queued is lost."""
+    """Undo `install` and discard queued output."""
     for async_stream in _streams:
         async_stream.close()
     _streams.clear()
 
 
 async def drained() -> None:
-    """Wait until all that was printed has been written."""
+    """Wait until all printed output has been written."""
     for async_stream in _streams:
         await async_stream.drained()

@@ -1,16 +1,16 @@
 """The dispatcher: the Trio task that steps processes.
 
-It does so in a greenlet, the worker, so that the stack of a process that has to be left in
-the middle of a step (pre-empted, or blocked in plain code) can stay as it is in that
-greenlet, while another one takes over as the worker.
+Processes are stepped in a greenlet called the worker. If a process is preempted or blocks in
+non-suspending code, its stack stays in that greenlet and another greenlet becomes the worker.
 
-Two queues: processes that can go on are stepped in order; those that were pre-empted compute,
-and get one tick when nobody else is runnable, or when they have had none for a tick. So an
-actor that answers messages keeps its latency beside any number that compute, and those keep
-half of the processor at least.
+There are two queues. Runnable processes are stepped in FIFO order. Preempted processes are treated
+as CPU-bound: one of them runs for a tick when the run queue is empty, or when none has run for a
+tick. Actors that respond to messages thus have low latency alongside any number of CPU-bound
+actors, which still get at least half of the CPU.
 
-While the dispatcher sleeps, what a Trio task has made runnable may be stepped in the turn of that
-task (`in_turn`): for one message that comes in, a turn of Trio's loop is a good part of the whole.
+While the dispatcher sleeps, a Trio task may directly step the processes that it makes runnable
+(`in_turn`). This saves an iteration of Trio's loop, which is a large part of the cost of a single
+incoming message.
 """
 
 from __future__ import annotations
@@ -34,18 +34,19 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import PREEMPTED, QUEUE, ready, scheduler
 from meshrt.process.scheduling import async_stdio, preemption
 
-# The steps between two looks at timers and at Trio's I/O. To count them would make Ints.
+# The number of steps between two checks of timers and I/O. Iterating over a tuple avoids allocating
+# the integers of a counter.
 _SLICE: Final = (None,) * 512
 
-# Seconds between two turns of Trio's loop while no process waits for anything there.
+# The seconds between two iterations of Trio's loop while no process is waiting for Trio.
 _SECLUDED: Final = 0.001
 
-# How many greenlets may block between two looks at Trio's I/O.
+# The number of greenlets that may block between two checks for I/O.
 _BLOCKS: Final = 32
 
 
 def work() -> None:
-    """Step the processes that are runnable, some of them at most."""
+    """Step runnable processes until the run queue is empty or the slice is used up."""
     queue = QUEUE
     shared = scheduler
     try:
@@ -53,25 +54,25 @@ def work() -> None:
             shared.running = process = queue.popleft()
             out = process.out
             process.out = None
-            # Python calls what was read from a slot faster than it calls the slot.
+            # Loading the slot into a local first is faster than calling it as a method.
             step = process.step
             try:
                 if step(out) is not None:
                     ready(process)
             except StopIteration as end:
-                # The process's own generator has ended.
+                # The process's generator has returned.
                 process.carrier.result = end.value
                 if process.carrier.done(None) is not None:
                     ready(process)
             except BaseException as failure:
                 if process.__class__ is not Process or isinstance(failure, GreenletExit):
-                    # A defect; or the greenlet is collected, with what was left in it.
+                    # This is a runtime bug, or a suspended greenlet is being garbage-collected.
                     raise
                 if process.carrier.throw(failure) is not None:
                     ready(process)
     except IndexError as failure:
-        # The queue is empty, which this finds out faster than a test each time. If it came out
-        # of a step it is a defect.
+        # Catching the exception is faster than testing for an empty queue on every iteration. An
+        # IndexError from inside a step is a runtime bug.
         if failure.__traceback__ is None or failure.__traceback__.tb_next is not None:
             raise
     shared.running = None
@@ -92,7 +93,7 @@ def _work_in_greenlets() -> None:
         why = scheduler.worker.switch()
         if why is None:
             return
-        # That greenlet stays with the process that ran in it.
+        # The old worker now holds the stack of the suspended process.
         idle = scheduler.idle
         scheduler.worker = idle.pop() if idle else greenlet(_worker)
         if why is PREEMPTED:
@@ -101,8 +102,11 @@ def _work_in_greenlets() -> None:
 
 
 async def dispatch() -> None:
-    """Step processes for ever. What is raised here is a defect; without the dispatcher nothing
-    could even end in order."""
+    """Step processes until cancelled.
+
+    An exception here is a runtime bug. It aborts the program, because even an orderly shutdown
+    needs the dispatcher.
+    """
     try:
         await _dispatch()
     except Exception as failure:
@@ -110,20 +114,23 @@ async def dispatch() -> None:
 
 
 def _end_with(defect: Exception) -> NoReturn:
-    # Nothing can be queued any more.
+    # Queued output would never be written, so switch to blocking writes.
     async_stdio.remove()
     report(defect)
     os._exit(1)
 
 
 def in_turn(action: Callable[..., object], *arguments: Any) -> None:
-    """Call `action(*arguments)` in a Trio task and step what that makes runnable, now if the
-    dispatcher sleeps, and otherwise in its next turn. What `action` raises is raised."""
+    """Call `action(*arguments)` from a Trio task, and step the processes that it makes runnable.
+
+    They run immediately if the dispatcher is asleep, and otherwise in its next turn. Exceptions
+    from `action` propagate.
+    """
     task = scheduler.parked
     if task is None:
         action(*arguments)
         return
-    # As long as it is not there, nobody wakes the dispatcher.
+    # Clearing `parked` suppresses wakeups of the dispatcher.
     scheduler.parked = None
     done = False
     try:
@@ -137,7 +144,7 @@ def in_turn(action: Callable[..., object], *arguments: Any) -> None:
 
 
 def _nothing_left() -> bool:
-    """Step processes; whether the dispatcher may sleep on, until the time that it knows of."""
+    """Step runnable processes, and return whether the dispatcher can sleep until its deadline."""
     timers = scheduler.timers
     deadline = scheduler.wake_deadline
     scheduler.turn += 1
@@ -165,16 +172,17 @@ async def _dispatch() -> None:
     while True:
         scheduler.turn += 1
         if QUEUE:
-            # Without work the signal would only wake the program again.
+            # Arm the timer only when there is work, or it would wake an idle program.
             preemption.arm()
             _work_in_greenlets()
         if background and scheduler.sockets is not None:
-            # Else a turn of Trio's loop would lie between a socket and its actor, and a tick.
+            # Otherwise an actor whose socket is ready would wait for an iteration of Trio's loop
+            # plus a tick.
             scheduler.sockets.look()
         due = timers.next_due()
         now = monotonic()
         if computing:
-            # Until now: the others are next.
+            # A background process has just run, so the run queue has priority for a tick.
             computed = now
             computing = False
         if due is not None and due <= now:

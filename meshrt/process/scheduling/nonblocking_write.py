@@ -1,13 +1,13 @@
-"""Writing to a descriptor without ever waiting.
+"""Non-blocking writes to a shared file descriptor.
 
-The descriptor is not made non-blocking: that would make it so for all programs that share it. How
-a write is kept from waiting depends on what is written to:
+Setting O_NONBLOCK would affect every program that shares the descriptor. The technique therefore
+depends on the file type:
 
-    a file, /dev/null   never waits
-    pipe, terminal      opened anew, non-blocking, where that can be: that is the quickest way
-    socket, pipe        RWF_NOWAIT where the kernel has it for them; otherwise poll(2), after which
-                        a pipe has room for PIPE_BUF bytes (pipe(7)). In a terminal poll promises
-                        room for one byte only.
+    file, /dev/null  An ordinary write, which never waits.
+    pipe, terminal   Reopen the file in non-blocking mode if possible. This is the fastest.
+    socket, pipe     Use RWF_NOWAIT if the kernel supports it. Otherwise use poll(2), after which
+                     a pipe has room for PIPE_BUF bytes (pipe(7)). For a terminal, poll guarantees
+                     room for only one byte.
 """
 
 from __future__ import annotations
@@ -24,17 +24,21 @@ if TYPE_CHECKING:
 
     Data = bytes | memoryview
 
-# What the system says of a descriptor for which there is no RWF_NOWAIT.
+# The errors that indicate that a descriptor does not support RWF_NOWAIT.
 _UNSUPPORTED: Final = {errno.EOPNOTSUPP, errno.EINVAL, errno.ENOSYS, errno.ESPIPE}
 
 _NOWAIT: Final[int] = getattr(os, "RWF_NOWAIT", 0) if sys.platform == "linux" else 0
 
 
 class Sink:
-    """What `descriptor` writes to.
+    """A non-blocking writer for a file descriptor.
 
-    `send(data)` writes as much as fits now: the number of bytes, down to 0. Raises OSError.
-    `descriptor` is the one to wait for; it may be another than the one given."""
+    Attributes:
+        send: Writes as much of its argument as fits and returns the number of bytes, which may be
+            0. Raises OSError.
+        descriptor: The descriptor to wait on. It differs from the original if the file was
+            reopened.
+    """
 
     __slots__ = ("_ask", "_own", "descriptor", "send")
 
@@ -59,7 +63,7 @@ class Sink:
             self._send_if_asked()
 
     def close(self) -> None:
-        """Give back what was opened."""
+        """Close the descriptor if this object opened it."""
         if self._own:
             os.close(self.descriptor)
             self._own = False
@@ -67,7 +71,7 @@ class Sink:
     def _send_all(self, data: Data) -> int:
         sent = os.write(self.descriptor, data)
         while sent < len(data):
-            # A signal came in between.
+            # A signal interrupted the write.
             sent += os.write(self.descriptor, memoryview(data)[sent:])
         return sent
 
@@ -79,7 +83,7 @@ class Sink:
 
     def _send_nowait(self, data: Data) -> int:
         try:
-            # Position -1 is the current one.
+            # Offset -1 means the current position.
             return os.pwritev(self.descriptor, (data,), -1, _NOWAIT)
         except BlockingIOError:
             return 0
@@ -105,17 +109,18 @@ class Sink:
             try:
                 sent += os.write(self.descriptor, memoryview(data)[sent : sent + select.PIPE_BUF])
             except BlockingIOError:
-                # Others share the descriptor, and made it non-blocking.
+                # Another program has made the shared descriptor non-blocking.
                 break
         return sent
 
 
 def _opened_anew(descriptor: int) -> int | None:
-    """A descriptor of our own for the same pipe or terminal, non-blocking; None if that cannot be:
-    where the system has no such names, the file belongs to somebody else, or nobody reads the pipe.
+    """Reopen a pipe or terminal in non-blocking mode and return the new descriptor.
+
+    Returns None if /proc is not available, another user owns the file, or the pipe has no reader.
     """
     if sys.platform != "linux":
-        # There /dev/fd shares the flags.
+        # On other systems, a descriptor from /dev/fd shares its flags with the original.
         return None
     try:
         anew = os.open(f"/proc/self/fd/{descriptor}", os.O_WRONLY | os.O_NOCTTY | os.O_NONBLOCK)

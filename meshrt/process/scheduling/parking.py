@@ -1,10 +1,11 @@
-"""Where a process may be parked: the plain code of the library that may have to wait.
+"""Safety check for parking a process inside non-suspending standard library code.
 
-What parks a process lets others run while it is in the middle of a call, as pre-emption does, so
-the same code allows it. A function of the library that says `parks=True` answers for itself and for
-what it calls: what counts is from where it is called. Whatever waits without one is not parked.
+Like preemption, parking lets other processes run in the middle of a call, so it is allowed at the
+same safepoints. A standard library function with `parks=True` declares that it and its callees are
+safe, so only its call site is checked. Without such a function on the stack, the process is not
+parked.
 
-This module does not allow pre-emption.
+Code in this module is not preemptible.
 """
 
 from __future__ import annotations
@@ -25,8 +26,7 @@ if TYPE_CHECKING:
 
 
 def parkable() -> Process | None:
-    """The running process, if it is called in its thread and is in a place where it can be
-    parked."""
+    """Return the running process if the calling code may park it, or None."""
     process = scheduler.running
     if (
         process.__class__ is not Process

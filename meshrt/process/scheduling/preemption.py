@@ -1,21 +1,23 @@
-"""Pre-emption of actors that compute.
+"""Signal-based preemption of CPU-bound actors.
 
-A timer signal comes every 5 ms of work, in a program with sockets more often. If its handler finds
-that a process runs emitted code, it leaves the greenlet from inside the handler, with the whole
-stack in it: the actor goes on right there when the handler returns. So emitted code contains
-nothing for it, and a loop without calls can be interrupted like any other code. With sockets, while
-others wait, a first signal spares who has just begun: those that are left wait longer than the
-others.
+A timer signal fires every 5 ms while there is work, and more often if the program uses sockets. If
+a process is running emitted code, the signal handler switches out of the greenlet, which retains
+the whole stack. The actor resumes when the handler returns. Emitted code thus needs no yield
+points, and even a loop without calls can be preempted. With sockets, the first signal does not
+preempt a process that has just started its turn while others are runnable, because preempted
+processes have lower priority.
 
-CPython runs signal handlers between bytecodes of the main thread, at function entries, after
-calls and at loop back edges. That suits emitted code; it does not suit the runtime in the
-middle of a change. Therefore every frame from the signal down to the step has to be emitted
-(its globals have `__mesh__`), or of library code that has said that it may be interrupted
-(`__mesh_preemptible__` in its globals), or of a function that is `preemptible`,
-`preemptible_in_callback` or `preemptible_passthrough` (`meshrt.values.preemption_marks`).
+CPython runs signal handlers in the main thread between bytecodes: at function entries, after calls
+and at loop back edges. That is safe for emitted code, but not for runtime code in the middle of an
+update. Every frame between the signal and the dispatcher's step must therefore be one of these:
 
-Signals reach Python's main thread only, and Windows has no such timer. Without it, an actor that
-computes keeps the CPU until `thread_preemption` is started.
+* emitted code, which has `__mesh__` in its globals;
+* standard library code that has `__mesh_preemptible__` in its globals;
+* a function marked `preemptible`, `preemptible_in_callback` or `preemptible_passthrough` (see
+  `meshrt.values.preemption_marks`).
+
+Only Python's main thread receives signals, and Windows has no interval timer. Without the timer, a
+CPU-bound actor holds the CPU until `thread_preemption` is started.
 """
 
 from __future__ import annotations
@@ -45,22 +47,22 @@ from meshrt.values.preemption_marks import (
     PREEMPTIBLE_PASSTHROUGH,
 )
 
-# Seconds that an actor may compute before others have a turn.
+# The time slice of an actor, in seconds.
 TICK = 0.005
 
-# Seconds between two signals of a program with sockets: whoever waits for one has its turn then.
+# The signal interval in seconds for a program with sockets. Each signal checks for ready sockets.
 LOOK = 0.001
 
-# Seconds until the next try when two signals found the same process in code that must not be
-# interrupted: such code is short, but one that calls it all the time is met there nearly always,
-# so it takes many tries.
+# The retry delay in seconds after two signals find the same process outside of a safepoint.
+# Non-preemptible code is short, but a process that calls it in a loop is almost always inside it,
+# so many attempts are needed.
 _RETRY = 0.00003
 
-# How many times as long as it takes to leave a greenlet there is no signal afterwards.
+# After a slow greenlet switch, the next signal is delayed by this multiple of its duration.
 _REST = 5
 
-# How far down the frames are looked at. Below so many emitted ones there has been a signal
-# before; and to walk a stack of 100,000 frames at each tick would leave no time to run.
+# The maximum number of frames to inspect. An earlier signal has checked the deeper ones, and
+# walking a stack of 100,000 frames on every tick would leave no time to run.
 _DEPTH = 200
 
 PREEMPTIBLE_IN_CALLBACK.update(
@@ -121,14 +123,17 @@ _state: Final = _State()
 
 
 def set_step(code: CodeType) -> None:
-    """`code` is the function that steps processes: what is below it is not looked at."""
+    """Set the code object of the dispatcher's step loop, at which stack inspection stops."""
     _state.step = code
 
 
 @contextmanager
 def possible() -> Iterator[None]:
-    """Make use of the timer signal, if there is one. To be left before Trio's loop is: Python
-    tells Trio of signals through a file descriptor that Trio closes when it ends."""
+    """Enable preemption within this context, if the timer signal is available.
+
+    Exit the context before Trio's loop stops. Python reports signals through a wakeup descriptor,
+    which Trio closes on exit.
+    """
     if not hasattr(signal, "setitimer") or (
         threading.current_thread() is not threading.main_thread()
     ):
@@ -141,17 +146,19 @@ def possible() -> Iterator[None]:
     finally:
         _state.reset()
         signal.setitimer(signal.ITIMER_REAL, 0)
-        # The last one may be on its way to another thread, and would end a program that does not
-        # handle it.
+        # Do not restore the default action. A signal may still be pending for another thread, and
+        # would terminate the program.
         if previous not in (signal.SIG_DFL, None):
             signal.signal(signal.SIGALRM, previous)
 
 
 def arm() -> None:
-    """A turn of the dispatcher begins, and there is work. The timer runs until a signal finds none.
+    """Start the timer at the beginning of a dispatcher turn that has work.
 
-    In a program with sockets it is put off while nobody computes: a signal wakes Trio, too, and
-    takes as long as two requests."""
+    The timer runs until a signal finds the dispatcher idle. In a program with sockets, it is
+    postponed while no process is CPU-bound, because a signal also wakes Trio and costs as much as
+    two requests.
+    """
     computing = scheduler.background or scheduler.resumed is not None
     if not _state.available or (_state.armed and (computing or scheduler.sockets is None)):
         return
@@ -163,7 +170,7 @@ def arm() -> None:
 
 
 def watch_sockets(sockets: Sockets | None) -> None:
-    """From now on, see to it that those who wait for sockets are not late."""
+    """Register the socket poller, so that ready sockets preempt CPU-bound processes."""
     scheduler.sockets = sockets
     _state.armed = False
     arm()
@@ -188,7 +195,7 @@ def _pause() -> None:
 
 
 _PAUSE = Posted(_pause)
-"""In the run queue, lets the dispatcher look at timers and sockets before the next process."""
+"""A run queue entry that makes the dispatcher check timers and sockets before the next process."""
 
 
 def _on_tick(_number: int, frame: FrameType | None) -> None:
@@ -213,8 +220,8 @@ def _on_tick(_number: int, frame: FrameType | None) -> None:
             _state.seen = process
             _state.looks = 0
             if QUEUE and process is not scheduler.resumed:
-                # Its turn has just begun, and most are over before the next signal. Others wait as
-                # well: left now, it would be late, and nobody much earlier.
+                # The turn has just started and will probably finish before the next signal.
+                # Preempting now would delay this process and barely help the others in the queue.
                 _state.spared += 1
                 if _state.spared * LOOK >= TICK:
                     _state.spared = 0
@@ -227,11 +234,12 @@ def _on_tick(_number: int, frame: FrameType | None) -> None:
     if FOREIGN and note_python_code(None if leaves else frame, _state.armed_at):
         return
     if not leaves:
-        # One that was pre-empted without a budget has had its chance in an earlier turn.
+        # A resumed process without a budget has already had a chance to yield in an earlier turn.
         if not process.budget and (process is _state.met or process is scheduler.resumed):
             signal.setitimer(signal.ITIMER_REAL, _RETRY, _interval())
             return
-        # It may come to a place where it lets others go on by itself: that gives it a new budget.
+        # Clear the budget so that the process yields voluntarily at its next check, which refills
+        # it.
         _state.met = process
         process.budget = 0
         QUEUE.appendleft(_PAUSE)
@@ -268,7 +276,7 @@ def preempt(process: Process) -> None:
 
 
 def is_safepoint(frame: FrameType | None) -> bool:
-    """Whether other processes may run while the running one is at `frame`."""
+    """Return whether other processes may run while the current process is suspended at `frame`."""
     if frame is None or not (_emitted(frame) or frame.f_code in PREEMPTIBLE):
         return False
     passed = False

@@ -1,11 +1,11 @@
-"""Python code that a declaration calls `:here`, and that holds up all processes.
+"""Stall detection for Python functions that are declared `:here` and block the scheduler.
 
-The handler of the timer signal asks (`preemption`) when it has found a process where it cannot be
-left. If that is in Python code, and has been for a tenth of a second, a line on standard error says
-so, once for each declaration. C code that does not let the handler run in between is known by the
-time since the last signal.
+The signal handler in `preemption` calls this module when it cannot preempt a process. If the
+process has been in such a function for 0.1 seconds, a warning is written to standard error, once
+per declaration. C code that delays the signal handler is detected from the time since the previous
+signal.
 
-This module does not allow pre-emption.
+Code in this module is not preemptible.
 """
 
 from __future__ import annotations
@@ -16,28 +16,31 @@ from types import CodeType, FrameType
 from meshrt.system.stdio import write_error
 from meshrt.values.preemption_marks import FOREIGN, PREEMPTIBLE_IN_CALLBACK
 
-# Seconds.
+# The duration in seconds after which a call counts as a stall.
 _LONGEST = 0.1
 
-# How far down the frames are looked at.
+# The maximum number of frames to inspect.
 _DEPTH = 200
 
-# When the last two signals came.
+# The times of the last two signals.
 _before = _last = 0.0
 _held: tuple[FrameType, float] | None = None
 _told: set[CodeType] = set()
 
 
 def note_signal() -> None:
-    """The signal has come."""
+    """Record the time of a timer signal."""
     global _before, _last
     _before, _last = _last, monotonic()
 
 
 def note_python_code(frame: FrameType | None, since: float) -> bool:
-    """Whether the process is in Python code that was called in place; reports that if it lasts.
-    `frame`: where the signal has found it; None if it can be left there. `since`: when signals
-    began."""
+    """Return whether the process is in a `:here` call, and warn if the call has stalled.
+
+    Args:
+        frame: The frame that the signal interrupted, or None if the process can be preempted.
+        since: The time at which the timer was started.
+    """
     global _held
     call = _call_in_place(frame)
     if call is None:
@@ -57,7 +60,7 @@ def note_python_code(frame: FrameType | None, since: float) -> bool:
 
 
 def _call_in_place(frame: FrameType | None) -> FrameType | None:
-    """The frame of the declaration whose Python code runs."""
+    """Return the frame of the `:here` declaration whose Python code is running, or None."""
     passed = False
     for _ in range(_DEPTH):
         if frame is None:

@@ -1,7 +1,7 @@
-"""Long calls of C code, made by a thread while the calling process is parked.
+"""Thread offloading: long C calls run in a worker thread while the calling process is parked.
 
-A process that cannot be parked (`parking`) makes the call itself. One that is killed meanwhile
-does not wait for the thread.
+If the process cannot be parked (see `parking`), the call runs inline. A process that is killed
+during the call does not wait for the thread.
 """
 
 from __future__ import annotations
@@ -17,25 +17,26 @@ from meshrt.process.core.suspending import Suspending
 from meshrt.process.scheduling.parking import parkable
 from meshrt.system.offload import OFFLOAD, make
 
-# How many calls that compute are under way at once: they take processors, of which the node needs
-# one.
+# The maximum number of concurrent CPU-bound calls. They compete with the node for cores.
 _MOST: Final = 8
 
-# Of those that wait. Trio's own limit of 40 would let as many readers of pipes that nobody writes
-# hold up everyone else.
+# The maximum number of concurrent I/O-bound calls. With Trio's default limit, 40 readers of idle
+# pipes would block all other calls.
 _MOST_WAITING: Final = 1000
 
 _limiters: Final[RunVar[dict[int, CapacityLimiter] | None]] = RunVar("thread_offload", None)
 
 
 def call(function: Callable[..., Any], *arguments: Any) -> Any:
-    """What `function(*arguments)` gives, from another thread. Raises an exit signal that comes
-    meanwhile."""
+    """Run the CPU-bound call `function(*arguments)` in a thread and return its result.
+
+    Raises any exit signal that arrives during the call.
+    """
     return function(*arguments) if parkable() is None else _parked(_MOST, function, *arguments)
 
 
 def wait(function: Callable[..., Any], *arguments: Any) -> Any:
-    """As `call`, for a function that waits for the world outside."""
+    """Like `call`, but for a function that blocks on I/O."""
     if parkable() is None:
         return function(*arguments)
     return _parked(_MOST_WAITING, function, *arguments)
@@ -58,11 +59,11 @@ async def _work(most: int, function: Callable[..., Any], *arguments: Any) -> Any
 
 
 def install() -> None:
-    """Make such calls so that others go on."""
+    """Route offloadable calls to worker threads."""
     OFFLOAD.call = call
     OFFLOAD.wait = wait
 
 
 def remove() -> None:
-    """As if `install` had not been called."""
+    """Undo `install`, so that offloadable calls run inline."""
     OFFLOAD.call = OFFLOAD.wait = make

@@ -22,13 +22,13 @@ from typing import Final
 from meshrt.process.core.scheduler import scheduler
 from meshrt.process.scheduling.preemption import TICK, can_preempt, preempt
 
-# The number of points at which the hook looks for a safepoint before it waits for the next tick.
+# The number of hook events that may miss a safepoint before the hook waits for the next tick.
 _TRIES: Final = 20
 
 # The seconds between two ticks while the dispatcher sleeps.
 _IDLE_TICK: Final = 0.05
 
-# The number of frames that are watched. The innermost ones may belong to the library.
+# The number of frames that are watched. The innermost ones may be standard library code.
 _FRAMES: Final = 8
 
 
@@ -54,7 +54,7 @@ class _Hook:
         raise NotImplementedError
 
     def close(self) -> None:
-        """Release what the hook uses."""
+        """Release the hook's resources."""
 
     def reached(self, frame: FrameType) -> None:
         """Preempt the process at `frame` if that is safe. Raises its pending exit signal."""
@@ -70,7 +70,7 @@ class _Hook:
 if sys.version_info >= (3, 12):
 
     class _ThreadHook(_Hook):
-        """Uses `sys.monitoring` (PEP 669) on the functions that the thread is running."""
+        """A hook that uses `sys.monitoring` (PEP 669) on the thread's running functions."""
 
         def __init__(self) -> None:
             super().__init__()
@@ -125,7 +125,7 @@ else:
     _ENTRY: Final = bytes((opmap["RESUME"], 0))
 
     class _ThreadHook(_Hook):
-        """Uses the thread's trace function."""
+        """A hook that uses the thread's trace function."""
 
         def __init__(self) -> None:
             super().__init__()
@@ -139,7 +139,7 @@ else:
             _set_trace(self.state, self.first_event, None)
 
         def on_first_event(self, _object: int, frame: FrameType | None, *_details: int) -> int:
-            # An exception cannot leave a ctypes callback, so an ordinary trace function takes over.
+            # An exception cannot leave a ctypes callback, so switch to an ordinary trace function.
             sys.settrace(self.on_event)
             for _ in range(_FRAMES):
                 if frame is not None:
@@ -167,7 +167,9 @@ else:
 
 
 class Ticker:
-    """Preempts the processes of the thread that creates it, from `start` until `close`."""
+    """A timer thread that preempts the processes of the creating thread between `start` and
+    `close`.
+    """
 
     def __init__(self) -> None:
         self._hook = _ThreadHook()
