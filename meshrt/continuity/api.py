@@ -53,7 +53,7 @@ def status(me: Process, key: str) -> Later:
     driver = current_driver()
     if driver is None:
         return _NO_NODE
-    return _told(driver, (yield from driver.outcome(me, driver.work_state.status(key))))
+    return _record_result(driver, (yield from driver.outcome(me, driver.work_state.status(key))))
 
 
 def mark_completed(me: Process, key: str, attempt: str) -> Later:
@@ -61,17 +61,19 @@ def mark_completed(me: Process, key: str, attempt: str) -> Later:
     driver = current_driver()
     if driver is None:
         return _NO_NODE
-    return _told(driver, (yield from driver.outcome(me, driver.work_state.complete(key, attempt))))
+    return _record_result(
+        driver, (yield from driver.outcome(me, driver.work_state.complete(key, attempt)))
+    )
 
 
 def acknowledge_replica(me: Process, key: str, attempt: str) -> Later:
     """Return `Ok(ContinuityRecord)` if the attempt is current and has a replica, or `Err`."""
-    told = yield from status(me, key)
-    if told.__class__ is Err:
-        return told
-    if told._0.attempt_id != attempt:
+    result = yield from status(me, key)
+    if result.__class__ is Err:
+        return result
+    if result._0.attempt_id != attempt:
         return Err("stale attempt")
-    return told if told._0.replica_node else Err("no other node has it")
+    return result if result._0.replica_node else Err("the record has no replica")
 
 
 def authority_status() -> Any:
@@ -80,7 +82,7 @@ def authority_status() -> Any:
     return _NO_NODE if driver is None else Ok(authority_of(driver.work_state))
 
 
-def _told(driver: ContinuityDriver, answer: Deliver | None) -> Any:
+def _record_result(driver: ContinuityDriver, answer: Deliver | None) -> Any:
     if answer is None:
         return Err("timeout")
     if answer.record is None:

@@ -31,7 +31,7 @@ LIMIT: Final = 5000
 """The default reply timeout in milliseconds. `MESH_CLUSTER_ANSWER_MS` overrides it."""
 
 # The interval in seconds at which a pending request is resent.
-_AGAIN: Final = 1.0
+_RESEND_INTERVAL: Final = 1.0
 
 # The time in seconds that a membership change is assumed to need to reach all nodes.
 _SETTLED: Final = 1.0
@@ -65,7 +65,7 @@ class ContinuityDriver:
         self._waiters: dict[str, _Waiter] = {}
         self._review: Timer | None = None
         self.listening = False
-        self.process = spawn(_talk, self)
+        self.process = spawn(_serve, self)
         INQUIRIES["continuity"] = partial(records_as_json, self.work_state)
         INQUIRIES["diagnostics"] = partial(events_as_json, self.work_state)
 
@@ -75,7 +75,7 @@ class ContinuityDriver:
         return len(self.work_state.nodes) == 1
 
     @property
-    def acquainted(self) -> bool:
+    def is_synced(self) -> bool:
         """Whether all connected participants have finished sending their records."""
         return self.listening and len(self.work_state.told) == len(self.work_state.nodes)
 
@@ -110,7 +110,7 @@ class ContinuityDriver:
                 if now >= end:
                     return None
                 me.awaiting = waiter
-                due = min(now + _AGAIN, end)
+                due = min(now + _RESEND_INTERVAL, end)
                 timer = scheduler.timers.start(due, lambda _timer: me.answer(waiter, None))
                 try:
                     yield
@@ -162,7 +162,7 @@ def _name_at(node: str) -> str:
     return f"Continuity {node}"
 
 
-def _talk(me: Process, driver: ContinuityDriver) -> Generator[Any, Any, None]:
+def _serve(me: Process, driver: ContinuityDriver) -> Generator[Any, Any, None]:
     """Register the driver's global name and run its message loop."""
     api = driver.api
     while (yield from api.register(me, _name_at(driver.node), me)):

@@ -25,7 +25,7 @@ _LISTENING: Final = Atom("listening")
 
 # The timeout for receiving the records of connected nodes, and the polling interval, in
 # milliseconds.
-_PATIENCE, _PAUSE = 5000, 20
+_SYNC_TIMEOUT, _PAUSE = 5000, 20
 
 
 def await_main(driver: ContinuityDriver) -> None:
@@ -43,12 +43,12 @@ def _begin(me: Process, driver: ContinuityDriver) -> Generator[Any, Any, None]:
         me.waiting = True
         yield
     yield from me.sleep(round(discovery_interval(os.environ) * 1000))
-    for _ in range(_PATIENCE // _PAUSE):
-        if driver.acquainted:
+    for _ in range(_SYNC_TIMEOUT // _PAUSE):
+        if driver.is_synced:
             break
         yield from me.sleep(_PAUSE)
     for name, (arity, count) in DECLARED.works.items():
         if not arity:
             asked = driver.work_state.submit(ALWAYS + name, "", name, "", count)
             if (yield from driver.outcome(me, asked)) is None:
-                program_node().report(f"{name} was not started: no answer")
+                program_node().report(f"{name} was not started: the submission timed out")

@@ -37,12 +37,12 @@ from meshrt.continuity.record import (
     to_wire,
 )
 
-MOST_REQUESTS: Final = 1000
+MAX_REQUESTS: Final = 1000
 """The number of finished requests that are retained for operators."""
-MOST_WORKS: Final = 10_000
+MAX_WORKS: Final = 10_000
 """The number of finished work records that are retained to detect duplicate submissions."""
-_MOST_ATTEMPTS: Final = 1000
-_MOST_GONE: Final = 1000
+_MAX_ATTEMPTS: Final = 1000
+_MAX_GONE: Final = 1000
 
 ALWAYS: Final = "startup::"
 """The key prefix of work whose records never expire."""
@@ -110,7 +110,7 @@ class WorkState:
         self._waiting: dict[str, tuple[Any, ...]] = {}
         # The number of times that each query was reissued after a node was lost. Replies to earlier
         # versions are ignored.
-        self._anew: dict[str, int] = {}
+        self._reissued: dict[str, int] = {}
         self._submissions = 0
         # The attempts that this node has executed, with their results. None means still running.
         self._attempts: dict[str, Record | None] = {}
@@ -167,22 +167,22 @@ class WorkState:
 
         The query may have been lost along with a node that this node never knew about.
         """
-        question = self._waiting.get(ticket)
-        if not question:
+        query = self._waiting.get(ticket)
+        if not query:
             return []
-        return self._put(self.node, self._label(ticket), question)
+        return self._put(self.node, self._label(ticket), query)
 
     def _label(self, ticket: str) -> str:
         """Return the identifier of the latest version of a ticket's query."""
-        anew = self._anew.get(ticket)
-        return f"{ticket}+{anew}" if anew else ticket
+        reissued = self._reissued.get(ticket)
+        return f"{ticket}+{reissued}" if reissued else ticket
 
     def give_up(self, ticket: str, key: str = "") -> None:
         """Cancel the wait for `ticket`. For a request, also reject its record `key` as timed
         out.
         """
         self._waiting.pop(ticket, None)
-        self._anew.pop(ticket, None)
+        self._reissued.pop(ticket, None)
         record = self.records.get((self.node, key))
         if record is not None and record.origin == ticket and not record.finished:
             self._store(replace(record, phase=REJECTED, error="timeout", payload=()))
@@ -195,7 +195,7 @@ class WorkState:
         attempts.pop(record.attempt_id, None)
         if not record.home:
             attempts[record.attempt_id] = done
-            if len(attempts) > _MOST_ATTEMPTS:
+            if len(attempts) > _MAX_ATTEMPTS:
                 self._forget_an_attempt()
         return self._report(done, result)
 
@@ -236,15 +236,15 @@ class WorkState:
         self.told.discard(node)
         if member:
             self._gone[member] = None
-            if len(self._gone) > _MOST_GONE:
+            if len(self._gone) > _MAX_GONE:
                 del self._gone[next(iter(self._gone))]
         effects = self._regroup(before)
-        for ticket, question in list(self._waiting.items()):
-            effects += self._ask_another(ticket, question, node, before)
+        for ticket, query in list(self._waiting.items()):
+            effects += self._ask_another(ticket, query, node, before)
         return effects
 
     def _ask_another(
-        self, ticket: str, question: tuple[Any, ...], lost: str, before: list[str]
+        self, ticket: str, query: tuple[Any, ...], lost: str, before: list[str]
     ) -> Effects:
         """Reissue a pending query after the node `lost` has left.
 
@@ -252,9 +252,9 @@ class WorkState:
         the work, so that counts as an attempt. Replies to the old query are ignored, because they
         may come from a keeper with an outdated view of the cluster.
         """
-        self._anew[ticket] = self._anew.get(ticket, 0) + 1
-        if question and question[0] == "submit" and ranked(question[1], before)[0] == lost:
-            asked = from_wire(question[2])
+        self._reissued[ticket] = self._reissued.get(ticket, 0) + 1
+        if query and query[0] == "submit" and ranked(query[1], before)[0] == lost:
+            asked = from_wire(query[2])
             assert asked is not None
             if not asked.left:
                 failed = replace(asked, phase=REJECTED, error=NO_CONNECTION)
@@ -284,8 +284,8 @@ class WorkState:
                 if not way:
                     return self._start(record)
                 return self._learn(record, ()) + self._pass_order(way, record)
-            case ("ask", str(asker), str(ticket), (str(), str(), *_) as question):
-                return self._put(asker, ticket, question)
+            case ("ask", str(asker), str(ticket), (str(), str(), *_) as query):
+                return self._put(asker, ticket, query)
             case ("answer", tuple(way), str(ticket), str(outcome), values):
                 record = from_wire(values)
                 if not way:
@@ -305,7 +305,7 @@ class WorkState:
         self._gone.pop(member, None)
         for record in list(self.records.values()):
             # The executor may have been an earlier incarnation of that node.
-            effects += self._tend(record)
+            effects += self._fail_over(record)
         return effects
 
     def _regroup(self, before: list[str]) -> Effects:
@@ -316,7 +316,7 @@ class WorkState:
                 earlier = ranked(record.key, before)[: record.copies]
                 new = [node for node in self._holders(record) if node not in earlier]
                 effects += self._copies(record, new)
-            effects += self._tend(record)
+            effects += self._fail_over(record)
         return effects
 
     def review(self) -> Effects:
@@ -344,17 +344,17 @@ class WorkState:
 
     # -------------------------------------------------------------------------- queries
 
-    def _ask(self, ticket: str, question: tuple[Any, ...]) -> Effects:
-        self._waiting[ticket] = question
-        return self._put(self.node, ticket, question)
+    def _ask(self, ticket: str, query: tuple[Any, ...]) -> Effects:
+        self._waiting[ticket] = query
+        return self._put(self.node, ticket, query)
 
-    def _put(self, asker: str, ticket: str, question: tuple[Any, ...]) -> Effects:
+    def _put(self, asker: str, ticket: str, query: tuple[Any, ...]) -> Effects:
         """Handle a query if this node is the keeper, and otherwise forward it to the keeper."""
-        keeper = self._keeper(question[1])
+        keeper = self._keeper(query[1])
         if keeper != self.node:
-            return [SendToNode(keeper, ("ask", asker, ticket, question))]
+            return [SendToNode(keeper, ("ask", asker, ticket, query))]
         effects: Effects = []
-        outcome, record = self._answer(question, effects)
+        outcome, record = self._answer(query, effects)
         way = [asker]
         if record is not None and outcome in (ACCEPTED, COMPLETE):
             way = [node for node in self._holders(record) if node != self.node] + way
@@ -375,9 +375,9 @@ class WorkState:
         told = () if record is None else to_wire(record)
         return [SendToNode(way[0], ("answer", way[1:], ticket, outcome, told))]
 
-    def _answer(self, question: tuple[Any, ...], effects: Effects) -> tuple[str, Record | None]:
-        known = self.records.get(("", question[1]))
-        match question:
+    def _answer(self, query: tuple[Any, ...], effects: Effects) -> tuple[str, Record | None]:
+        known = self.records.get(("", query[1]))
+        match query:
             case ("submit", _, values):
                 asked = from_wire(values)
                 if asked is not None:
@@ -416,7 +416,7 @@ class WorkState:
     def _deliver(
         self, ticket: str, outcome: str, record: Record | None, result: Any = ()
     ) -> Effects:
-        self._anew.pop(ticket, None)
+        self._reissued.pop(ticket, None)
         if self._waiting.pop(ticket, None) is None:
             return []
         return [Deliver(ticket, outcome, record, result)]
@@ -442,13 +442,13 @@ class WorkState:
         if record.home and record.finished:
             outcome = COMPLETE if record.phase == COMPLETED else "rejected"
             effects += self._deliver(record.origin, outcome, record, result)
-        return effects + self._tend(record)
+        return effects + self._fail_over(record)
 
     def _copies(self, record: Record, nodes: Iterable[str]) -> Effects:
         others = [node for node in nodes if node != self.node]
         return [SendToNode(node, ("copy", to_wire(record), ())) for node in others]
 
-    def _tend(self, record: Record) -> Effects:
+    def _fail_over(self, record: Record) -> Effects:
         """Fail over the work if its executor has been lost."""
         if record.phase == SUBMITTED and record.executor and self._is_gone(record.executor):
             return self._learn(replace(record, phase=LOST), ())
@@ -469,7 +469,7 @@ class WorkState:
         if record.work:
             able = [node for node, (_, works) in self.nodes.items() if record.work in works]
             if not able:
-                error = f"no node has {record.work}"
+                error = f"no node defines {record.work}"
                 record = replace(record, phase=REJECTED, error=error, payload=())
             else:
                 executor, _ = self.nodes[ranked(record.key, able)[0]]
@@ -480,7 +480,7 @@ class WorkState:
             effects += self._order(record)
         elif record.home:
             effects += self._deliver(record.origin, "rejected", record)
-        return effects + self._tend(record)
+        return effects + self._fail_over(record)
 
     def _order(self, record: Record) -> Effects:
         """Send the executor a `run` message, which it ignores if the attempt is already running.
@@ -519,7 +519,7 @@ class WorkState:
         own = bool(record.home)
         finished = self._finished[own]
         finished.append(record.id)
-        if len(finished) > (MOST_REQUESTS if own else MOST_WORKS):
+        if len(finished) > (MAX_REQUESTS if own else MAX_WORKS):
             oldest = finished.popleft()
             found = self.records.get(oldest)
             if found is not None and found.finished:

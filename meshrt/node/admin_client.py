@@ -71,7 +71,7 @@ async def request(
     Raises `AdminRequestError`.
     """
     call = Call(1, 0, subject, len(arguments), "", "", arguments)
-    reply = await _ask(*_introduced(target, cookie), timeout, call)
+    reply = await _ask(*_identify(target, cookie), timeout, call)
     assert isinstance(reply, CallReply)
     if not reply.ok:
         raise AdminRequestError(f"{target}: {reply.text}")
@@ -80,12 +80,12 @@ async def request(
 
 
 def _ask_node(
-    target: str, cookie: str, timeout: float, question: StatusRequest | Call
+    target: str, cookie: str, timeout: float, query: StatusRequest | Call
 ) -> StatusReply | CallReply:
-    return trio.run(_ask, *_introduced(target, cookie), timeout, question)
+    return trio.run(_ask, *_identify(target, cookie), timeout, query)
 
 
-def _introduced(target: str, cookie: str) -> tuple[Identity, names.NodeName]:
+def _identify(target: str, cookie: str) -> tuple[Identity, names.NodeName]:
     """Return a new client identity and the parsed name of the target node."""
     try:
         name = names.parse(target)
@@ -101,7 +101,7 @@ def _introduced(target: str, cookie: str) -> tuple[Identity, names.NodeName]:
 
 
 async def _ask(
-    identity: Identity, name: names.NodeName, timeout: float, question: StatusRequest | Call
+    identity: Identity, name: names.NodeName, timeout: float, query: StatusRequest | Call
 ) -> StatusReply | CallReply:
     codec = MessageCodec(TermCodec(_no_pid, lambda triple: triple))
     try:
@@ -115,34 +115,35 @@ async def _ask(
         try:
             connection = await dial(wire, name)
         except DialFailed as failure:
-            raise AdminRequestError(_advice(failure, name)) from None
-        asker = _Asker()
-        connection.send(question)
-        await connection.run(asker)
-        if asker.reply is not None:
-            return asker.reply
-        raise AdminRequestError(f"{name} gave no answer: {asker.lost}")
-    raise AdminRequestError(f"no answer from {name} within {timeout:g} s")
+            raise AdminRequestError(_describe_failure(failure, name)) from None
+        collector = _ReplyCollector()
+        connection.send(query)
+        await connection.run(collector)
+        if collector.reply is not None:
+            return collector.reply
+        raise AdminRequestError(f"{name} closed the connection without a reply: {collector.lost}")
+    raise AdminRequestError(f"no response from {name} within {timeout:g} s")
 
 
 def _no_pid(_value: object) -> PidTriple | None:
     return None
 
 
-def _advice(failure: DialFailed, name: names.NodeName) -> str:
+def _describe_failure(failure: DialFailed, name: names.NodeName) -> str:
     text = str(failure)
     if failure.tcp:
-        return f"no node answers there: {text}"
+        return f"node is unreachable: {text}"
     if failure.cut_off or "CERTIFICATE" in text:
         # In TLS 1.3, the client finishes its handshake before the server checks its certificate, so
         # a rejection looks like a closed connection.
-        return f"certificates do not agree (MESH_TLS_CA, MESH_TLS_CERT, MESH_TLS_KEY)? {text}"
+        variables = "MESH_TLS_CA, MESH_TLS_CERT and MESH_TLS_KEY"
+        return f"possible certificate mismatch (check {variables}): {text}"
     if "TLS error" in text:
-        return f"what listens at {name.host} port {name.port} is not a Mesh node: {text}"
+        return f"the server at {name.host} port {name.port} is not a Mesh node: {text}"
     return text
 
 
-class _Asker:
+class _ReplyCollector:
     """The client's `ConnectionOwner`, which collects the reply."""
 
     def __init__(self) -> None:

@@ -33,8 +33,8 @@ if TYPE_CHECKING:
 DEADLINE: Final = 10.0
 """The maximum lifetime of an admin connection, in seconds."""
 
-MOST_NAMES: Final = 1000
-_MOST_SESSIONS: Final = 1024
+MAX_NAMES: Final = 1000
+_MAX_SESSIONS: Final = 1024
 
 
 INQUIRIES: Final[dict[str, Callable[[str, int], str]]] = per_run({})
@@ -58,7 +58,7 @@ CONVERSATIONS: Final[dict[str, Callable[[str, tuple[Any, ...]], Awaitable[Any]]]
 A handler takes the tool's name and the query's arguments. A ValueError becomes an error reply.
 """
 
-_NOT_ALLOWED = "this node does not allow that: it has to be started with MESH_REPL=allow"
+_NOT_ALLOWED = "permission denied: the node must be started with MESH_REPL=allow"
 
 SUBJECTS: Final = frozenset({"continuity", "diagnostics"})
 
@@ -97,7 +97,7 @@ class AdminServer:
     def close(self) -> None:
         """Abort all admin connections, because the node is stopping."""
         for connection in self._connections:
-            connection.abort("the node stops")
+            connection.abort("the node is stopping")
 
     def tell(self, connection: Connection, request: int) -> None:
         """Reply to a status request and close the connection."""
@@ -108,8 +108,8 @@ class AdminServer:
     def _status(self, request: int) -> StatusReply:
         now = trio.current_time()
         cluster = self._host.cluster
-        sessions = cluster.sessions.all()[:_MOST_SESSIONS]
-        names, names_total = cluster.some_names(MOST_NAMES)
+        sessions = cluster.sessions.all()[:_MAX_SESSIONS]
+        names, names_total = cluster.some_names(MAX_NAMES)
         return StatusReply(
             request,
             cluster.name,
@@ -117,7 +117,7 @@ class AdminServer:
             _milliseconds(now - self._host.started_at),
             _milliseconds(cluster.settings.ticktime),
             tuple(self._session(session, now) for session in sessions),
-            tuple(cluster.sessions.connecting()[:_MOST_SESSIONS]),
+            tuple(cluster.sessions.connecting()[:_MAX_SESSIONS]),
             tuple(NameStatus(name, pid) for name, pid in names),
             names_total,
             len(PROCESSES),
@@ -159,11 +159,11 @@ class AdminServer:
             self._asked.add(connection)
             scheduler.nursery.start_soon(_converse, connection, message)
         else:
-            connection.abort("not a question of a tool")
+            connection.abort("invalid admin query")
 
     def message_dropped(self, connection: Connection, message: Message, name: str) -> None:
         """Abort the connection, because admin queries contain no user-defined types."""
-        connection.abort("not a question of a tool")
+        connection.abort("invalid admin query")
 
     def connection_lost(self, connection: Connection, reason: str) -> None:
         """Discard the state of a closed connection."""

@@ -40,7 +40,7 @@ def program_node() -> Node:
         node = _node.value = Node(scheduler.nursery)
 
         async def leave() -> None:
-            await node.stop("the program ends")
+            await node.stop("the program is exiting")
 
         scheduler.at_shutdown(leave)
     return _node.value
@@ -69,10 +69,10 @@ def start_from_env(me: Process) -> Generator[Any, Any, Any]:
     if code == STARTED:
         return Ok(BootstrapStatus("cluster", self_name(), wanted.seed, wanted.port))
     if code == ALREADY_STARTED:
-        return Err("this program is a node already")
+        return Err("this node is already started")
     if code == CANNOT_BIND:
-        return Err(f"cannot listen at {wanted.name}")
-    return Err(f"{wanted.name} cannot be the name of a node, or the cookie is not fit")
+        return Err(f"cannot listen on {wanted.name}")
+    return Err(f"cannot start {wanted.name}: invalid node name, cookie or TLS files")
 
 
 def stop(me: Process) -> IntLater:
@@ -165,7 +165,7 @@ def spawn(
 def call(
     me: Process,
     where: str,
-    patience: float | None,
+    timeout: float | None,
     function: tuple[str, int, str, str],
     args: tuple[Any, ...],
 ) -> Generator[Any, Any, Any]:
@@ -175,7 +175,7 @@ def call(
     seconds, and None selects the node's default.
     """
     node = program_node()
-    seconds = node.cluster.settings.call_time if patience is None else patience
+    seconds = node.cluster.settings.call_time if timeout is None else timeout
     end = _now() + seconds
     in_time = yield from _reach(me, node, where, seconds)
     if not in_time:
@@ -186,7 +186,7 @@ def call(
 
 
 def _reach(
-    me: Process, node: Node, where: str, patience: float | None = None
+    me: Process, node: Node, where: str, timeout: float | None = None
 ) -> Generator[Any, Any, bool]:
     """Connect to the node `where` if necessary. Return False only after `timeout` seconds."""
     cluster = node.cluster
@@ -194,7 +194,7 @@ def _reach(
         return True
     if not _is_name(where):
         return True
-    code = yield from node.call(me, lambda key: cluster.connect(where, key, _now()), patience)
+    code = yield from node.call(me, lambda key: cluster.connect(where, key, _now()), timeout)
     return code is not None
 
 

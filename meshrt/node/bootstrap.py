@@ -56,10 +56,10 @@ def plan(environment: Mapping[str, str], host_name: str) -> Plan:
     if cookie is None:
         hints = [hint for hint in (SEED, NAME, HOST, PORT) if environment.get(hint, "").strip()]
         if hints:
-            raise BadEnvironment(f"{hints[0]} is set, but neither {COOKIE} nor {COOKIE_FILE}")
+            raise BadEnvironment(f"{hints[0]} is set, but neither {COOKIE} nor {COOKIE_FILE} is")
         return Plan(port=port)
     if not seed:
-        raise BadEnvironment(f"there is a cookie, but {SEED} is not set")
+        raise BadEnvironment(f"a cookie is set, but {SEED} is not set")
     text = _name(environment, host_name, port)
     try:
         name = names.parse(text)
@@ -67,7 +67,7 @@ def plan(environment: Mapping[str, str], host_name: str) -> Plan:
         raise BadEnvironment(str(error)) from None
     if name.port != port:
         raise BadEnvironment(
-            f"the port of {text} is {name.port}, but that of the cluster {port} ({PORT})"
+            f"the port of {text} is {name.port}, but the cluster port is {port} ({PORT})"
         )
     return Plan(text, cookie, seed, port)
 

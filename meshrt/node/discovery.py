@@ -6,7 +6,7 @@ name. The result is cached: either the name of the node at that address, or the 
 address is this node's own.
 
 An address that rejects the dial as already connected is skipped until a session is lost or
-`CONTENT_ROUNDS` lookups have passed. It must be retried eventually, because the peer's connection
+`SKIP_LOOKUPS` lookups have passed. It must be retried eventually, because the peer's connection
 may be half-open.
 """
 
@@ -14,10 +14,10 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable
 
-CONTENT_ROUNDS = 10
+SKIP_LOOKUPS = 10
 """The number of lookups for which an address is skipped after it reports "already connected"."""
 
-MOST = 1024
+MAX_ADDRESSES = 1024
 """The maximum number of addresses that are used from one seed."""
 
 
@@ -29,14 +29,14 @@ class Discovery:
         self._names: dict[str, str] = {}
         self._content: dict[str, tuple[frozenset[str], int]] = {}
         self._round = 0
-        self._said = ""
+        self._last_line = ""
 
     def to_dial(self, addresses: Iterable[str], connected: Collection[str]) -> list[str]:
         """Return the addresses to dial, in order and without duplicates.
 
         `connected` lists the nodes that this node has a session with.
         """
-        found = list(dict.fromkeys(addresses))[:MOST]
+        found = list(dict.fromkeys(addresses))[:MAX_ADDRESSES]
         known = set(found)
         self._round += 1
         for table in (self._names, self._content):
@@ -65,13 +65,13 @@ class Discovery:
         """Record that `address` belongs to the node `name`."""
         self._names[address] = name
 
-    def is_content(self, address: str, connected: Iterable[str]) -> None:
+    def is_connected(self, address: str, connected: Iterable[str]) -> None:
         """Record that the node at `address` is already connected. `connected` lists current
         peers.
         """
         sessions = frozenset(connected)
         if sessions:
-            self._content[address] = (sessions, self._round + CONTENT_ROUNDS)
+            self._content[address] = (sessions, self._round + SKIP_LOOKUPS)
 
     def news(self, seed: str, count: int, failures: Iterable[str]) -> str | None:
         """Return a log line with the address count and dial errors, or None if it is unchanged."""
@@ -79,7 +79,7 @@ class Discovery:
         line = f"discovery: {seed} has {count} address{'' if count == 1 else 'es'}"
         if reasons:
             line += "; " + "; ".join(reasons[:3]) + ("; …" if len(reasons) > 3 else "")
-        if line == self._said:
+        if line == self._last_line:
             return None
-        self._said = line
+        self._last_line = line
         return line

@@ -118,7 +118,7 @@ class DiscoveryTask:
             with scope:
                 connection = await dial(self._wire, where, check_name=False, inspect=inspect)
             if scope.cancelled_caught:
-                raise DialFailed(f"no proof from {where}")
+                raise DialFailed(f"{where} did not authenticate in time")
         except DialFailed as failure:
             if met:
                 self._host.dial_failed(*met[0], failure)
@@ -129,7 +129,7 @@ class DiscoveryTask:
                 self._discovery.is_own(address)
                 return
             elif failure.refusal == Refusal.ALREADY_CONNECTED:
-                self._discovery.is_content(address, self._connected())
+                self._discovery.is_connected(address, self._connected())
                 return
             elif failure.refusal == Refusal.ALREADY_CONNECTING or failure.unwelcome:
                 return

@@ -72,7 +72,7 @@ class Node:
         self.find = PROCESSES.get
         self._attended: set[int] = set()
         # The processes that monitor all nodes.
-        self._watchful: set[int] = set()
+        self._all_node_monitors: set[int] = set()
         self._flushing = False
         self._starting = False
         self._wire: TransportConfig | None = None
@@ -82,7 +82,7 @@ class Node:
         self.started_at = 0.0
         self._connections: set[Connection] = set()
         # The connections with control messages queued since the last `push`.
-        self._told: set[Connection] = set()
+        self._unpushed: set[Connection] = set()
         self._all_closed = trio.Event()
         self._sender = Sender(self)
         self._admin_server = AdminServer(self)
@@ -109,7 +109,7 @@ class Node:
             do.StartProcess: lambda e: start_process(self, e),
             do.StartCall: lambda e: start_call(self, e),
             do.Resolve: self._requests.resolve,
-            do.TellStatus: lambda e: self._admin_server.tell(e.connection, e.request),
+            do.SendStatus: lambda e: self._admin_server.tell(e.connection, e.request),
             do.Report: lambda e: self.report(e.text),
         }
 
@@ -158,7 +158,7 @@ class Node:
         try:
             listener = await trio.to_thread.run_sync(bind, name)
         except OSError as error:
-            self.report(f"start: cannot listen at {text}: {error.strerror or error}")
+            self.report(f"start: cannot listen on {text}: {error.strerror or error}")
             return CANNOT_BIND
         if name.port == 0:
             name = name.with_port(listener.port)
@@ -181,7 +181,7 @@ class Node:
         self.cluster.start(name.text, creation, self.started_at)
         scheduler.hold(HOLD)
         self.nursery.start_soon(self._serve, self._wire, listener, self._serving)
-        self.nursery.start_soon(self._keep_time)
+        self.nursery.start_soon(self._run_timer)
         return STARTED
 
     async def stop(self, reason: str) -> bool:
@@ -217,7 +217,7 @@ class Node:
                     nursery.start_soon(discovery.run)
                 await listener.serve(wire, self._decide, self._welcome, self._confirm)
 
-    async def _keep_time(self) -> None:
+    async def _run_timer(self) -> None:
         """Call the cluster's `tick` at each of its deadlines."""
         while self.cluster.started:
             with trio.CancelScope() as self._alarm:
@@ -269,13 +269,13 @@ class Node:
     def monitor_all(self, number: int) -> None:
         """Make a local process monitor all current and future nodes."""
         if self.attend(number):
-            self._watchful.add(number)
+            self._all_node_monitors.add(number)
             for name in self.cluster.nodes():
                 self.cluster.monitor_node(number, name)
 
     def _process_gone(self, process: Process) -> None:
         self._attended.discard(process.number)
-        self._watchful.discard(process.number)
+        self._all_node_monitors.discard(process.number)
         reason = do.NOPROC
         if process.exit_reason is not None:
             reason = reason_to_wire(process.exit_reason, self.cluster)
@@ -309,7 +309,7 @@ class Node:
     def arrived(self, connection: TlsConnection) -> None:
         """Adopt a connection that has completed the handshake."""
         self.cluster.connection_up(connection, self.now)
-        for number in self._watchful:
+        for number in self._all_node_monitors:
             self.cluster.monitor_node(number, connection.peer.name)
         self._connections.add(connection)
         self.flush()
@@ -329,8 +329,8 @@ class Node:
 
     def push(self) -> None:
         """Write queued control messages now, as far as the sockets accept them."""
-        while self._told:
-            self._told.pop().push()
+        while self._unpushed:
+            self._unpushed.pop().push()
 
     def message_dropped(self, connection: Connection, message: Message, name: str) -> None:
         """Fail the request or reply `message`, which contained the unknown type `name`."""
@@ -354,7 +354,7 @@ class Node:
     def connection_lost(self, connection: Connection, reason: str) -> None:
         """Handle a closed connection. Its task calls this after delivering all messages."""
         self._connections.discard(connection)
-        self._told.discard(connection)
+        self._unpushed.discard(connection)
         self.cluster.connection_lost(connection, reason, self.now)
         self.flush()
         if not self._connections:
@@ -400,7 +400,7 @@ class Node:
 
     def _transmit(self, effect: do.Transmit) -> None:
         message = effect.message
-        self._told.add(effect.connection)
+        self._unpushed.add(effect.connection)
         try:
             effect.connection.send(message)
         except Exception as error:

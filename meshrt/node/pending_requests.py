@@ -43,7 +43,7 @@ class Host(Protocol):
     def flush(self) -> None:
         """Execute the cluster's pending effects."""
 
-    def wait_for_room(self, connection: Connection, patience: float = inf) -> bool:
+    def wait_for_room(self, connection: Connection, timeout: float = inf) -> bool:
         """Park the running process while the connection is full.
 
         Returns False if it is still full after `timeout` seconds.
@@ -59,7 +59,7 @@ class Requests:
         self._keys = count(1)
 
     def call(
-        self, me: Process, begin: Callable[[int], object], patience: float | None = None
+        self, me: Process, begin: Callable[[int], object], timeout: float | None = None
     ) -> Generator[Any, Any, Any]:
         """Call `begin(key)` with a new key, and suspend `me` until the key is resolved.
 
@@ -70,8 +70,8 @@ class Requests:
         self._waiting[key] = (me, token)
         scheduler.operations += 1
         timer = None
-        if patience is not None:
-            due = time.monotonic() + patience
+        if timeout is not None:
+            due = time.monotonic() + timeout
             timer = scheduler.timers.start(due, lambda _timer: me.answer(token, None))
         try:
             begin(key)
@@ -123,13 +123,13 @@ class Requests:
         node: str,
         function: tuple[str, int, str, str],
         args: tuple[Any, ...],
-        patience: float,
+        timeout: float,
     ) -> Generator[Any, Any, CallReply]:
         """Call a function on any node, including this one. `timeout` is in seconds."""
         cluster = self._host.cluster
-        end = trio.current_time() + patience
+        end = trio.current_time() + timeout
         session = cluster.sessions.find(node)
-        if session is not None and not self._host.wait_for_room(session.connection, patience):
+        if session is not None and not self._host.wait_for_room(session.connection, timeout):
             return CallReply(0, False, None, TIMEOUT)
 
         def begin(key: int) -> None:
@@ -150,10 +150,10 @@ class Requests:
     ) -> Generator[Any, Any, tuple[Any, str | None]]:
         """Call a remote service. Return `(reply, None)` or `(None, reason)`."""
         cluster = self._host.cluster
-        patience = inf if ms is None else max(ms, 0) / 1000
-        end = trio.current_time() + patience
+        timeout = inf if ms is None else max(ms, 0) / 1000
+        end = trio.current_time() + timeout
         session = cluster.session_with(pid.triple)
-        if session is not None and not self._host.wait_for_room(session.connection, patience):
+        if session is not None and not self._host.wait_for_room(session.connection, timeout):
             return None, timeout_message(handler, ms or 0)
 
         def begin(key: int) -> None:
@@ -165,8 +165,8 @@ class Requests:
         if reply.ok:
             return reply.value, None
         # A local timeout has request number 0. An error from the peer has the real number.
-        timeout = reply.request == 0 and reply.text == TIMEOUT
-        return None, timeout_message(handler, ms or 0) if timeout else reply.text
+        timed_out = reply.request == 0 and reply.text == TIMEOUT
+        return None, timeout_message(handler, ms or 0) if timed_out else reply.text
 
     def resolve(self, effect: Resolve) -> None:
         """Resume the process that waits for the key, if it is still waiting."""

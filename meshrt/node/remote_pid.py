@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
     from meshrt.node.state.cluster import Cluster
 
-LONGEST_REASON = 4096
+MAX_REASON_LENGTH = 4096
 """The maximum length in characters of an exit reason that is sent to or received from a node.
 
 The reason is copied to every link and monitor, and there may be thousands of them.
@@ -176,14 +176,14 @@ def reason_to_wire(reason: Reason, cluster: Cluster) -> WireReason:
 
 def text_to_wire(text: str) -> str:
     """Truncate the text of an exit reason, and replace any invalid Unicode."""
-    return text if text.isascii() and len(text) <= LONGEST_REASON else _fitting(text)
+    return text if text.isascii() and len(text) <= MAX_REASON_LENGTH else _fitting(text)
 
 
 @lru_cache(maxsize=1)
 def _fitting(text: str) -> str:
     # Cached, because the same reason is sent to every link and monitor.
-    if len(text) > LONGEST_REASON:
-        text = text[: LONGEST_REASON - 1] + "…"
+    if len(text) > MAX_REASON_LENGTH:
+        text = text[: MAX_REASON_LENGTH - 1] + "…"
     return text.encode(errors="replace").decode()
 
 
@@ -191,4 +191,4 @@ def reason_from_wire(reason: WireReason, router: Router) -> Reason:
     """Deserialize an exit reason. An unknown kind becomes `error`."""
     kind = reason.kind if reason.kind in KINDS else "error"
     pid = None if reason.pid is None else triple_to_pid(reason.pid, router)
-    return Reason(cast(Kind, kind), reason.text[:LONGEST_REASON], pid)
+    return Reason(cast(Kind, kind), reason.text[:MAX_REASON_LENGTH], pid)

@@ -103,7 +103,7 @@ def serve(host: Host, connection: Connection, request: Request) -> None:
     process = host.find(request.number) if request.creation == host.cluster.creation else None
     client = None
     if request.request:
-        client = _Asker(host, connection, request.request, request.number)
+        client = _Caller(host, connection, request.request, request.number)
     why: str | None = NOPROC.text
     if process is not None:
         name = (request.service, request.handler, request.types)
@@ -117,7 +117,7 @@ def serve(host: Host, connection: Connection, request: Request) -> None:
         host.report(f"cast from {connection.peer.name} dropped: {why}")
 
 
-class _Asker:
+class _Caller:
     """A caller that waits for a reply from the local process `number`.
 
     The caller is at the other end of `connection`, or on this node if that is None.
@@ -161,7 +161,7 @@ class _CallTask:
 
     def returned(self, me: Process, value: object) -> None:
         """Reply with the function's return value."""
-        self._asker(me).reply(value)
+        self._caller_of(me).reply(value)
         self._answered = True
 
     def ended(self, process: Process) -> None:
@@ -169,11 +169,11 @@ class _CallTask:
         reason = process.exit_reason
         if not self._answered and reason is not None:
             word = "panic" if reason.kind == "error" else "exit"
-            self._asker(process).fail(f"{word}: {reason.text}")
+            self._caller_of(process).fail(f"{word}: {reason.text}")
 
-    def _asker(self, process: Process) -> _Asker:
+    def _caller_of(self, process: Process) -> _Caller:
         effect = self._effect
-        return _Asker(self._host, effect.connection, effect.call.request, process.number)
+        return _Caller(self._host, effect.connection, effect.call.request, process.number)
 
 
 @preemptible_in_callback

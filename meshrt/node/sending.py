@@ -75,7 +75,7 @@ class Sender:
             sender = scheduler.running
             if sender.__class__ is not Process or session.connection.closed:
                 break
-            self._hold_up(sender, session.connection)
+            self._park(sender, session.connection)
             session = find(triple)
         if session is None:
             return
@@ -88,17 +88,17 @@ class Sender:
         except Exception as error:
             self.fail(why_unsendable(error))
 
-    def wait_for_room(self, connection: Connection, patience: float = inf) -> bool:
+    def wait_for_room(self, connection: Connection, timeout: float = inf) -> bool:
         """Park the running process while the connection is full.
 
         Returns False if it is still full after `timeout` seconds.
         """
         sender = scheduler.running
-        end = monotonic() + patience
+        end = monotonic() + timeout
         while connection.full and not connection.closed and sender.__class__ is Process:
             if monotonic() >= end:
                 return False
-            self._hold_up(sender, connection, end)
+            self._park(sender, connection, end)
         return True
 
     def fail(self, text: str) -> None:
@@ -108,11 +108,11 @@ class Sender:
         # The sender is a timer, so there is no process to crash.
         self._host.report(text)
 
-    def _hold_up(self, sender: Process, connection: Connection, end: float = inf) -> None:
+    def _park(self, sender: Process, connection: Connection, end: float = inf) -> None:
         waiting = self._stalled.get(connection)
         if waiting is None:
             waiting = self._stalled[connection] = []
-            self._host.nursery.start_soon(self._let_go_when_drained, connection)
+            self._host.nursery.start_soon(self._unpark_when_drained, connection)
         token = sender.awaiting = object()
         waiting.append((sender, token))
         timer = None
@@ -126,7 +126,7 @@ class Sender:
             if timer is not None:
                 scheduler.timers.cancel(timer)
 
-    async def _let_go_when_drained(self, connection: Connection) -> None:
+    async def _unpark_when_drained(self, connection: Connection) -> None:
         await connection.drained()
         for sender, token in self._stalled.pop(connection):
             sender.answer(token, None)
@@ -138,8 +138,8 @@ def why_unsendable(error: Exception) -> str:
     from meshrt.node.wire.terms import Unsendable
 
     if isinstance(error, TooLarge):
-        size, most = error.size, MAX_MESSAGE
-        return f"cannot send {size} bytes to another node in one message: at most {most}"
+        size, limit = error.size, MAX_MESSAGE
+        return f"cannot send {size} bytes to another node in one message: the limit is {limit}"
     if isinstance(error, Unsendable):
         return str(error)
     raise error

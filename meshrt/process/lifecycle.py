@@ -105,7 +105,7 @@ class _Program:
             return
         if main.exit_reason.crashing:
             if not self.ended.is_set():
-                _tell_signal(main.exit_reason)
+                _report_exit_signal(main.exit_reason)
             self.stop(1)
         elif (self.halt or not scheduler.held) and scheduler.is_quiescent():
             self.stop(0)
@@ -154,13 +154,13 @@ class _Program:
         await _call_all([async_stdio.drained, *scheduler.shutdown_hooks], _FLUSH_SECONDS)
 
 
-def _tell_signal(reason: Reason) -> None:
+def _report_exit_signal(reason: Reason) -> None:
     """Report the exit signal that terminated `main`. A panic has already been reported."""
     if reason.kind == "error":
         return
-    origin = "" if reason.pid is None else f", by its link with {reason.pid}"
+    origin = "" if reason.pid is None else f" from the linked process {reason.pid}"
     write_error(
-        f"Mesh program ended: main got the exit signal {reason.text}{origin}\n", report=True
+        f"Mesh program ended: main received the exit signal {reason.text}{origin}\n", report=True
     )
 
 

@@ -41,7 +41,7 @@ def test_only_those_with_a_certificate_get_as_far_as_the_cookie(
         a.error("cannot connect to .* TLS error: CERTIFICATE_VERIFY_FAILED")
     assert a.nodes() == [b.name]
     assert f"local_node: {a.name}" in status(a, **of_a).stdout
-    assert "certificates do not agree" in status(a).stderr
+    assert "possible certificate mismatch" in status(a).stderr
     assert "MESH_TLS_KEY is not" in status(a, **(of_a | {"MESH_TLS_KEY": ""})).stderr
 
 

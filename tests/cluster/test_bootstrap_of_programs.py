@@ -73,11 +73,11 @@ def test_a_program_by_itself(start: Start) -> None:
 
 def test_what_is_wrong_with_the_environment(start: Start, port: int) -> None:
     program = start("a", "127.0.0.1", MESH_NODE_NAME="a@127.0.0.1:1")
-    text = f"error: the port of a@127.0.0.1:1 is 1, but that of the cluster {port} "
+    text = f"error: the port of a@127.0.0.1:1 is 1, but the cluster port is {port} "
     assert program.end() == (0, [text + "(MESH_CLUSTER_PORT)"], "")
     name = f"a@127.0.0.1:{port}"
     running = start("a", "127.0.0.1")
     running.expect(f"cluster {name} localhost {port}")
     status, output, errors = start("a", "127.0.0.1").end()
-    assert (status, output) == (0, [f"error: cannot listen at {name}"])
+    assert (status, output) == (0, [f"error: cannot listen on {name}"])
     assert "cannot listen" in errors

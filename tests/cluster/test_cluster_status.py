@@ -144,7 +144,7 @@ def test_what_goes_wrong_is_said_in_one_line(member: type[Member], port: int) ->
         assert err.startswith("meshc cluster: ") and err.count("\n") == 1
         return err
 
-    assert "no node answers there" in line(f"a@127.0.0.1:{port}", "--cookie", COOKIE)
+    assert "node is unreachable" in line(f"a@127.0.0.1:{port}", "--cookie", COOKIE)
     assert "do the cookies differ?" in line(a.name, "--cookie", "wrong")
     other = a.name.replace("a@", "z@")
     assert f"the node at {other} is {a.name}" in line(other, "--cookie", COOKIE)
@@ -164,7 +164,7 @@ def test_something_else_listens_there(listener: socket.socket) -> None:
     name = f"a@127.0.0.1:{listener.getsockname()[1]}"
     code, _, err = status(name, "--cookie", COOKIE, "--timeout-ms", "300")
     assert code == 1
-    assert f"no answer from {name} within 0.3 s" in err
+    assert f"no response from {name} within 0.3 s" in err
     # Not every server is silent.
     asking = forking.Popen(
         command(name, "--cookie", COOKIE), stderr=subprocess.PIPE, text=True, env=os.environ
@@ -199,7 +199,7 @@ def test_watching(pair: tuple[Member, Member]) -> None:
             pass
         a.process.kill()
         # One attempt may have been under way.
-        while "no node answers" not in json.loads(watching.stdout.readline()).get("error", ""):
+        while "node is unreachable" not in json.loads(watching.stdout.readline()).get("error", ""):
             pass
         watching.send_signal(signal.SIGINT)
         watching.communicate(timeout=60)

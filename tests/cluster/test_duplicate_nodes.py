@@ -44,14 +44,14 @@ def test_the_first_stays_while_it_lives(member: type[Member]) -> None:
         failure = knock(b.name, a.name)
         assert failure is not None
         assert failure.refusal == Refusal.NAME_IN_USE
-        assert failure.reason == "refused: another live node has the name of this one"
+        assert failure.reason == "refused: the name is in use by another live node"
     assert a.nodes() == [b.name]
     assert a.unseen() == []
     b.kill()
     a.expect(f"watch: nodedown {b.name}")
     assert knock(b.name, a.name) is None
     assert [line for line in a.errors if "second node" in line] == [
-        f"mesh node: a second node with the name {b.name} is refused: the first is alive"
+        f"mesh node: rejected a duplicate node named {b.name}: the original is still alive"
     ]
 
 
@@ -62,4 +62,4 @@ def test_a_silent_one_makes_room_long_before_the_tick_time(member: type[Member])
     b.process.send_signal(signal.SIGSTOP)
     assert knock(b.name, a.name) is None
     a.expect(f"watch: nodedown {b.name}")
-    a.error(f"lost {b.name}: silent, and started again under its name")
+    a.error(f"lost {b.name}: unresponsive, and replaced by a restarted node")

@@ -12,7 +12,7 @@ import pytest
 import trio
 
 from meshrt.node import discovery_task
-from meshrt.node.discovery import MOST
+from meshrt.node.discovery import MAX_ADDRESSES
 from meshrt.node.discovery_task import MAX_DIALS, DiscoveryTask
 from meshrt.node.state.cluster import Cluster
 from meshrt.node.state.settings import Settings
@@ -89,13 +89,15 @@ def test_a_stranger_that_claims_a_name_is_soon_done_with(monkeypatch: pytest.Mon
                 nursery.start_soon(claim_and_say_no_more, listener)
                 await DiscoveryTask(host, host.wire, "seed", port, 1000.0).look()
                 nursery.cancel_scope.cancel()
-        assert host.failed == [(CLAIMED, f"no proof from discovery@127.0.0.1:{port}")]
+        assert host.failed == [
+            (CLAIMED, f"discovery@127.0.0.1:{port} did not authenticate in time")
+        ]
 
     run(test)
 
 
 def test_many_addresses_do_not_use_up_the_sockets(monkeypatch: pytest.MonkeyPatch) -> None:
-    addresses = [f"10.0.{i // 256}.{i % 256}" for i in range(2 * MOST)]
+    addresses = [f"10.0.{i // 256}.{i % 256}" for i in range(2 * MAX_ADDRESSES)]
     monkeypatch.setattr(discovery_task, "_resolve", answering(addresses))
     count = SimpleNamespace(now=0, most=0, all=0)
 
@@ -113,8 +115,8 @@ def test_many_addresses_do_not_use_up_the_sockets(monkeypatch: pytest.MonkeyPatc
     async def test() -> None:
         host = Host()
         await DiscoveryTask(host, host.wire, "seed", 4370, 1000.0).look()
-        assert (count.all, count.most) == (MOST, MAX_DIALS)
-        assert host.lines == [f"discovery: seed has {2 * MOST} addresses; nobody there"]
+        assert (count.all, count.most) == (MAX_ADDRESSES, MAX_DIALS)
+        assert host.lines == [f"discovery: seed has {2 * MAX_ADDRESSES} addresses; nobody there"]
 
     run(test)
 

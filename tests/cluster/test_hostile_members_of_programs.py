@@ -136,7 +136,7 @@ def test_only_public_functions_can_be_started(fortress: Program) -> None:
         for name in ("secret", "main", "__mesh_main__", "guard_names", "Global.register"):
             hostile.say(Spawn(1, own, False, name, 0, "()", ()))
             reply = await hostile.hear(SpawnReply)
-            assert (reply.ok, "there is no function" in reply.text) == (False, True)
+            assert (reply.ok, "undefined function" in reply.text) == (False, True)
         # As many arguments as it says, and the types that it has.
         hostile.say(Spawn(2, own, False, "twice", 1, "(Int)", ()))
         assert not (await hostile.hear(SpawnReply)).ok

@@ -103,7 +103,7 @@ def test_calls_of_services_on_another_node(run: Run) -> None:
     assert b.line() == "Ada 5"
     assert b.line() == "7"
     assert b.line() == "kept"
-    assert b.line() == "wrong service: service call failed: the process is no Other"
+    assert b.line() == "wrong service: service call failed: the process is not an instance of Other"
     assert b.line() == "fails: service call failed: no cover"
     assert b.line() == "dead: service call failed: noproc"
     assert b.line() == "1"
@@ -132,11 +132,11 @@ def test_calls_that_cannot_be_made_fail_the_caller_alone(
     text = text.replace("(store, 5)", "(store, 5.0)").replace("n + cents", "n")
     b = program("refusals", text, a.first_line())
     failed = "service call failed"
-    too_long = r"cannot send \d+ bytes to another node in one message: at most 67108864"
+    too_long = r"cannot send \d+ bytes to another node in one message: the limit is 67108864"
     for label, reason in (
         ("function", "cannot send a function to another node"),
         ("long argument", too_long),
-        ("no service", f"{failed}: the process is no Store"),
+        ("no service", f"{failed}: the process is not an instance of Store"),
         ("argument", f"{failed}: refused: unknown type Main.Item .* in an argument"),
         ("reply", f"{failed}: refused: unknown type Main.Crate .* in the result"),
         ("regex", f"{failed}: refused: cannot send a value of type Regex to another node"),
@@ -186,8 +186,9 @@ def test_calls_of_functions_on_another_node(
         "asked",
         "Err(panic: division by zero)",
         "Err(exit: killed)",
-        "Err(refused: there is no function only_here() -> Int)",
-        "Err(refused: differing() -> Int was asked for, but here it is differing() -> String)",
+        "Err(refused: undefined function only_here() -> Int)",
+        "Err(refused: differing() -> Int does not match the remote signature "
+        "differing() -> String)",
         f"{20 * 2**18} characters",
     ):
         assert b.line() == line
@@ -207,8 +208,8 @@ def test_calls_of_functions_on_another_node(
     assert b.line() == "Err(noconnection)"
     errors = "\n".join(a.errors)
     assert re.findall("mesh node: call from client@.* refused: (.*)", errors) == [
-        "there is no function only_here() -> Int",
-        "differing() -> Int was asked for, but here it is differing() -> String",
+        "undefined function only_here() -> Int",
+        "differing() -> Int does not match the remote signature differing() -> String",
     ]
     assert re.findall("Mesh panic at .*: (.*)", errors) == ["division by zero"]
 
@@ -240,11 +241,11 @@ def test_builds_that_differ_in_the_types_of_fields(
     # The variant that both builds have, and the struct whose content is of the caller's type.
     a.expect("area 9")
     for line in (
-        "Err(refused: unknown type Main.Price with other fields in an argument)",
-        "refused: unknown type Main.Price with other fields in the result",
-        "Err(refused: unknown type Main.Label with other fields in an argument)",
+        "Err(refused: unknown type Main.Price with different fields in an argument)",
+        "refused: unknown type Main.Price with different fields in the result",
+        "Err(refused: unknown type Main.Label with different fields in an argument)",
         "Ok(8)",
     ):
         assert b.line() == line
-    a.error("message from client@.* dropped: unknown type Main.Shape.Circle with other fields")
+    a.error("message from client@.* dropped: unknown type Main.Shape.Circle with different fields")
     assert a.unseen() == []

@@ -129,7 +129,7 @@ def test_after_a_partition_the_older_registration_stands(member: type[Member]) -
     assert b.call("register", "svc", "y") == "0"
     assert a.call("connect", b.name) == "0"
     b.expect("y: conflict svc")
-    b.error("global name svc goes to")
+    b.error("global name conflict: .* registered svc first")
     assert b.call("whereis", "svc").startswith(f"<{a.name}.")
     assert a.call("whereis", "svc").startswith("<0.")
     b.tell("y", "say", "alive")

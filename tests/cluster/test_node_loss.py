@@ -34,7 +34,7 @@ def test_a_silent_node_is_lost_after_the_tick_time(member: type[Member]) -> None
     b.process.send_signal(signal.SIGSTOP)
     a.expect(f"watch: nodedown {b.name}")
     assert time.monotonic() - began >= 1.0
-    a.error("nothing heard for 1 s")
+    a.error("heartbeat timeout: no data received for 1 s")
     # It comes back by itself.
     b.process.send_signal(signal.SIGCONT)
     a.expect(f"watch: nodeup {b.name}")

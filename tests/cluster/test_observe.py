@@ -176,7 +176,7 @@ def test_what_goes_wrong_is_said_in_one_line(tmp_path: Path) -> None:
         node = f"shop@127.0.0.1:{port}"
         done = observe(node)
         assert (done.stdout, done.returncode) == ("", 1)
-        assert done.stderr.startswith("meshc observe: no node answers there")
+        assert done.stderr.startswith("meshc observe: node is unreachable")
         path = tmp_path / "main.mpl"
         path.write_text(MAIN.replace("PORT", str(port)).replace("COOKIE", COOKIE))
         program = Program(path)

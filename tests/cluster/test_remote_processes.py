@@ -54,7 +54,7 @@ def test_spawns_that_fail_give_the_null_pid(member: type[Member], tmp_path: Path
     a.tell("one", "unknown", b.name)
     a.expect("one: spawned <0.0>")
     for node in (a, b):
-        node.error(r"there is no function only_here\(\)")
+        node.error(r"undefined function only_here\(\)")
     a.tell("one", "other types", b.name)
     a.expect("one: spawned <0.0>")
     for node in (a, b):

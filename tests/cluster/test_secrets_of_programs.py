@@ -44,7 +44,7 @@ def test_reports_of_failures_and_of_processes(program: Callable[..., Program]) -
     output = "\n".join(a.output)
     assert status == 1
     assert "start: 0" in output
-    assert "this program is a node already" in output
+    assert "this node is already started" in output
     for line in ("the end", "after the start", "already started", "cannot connect to nobody"):
         assert line in errors
     assert COOKIE not in output + errors

@@ -12,7 +12,7 @@ import pytest
 import trio
 import trio.testing
 
-from meshrt.node.state.name_table import LONGEST_NAME
+from meshrt.node.state.name_table import MAX_NAME_LENGTH
 from meshrt.node.wire.admission import MAX_PENDING_HANDSHAKES
 from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.dialling import DialFailed, bind, dial
@@ -346,7 +346,7 @@ def test_a_peer_that_stops_reading_fills_the_queue_and_is_lost() -> None:
                     connection.send(Send(1, 7, "x" * 100_000))
                 assert connection.queued_bytes > HIGH_WATER
                 await connection.drained()
-            await a.owner.until(lambda: a.owner.lost == ["the peer takes nothing"])
+            await a.owner.until(lambda: a.owner.lost == ["write timeout"])
             assert connection.closed
 
     run(test)
@@ -368,7 +368,7 @@ def test_drained_returns_when_the_queue_is_low_again() -> None:
 
 def test_no_number_of_names_cuts_a_connection() -> None:
     pid = PidTriple("a@h:1", 7, 1)
-    entry = Entry("n" * LONGEST_NAME, pid, "a@h:1", "a@h:1", 1, 1)
+    entry = Entry("n" * MAX_NAME_LENGTH, pid, "a@h:1", "a@h:1", 1, 1)
     piece = RegistrySync((entry,) * 1024, False)
 
     async def test() -> None:

@@ -106,8 +106,8 @@ def test_python_code_that_holds_up_others_is_reported_once() -> None:
     done = run("holding_up")
     path = PROGRAMS / "holding_up.mpl"
     assert done.stderr.splitlines() == [
-        f"Mesh: {path}:{line}: `{name}` holds up all processes; declared without `:here` it is "
-        "called in a thread"
+        f"Mesh: {path}:{line}: `{name}` is blocking all processes; remove `:here` to run it "
+        "in a thread"
         for line, name in ((15, "sleep"), (18, "burn"))
     ]
 

@@ -37,7 +37,7 @@ class Handshake(ABC):
         stream.gate = node.when_awake
         stream.on_data = self._receive
         stream.on_end = self._give_up
-        node.later(node.settings.connect_time, lambda: self._give_up("no answer in time"))
+        node.later(node.settings.connect_time, lambda: self._give_up("timed out"))
 
     def _receive(self, data: bytes) -> None:
         if self._over:

@@ -207,9 +207,9 @@ def test_two_live_nodes_with_one_name() -> None:
     assert codes == [-3] * 3
     assert before == {str(node): str(node.node_events) for node in cluster.living()}
     assert cluster.network.messages - messages < 20
-    refusal = "a second node with the name c@h is refused: the first is alive"
+    refusal = "rejected a duplicate node named c@h: the original is still alive"
     assert [node.reports for node in (a, b, c)] == [[refusal], [refusal], []]
-    assert second.reports[0] == "cannot connect to a@h: another live node has the name of this one"
+    assert second.reports[0] == "cannot connect to a@h: the name is in use by another live node"
     cluster.nodes["c@h"] = second
     c.stop()
     c.crash(silently=False)

@@ -27,7 +27,7 @@ from meshrt.node.wire.messages import Call, CallReply, PidTriple, Request
 TIMEOUT = "timeout"
 
 # A deadline heap of up to this size is not rebuilt to remove finished calls.
-_FEW = 64
+_SMALL_HEAP = 64
 
 
 @dataclass(slots=True)
@@ -96,7 +96,7 @@ class CallRequests:
         deadlines = self._deadlines
         if deadline < inf:
             heappush(deadlines, (deadline, self._count))
-        if len(deadlines) > _FEW and len(deadlines) > 2 * len(self._calls):
+        if len(deadlines) > _SMALL_HEAP and len(deadlines) > 2 * len(self._calls):
             deadlines[:] = [entry for entry in deadlines if entry[1] in self._calls]
             heapify(deadlines)
         return self._count

@@ -173,7 +173,7 @@ class Cluster:
         if refusal is None and session is not None and not session.connection.closed:
             refusal = self._duplicates.refuse(session, creation, now)
             if refusal is None:
-                self._lost(session, "silent, and started again under its name", now)
+                self._lost(session, "unresponsive, and replaced by a restarted node", now)
         if refusal is None and self.started:
             self.sessions.admitted(name, now)
         return refusal
@@ -232,7 +232,9 @@ class Cluster:
                 if (requester.node, requester.creation) == (session.name, session.creation):
                     self._emit(StartProcess(connection, message))
                 else:
-                    self.process_started(connection, message, None, "the requester is elsewhere")
+                    self.process_started(
+                        connection, message, None, "the requester is on a different node"
+                    )
             case SpawnReply():
                 self._spawns.answered(session, message, now)
             case Call():
@@ -330,7 +332,7 @@ class Cluster:
         requester: int,
         function: tuple[str, int, str, str],
         args: tuple[Any, ...],
-        patience: float,
+        timeout: float,
         now: float,
     ) -> int | None:
         """Call `function` (name, arity, signature, result type) on `node`, which may be this node.
@@ -343,7 +345,7 @@ class Cluster:
         if session is None and not (self.started and node == self.name):
             self._calls.fail(key, NOCONNECTION.text)
             return None
-        return self._calls.start(key, session, requester, function, args, now + patience)
+        return self._calls.start(key, session, requester, function, args, now + timeout)
 
     def ask(
         self,
@@ -352,7 +354,7 @@ class Cluster:
         requester: int,
         handler: tuple[str, str, str],
         args: tuple[Any, ...],
-        patience: float,
+        timeout: float,
         now: float,
     ) -> int | None:
         """Like `call`, but call `handler` of the remote service `service`.
@@ -364,7 +366,7 @@ class Cluster:
             reason = NOPROC if service.node == self.name else NOCONNECTION
             self._calls.fail(key, reason.text)
             return None
-        return self._calls.ask(key, session, requester, service, handler, args, now + patience)
+        return self._calls.ask(key, session, requester, service, handler, args, now + timeout)
 
     def withdraw_call(self, request: int) -> None:
         """Discard a call that could not be sent."""
@@ -407,7 +409,7 @@ class Cluster:
         return self._names.table.some(limit), len(self._names.table)
 
     def request_status(self, connection: Connection, request: int, now: float) -> None:
-        """Handle an admin status request: ping all peers, and then emit `TellStatus`."""
+        """Handle an admin status request: ping all peers, and then emit `SendStatus`."""
         self._status_requests.start(connection, request, self.sessions.all(), now)
 
     def process_gone(self, number: int, reason: WireReason, now: float) -> None:
@@ -420,7 +422,7 @@ class Cluster:
 
     def tick(self, now: float) -> None:
         """Send heartbeats, detect failed peers and process expired deadlines."""
-        if self._heartbeat.held_up(now):
+        if self._heartbeat.was_stalled(now):
             for session in self.sessions.all():
                 session.alive_from = now
         for session in self.sessions.all():

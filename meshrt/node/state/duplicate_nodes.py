@@ -17,10 +17,10 @@ from meshrt.node.state.effects import Emit, Report, Transmit
 from meshrt.node.state.session import Refusal, Session
 from meshrt.node.wire.messages import Ping
 
-PATIENCE = 5.0
+PING_TIMEOUT = 5.0
 """The seconds that the peer has to respond, capped at a quarter of the tick time."""
 
-MOST_CLAIMS = 64
+MAX_CLAIMS = 64
 
 
 class DuplicateNodes:
@@ -30,7 +30,7 @@ class DuplicateNodes:
 
     def __init__(self, emit: Emit, ticktime: float) -> None:
         self._emit = emit
-        self._patience = min(PATIENCE, ticktime / 4)
+        self._timeout = min(PING_TIMEOUT, ticktime / 4)
 
     def refuse(self, session: Session, creation: int, now: float) -> Refusal | None:
         """Return why the authenticated incarnation `creation` cannot replace `session` now.
@@ -39,8 +39,8 @@ class DuplicateNodes:
         """
         asked = session.claims.get(creation)
         if asked is not None and session.connection.last_received <= asked:
-            return Refusal.CONNECTING if now - asked < self._patience else None
-        if len(session.claims) >= MOST_CLAIMS:
+            return Refusal.CONNECTING if now - asked < self._timeout else None
+        if len(session.claims) >= MAX_CLAIMS:
             session.claims.clear()
         session.claims[creation] = now
         self._emit(Transmit(session.connection, Ping(0)))
@@ -48,6 +48,6 @@ class DuplicateNodes:
             return Refusal.CONNECTING
         if not session.contested:
             session.contested = True
-            text = f"a second node with the name {session.name} is refused: the first is alive"
+            text = f"rejected a duplicate node named {session.name}: the original is still alive"
             self._emit(Report(text))
         return Refusal.NAME_IN_USE

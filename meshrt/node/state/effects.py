@@ -142,7 +142,7 @@ class Resolve(Effect):
 
 
 @dataclass(frozen=True, slots=True)
-class TellStatus(Effect):
+class SendStatus(Effect):
     """Send the node's status to the admin tool on `connection`, now that the pings are done."""
 
     connection: Connection

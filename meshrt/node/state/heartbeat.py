@@ -28,7 +28,7 @@ class Heartbeat:
         self.ticktime = ticktime
         self._due: float | None = None
 
-    def held_up(self, now: float) -> bool:
+    def was_stalled(self, now: float) -> bool:
         """Return whether this node was stalled, which shows as a late tick."""
         return self._due is not None and now - self._due >= self.ticktime / TICKS
 
@@ -37,18 +37,18 @@ class Heartbeat:
         connection = session.connection
         heard = max(connection.last_received, session.alive_from)
         if now - heard >= self.ticktime:
-            return f"nothing heard for {self.ticktime:g} s"
+            return f"heartbeat timeout: no data received for {self.ticktime:g} s"
         left = max(connection.last_sent, session.alive_from)
         if connection.full and now - left >= self.ticktime:
-            return f"it took nothing for {self.ticktime:g} s"
+            return f"write timeout: the peer accepted no data for {self.ticktime:g} s"
         return None
 
     def wants_ping(self, session: Session, now: float) -> bool:
         """Return whether a ping is due or almost due on this session."""
         early = self.ticktime / TICKS / (2 if session.connection.peer.dialled else 4)
-        return now - _spoke(session) >= self._patience(session) - early
+        return now - _last_sent(session) >= self._ping_interval(session) - early
 
-    def _patience(self, session: Session) -> float:
+    def _ping_interval(self, session: Session) -> float:
         quarter = self.ticktime / TICKS
         return quarter if session.connection.peer.dialled else 1.5 * quarter
 
@@ -63,12 +63,14 @@ class Heartbeat:
         due = now + quarter
         for session in sessions:
             heard = max(session.connection.last_received, session.alive_from)
-            due = min(due, _spoke(session) + self._patience(session), heard + self.ticktime)
+            due = min(
+                due, _last_sent(session) + self._ping_interval(session), heard + self.ticktime
+            )
         # Enforce a minimum delay. A timer that fires slightly early must not cause a busy loop, and
         # checking many sessions together is cheaper.
         self._due = max(due, now + quarter / 4)
         return self._due
 
 
-def _spoke(session: Session) -> float:
+def _last_sent(session: Session) -> float:
     return max(session.connection.last_sent, session.pinged_at)

@@ -41,7 +41,7 @@ MAX_PEERS = 1024
 MAX_DIALS = 128
 """The maximum number of concurrent dials. Each uses a socket, and file descriptors are limited."""
 FIRST_PAUSE = 0.5
-LONGEST_PAUSE = 60.0
+MAX_PAUSE = 60.0
 GIVE_UP_AFTER = 3600.0
 DIALLING = math.inf
 NEVER_MET = 0
@@ -102,7 +102,7 @@ class Membership:
         self._breaks: dict[tuple[str, str], Break] = {}
         # For each missing connection that one end was prompted to dial, the time until which the
         # prompt is not repeated.
-        self._told: dict[tuple[str, str], float] = {}
+        self._prompted: dict[tuple[str, str], float] = {}
         self._announced: set[str] = set()
         # Nodes that were explicitly disconnected by either side. Peer lists do not trigger dials to
         # them.
@@ -113,7 +113,7 @@ class Membership:
         """Discard all state when the node stops."""
         self._redials.clear()
         self._breaks.clear()
-        self._told.clear()
+        self._prompted.clear()
         self._announced.clear()
         self._unwanted.clear()
         self._dropped.clear()
@@ -139,7 +139,7 @@ class Membership:
     def closed(self, session: Session, cause: Cause, now: float) -> None:
         """Handle a closed session: report the loss and schedule a redial, depending on `cause`."""
         name = session.name
-        for pairs in (self._breaks, self._told):
+        for pairs in (self._breaks, self._prompted):
             for pair in [pair for pair in pairs if name in pair]:
                 del pairs[pair]
         self._reconsider_dropped(name, now)
@@ -214,7 +214,7 @@ class Membership:
                 self._tell_those_connected(name, redial)
             redial.known_to.clear()
         redial.at = now + redial.pause
-        redial.pause = min(2 * redial.pause, LONGEST_PAUSE)
+        redial.pause = min(2 * redial.pause, MAX_PAUSE)
 
     def _tell_those_connected(self, name: str, redial: Redial) -> None:
         """Report `name` as unreachable to peers that may have joined since the first report."""
@@ -228,7 +228,7 @@ class Membership:
         for name in known:
             pair = _pair(session.name, name)
             self._breaks.pop(pair, None)
-            self._told.pop(pair, None)
+            self._prompted.pop(pair, None)
             if name == self._sessions.own_name or self._sessions.find(name) is not None:
                 continue
             if name in self._unwanted:
@@ -262,8 +262,8 @@ class Membership:
         if unmet:
             # Rate-limit this. The recipient replies with `LostPeer` while it cannot connect either,
             # so the three nodes would exchange messages in a loop.
-            if self._told.get(pair, 0.0) <= now:
-                self._told[pair] = now + LONGEST_PAUSE
+            if self._prompted.get(pair, 0.0) <= now:
+                self._prompted[pair] = now + MAX_PAUSE
                 self._emit(Transmit(other.connection, PeerList((session.name,))))
         elif other.creation != lost.creation:
             return
@@ -315,7 +315,8 @@ class Membership:
                 # also be in flight on the closing session, so prompt them to repeat it.
                 creation = DROPPED if member in at_odds else session.creation
                 self._emit(Transmit(end.connection, LostPeer(session.name, creation)))
-            self._emit(Report(f"giving up {session.name}: other members cannot reach it"))
+            text = f"partition: disconnecting {session.name}, which other members cannot reach"
+            self._emit(Report(text))
         return leaving
 
     def next_deadline(self) -> float | None:

@@ -41,7 +41,7 @@ class Ballot:
     awaited: set[str] = field(default_factory=set)
     attempts: int = 0
 
-    def granted_by_most(self) -> bool:
+    def has_quorum(self) -> bool:
         """Return whether a quorum has granted the lock.
 
         A quorum is more than half of the nodes in `asked`, or exactly half including the node with

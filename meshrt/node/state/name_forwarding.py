@@ -10,10 +10,10 @@ from meshrt.node.state.timeouts import Timeouts
 class ForwardedRequests:
     """The pending forwarded requests. `timeout` is the maximum gap between replies, in seconds."""
 
-    def __init__(self, emit: Emit, patience: float) -> None:
+    def __init__(self, emit: Emit, timeout: float) -> None:
         self._emit = emit
         self._requests: dict[int, tuple[Session, int]] = {}
-        self._timeouts = Timeouts(patience)
+        self._timeouts = Timeouts(timeout)
 
     def __len__(self) -> int:
         return len(self._requests)

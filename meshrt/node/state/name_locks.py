@@ -6,9 +6,9 @@ queued until the lock is free. Attempts beyond the size limits are denied and re
 
 from __future__ import annotations
 
-MOST_LOCKS = 65_536
+MAX_LOCKS = 65_536
 """The maximum number of locked names."""
-MOST_WAITING = 4096
+MAX_WAITING = 4096
 """The maximum number of queued attempts per name."""
 
 Holder = tuple[str, int]
@@ -26,7 +26,7 @@ class NameLocks:
         """Try to lock `name`. Return True if granted, False if denied, and None if queued."""
         present = self._holders.get(name)
         if present is None:
-            if len(self._holders) >= MOST_LOCKS:
+            if len(self._holders) >= MAX_LOCKS:
                 return False
             self._holders[name] = holder
             return True
@@ -35,7 +35,7 @@ class NameLocks:
         if not wait:
             return False
         queue = self._queues.setdefault(name, {})
-        if holder not in queue and len(queue) >= MOST_WAITING:
+        if holder not in queue and len(queue) >= MAX_WAITING:
             return False
         queue[holder] = None
         return None

@@ -58,10 +58,10 @@ DONE, DENIED, UNDECIDED = 0, 1, 2
 
 BACKOFF = 0.01
 """The first retry delay in seconds. It is multiplied by the node's rank to separate rivals."""
-LONGEST_BACKOFF = 0.2
-MOST_AT_ONCE = 256
+MAX_BACKOFF = 0.2
+MAX_BALLOTS = 256
 """The maximum number of concurrent ballots per node. Further registrations are queued."""
-SYNC_PIECE = 1024
+SYNC_CHUNK = 1024
 
 
 class GlobalNames:
@@ -79,7 +79,7 @@ class GlobalNames:
         sessions: Sessions,
         alive: Callable[[int], bool],
         epoch: int,
-        patience: float,
+        timeout: float,
     ) -> None:
         self.table = NameTable(sessions.own_name)
         self._creation = 0
@@ -87,14 +87,14 @@ class GlobalNames:
         self._sessions = sessions
         self._alive = alive
         self._epoch = epoch
-        self._patience = patience
+        self._timeout = timeout
         self._locks = NameLocks()
         self._ballots = Ballots()
         self._waiting: deque[Ballot] = deque()
         self._beginning = False
         self._decided_at = 0.0
         # The home node applies its own timeout. The extra time allows its reply to arrive.
-        self._forwarded = ForwardedRequests(emit, 2 * patience)
+        self._forwarded = ForwardedRequests(emit, 2 * timeout)
         self._suspected = SuspectedPeers(emit, sessions)
         self._look_at = 0.0
         self._numbers = count(1)
@@ -167,7 +167,7 @@ class GlobalNames:
     def opened(self, session: Session) -> None:
         """Send a snapshot of this node's names to a new peer."""
         entries = self.table.own_entries()
-        pieces = [entries[i : i + SYNC_PIECE] for i in range(0, len(entries), SYNC_PIECE)] or [[]]
+        pieces = [entries[i : i + SYNC_CHUNK] for i in range(0, len(entries), SYNC_CHUNK)] or [[]]
         for piece in pieces:
             sync = RegistrySync(tuple(piece), piece is pieces[-1])
             self._emit(Transmit(session.connection, sync))
@@ -244,7 +244,8 @@ class GlobalNames:
         own = self.table.own(entry.name)
         if own is not None and conflict_order(entry) < conflict_order(own):
             self._withdraw(own)
-            self._emit(Report(f"global name {own.name} goes to {entry.home}: it was there first"))
+            text = f"global name conflict: {entry.home} registered {own.name} first and retains it"
+            self._emit(Report(text))
             self._emit(Notify(own.pid.number, "global_conflict", own.name))
 
     # --------------------------------------------------------------------------- time
@@ -294,7 +295,7 @@ class GlobalNames:
             # A ballot finished synchronously. The loop in the outer call uses the free slot.
             return
         self._beginning = True
-        while self._waiting and len(self._ballots) < MOST_AT_ONCE:
+        while self._waiting and len(self._ballots) < MAX_BALLOTS:
             ballot = self._waiting.popleft()
             if self._alive(ballot.entry.pid.number):
                 self._run(ballot, now)
@@ -306,7 +307,7 @@ class GlobalNames:
     def _run(self, ballot: Ballot, now: float) -> None:
         if not self._ballots:
             self._look_at = now + INTERVAL
-        ballot.deadline = now + self._patience
+        ballot.deadline = now + self._timeout
         self._ballots.add(ballot)
 
     def _attempt(self, ballot: Ballot, now: float) -> None:
@@ -322,7 +323,7 @@ class GlobalNames:
 
     def _proceed(self, ballot: Ballot, now: float) -> None:
         """Advance to the next phase once all responsive nodes have replied."""
-        if ballot.awaited and not self._suspected.excuses(ballot.awaited):
+        if ballot.awaited and not self._suspected.all_suspected(ballot.awaited):
             return
         if ballot.phase is Phase.BOSS:
             members = self._members()
@@ -337,7 +338,7 @@ class GlobalNames:
                 left = [name for name in members if name not in ballot.asked]
                 self._request(ballot, left[:1], now)
         elif ballot.phase is Phase.OTHERS:
-            if ballot.granted_by_most():
+            if ballot.has_quorum():
                 self._commit(ballot, now)
         elif ballot.phase is Phase.CONFIRMING:
             self._finish(ballot, DONE, now)
@@ -380,7 +381,7 @@ class GlobalNames:
         self._release(ballot, now)
         ballot.phase = Phase.PAUSE
         rank = 1 + self._members().index(self.table.home)
-        pause = min(BACKOFF * rank * ballot.attempts, LONGEST_BACKOFF)
+        pause = min(BACKOFF * rank * ballot.attempts, MAX_BACKOFF)
         self._ballots.wake(ballot, now + pause)
 
     def _commit(self, ballot: Ballot, now: float) -> None:
@@ -396,7 +397,7 @@ class GlobalNames:
         ballot.phase = Phase.CONFIRMING
         # The name is decided. Restart the timeout, so that responsive nodes can confirm however
         # long the vote took.
-        ballot.deadline = now + self._patience
+        ballot.deadline = now + self._timeout
         self._ballots.wake(ballot, ballot.deadline)
         for session in self._sessions.all():
             ballot.awaited.add(session.name)
@@ -417,10 +418,10 @@ class GlobalNames:
             self._finish(ballot, DONE, now)
             return
         missing = ", ".join(sorted(ballot.awaited - {self.table.home})[:3])
-        why = f"no answer from {missing}" if missing else "others register it too"
-        text = f"global name {ballot.entry.name} undecided after {self._patience:g} s: {why}"
+        why = f"no response from {missing}" if missing else "competing registrations"
+        text = f"global name {ballot.entry.name} undecided after {self._timeout:g} s: {why}"
         self._emit(Report(text))
-        since = now - self._patience
+        since = now - self._timeout
         if self._decided_at <= since:
             # No ballot is making progress, so fail the queued ones that have waited as long.
             while self._waiting and self._waiting[0].since <= since:

@@ -20,14 +20,14 @@ from itertools import islice
 
 from meshrt.node.wire.messages import Entry, PidTriple
 
-LONGEST_NAME = 4096
+MAX_NAME_LENGTH = 4096
 """The maximum length of a global name in bytes, so that snapshots fit into messages."""
 
 
 def is_global_name(name: str) -> bool:
     """Return whether `name` is a valid global name."""
     try:
-        return 0 < len(name) <= LONGEST_NAME and len(name.encode()) <= LONGEST_NAME
+        return 0 < len(name) <= MAX_NAME_LENGTH and len(name.encode()) <= MAX_NAME_LENGTH
     except UnicodeError:
         return False
 

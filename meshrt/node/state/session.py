@@ -122,7 +122,7 @@ class Refusal(Enum):
     OWN_NAME = "own name"
     CONNECTED = "already connected"
     CONNECTING = "already connecting"
-    NAME_IN_USE = "another live node has the name of this one"
+    NAME_IN_USE = "the name is in use by another live node"
 
 
 class Cause(Enum):
@@ -366,7 +366,7 @@ class Sessions:
             late = [key for key, deadline in relation.waiters if deadline <= now]
             if late:
                 relation.waiters = [w for w in relation.waiters if w[1] > now]
-                self._emit(Report(f"cannot connect to {relation.name}: no answer in time"))
+                self._emit(Report(f"cannot connect to {relation.name}: timed out"))
                 for key in late:
                     self._emit(Resolve(key, REFUSED))
             if relation.state is State.WAITING:
@@ -407,12 +407,12 @@ class Sessions:
                 self._emit(Close(relation.arriving, Refusal.CONNECTED.value, abort=True))
             case "lose":
                 self._lose(relation, now)
-                self._disappoint(relation)
+                self._fail_waiters(relation)
 
     def _attempt(self, relation: _Relation) -> None:
         self._attempts += 1
         relation.attempt = self._attempts
-        relation.failure = (REFUSED, "no answer in time")
+        relation.failure = (REFUSED, "timed out")
         relation.name_in_use = False
 
     def _dial(self, relation: _Relation) -> None:
@@ -420,10 +420,10 @@ class Sessions:
         self._emit(Dial(relation.name, relation.attempt))
 
     def _fail(self, relation: _Relation, now: float) -> None:
-        self._disappoint(relation)
+        self._fail_waiters(relation)
         self._observer.dial_failed(relation.name, now, name_in_use=relation.name_in_use)
 
-    def _disappoint(self, relation: _Relation) -> None:
+    def _fail_waiters(self, relation: _Relation) -> None:
         code, text = relation.failure
         # Log a duplicate name only once, because every member rejects every retry.
         news = relation.name_in_use and not self._reported_duplicate

@@ -43,9 +43,9 @@ class Request:
 class SpawnRequests:
     """The pending spawns. `timeout` is the maximum gap between a peer's replies, in seconds."""
 
-    def __init__(self, emit: Emit, patience: float) -> None:
+    def __init__(self, emit: Emit, timeout: float) -> None:
         self._emit = emit
-        self._timeouts = Timeouts(patience)
+        self._timeouts = Timeouts(timeout)
         self._requests: dict[int, Request] = {}
         self._of_requester: dict[int, dict[int, Request]] = {}
         self._count = 0
@@ -140,7 +140,7 @@ class SpawnRequests:
             request = self._requests[number]
             self._release(number, request)
             if request.key is not None:
-                text = f"no answer in {self._timeouts.seconds:g} s"
+                text = f"timed out after {self._timeouts.seconds:g} s"
                 self._emit(Report(f"spawn on {request.session.name} failed: {text}"))
                 self._emit(Resolve(request.key, None))
                 request.key = None
@@ -169,15 +169,15 @@ def find_function(
         if own_signature == signature and result in (None, own_result):
             return entry
         own = _printed(name, own_signature, own_result if result is not None else "")
-        return f"{wanted} was asked for, but here it is {own}"
+        return f"{wanted} does not match the remote signature {own}"
     others = sorted(
         name + known_signature
         for (known_name, _), (_, known_signature, _) in functions.items()
         if known_name == name
     )
     if others:
-        return f"{wanted} was asked for, but here it is {', '.join(others)}"
-    return f"there is no function {wanted}"
+        return f"{wanted} does not match the remote signature {', '.join(others)}"
+    return f"undefined function {wanted}"
 
 
 def _printed(name: str, signature: str, result: str) -> str:

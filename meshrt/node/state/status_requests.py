@@ -9,14 +9,14 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from meshrt.node.state.effects import Emit, TellStatus, Transmit
+from meshrt.node.state.effects import Emit, SendStatus, Transmit
 from meshrt.node.state.session import Session
 from meshrt.node.wire.messages import Ping
 
 if TYPE_CHECKING:
     from meshrt.node.wire.connection import Connection
 
-PATIENCE = 1.0
+PING_TIMEOUT = 1.0
 """The timeout for the peers' pongs, in seconds."""
 
 
@@ -68,17 +68,17 @@ class StatusRequests:
     def tick(self, now: float) -> None:
         """Complete the requests whose pings have timed out."""
         for token, waiting in list(self._waiting.items()):
-            if now >= waiting.asked_at + PATIENCE:
+            if now >= waiting.asked_at + PING_TIMEOUT:
                 waiting.awaited.clear()
                 self._tell_if_done(token)
 
     def next_deadline(self) -> float | None:
         """Return the time at which `tick` must next run, or None."""
         asked = min((waiting.asked_at for waiting in self._waiting.values()), default=None)
-        return None if asked is None else asked + PATIENCE
+        return None if asked is None else asked + PING_TIMEOUT
 
     def _tell_if_done(self, token: int) -> None:
         waiting = self._waiting[token]
         if not waiting.awaited:
             del self._waiting[token]
-            self._emit(TellStatus(waiting.connection, waiting.request))
+            self._emit(SendStatus(waiting.connection, waiting.request))

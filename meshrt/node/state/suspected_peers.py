@@ -49,7 +49,7 @@ class SuspectedPeers:
         self._silent = silent
         return fallen
 
-    def excuses(self, names: Collection[str]) -> bool:
+    def all_suspected(self, names: Collection[str]) -> bool:
         """Return whether all of the nodes in `names` are suspected."""
         return len(names) <= len(self._silent) and all(map(self._is_silent, names))
 

@@ -24,8 +24,8 @@ MISSES: Final = 3
 BRISK: Final = 0.001
 """The longest wait, in seconds, that still counts as a rapid exchange."""
 
-_LEAST_REST: Final = 0.01
-_MOST_REST: Final = 1.0
+_MIN_BACKOFF: Final = 0.01
+_MAX_BACKOFF: Final = 1.0
 _RECOVERY: Final = 0.95
 
 
@@ -37,7 +37,7 @@ class Polling:
     def __init__(self) -> None:
         self._brisk = False
         self._misses = 0
-        self._rest = _LEAST_REST
+        self._rest = _MIN_BACKOFF
         self._resting_until = 0.0
 
     def end(self, now: float) -> float:
@@ -48,7 +48,7 @@ class Polling:
         """Record a hit: data arrived during the poll."""
         if self._misses:
             self._misses -= 1
-        self._rest = max(_LEAST_REST, self._rest * _RECOVERY)
+        self._rest = max(_MIN_BACKOFF, self._rest * _RECOVERY)
 
     def in_vain(self, now: float) -> None:
         """Record a miss: no data arrived during the poll."""
@@ -56,7 +56,7 @@ class Polling:
         if self._misses == MISSES:
             self._misses = 0
             self._resting_until = now + self._rest
-            self._rest = min(_MOST_REST, 2 * self._rest)
+            self._rest = min(_MAX_BACKOFF, 2 * self._rest)
 
     def slept(self, seconds: float) -> None:
         """Record that data arrived while the reader slept, `seconds` after the previous data."""

@@ -105,4 +105,4 @@ class _of:
 
 def _no_password() -> str:
     # Without this callback, OpenSSL would prompt on the terminal.
-    raise ValueError("the key has a password")
+    raise ValueError("password-protected keys are not supported")

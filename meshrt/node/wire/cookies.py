@@ -54,7 +54,9 @@ def why_not_private(status: os.stat_result) -> str | None:
     if status.st_uid not in (os.geteuid(), 0):
         return "belongs to another user"
     if status.st_mode & 0o077:
-        return f"is open to others (mode {stat.S_IMODE(status.st_mode):o}): chmod 600"
+        return (
+            f"is accessible to other users (mode {stat.S_IMODE(status.st_mode):o}); use chmod 600"
+        )
     return None
 
 

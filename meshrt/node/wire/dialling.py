@@ -121,7 +121,7 @@ async def dial(
             tcp = await trio.open_tcp_stream(*name.address)
         except (OSError, UnicodeError) as error:
             text = _os_text(error)
-            _let_go_of_frames(error)
+            _clear_tracebacks(error)
             raise DialFailed(f"cannot connect to {name}: {text}", reason=text, tcp=True) from None
         connected = True
         # Trio has found a reachable address. `TlsStream` needs the underlying standard socket.
@@ -130,7 +130,7 @@ async def dial(
         return await _initiate(wire, sock, name, expected, inspect)
     limit = f"within {wire.deadline:g} s"
     raise DialFailed(
-        f"no answer from {name} {limit}", reason=f"no answer {limit}", tcp=not connected
+        f"no response from {name} {limit}", reason=f"no response {limit}", tcp=not connected
     )
 
 
@@ -296,9 +296,9 @@ class Listener:
             evicted = self._admission.add(scope, address)
             if evicted is not None:
                 evicted.cancel()
-            nursery.start_soon(self._receive_stranger, scope, sock, address, listen_config)
+            nursery.start_soon(self._authenticate, scope, sock, address, listen_config)
 
-    async def _receive_stranger(
+    async def _authenticate(
         self,
         scope: trio.CancelScope,
         sock: socket.socket,
@@ -308,13 +308,13 @@ class Listener:
         connection = None
         try:
             with scope:
-                connection = await self._shake_hands(scope, sock, address, listen_config)
+                connection = await self._handshake(scope, sock, address, listen_config)
         finally:
             self._admission.remove(scope, authenticated=connection is not None)
         if connection is not None:
             await listen_config.welcome(connection)
 
-    async def _shake_hands(
+    async def _handshake(
         self,
         scope: trio.CancelScope,
         sock: socket.socket,
@@ -442,7 +442,7 @@ def _bind_one(family: int, address: tuple[object, ...]) -> socket.socket:
     return sock
 
 
-def _let_go_of_frames(error: BaseException) -> None:
+def _clear_tracebacks(error: BaseException) -> None:
     """Clear the tracebacks of `error` and its causes to break a reference cycle.
 
     Trio stores connection errors in a local variable of the frames that raised them, so only the
@@ -451,9 +451,9 @@ def _let_go_of_frames(error: BaseException) -> None:
     error.__traceback__ = None
     if isinstance(error, BaseExceptionGroup):
         for one in error.exceptions:
-            _let_go_of_frames(one)
+            _clear_tracebacks(one)
     if error.__cause__ is not None:
-        _let_go_of_frames(error.__cause__)
+        _clear_tracebacks(error.__cause__)
 
 
 def _os_text(error: Exception) -> str:

@@ -169,7 +169,7 @@ class FrameWriter:
         else:
             self._queue.append(data)
 
-    def _long_one_has_left(self) -> None:
+    def _finish_fragmented(self) -> None:
         self._in_pieces = None
         self._lanes = set()
         waiting = self._waiting
@@ -296,7 +296,7 @@ class FrameWriter:
         if size < len(rest):
             self._in_pieces = rest[size:]
             return _HEADER.pack(PIECE, size) + rest[:size]
-        self._long_one_has_left()
+        self._finish_fragmented()
         return _HEADER.pack(LAST, size) + rest[:size]
 
 
@@ -381,7 +381,7 @@ class FrameReader:
         if len(self._pieces) + len(payload) > MAX_MESSAGE:
             raise ProtocolError("message too long")
         if not payload:
-            raise ProtocolError("empty piece")
+            raise ProtocolError("empty fragment")
         self._pieces += payload
         if kind == LAST:
             whole, self._pieces = bytes(self._pieces), bytearray()

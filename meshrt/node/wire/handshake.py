@@ -216,7 +216,7 @@ class _Machine:
         return payload
 
     def _on_message(self, payload: bytes) -> list[Event]:
-        raise HandshakeFailed("message out of turn")
+        raise HandshakeFailed("unexpected handshake message")
 
     def _send(self, payload: bytes) -> bytes:
         data = _LENGTH.pack(len(payload)) + payload
@@ -238,15 +238,15 @@ class _Machine:
 
     def _read_introduction(self, data: bytes, *, dialled: bool) -> PeerInfo:
         if len(data) < _HEAD.size:
-            raise HandshakeFailed("malformed introduction")
+            raise HandshakeFailed("malformed handshake message")
         version, flags, size = _HEAD.unpack_from(data)
         at = _HEAD.size
         if len(data) != at + size + _CREATION.size + _NONCE_SIZE:
-            raise HandshakeFailed("malformed introduction")
+            raise HandshakeFailed("malformed handshake message")
         try:
             name = data[at : at + size].decode()
         except UnicodeDecodeError:
-            raise HandshakeFailed("malformed introduction") from None
+            raise HandshakeFailed("malformed handshake message") from None
         (creation,) = _CREATION.unpack_from(data, at + size)
         return PeerInfo(name, creation, flags, version, dialled)
 
@@ -297,7 +297,7 @@ class Initiator(_Machine):
             # The acceptor sends no reason, but the cause is almost always a cookie mismatch.
             name = self._peer.name if self._peer is not None else ""
             self.state = State.FAILED
-            raise HandshakeFailed("the peer rejects the proof: do the cookies differ?", name)
+            raise HandshakeFailed("authentication failed: do the cookies differ?", name)
         return super().receive(data)
 
     def _on_message(self, payload: bytes) -> list[Event]:
@@ -318,7 +318,8 @@ class Initiator(_Machine):
     def _on_challenge(self, payload: bytes) -> list[Event]:
         peer = self._read_introduction(payload[1:], dialled=True)
         if peer.version != PROTOCOL_VERSION:
-            raise HandshakeFailed(f"protocol version {peer.version} is not {PROTOCOL_VERSION}")
+            text = f"unsupported protocol version {peer.version}, expected {PROTOCOL_VERSION}"
+            raise HandshakeFailed(text)
         _check_peer_name(peer)
         if peer.name == self._identity.name:
             raise SelfConnection("the peer has this node's own name", peer.name)
@@ -399,7 +400,7 @@ class Acceptor(_Machine):
             raise HandshakeFailed("not a Mesh node")
         # The version field has the same offset in all protocol versions. The rest may change.
         if len(payload) >= 11 and (version := int.from_bytes(payload[9:11])) != PROTOCOL_VERSION:
-            text = f"protocol version {version} is not {PROTOCOL_VERSION}"
+            text = f"unsupported protocol version {version}, expected {PROTOCOL_VERSION}"
             return [self._refuse(Refusal.BAD_VERSION, text)]
         peer = self._read_introduction(payload[9:], dialled=False)
         try:
@@ -407,9 +408,9 @@ class Acceptor(_Machine):
         except HandshakeFailed as failure:
             return [self._refuse(Refusal.BAD_NAME, str(failure))]
         if peer.name == self._identity.name and peer.creation == self._identity.creation:
-            return [self._refuse(Refusal.OWN_NAME, "this node has that name itself")]
+            return [self._refuse(Refusal.OWN_NAME, "a node cannot connect to itself")]
         if peer.name == self._identity.name:
-            return [self._refuse(Refusal.NAME_IN_USE, "it has the name of this node")]
+            return [self._refuse(Refusal.NAME_IN_USE, "both nodes have the same name")]
         self._peer = peer
         self._note(payload)
         self.state = State.DECIDING

@@ -39,7 +39,7 @@ class NodeName:
         """Return the name with port 0 replaced by the `port` that the OS assigned."""
         head, _, zero = self.text.rpartition(":")
         if self.port != 0 or zero.strip("0"):
-            raise InvalidName(f"{self.text} does not ask for any free port")
+            raise InvalidName(f"{self.text} does not have port 0")
         return NodeName(f"{head}:{port}", self.part, self.host, port)
 
 

@@ -21,7 +21,7 @@ SMALL_TERM: Final = 1000
 Even inside three enclosing arrays, such a term cannot reach the decoder's nesting limit.
 """
 
-MOST: Final = 63
+MAX_MESSAGES: Final = 63
 """The maximum number of messages in an outbox.
 
 This keeps it below 64 KiB, so it fits into one frame and backpressure is applied promptly.
@@ -69,7 +69,7 @@ class Outbox:
     def open(self, creation: int) -> None:
         """Open the outbox for the incarnation `creation`. It must be empty."""
         self.creation = creation
-        self.room = MOST
+        self.room = MAX_MESSAGES
 
     def turn(self, to: object, number: int) -> None:
         """Address subsequent messages to the process `number`, whose pid is `to`."""

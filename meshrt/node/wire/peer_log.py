@@ -17,7 +17,7 @@ from meshrt.system.stdio import write_error
 from meshrt.system.terminal import safe_line
 
 BURST: Final = 20
-SECONDS_A_LINE: Final = 5.0
+SECONDS_PER_LINE: Final = 5.0
 SECONDS_BETWEEN_EQUAL: Final = 60.0
 _LONGEST: Final = 300
 # The number of recent lines that are remembered to suppress duplicates.
@@ -39,23 +39,23 @@ class Reporter:
         self._clock = clock
         self._tokens = float(BURST)
         self._filled_at = clock()
-        self._left_out = 0
-        self._said_at: dict[str, float] = {}
+        self._suppressed = 0
+        self._logged_at: dict[str, float] = {}
 
     def __call__(self, text: str) -> None:
         now = self._clock()
-        self._tokens = min(BURST, self._tokens + (now - self._filled_at) / SECONDS_A_LINE)
+        self._tokens = min(BURST, self._tokens + (now - self._filled_at) / SECONDS_PER_LINE)
         self._filled_at = now
-        if self._tokens < 1 or now - self._said_at.get(text, -inf) < SECONDS_BETWEEN_EQUAL:
-            self._left_out += 1
+        if self._tokens < 1 or now - self._logged_at.get(text, -inf) < SECONDS_BETWEEN_EQUAL:
+            self._suppressed += 1
             return
         self._tokens -= 1
-        if len(self._said_at) >= _REMEMBERED:
-            self._said_at.clear()
-        self._said_at[text] = now
-        if self._left_out:
-            text = f"{text} (and {self._left_out} similar lines left out)"
-            self._left_out = 0
+        if len(self._logged_at) >= _REMEMBERED:
+            self._logged_at.clear()
+        self._logged_at[text] = now
+        if self._suppressed:
+            text = f"{text} (and {self._suppressed} more lines suppressed)"
+            self._suppressed = 0
         self._write(f"mesh node: {printable(text)}\n")
 
 

@@ -257,7 +257,7 @@ class TermCodec:
         try:
             decoder = self._decoders[pairs[0][0]]
         except (IndexError, KeyError, TypeError):
-            raise ProtocolError("map of unknown meaning") from None
+            raise ProtocolError("map with an unknown type tag") from None
         return decoder(pairs)
 
     def _decode_checked_map(self, pairs: list[tuple[Any, Any]]) -> Any:
@@ -340,13 +340,13 @@ class TermCodec:
         name, _, _ = wire.partition("#")
         known = TYPES.get(name)
         other = known is not None and not isinstance(known, dict)
-        self._miss(f"{name} with other fields" if other else name)
+        self._miss(f"{name} with different fields" if other else name)
 
     def _miss_variant(self, type_name: str, wire: str) -> None:
         name, _, _ = wire.partition("#")
         known = TYPES.get(type_name)
         other = isinstance(known, dict) and any(v.mesh_name == name for v in known.values())
-        self._miss(f"{type_name}.{name}{' with other fields' if other else ''}")
+        self._miss(f"{type_name}.{name}{' with different fields' if other else ''}")
 
     def _miss(self, name: str) -> None:
         self.unknown = name

@@ -28,7 +28,7 @@ RECEIVE_SIZE = 16_384
 A larger buffer would be allocated and shrunk on every call, which only fragments the heap.
 """
 
-_CLASH_PAUSE = 0.001
+_BUSY_RETRY_DELAY = 0.001
 
 
 class StreamBroken(Exception):
@@ -153,7 +153,7 @@ class TlsStream:
             except trio.BusyResourceError:
                 # TLS needs the other direction of the socket, which another task is already waiting
                 # for.
-                await trio.sleep(_CLASH_PAUSE)
+                await trio.sleep(_BUSY_RETRY_DELAY)
             except (trio.ClosedResourceError, OSError, ValueError):
                 raise StreamBroken("closed") from None
             wait = None

@@ -41,7 +41,7 @@ LOW_WATER: Final = 256 * 1024
 
 _WRITE_TIMEOUT: Final = 60.0
 _LINGER: Final = 5.0
-_TURNS_IN_A_ROW: Final = 4
+_OPERATIONS_PER_CHECKPOINT: Final = 4
 _DROPS_REPORTED: Final = 100
 
 
@@ -84,7 +84,7 @@ class TlsConnection:
         self._turn = -1
         self._unknown_types: set[str] = set()
         self._scope = trio.CancelScope()
-        self._patience = trio.CancelScope()
+        self._write_scope = trio.CancelScope()
         self._writer_parked = ParkingLot()
         self._drain_waiters = ParkingLot()
 
@@ -153,7 +153,7 @@ class TlsConnection:
         if self._ended_because is not None:
             return
         self._end(reason)
-        self._patience.deadline = min(self._patience.deadline, self._now() + _LINGER)
+        self._write_scope.deadline = min(self._write_scope.deadline, self._now() + _LINGER)
         self._writer_parked.unpark_all()
 
     def abort(self, reason: str = "aborted") -> None:
@@ -177,7 +177,7 @@ class TlsConnection:
                     nursery.start_soon(self._write_until_closed)
                     nursery.start_soon(self._read_until_closed)
         finally:
-            self._end("the node stops")
+            self._end("the node is stopping")
             self._running = False
             self._stream.close()
             owner.connection_lost(self, self._ended_because or "")
@@ -229,7 +229,7 @@ class TlsConnection:
             if self._drain_waiters and self._writer.backlog <= LOW_WATER:
                 self._drain_waiters.unpark_all()
             in_a_row += 1
-            if in_a_row == _TURNS_IN_A_ROW:
+            if in_a_row == _OPERATIONS_PER_CHECKPOINT:
                 in_a_row = 0
                 await trio.lowlevel.checkpoint()
 
@@ -241,10 +241,10 @@ class TlsConnection:
         if self._ended_because is not None:
             timeout = min(timeout, _LINGER)
         sent = 0
-        with trio.move_on_after(timeout) as self._patience:
+        with trio.move_on_after(timeout) as self._write_scope:
             sent = await self._stream.send_some(data)
-        if sent == 0 and self._now() - self._patience.deadline < timeout / 4:
-            raise StreamBroken("the peer takes nothing")
+        if sent == 0 and self._now() - self._write_scope.deadline < timeout / 4:
+            raise StreamBroken("write timeout")
         return sent
 
     async def _read_until_closed(self) -> None:
@@ -273,7 +273,7 @@ class TlsConnection:
             self.received_bytes += len(data)
             self._deliver(data)
             in_a_row += 1
-            if in_a_row == _TURNS_IN_A_ROW:
+            if in_a_row == _OPERATIONS_PER_CHECKPOINT:
                 in_a_row = 0
                 await trio.lowlevel.checkpoint()
 

@@ -121,7 +121,7 @@ def wait(me: Process, pid: Pid, ms: int | None = None) -> Generator[Any, Any, An
 def map_jobs(
     me: Process, items: Iterable[Any], function: Callable[..., Any]
 ) -> Generator[Any, Any, List]:
-    """Run a job for each item, `MAX_CONCURRENT` at a time, and return the outcomes in order."""
+    """Run a job for each item, `MOST_AT_ONCE` at a time, and return the outcomes in order."""
     left = iter(items)
     running = deque(start(me, function, item) for item in islice(left, MOST_AT_ONCE))
     outcomes: list[Any] = []

@@ -60,10 +60,10 @@ class Child:
 class RestartIntensity:
     """A limit of `max_restarts` restarts within `seconds` seconds."""
 
-    __slots__ = ("_times", "most", "seconds")
+    __slots__ = ("_times", "max_restarts", "seconds")
 
-    def __init__(self, most: int, seconds: int) -> None:
-        self.most = most
+    def __init__(self, max_restarts: int, seconds: int) -> None:
+        self.max_restarts = max_restarts
         self.seconds = seconds
         self._times: deque[float] = deque()
 
@@ -72,13 +72,13 @@ class RestartIntensity:
         times = self._times
         while times and times[0] < now - self.seconds:
             times.popleft()
-        if len(times) >= self.most:
+        if len(times) >= self.max_restarts:
             return False
         times.append(now)
         return True
 
     def __str__(self) -> str:
-        return f"{self.most} restarts in {self.seconds} seconds"
+        return f"{self.max_restarts} restarts in {self.seconds} seconds"
 
 
 class Plan:

@@ -110,7 +110,7 @@ class Client(Protocol):
         """Report that the call failed with the reason `text`."""
 
 
-class _RequestOfNode(Request):
+class _RemoteRequest(Request):
     """A call from another node. The calling node enforces the timeout."""
 
     __slots__ = ("client",)
@@ -232,7 +232,7 @@ def requester(handler: Handler, brief: bool) -> Callable[..., Generator[Any, Any
 
     def request_at_once(me: Process, pid: Pid, *arguments: Any) -> Generator[Any, Any, Any]:
         if pid.__class__ is not Process:
-            return (yield from _request_of_node(me, handler, pid, arguments, limit))
+            return (yield from _remote_call(me, handler, pid, arguments, limit))
         server = pid.role
         if server.__class__ is not Server or server.service is not service:
             raise _failed(_not_served(pid, service.name))
@@ -264,7 +264,7 @@ def requester(handler: Handler, brief: bool) -> Callable[..., Generator[Any, Any
 
     def request(me: Process, pid: Pid, *arguments: Any) -> Generator[Any, Any, Any]:
         if pid.__class__ is not Process:
-            return (yield from _request_of_node(me, handler, pid, arguments, limit))
+            return (yield from _remote_call(me, handler, pid, arguments, limit))
         server = pid.role
         if server.__class__ is not Server or server.service is not service:
             raise _failed(_not_served(pid, service.name))
@@ -319,7 +319,7 @@ def call_within(
     """
     handler: Handler = client.handler
     if pid.__class__ is not Process:
-        return (yield from _request_of_node(me, handler, pid, arguments, ms))
+        return (yield from _remote_call(me, handler, pid, arguments, ms))
     server = pid.role
     if server.__class__ is not Server or server.service is not handler.service:
         raise _failed(_not_served(pid, handler.service.name))
@@ -327,17 +327,17 @@ def call_within(
         raise _failed("calling itself")
     request = TimedRequest(handler, arguments, me)
 
-    def give_up(_timer: Timer) -> None:
+    def time_out(_timer: Timer) -> None:
         if scheduler.at_breakpoint:
             # A process is at a breakpoint, so restart the timeout.
-            scheduler.timers.start(monotonic() + max(ms or 0, 100) / 1000, give_up, awaited=True)
+            scheduler.timers.start(monotonic() + max(ms or 0, 100) / 1000, time_out, awaited=True)
             return
         server.forget(request)
         request.fail(timeout_message(handler.full_name, ms or 0))
 
     timer = None
     if ms is not None:
-        timer = scheduler.timers.start(monotonic() + max(ms, 0) / 1000, give_up, awaited=True)
+        timer = scheduler.timers.start(monotonic() + max(ms, 0) / 1000, time_out, awaited=True)
     server.expect(request)
     pid.send(request)
     me.awaiting = request
@@ -351,7 +351,7 @@ def call_within(
     return reply
 
 
-def _request_of_node(
+def _remote_call(
     me: Process, handler: Handler, pid: Pid, arguments: tuple[Any, ...], ms: int | None
 ) -> Generator[Any, Any, Any]:
     reply, failure = yield from pid.call(me, handler.full_name, arguments, ms)
@@ -488,7 +488,7 @@ def _failed(reason: str) -> Panic:
 
 def _not_served(process: Process, service: str) -> str:
     """Return the reason why `process` cannot handle a request for `service`."""
-    return f"the process is no {_shown(service)}" if process.alive else NOPROC.text
+    return f"the process is not an instance of {_shown(service)}" if process.alive else NOPROC.text
 
 
 def _shown(service: str) -> str:
@@ -557,7 +557,7 @@ scheduler.add_wait_check(_has_timed_calls)
 def timeout_message(handler: tuple[str, str, str], ms: int) -> str:
     """Return the error of a call that timed out. `handler` is a `Handler.full_name`."""
     service, name, _ = handler
-    return f"{_shown(service)}.{name} has not answered in {ms} ms"
+    return f"{_shown(service)}.{name} timed out after {ms} ms"
 
 
 # ---------------------------------------------------------------- other nodes
@@ -577,14 +577,14 @@ def accept(
         return _not_served(process, service)
     handler = server.service.handlers.get(what)
     if handler is None or handler.replies is not (client is not None):
-        return f"refused: there is no {'cast' if client is None else 'call'} {what}{types}"
+        return f"refused: unknown {'cast' if client is None else 'call'} handler {what}{types}"
     # A handler's first two parameters are the process and the state.
     if handler.types != types or handler.function.__code__.co_argcount != len(arguments) + 2:
-        return f"refused: {what}{types} was asked for, but here it is {what}{handler.types}"
+        return f"refused: {what}{types} does not match the remote signature {what}{handler.types}"
     if client is None:
         process.send(Request(handler, arguments, None))
     else:
-        request = _RequestOfNode(handler, arguments, client)
+        request = _RemoteRequest(handler, arguments, client)
         server.expect(request)
         process.send(request)
     return None

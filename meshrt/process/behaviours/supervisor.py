@@ -226,13 +226,13 @@ def _exited(
     me: Process, state: SupervisorState, pid: Pid, reason: Reason
 ) -> Generator[Any, Any, None]:
     plan = state.supervision.exited(pid, reason, monotonic())
-    yield from _carry_out(me, state, plan)
+    yield from _execute(me, state, plan)
 
 
-def _carry_out(me: Process, state: SupervisorState, plan: Plan) -> Generator[Any, Any, None]:
+def _execute(me: Process, state: SupervisorState, plan: Plan) -> Generator[Any, Any, None]:
     yield from _stop(me, state, plan.stop)
     if plan.failure is not None:
-        _give_up(state, error(plan.failure))
+        _escalate(state, error(plan.failure))
     yield from _start_all(me, state, plan.start)
 
 
@@ -244,7 +244,7 @@ def _start_all(
         if failure is not None:
             yield from _stop(me, state, state.supervision.running())
             failure = f"child {child.name} did not start: {failure}"
-            _give_up(state, _NotStarted("error", failure))
+            _escalate(state, _NotStarted("error", failure))
 
 
 def _start(me: Process, state: SupervisorState, child: Child) -> Generator[Any, Any, str | None]:
@@ -303,7 +303,7 @@ def _taken(me: Process, state: SupervisorState, pid: Pid) -> str | None:
     if pid is me:
         return "its process is the supervisor itself"
     other = state.supervision.child_of(pid)
-    return None if other is None else f"its process is that of child {other.name}"
+    return None if other is None else f"its process already belongs to child {other.name}"
 
 
 def _stop(
@@ -343,7 +343,7 @@ def _ends(me: Process, pid: Process, reason: Reason, ms: int | None) -> Generato
     return ended
 
 
-def _give_up(state: SupervisorState, reason: Reason) -> None:
+def _escalate(state: SupervisorState, reason: Reason) -> None:
     """Exit with `reason`, after the children have been stopped.
 
     The failure escalates to the parent supervisor. A top-level supervisor logs it to stderr.
@@ -354,5 +354,5 @@ def _give_up(state: SupervisorState, reason: Reason) -> None:
 
 
 # A start function can run for a long time, for example in the `init` of a service.
-for _function in (supervise, _other, _exited, _carry_out, _start_all, _start, _start_child):
+for _function in (supervise, _other, _exited, _execute, _start_all, _start, _start_child):
     preemptible_in_callback(_function)

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 # The number of signals between two clock checks, and the length of one batch in seconds.
 _SIGNALS: Final = 50
-_PATIENCE: Final = 0.005
+_TIME_SLICE: Final = 0.005
 
 
 def send_exit_signals(
@@ -29,37 +29,37 @@ def send_exit_signals(
 
     The caller must not modify either collection afterwards.
     """
-    _go_on(_signals(ended, reason, links, monitors))
+    _send_batch(_signals(ended, reason, links, monitors))
 
 
 def _signals(
     ended: Pid, reason: Reason, links: Iterable[Pid], monitors: Monitors | None
 ) -> Iterator[None]:
     """Send the signals, and yield at each point where sending may pause."""
-    told = 0
+    sent = 0
     for pid in links:
         pid.exit(ended, reason, linked=True)
-        told += 1
-        if told % _SIGNALS == 0:
+        sent += 1
+        if sent % _SIGNALS == 0:
             yield
     if monitors is None:
         return
     for ref, target in monitors.targets.items():
         target.demonitor(ref, ended)
-        told += 1
-        if told % _SIGNALS == 0:
+        sent += 1
+        if sent % _SIGNALS == 0:
             yield
     for watcher, ref in monitors.watchers:
         watcher.down(ref, ended, reason)
-        told += 1
-        if told % _SIGNALS == 0:
+        sent += 1
+        if sent % _SIGNALS == 0:
             yield
 
 
-def _go_on(signals: Iterator[None]) -> None:
+def _send_batch(signals: Iterator[None]) -> None:
     """Send signals for one time slice, and schedule the rest in the background."""
-    until = monotonic() + _PATIENCE
+    until = monotonic() + _TIME_SLICE
     for _ in signals:
         if monotonic() > until and not scheduler.ending:
-            scheduler.background[Posted(lambda: _go_on(signals))] = None
+            scheduler.background[Posted(lambda: _send_batch(signals))] = None
             return

@@ -27,7 +27,7 @@ class Pid:
 
     def send(self, message: object) -> None:
         """Append `message` to the mailbox. It is dropped if the process does not exist."""
-        raise TypeError(f"{type(self).__name__} cannot be sent to")
+        raise TypeError(f"{type(self).__name__} cannot receive messages")
 
     def check(self, message: object) -> None:
         """Raise `Panic` if `message` cannot be sent to this process. Used for delayed sends."""
@@ -59,14 +59,14 @@ class Pid:
         """Notify this watcher that `target` exited with `reason`, which removes the monitor
         `ref`.
         """
-        raise TypeError(f"{type(self).__name__} cannot watch")
+        raise TypeError(f"{type(self).__name__} cannot monitor other processes")
 
     def cast(self, handler: tuple[str, str, str], arguments: tuple[Any, ...]) -> None:
         """Send a cast to a remote service. It is dropped if the service does not exist.
 
         `handler` is the service name, the handler name and the signature, as both nodes format it.
         """
-        raise TypeError(f"{type(self).__name__} is no service")
+        raise TypeError(f"{type(self).__name__} is not a service")
 
     def call(
         self, me: Pid, handler: tuple[str, str, str], arguments: tuple[Any, ...], ms: int | None
@@ -76,7 +76,7 @@ class Pid:
 
         Returns `(reply, None)` on success and `(None, reason)` on failure.
         """
-        raise TypeError(f"{type(self).__name__} is no service")
+        raise TypeError(f"{type(self).__name__} is not a service")
 
     @property
     def maybe_alive(self) -> bool:

@@ -62,12 +62,13 @@ FAST_SEND: Final[list[None]] = [None]
 _IDLE_GREENLETS: Final = 64
 
 _CALLED_IN_PLACE: Final = (
-    "a function that waits was called by Python code that runs `:here`; declare that without it"
+    "a callback cannot suspend inside a Python function declared `:here`; "
+    "remove `:here` from the declaration"
 )
 
 
 # Timeouts are capped at this many milliseconds (300 years).
-_LONGEST: Final = 10**13
+_MAX_TIMEOUT: Final = 10**13
 
 
 class _Timeout:
@@ -249,7 +250,7 @@ class Process(Pid):
         if self._timer is not None or ms < 0:
             return
         if ms:
-            due = monotonic() + min(ms, _LONGEST) / 1000
+            due = monotonic() + min(ms, _MAX_TIMEOUT) / 1000
             self._timer = scheduler.timers.start(due, self._expire, awaited=True)
         else:
             self._timer = Timer(0.0, None)
@@ -299,7 +300,7 @@ class Process(Pid):
     def sleep(self, ms: int) -> Generator[Any, Any, None]:
         """Sleep for at least `ms` milliseconds without reading the mailbox."""
         timers = scheduler.timers
-        due = monotonic() + min(ms, _LONGEST) / 1000
+        due = monotonic() + min(ms, _MAX_TIMEOUT) / 1000
         timer = self.awaiting = timers.start(due, self._awake, awaited=True)
         try:
             yield

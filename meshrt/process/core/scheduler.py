@@ -33,7 +33,7 @@ ready: Final = QUEUE.append
 BUDGET: Final = 128
 
 # The reasons why a greenlet switches back to the dispatcher in the middle of a step.
-PREEMPTED: Final = "pre-empted"
+PREEMPTED: Final = "preempted"
 BLOCKED: Final = "blocked"
 
 

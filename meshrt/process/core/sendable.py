@@ -17,7 +17,7 @@ from meshrt.values.collections.iter import Iter
 from meshrt.values.structural import LEAVES
 
 _COLLECTIONS = (List, Set, Queue, Map)
-_MOST_PARTS = 100
+_MAX_VALUES = 100
 
 
 def near(pid: Pid, kind: str) -> Pid:
@@ -35,7 +35,7 @@ def sendable(message: Any) -> Any:
     if message.__class__ in LEAVES:
         return message
     pending = [message]
-    for _ in range(_MOST_PARTS):
+    for _ in range(_MAX_VALUES):
         if not pending:
             break
         value = pending.pop()

@@ -25,7 +25,7 @@ STARTED: Final[dict[Process, list[Process]]] = per_run({})
 
 _numbers = count(1)
 _new = object.__new__
-_initialise = Process.__init__
+_initialize = Process.__init__
 
 
 def restart_numbers() -> None:
@@ -60,7 +60,7 @@ def spawn(entry: Callable[..., Any], *arguments: Any) -> Process:
     number = next(_numbers)
     # Calling the class would be slower, because it reaches `__init__` through C code.
     process = PROCESSES[number] = _new(Process)
-    _initialise(process, number, (entry, arguments))
+    _initialize(process, number, (entry, arguments))
     if STARTED and scheduler.running in STARTED:
         STARTED[scheduler.running].append(process)
     if scheduler.ending:

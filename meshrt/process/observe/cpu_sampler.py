@@ -24,7 +24,7 @@ WINDOW: Final = 1.0
 _TICK: Final = 0.01
 
 # Sampling stops this many seconds after the last query.
-_PATIENCE: Final = 10.0
+_IDLE_TIMEOUT: Final = 10.0
 
 # Each sample is (time, running process, CPU time since the previous sample).
 _samples: Final[deque[tuple[float, Process, float]]] = deque()
@@ -74,7 +74,7 @@ def _on_tick(_number: int, _frame: FrameType | None) -> None:
         _samples.append((now, process, _spent - before))
     while _samples and _samples[0][0] < now - WINDOW:
         _samples.popleft()
-    if now - _asked > _PATIENCE:
+    if now - _asked > _IDLE_TIMEOUT:
         _stop()
 
 

@@ -17,7 +17,7 @@ from meshrt.process.core.process import Process
 from meshrt.process.core.run_state import per_run
 from meshrt.process.observe.interception import set_tap
 
-MOST: Final = 20
+HISTORY_LENGTH: Final = 20
 """The number of messages in the history of a process."""
 
 RECORDS: Final[dict[Process, deque[object]]] = per_run({})
@@ -56,8 +56,8 @@ def keep(process: Process) -> None:
     if process in RECORDS:
         return
     newest_first = chain(reversed(process.mailbox), reversed(process.passed))
-    waiting = [*islice(newest_first, MOST)]
-    record = RECORDS[process] = deque(map(_kept, reversed(waiting)), MOST)
+    waiting = [*islice(newest_first, HISTORY_LENGTH)]
+    record = RECORDS[process] = deque(map(_kept, reversed(waiting)), HISTORY_LENGTH)
     _keepers[process] = lambda message: record.append(_kept(message))
     listen(process, _keepers[process])
 

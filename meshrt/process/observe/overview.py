@@ -25,7 +25,7 @@ from meshrt.process.observe.process_info import definition, position, status
 ORDERS: Final = ("mailbox", "time", "restarts")
 
 # The number of processes that are scanned between two Trio checkpoints.
-_PIECE: Final = 2000
+_BATCH_SIZE: Final = 2000
 
 
 async def overview(*arguments: Any) -> str:
@@ -39,7 +39,7 @@ async def overview(*arguments: Any) -> str:
             return json.dumps(await definitions())
         case (str(order), int(limit)) if order in ORDERS and limit > 0:
             return json.dumps(await processes(order, limit))
-    raise ValueError("not a question of meshc observe")
+    raise ValueError("invalid query from meshc observe")
 
 
 async def processes(order: str, limit: int) -> dict[str, Any]:
@@ -48,16 +48,16 @@ async def processes(order: str, limit: int) -> dict[str, Any]:
     `time` is a fraction of a CPU core, or None if it has not been measured yet.
     """
     used = shares()
-    overseers = _overseers()
-    restarts = dict(_restarts(overseers))
+    supervisors = _supervisors()
+    restarts = dict(_restarts(supervisors))
     keys: dict[str, Callable[[Process], float]] = {
         "mailbox": lambda process: process.unread,
         "time": lambda process: used.get(process, 0.0) if used else 0.0,
         "restarts": lambda process: restarts.get(process, 0),
     }
     first: list[Process] = []
-    async for piece in _pieces():
-        first = nlargest(limit, first + piece, keys[order])
+    async for batch in _batches():
+        first = nlargest(limit, first + batch, keys[order])
     listed = []
     for process in filter(_lives, first):
         _, file, line = position(process)
@@ -78,7 +78,7 @@ async def processes(order: str, limit: int) -> dict[str, Any]:
         "total": len(PROCESSES),
         "runnable": len(QUEUE) + len(scheduler.background),
         "processes": listed,
-        "supervisors": _trees(overseers, limit),
+        "supervisors": _trees(supervisors, limit),
     }
 
 
@@ -87,10 +87,10 @@ async def definitions() -> dict[str, dict[str, int]]:
 
     They are the number of live processes, the longest mailbox and the number of restarts.
     """
-    restarts = dict(_restarts(_overseers()))
+    restarts = dict(_restarts(_supervisors()))
     found: dict[str, dict[str, int]] = {}
-    async for piece in _pieces():
-        for process in filter(_lives, piece):
+    async for batch in _batches():
+        for process in filter(_lives, batch):
             known = found.setdefault(_qualified(process), {"live": 0, "mailbox": 0, "restarts": 0})
             known["live"] += 1
             known["mailbox"] = max(known["mailbox"], process.unread)
@@ -98,12 +98,12 @@ async def definitions() -> dict[str, dict[str, int]]:
     return found
 
 
-async def _pieces() -> AsyncIterator[list[Process]]:
+async def _batches() -> AsyncIterator[list[Process]]:
     everyone = list(PROCESSES.values())
-    for at in range(0, len(everyone), _PIECE):
+    for at in range(0, len(everyone), _BATCH_SIZE):
         if at:
             await checkpoint()
-        yield everyone[at : at + _PIECE]
+        yield everyone[at : at + _BATCH_SIZE]
 
 
 def _lives(process: Process) -> bool:
@@ -118,31 +118,31 @@ def _qualified(process: Process) -> str:
 # ---------------------------------------------------------------- supervisors
 
 
-def _overseers() -> dict[Process, SupervisorState]:
+def _supervisors() -> dict[Process, SupervisorState]:
     found = ((process, supervisor_state(process)) for process in list(PROCESSES.values()))
     return {process: state for process, state in found if state is not None}
 
 
-def _restarts(overseers: dict[Process, SupervisorState]) -> Iterator[tuple[Pid, int]]:
+def _restarts(supervisors: dict[Process, SupervisorState]) -> Iterator[tuple[Pid, int]]:
     """Yield the pid and restart count of each running child that has been restarted."""
-    for state in overseers.values():
+    for state in supervisors.values():
         for child in state.supervision.children:
             if child.starts > 1 and child.pid is not None:
                 yield child.pid, child.starts - 1
 
 
-def _trees(overseers: dict[Process, SupervisorState], limit: int) -> list[dict[str, Any]]:
+def _trees(supervisors: dict[Process, SupervisorState], limit: int) -> list[dict[str, Any]]:
     """Return the supervision tree of each top-level supervisor."""
     below = {
         child.pid
-        for state in overseers.values()
+        for state in supervisors.values()
         for child in state.supervision.children
-        if child.pid in overseers
+        if child.pid in supervisors
     }
-    left = dict(overseers)
+    left = dict(supervisors)
     return [
         {"name": state.name, "pid": str(process), **_below(process, left, limit)}
-        for process, state in list(overseers.items())
+        for process, state in list(supervisors.items())
         if process not in below
     ]
 

@@ -38,7 +38,7 @@ if TYPE_CHECKING:
     from meshrt.system.stdio import StdStream
 
 # The maximum size in bytes of queued writes that no process is waiting for.
-MOST: Final = 1 << 20
+MAX_UNATTENDED: Final = 1 << 20
 
 # The number of writes between two Trio checkpoints.
 _TURN: Final = 16
@@ -66,7 +66,7 @@ class WriteQueue:
         self._fail = fail
         # The size of the writes that no process is waiting for, and the number of dropped reports.
         self._unattended = 0
-        self._left_out = 0
+        self._dropped = 0
         self._drained = trio.Event()
         self._drained.set()
 
@@ -81,9 +81,9 @@ class WriteQueue:
             self._write_waiting(text)
             return
         process = None if report else parkable()
-        if process is None and self._unattended + len(data) > MOST and not sent:
+        if process is None and self._unattended + len(data) > MAX_UNATTENDED and not sent:
             if report:
-                self._left_out += 1
+                self._dropped += 1
                 return
             while self.texts:
                 self._write_waiting(self.texts[0])
@@ -154,9 +154,9 @@ class WriteQueue:
             text.process.answer(text, None)
             return
         self._unattended -= len(text.data)
-        if self._left_out and self._unattended < MOST // 2:
-            note = f"Mesh: {self._left_out} more reports were left out, for nobody read them\n"
-            self._left_out = 0
+        if self._dropped and self._unattended < MAX_UNATTENDED // 2:
+            note = f"Mesh: dropped {self._dropped} reports because stderr was not being read\n"
+            self._dropped = 0
             self.texts.append(PendingWrite(note.encode(), 0, None))
             self._unattended += len(note)
 
@@ -181,7 +181,7 @@ class AsyncStream:
         arrives during the wait.
         """
         if stream is not self._stream:
-            self._look_at(stream)
+            self._switch_stream(stream)
         queue = self._queue
         if queue is None:
             write_now(stream, text)
@@ -202,7 +202,7 @@ class AsyncStream:
         for queue in self._queues:
             queue.sink.close()
 
-    def _look_at(self, stream: Any) -> None:
+    def _switch_stream(self, stream: Any) -> None:
         self._queue = None
         descriptor = _descriptor_of(stream)
         if descriptor is not None:

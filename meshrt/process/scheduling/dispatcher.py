@@ -39,7 +39,7 @@ from meshrt.process.scheduling import async_stdio, preemption
 _SLICE: Final = (None,) * 512
 
 # The seconds between two iterations of Trio's loop while no process is waiting for Trio.
-_SECLUDED: Final = 0.001
+_TRIO_INTERVAL: Final = 0.001
 
 # The number of greenlets that may block between two checks for I/O.
 _BLOCKS: Final = 32
@@ -113,10 +113,10 @@ async def dispatch() -> None:
         _end_with(failure)
 
 
-def _end_with(defect: Exception) -> NoReturn:
+def _end_with(error: Exception) -> NoReturn:
     # Queued output would never be written, so switch to blocking writes.
     async_stdio.remove()
-    report(defect)
+    report(error)
     os._exit(1)
 
 
@@ -193,7 +193,7 @@ async def _dispatch() -> None:
             QUEUE.appendleft(scheduler.resumed)
             computing = True
         if QUEUE:
-            if now - looked > _SECLUDED or scheduler.needs_trio():
+            if now - looked > _TRIO_INTERVAL or scheduler.needs_trio():
                 await cancel_shielded_checkpoint()
                 looked = now
             continue

@@ -40,19 +40,19 @@ class Sink:
             reopened.
     """
 
-    __slots__ = ("_ask", "_own", "descriptor", "send")
+    __slots__ = ("_own", "_poll", "descriptor", "send")
 
     send: Callable[[Data], int]
 
     def __init__(self, descriptor: int) -> None:
         self.descriptor = descriptor
         self._own = False
-        self._ask: Callable[[float], object] | None = None
+        self._poll: Callable[[float], object] | None = None
         kind = os.fstat(descriptor).st_mode
         terminal = stat.S_ISCHR(kind) and os.isatty(descriptor)
         pipe = stat.S_ISFIFO(kind)
-        if (terminal or pipe) and (anew := _opened_anew(descriptor)) is not None:
-            self.descriptor = anew
+        if (terminal or pipe) and (reopened := _reopen(descriptor)) is not None:
+            self.descriptor = reopened
             self._own = True
             self.send = self._send_nonblocking
         elif not (terminal or pipe or stat.S_ISSOCK(kind)):
@@ -60,7 +60,7 @@ class Sink:
         elif _NOWAIT and not terminal:
             self.send = self._send_nowait
         else:
-            self._send_if_asked()
+            self._use_polling()
 
     def close(self) -> None:
         """Close the descriptor if this object opened it."""
@@ -90,22 +90,22 @@ class Sink:
         except OSError as error:
             if error.errno not in _UNSUPPORTED:
                 raise
-            self._send_if_asked()
+            self._use_polling()
             return self.send(data)
 
-    def _send_if_asked(self) -> None:
+    def _use_polling(self) -> None:
         if hasattr(select, "poll"):
             poll = select.poll()
             poll.register(self.descriptor, select.POLLOUT)
-            self._ask = poll.poll
+            self._poll = poll.poll
             self.send = self._send_polled
         else:
             self.send = self._send_all
 
     def _send_polled(self, data: Data) -> int:
-        assert self._ask is not None
+        assert self._poll is not None
         sent = 0
-        while sent < len(data) and self._ask(0):
+        while sent < len(data) and self._poll(0):
             try:
                 sent += os.write(self.descriptor, memoryview(data)[sent : sent + select.PIPE_BUF])
             except BlockingIOError:
@@ -114,7 +114,7 @@ class Sink:
         return sent
 
 
-def _opened_anew(descriptor: int) -> int | None:
+def _reopen(descriptor: int) -> int | None:
     """Reopen a pipe or terminal in non-blocking mode and return the new descriptor.
 
     Returns None if /proc is not available, another user owns the file, or the pipe has no reader.
@@ -123,10 +123,10 @@ def _opened_anew(descriptor: int) -> int | None:
         # On other systems, a descriptor from /dev/fd shares its flags with the original.
         return None
     try:
-        anew = os.open(f"/proc/self/fd/{descriptor}", os.O_WRONLY | os.O_NOCTTY | os.O_NONBLOCK)
+        reopened = os.open(f"/proc/self/fd/{descriptor}", os.O_WRONLY | os.O_NOCTTY | os.O_NONBLOCK)
     except OSError:
         return None
-    if os.path.sameopenfile(anew, descriptor):
-        return anew
-    os.close(anew)
+    if os.path.sameopenfile(reopened, descriptor):
+        return reopened
+    os.close(reopened)
     return None

@@ -17,7 +17,7 @@ from meshrt.system.stdio import write_error
 from meshrt.values.preemption_marks import FOREIGN, PREEMPTIBLE_IN_CALLBACK
 
 # The duration in seconds after which a call counts as a stall.
-_LONGEST = 0.1
+_STALL_THRESHOLD = 0.1
 
 # The maximum number of frames to inspect.
 _DEPTH = 200
@@ -25,7 +25,7 @@ _DEPTH = 200
 # The times of the last two signals.
 _before = _last = 0.0
 _held: tuple[FrameType, float] | None = None
-_told: set[CodeType] = set()
+_reported: set[CodeType] = set()
 
 
 def note_signal() -> None:
@@ -48,12 +48,12 @@ def note_python_code(frame: FrameType | None, since: float) -> bool:
         return False
     if _held is None or _held[0] is not call:
         _held = (call, max(_before, since))
-    if _last - _held[1] > _LONGEST and call.f_code not in _told:
-        _told.add(call.f_code)
+    if _last - _held[1] > _STALL_THRESHOLD and call.f_code not in _reported:
+        _reported.add(call.f_code)
         caller = call.f_back or call
         write_error(
             f"Mesh: {caller.f_code.co_filename}:{caller.f_lineno}: `{call.f_code.co_name}` "
-            "holds up all processes; declared without `:here` it is called in a thread\n",
+            "is blocking all processes; remove `:here` to run it in a thread\n",
             report=True,
         )
     return True

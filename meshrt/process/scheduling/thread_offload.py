@@ -18,11 +18,11 @@ from meshrt.process.scheduling.parking import parkable
 from meshrt.system.offload import OFFLOAD, make
 
 # The maximum number of concurrent CPU-bound calls. They compete with the node for cores.
-_MOST: Final = 8
+_MAX_CPU_CALLS: Final = 8
 
 # The maximum number of concurrent I/O-bound calls. With Trio's default limit, 40 readers of idle
 # pipes would block all other calls.
-_MOST_WAITING: Final = 1000
+_MAX_IO_CALLS: Final = 1000
 
 _limiters: Final[RunVar[dict[int, CapacityLimiter] | None]] = RunVar("thread_offload", None)
 
@@ -32,14 +32,18 @@ def call(function: Callable[..., Any], *arguments: Any) -> Any:
 
     Raises any exit signal that arrives during the call.
     """
-    return function(*arguments) if parkable() is None else _parked(_MOST, function, *arguments)
+    return (
+        function(*arguments)
+        if parkable() is None
+        else _parked(_MAX_CPU_CALLS, function, *arguments)
+    )
 
 
 def wait(function: Callable[..., Any], *arguments: Any) -> Any:
     """Like `call`, but for a function that blocks on I/O."""
     if parkable() is None:
         return function(*arguments)
-    return _parked(_MOST_WAITING, function, *arguments)
+    return _parked(_MAX_IO_CALLS, function, *arguments)
 
 
 def _steps(me: Process, *arguments: Any) -> Generator[Any, Any, Any]:
@@ -49,12 +53,12 @@ def _steps(me: Process, *arguments: Any) -> Generator[Any, Any, Any]:
 _parked: Final = Suspending(_steps)
 
 
-async def _work(most: int, function: Callable[..., Any], *arguments: Any) -> Any:
+async def _work(limit: int, function: Callable[..., Any], *arguments: Any) -> Any:
     limiters = _limiters.get()
     if limiters is None:
-        limiters = {number: CapacityLimiter(number) for number in (_MOST, _MOST_WAITING)}
+        limiters = {number: CapacityLimiter(number) for number in (_MAX_CPU_CALLS, _MAX_IO_CALLS)}
         _limiters.set(limiters)
-    limiter = limiters[most]
+    limiter = limiters[limit]
     return await to_thread.run_sync(function, *arguments, abandon_on_cancel=True, limiter=limiter)
 
 

@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from meshrt.continuity.placement import ranked
 from meshrt.continuity.record import COMPLETED, REJECTED, SUBMITTED
-from meshrt.continuity.state_machine import ALWAYS, MOST_REQUESTS, NO_CONNECTION, Run, WorkState
+from meshrt.continuity.state_machine import ALWAYS, MAX_REQUESTS, NO_CONNECTION, Run, WorkState
 from tests.unit.continuity.state_machine_lab import Lab
 
 NAMES = ("a", "b", "c")
@@ -97,7 +97,7 @@ def test_work_that_only_some_nodes_have() -> None:
     assert (lab.outcome(ticket), lab.outcome(missing)) == ("accepted", "rejected")
     assert [record.key for record in lab.running["c"]] == ["key"]
     (answer,) = lab.delivered[missing]
-    assert answer.record is not None and answer.record.error == "no node has nothing"
+    assert answer.record is not None and answer.record.error == "no node defines nothing"
 
 
 def test_a_failure_is_no_loss(lab: Lab) -> None:
@@ -124,10 +124,10 @@ def test_what_is_remembered() -> None:
                 ledger.finished(effect.record, "")
 
     do([*ledger.submit(ALWAYS + "work", "", "work", "", 1)[1]])
-    for number in range(MOST_REQUESTS + 5):
+    for number in range(MAX_REQUESTS + 5):
         do([*ledger.request(f"request {number}", "work", "", 1)[1]])
     requests = [key for home, key in ledger.records if home]
-    assert requests == [f"request {number}" for number in range(5, MOST_REQUESTS + 5)]
+    assert requests == [f"request {number}" for number in range(5, MAX_REQUESTS + 5)]
     assert ("", ALWAYS + "work") in ledger.records
     assert not ledger._attempts.keys() & {"request"} and len(ledger._attempts) <= 1
 

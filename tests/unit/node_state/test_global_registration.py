@@ -195,7 +195,7 @@ def test_a_node_that_does_not_answer_bounds_the_wait() -> None:
     lab.wait(SETTINGS.register_time)
     effects = lab.take()
     assert do.Resolve(key, 2) in effects
-    text = "global name svc undecided after 5 s: no answer from a@h"
+    text = "global name svc undecided after 5 s: no response from a@h"
     assert do.Report(text) in effects
 
 

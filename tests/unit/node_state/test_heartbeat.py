@@ -127,7 +127,7 @@ def test_a_peer_that_takes_nothing_while_the_queue_is_full_is_lost() -> None:
         lab.hear(connection, Pong(0))
         assert lab.now - began < 2 * T
     assert lab.now - began >= T
-    assert [text for text in reports(lab) if "took nothing" in text]
+    assert [text for text in reports(lab) if "write timeout" in text]
 
 
 def test_a_node_that_was_held_up_blames_nobody() -> None:

@@ -7,12 +7,12 @@ from typing import Any
 
 import pytest
 
-from meshrt.node.remote_pid import LONGEST_REASON, reason_from_wire, text_to_wire
+from meshrt.node.remote_pid import MAX_REASON_LENGTH, reason_from_wire, text_to_wire
 from meshrt.node.state import effects as do
 from meshrt.node.state import name_locks
 from meshrt.node.state.membership import MAX_DIALS
 from meshrt.node.state.name_locks import NameLocks
-from meshrt.node.state.name_table import LONGEST_NAME
+from meshrt.node.state.name_table import MAX_NAME_LENGTH
 from meshrt.node.state.session import Outcome
 from meshrt.node.wire.messages import (
     HomeReply,
@@ -30,7 +30,7 @@ from meshrt.node.wire.messages import (
 from tests.unit.node_state.node_lab import FakeConnection, Lab, entry
 
 NO_ROUTER: Any = None
-LONG = "x" * (LONGEST_NAME + 1)
+LONG = "x" * (MAX_NAME_LENGTH + 1)
 
 
 def test_names_have_the_same_limit_wherever_they_come_from() -> None:
@@ -44,13 +44,13 @@ def test_names_have_the_same_limit_wherever_they_come_from() -> None:
     lab.hear(z, RegisterRequest(4, entry(LONG, "z@h"), True))
     assert lab.sent(RegisterVote, z) == [RegisterVote(4, False)]
     # What is within the limit fits into a snapshot with a thousand others.
-    lab.hear(z, RegisterCommit(5, entry("x" * LONGEST_NAME, "z@h")))
+    lab.hear(z, RegisterCommit(5, entry("x" * MAX_NAME_LENGTH, "z@h")))
     assert len(lab.names()) == 1
 
 
 def test_locks_have_a_limit(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(name_locks, "MOST_LOCKS", 3)
-    monkeypatch.setattr(name_locks, "MOST_WAITING", 2)
+    monkeypatch.setattr(name_locks, "MAX_LOCKS", 3)
+    monkeypatch.setattr(name_locks, "MAX_WAITING", 2)
     table = NameLocks()
     assert [table.acquire(f"n{i}", ("z@h", i), wait=True) for i in range(5)] == [
         True,
@@ -130,7 +130,7 @@ def test_pings_of_a_peer_that_takes_no_answers_pile_up_nothing() -> None:
 
 def test_exit_reasons_have_a_limit() -> None:
     reason: Any = reason_from_wire(WireReason("error", "x" * 1_000_000), NO_ROUTER)
-    assert len(reason.text) == LONGEST_REASON
+    assert len(reason.text) == MAX_REASON_LENGTH
     assert reason_from_wire(WireReason("made up", "x"), NO_ROUTER).kind == "error"
 
 
@@ -138,8 +138,8 @@ def test_the_text_of_an_exit_always_fits() -> None:
     assert text_to_wire("an end") == "an end"
     assert text_to_wire("grüße") == "grüße"
     assert text_to_wire("half \ud800") == "half ?"
-    long = "x" * (LONGEST_REASON + 1)
+    long = "x" * (MAX_REASON_LENGTH + 1)
     cut = text_to_wire(long)
-    assert cut == "x" * (LONGEST_REASON - 1) + "…"
+    assert cut == "x" * (MAX_REASON_LENGTH - 1) + "…"
     # One for all who hear of it.
     assert text_to_wire(long) is cut

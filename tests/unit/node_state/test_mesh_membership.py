@@ -12,7 +12,7 @@ from meshrt.node.state.membership import (
     DROPPED,
     FIRST_PAUSE,
     GIVE_UP_AFTER,
-    LONGEST_PAUSE,
+    MAX_PAUSE,
     MAX_PEERS,
 )
 from meshrt.node.state.session import Outcome
@@ -89,8 +89,8 @@ def test_dials_are_repeated_with_growing_pauses_for_a_time() -> None:
     pauses = [after - before for before, after in pairwise(times)]
     assert pauses[0] == pytest.approx(FIRST_PAUSE, abs=0.3)
     assert pauses == sorted(pauses)
-    assert pauses[-1] == pytest.approx(LONGEST_PAUSE, abs=0.3)
-    assert times[-1] <= 1000.0 + GIVE_UP_AFTER + LONGEST_PAUSE
+    assert pauses[-1] == pytest.approx(MAX_PAUSE, abs=0.3)
+    assert times[-1] <= 1000.0 + GIVE_UP_AFTER + MAX_PAUSE
 
 
 # ------------------------------------------------------------------------- healing

@@ -130,7 +130,9 @@ def test_nobody_asks_for_somebody_elsewhere() -> None:
     peer = lab.peer(PEER)
     for requester in (PidTriple("x@h", 1, 9), PidTriple(PEER, 2, 9), lab.own(1)):
         lab.hear(peer, Spawn(3, requester, True, *FUNCTION, (5,)))
-        assert lab.sent(SpawnReply) == [SpawnReply(3, False, 0, "the requester is elsewhere")]
+        assert lab.sent(SpawnReply) == [
+            SpawnReply(3, False, 0, "the requester is on a different node")
+        ]
 
 
 def test_refusals_name_both_signatures() -> None:
@@ -141,12 +143,12 @@ def test_refusals_name_both_signatures() -> None:
     }
     assert find_function(functions, "worker", 1, "(Int)") is entry
     assert find_function(functions, "worker", 1, "(String)") == (
-        "worker(String) was asked for, but here it is worker(Int)"
+        "worker(String) does not match the remote signature worker(Int)"
     )
     assert find_function(functions, "worker", 3, "(Int, Int, Int)") == (
-        "worker(Int, Int, Int) was asked for, but here it is worker(Int), worker(Int, Int)"
+        "worker(Int, Int, Int) does not match the remote signature worker(Int), worker(Int, Int)"
     )
-    assert find_function(functions, "other", 0, "()") == "there is no function other()"
+    assert find_function(functions, "other", 0, "()") == "undefined function other()"
 
 
 def test_the_result_counts_where_one_is_asked_for() -> None:
@@ -154,9 +156,9 @@ def test_the_result_counts_where_one_is_asked_for() -> None:
     functions = {("work", 1): (entry, "(Int)", "String"), ("actor", 0): (entry, "()", "")}
     assert find_function(functions, "work", 1, "(Int)", "String") is entry
     assert find_function(functions, "work", 1, "(Int)", "Int") == (
-        "work(Int) -> Int was asked for, but here it is work(Int) -> String"
+        "work(Int) -> Int does not match the remote signature work(Int) -> String"
     )
     assert find_function(functions, "actor", 0, "()", "()") == (
-        "actor() -> () was asked for, but here it is actor()"
+        "actor() -> () does not match the remote signature actor()"
     )
-    assert find_function(functions, "other", 0, "()", "()") == "there is no function other() -> ()"
+    assert find_function(functions, "other", 0, "()", "()") == "undefined function other() -> ()"

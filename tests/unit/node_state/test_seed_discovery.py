@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from meshrt.node.discovery import CONTENT_ROUNDS, MOST, Discovery
+from meshrt.node.discovery import MAX_ADDRESSES, SKIP_LOOKUPS, Discovery
 
 
 def test_every_address_is_dialled_once_a_round_until_it_is_known() -> None:
@@ -35,7 +35,7 @@ def test_an_address_that_was_the_own_one_may_become_that_of_another() -> None:
 
 def test_one_that_is_connected_with_us_is_left_alone_until_somebody_is_lost() -> None:
     discovery = Discovery()
-    discovery.is_content("1", ["a", "b"])
+    discovery.is_connected("1", ["a", "b"])
     assert discovery.to_dial(["1"], ["a", "b"]) == []
     assert discovery.to_dial(["1"], ["a", "b", "c"]) == []
     assert discovery.to_dial(["1"], ["b", "c"]) == ["1"]
@@ -43,27 +43,27 @@ def test_one_that_is_connected_with_us_is_left_alone_until_somebody_is_lost() ->
 
 def test_one_that_wrongly_believes_to_be_connected_with_us_is_asked_again() -> None:
     discovery = Discovery()
-    discovery.is_content("1", ["a"])
+    discovery.is_connected("1", ["a"])
     rounds = 0
     while discovery.to_dial(["1"], ["a"]) == []:
         rounds += 1
-    assert rounds == CONTENT_ROUNDS
+    assert rounds == SKIP_LOOKUPS
     # Without any session it cannot be right.
-    discovery.is_content("2", [])
+    discovery.is_connected("2", [])
     assert discovery.to_dial(["2"], []) == ["2"]
 
 
 def test_an_address_that_comes_back_may_be_another_node() -> None:
     discovery = Discovery()
     discovery.is_of("1", "a")
-    discovery.is_content("2", ["a"])
+    discovery.is_connected("2", ["a"])
     assert discovery.to_dial([], ["a"]) == []
     assert discovery.to_dial(["1", "2"], ["a"]) == ["1", "2"]
 
 
 def test_a_seed_with_very_many_addresses_is_cut() -> None:
-    addresses = [str(number) for number in range(MOST + 10)]
-    assert Discovery().to_dial(addresses, []) == addresses[:MOST]
+    addresses = [str(number) for number in range(MAX_ADDRESSES + 10)]
+    assert Discovery().to_dial(addresses, []) == addresses[:MAX_ADDRESSES]
 
 
 def test_only_news_is_said() -> None:

@@ -13,7 +13,7 @@ from meshrt.node.wire.codec import MessageCodec
 from meshrt.node.wire.connection import PeerInfo
 from meshrt.node.wire.framing import FrameReader, FrameWriter
 from meshrt.node.wire.messages import MAX_MESSAGE, Message, PidTriple, Send
-from meshrt.node.wire.outbox import MOST, SMALL_TERM
+from meshrt.node.wire.outbox import MAX_MESSAGES, SMALL_TERM
 from meshrt.node.wire.terms import TermCodec
 from meshrt.process.core.process import Process
 from meshrt.process.core.scheduler import scheduler
@@ -81,7 +81,7 @@ def remote(host: Any, number: int = 5) -> RemotePid:
 def test_only_the_first_and_one_in_an_outbox_go_all_the_way() -> None:
     line = Line()
     pid = remote(Host(line))
-    values = [(number, "x") for number in range(1 + 3 * MOST)]
+    values = [(number, "x") for number in range(1 + 3 * MAX_MESSAGES)]
     for value in values:
         pid.send(value)
     assert line.sends == 1 + 3
@@ -96,7 +96,7 @@ def test_so_it_is_with_messages_to_several_processes() -> None:
     for pid in pids:
         pid.send("hello")
     assert line.sends == 3
-    sent = [Send(n % 5 % 3 + 5, CREATION, n) for n in range(MOST - 2)]
+    sent = [Send(n % 5 % 3 + 5, CREATION, n) for n in range(MAX_MESSAGES - 2)]
     for one in sent:
         pids[one.number - 5].send(one.message)
     assert line.sends == 3
@@ -193,11 +193,11 @@ def test_who_fills_the_connection_is_held_up_however_small_the_messages_are(proc
         raise HeldUp
 
     sender: Any = pid.router.send.__self__  # type: ignore[attr-defined]
-    sender._hold_up = hold_up
+    sender._park = hold_up
     line.full = True
     sent = 10
     with pytest.raises(HeldUp):
-        for sent in range(10, 10 + 2 * MOST):
+        for sent in range(10, 10 + 2 * MAX_MESSAGES):
             pid.send(sent)
-    assert sent <= 10 + MOST
+    assert sent <= 10 + MAX_MESSAGES
     assert line.arrived() == list(range(sent))

@@ -9,7 +9,7 @@ import trio
 
 from meshrt.node.admin_server import AdminServer
 from meshrt.node.state import effects as do
-from meshrt.node.state.status_requests import PATIENCE
+from meshrt.node.state.status_requests import PING_TIMEOUT
 from meshrt.node.wire.messages import Message, Ping, Pong, StatusRequest
 from tests.unit.node_state.node_lab import FakeConnection, Lab
 
@@ -30,7 +30,7 @@ def test_without_peers_the_answer_comes_at_once() -> None:
     lab = Lab()
     tool = FakeConnection("tool@h:1", 1, lab.now)
     lab.cluster.request_status(tool, 7, lab.now)
-    assert lab.take() == [do.TellStatus(tool, 7)]
+    assert lab.take() == [do.SendStatus(tool, 7)]
 
 
 def test_the_answer_comes_when_all_peers_have_answered() -> None:
@@ -45,7 +45,7 @@ def test_the_answer_comes_when_all_peers_have_answered() -> None:
     assert lab.take() == []
     lab.now += 0.25
     lab.hear(q, Pong(pings["q@h"].token))
-    assert lab.take() == [do.TellStatus(tool, 7)]
+    assert lab.take() == [do.SendStatus(tool, 7)]
     trips = {session.name: session.round_trip for session in lab.cluster.sessions.all()}
     assert trips == {"p@h": 0.25, "q@h": 0.5}
 
@@ -55,8 +55,8 @@ def test_a_peer_that_does_not_answer_is_not_waited_for() -> None:
     p, q = lab.peer("p@h"), lab.peer("q@h")
     tool, pings = ask(lab)
     lab.hear(p, Pong(pings["p@h"].token))
-    lab.wait(PATIENCE)
-    assert lab.every(do.TellStatus) == [do.TellStatus(tool, 7)]
+    lab.wait(PING_TIMEOUT)
+    assert lab.every(do.SendStatus) == [do.SendStatus(tool, 7)]
     assert [session.round_trip for session in lab.cluster.sessions.all()] == [0.0, None]
     # Its answer to the next question counts again, and the late one does not.
     tool, later = ask(lab)
@@ -64,7 +64,7 @@ def test_a_peer_that_does_not_answer_is_not_waited_for() -> None:
     lab.hear(p, Pong(later["p@h"].token))
     assert lab.take() == []
     lab.hear(q, Pong(later["q@h"].token))
-    assert lab.take() == [do.TellStatus(tool, 7)]
+    assert lab.take() == [do.SendStatus(tool, 7)]
 
 
 def test_a_peer_that_is_lost_is_not_waited_for() -> None:
@@ -72,7 +72,7 @@ def test_a_peer_that_is_lost_is_not_waited_for() -> None:
     peer = lab.peer("p@h")
     tool, _ = ask(lab)
     lab.lose(peer)
-    assert lab.every(do.TellStatus) == [do.TellStatus(tool, 7)]
+    assert lab.every(do.SendStatus) == [do.SendStatus(tool, 7)]
 
 
 def test_a_tool_that_asks_again_before_it_is_answered_is_sent_away() -> None:

@@ -48,7 +48,7 @@ def test_the_cookie_from_a_file(tmp_path: Path) -> None:
     environment = {"MESH_CLUSTER_COOKIE_FILE": str(path), "MESH_DISCOVERY_SEED": "s"}
     assert plan(environment, "box").cookie == "of the file"
     path.chmod(0o644)
-    with pytest.raises(BadEnvironment, match="open to others"):
+    with pytest.raises(BadEnvironment, match="accessible to other users"):
         plan(environment, "box")
 
 
@@ -62,7 +62,7 @@ def test_the_cookie_from_a_file(tmp_path: Path) -> None:
         ({"MESH_CLUSTER_COOKIE": "c"}, "MESH_DISCOVERY_SEED is not set"),
         ({**COOKIE, "MESH_NODE_NAME": "nonsense"}, "node name without @"),
         ({**COOKIE, "MESH_NODE_NAME": "a@h:0"}, "port 0"),
-        ({**COOKIE, "MESH_NODE_NAME": "a@h"}, "the port of a@h is 9000, but that of the cluster"),
+        ({**COOKIE, "MESH_NODE_NAME": "a@h"}, "the port of a@h is 9000, but the cluster port"),
         ({**COOKIE, "MESH_NODE_NAME": "a@h:1", "MESH_CLUSTER_PORT": "2"}, "is 1, but .* 2"),
         ({**COOKIE, "MESH_CLUSTER_PORT": "0"}, "not a number from 1 to 65535: 0"),
         ({**COOKIE, "MESH_CLUSTER_PORT": "65536"}, "not a number"),

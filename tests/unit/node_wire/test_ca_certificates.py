@@ -104,7 +104,7 @@ def test_files_that_do_not_serve(
 def test_a_key_that_is_open_to_others_or_has_a_password(ours: TestAuthority) -> None:
     environment = ours.environment("a")
     Path(environment["MESH_TLS_KEY"]).chmod(0o640)
-    with pytest.raises(BadCertificate, match="is open to others"):
+    with pytest.raises(BadCertificate, match="is accessible to other users"):
         of(environment).credentials()
     with pytest.raises(BadCertificate, match="password"):
         of(ours.environment("b", password=b"x")).credentials()

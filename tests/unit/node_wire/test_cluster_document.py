@@ -140,10 +140,10 @@ def test_documented_defaults_match_the_code() -> None:
         f"start {admission.HANDSHAKES_PER_SECOND} TLS handshakes per second",
         f"| Tick time | {defaults.ticktime:g} seconds |",
         f"| Heartbeat interval | {defaults.ticktime / heartbeat.TICKS:g} seconds |",
-        f"has {duplicate_nodes.PATIENCE:g} seconds to reply",
+        f"has {duplicate_nodes.PING_TIMEOUT:g} seconds to reply",
         f"`Node.call` times out after {defaults.call_time:g} seconds",
         f'Err("{calls.TIMEOUT}")',
-        f"the last {state_machine.MOST_WORKS:,} finished records",
+        f"the last {state_machine.MAX_WORKS:,} finished records",
         f"No response arrived within {driver.LIMIT} ms",
         f"{bootstrap.DEFAULT_PORT} unless you set `MESH_CLUSTER_PORT`",
     ):
@@ -161,13 +161,13 @@ def test_limits_table_matches_the_code() -> None:
         terms.MAX_ATOM,
         terms.MAX_ATOMS,
         names.MAX_NAME_BYTES,
-        name_table.LONGEST_NAME,
-        name_locks.MOST_LOCKS,
-        name_locks.MOST_WAITING,
-        remote_pid.LONGEST_REASON,
+        name_table.MAX_NAME_LENGTH,
+        name_locks.MAX_LOCKS,
+        name_locks.MAX_WAITING,
+        remote_pid.MAX_REASON_LENGTH,
         membership.MAX_PEERS,
         membership.MAX_DIALS,
-        discovery.MOST,
+        discovery.MAX_ADDRESSES,
         discovery_task.MAX_DIALS,
         admission.MAX_PENDING_HANDSHAKES,
     ]
@@ -220,7 +220,7 @@ def test_status_example_matches_the_command_output() -> None:
 
 def test_duplicate_name_example_matches_the_log_lines() -> None:
     """`tests/cluster/test_duplicate_nodes.py` checks both lines against running nodes."""
-    refusal, failure = sample("mesh node: a second node").splitlines()
+    refusal, failure = sample("mesh node: rejected a duplicate node").splitlines()
     tests = (ROOT / "tests" / "cluster" / "test_duplicate_nodes.py").read_text()
     assert refusal.replace("shop@10.0.0.7:4370", "{b.name}") in tests
     assert failure.partition(":4370: ")[2] in tests

@@ -277,7 +277,8 @@ def test_another_version_is_refused() -> None:
     hello = bytearray(initiator.data_to_send())
     hello[5 + 8 + 1] = VERSION + 1
     event = refused(acceptor, bytes(hello))
-    assert event == Refused(Refusal.BAD_VERSION, f"protocol version {VERSION + 1} is not {VERSION}")
+    text = f"unsupported protocol version {VERSION + 1}, expected {VERSION}"
+    assert event == Refused(Refusal.BAD_VERSION, text)
 
 
 def hello_with(name: bytes, creation: int = 1) -> bytes:
@@ -373,7 +374,7 @@ def test_no_frame_before_the_end(extra: bytes) -> None:
 
 def test_a_proof_before_the_challenge_is_out_of_turn() -> None:
     initiator, acceptor = pair()
-    with pytest.raises(HandshakeFailed, match="out of turn"):
+    with pytest.raises(HandshakeFailed, match="unexpected handshake message"):
         acceptor.receive(initiator.data_to_send() + message(b"\x03" + bytes(32)))
 
 

@@ -21,7 +21,7 @@ from meshrt.node.wire.messages import (
     Send,
     SendMany,
 )
-from meshrt.node.wire.outbox import MOST, NO_OUTBOX, SMALL_TERM
+from meshrt.node.wire.outbox import MAX_MESSAGES, NO_OUTBOX, SMALL_TERM
 from meshrt.node.wire.terms import MAX_ARRAY, Unsendable
 from tests.support.tiers import examples
 from tests.unit.node_wire.frames import drain, each, make_codec, never
@@ -65,11 +65,11 @@ def test_the_second_in_a_row_opens_the_outbox_and_what_comes_behind_it_closes_it
     writer.put(Send(9, 7, 1))
     assert not outbox.room
     writer.put(Send(9, 7, 2))
-    assert outbox.room == MOST - 1
+    assert outbox.room == MAX_MESSAGES - 1
     assert add(writer, 9, 3)
     assert add(writer, 8, 4)
     writer.put(Send(8, 7, 5))
-    assert outbox.room == MOST - 4
+    assert outbox.room == MAX_MESSAGES - 4
     # Pings pass all that waits, so they do not matter.
     writer.put(Ping(1))
     assert outbox.room
@@ -160,7 +160,7 @@ def test_what_a_full_one_holds_fits_into_a_frame() -> None:
     writer = FrameWriter(codec)
     sent: list[Message] = []
     # Numbers and creations cannot take more bytes, nor receivers change more often.
-    for at in range(3 * MOST + 1):
+    for at in range(3 * MAX_MESSAGES + 1):
         message = Send(2**63 - 1 - at % 2, 2**32 - 1, "x" * (SMALL_TERM - 4))
         sent.append(message)
         if not add(writer, message.number, message.message):
@@ -328,7 +328,7 @@ def test_everything_stays_in_order(plan: list[Any]) -> None:
             sent.append(Demonitor(A, A, len(sent)))
             writer.put(sent[-1])
         elif step in ("row", "mixed row"):
-            for at in range(MOST + 7):
+            for at in range(MAX_MESSAGES + 7):
                 send(8 + at % 3 if step == "mixed row" else 9, 5)
         else:
             send(*step)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from meshrt.node.wire.peer_log import (
     BURST,
-    SECONDS_A_LINE,
     SECONDS_BETWEEN_EQUAL,
+    SECONDS_PER_LINE,
     Reporter,
     printable,
 )
@@ -18,11 +18,11 @@ def test_a_flood_of_lines_is_cut_off_and_counted() -> None:
     for i in range(1000):
         report(f"line {i}")
     assert lines == [f"mesh node: line {i}\n" for i in range(BURST)]
-    now = SECONDS_A_LINE
+    now = SECONDS_PER_LINE
     report("another")
     report("too soon")
     left_out = 1000 - BURST
-    assert lines[BURST:] == [f"mesh node: another (and {left_out} similar lines left out)\n"]
+    assert lines[BURST:] == [f"mesh node: another (and {left_out} more lines suppressed)\n"]
     now = 1e6
     for i in range(1000):
         report(f"again {i}")
@@ -39,7 +39,7 @@ def test_the_same_line_is_not_said_again_for_a_while() -> None:
     assert lines == ["mesh node: cannot connect to b\n", "mesh node: cannot connect to c\n"]
     now = SECONDS_BETWEEN_EQUAL
     report("cannot connect to b")
-    assert lines[2:] == ["mesh node: cannot connect to b (and 18 similar lines left out)\n"]
+    assert lines[2:] == ["mesh node: cannot connect to b (and 18 more lines suppressed)\n"]
 
 
 def test_text_of_strangers_is_made_harmless() -> None:

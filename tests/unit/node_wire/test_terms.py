@@ -119,7 +119,7 @@ def make_codec() -> TermCodec:
 
 
 CODEC = make_codec()
-SIZED_OTHERWISE = "WireTest.Size.Sized with other fields"
+SIZED_OTHERWISE = "WireTest.Size.Sized with different fields"
 PID = FakePid(PidTriple("app@host:4000", 2**32 - 1, 2**63 - 1))
 
 ROUND_TRIPS = [
@@ -346,17 +346,20 @@ def test_nested_announced_lengths_allocate_little() -> None:
     [
         (packed({-1: "Nowhere.Thing", "a": 1}), "Nowhere.Thing"),
         (packed({-1: "Option", "a": 1}), "Option"),
-        (packed({-1: "WireTest.Point", "x": 1}), "WireTest.Point with other fields"),
-        (packed({-1: "WireTest.Point", "x": 1, "z": 1}), "WireTest.Point with other fields"),
-        (packed({-1: "WireTest.Point", 1: 1, 2: 1}), "WireTest.Point with other fields"),
-        (packed({-1: "WireTest.Priced#other!", "cents": 1}), "WireTest.Priced with other fields"),
+        (packed({-1: "WireTest.Point", "x": 1}), "WireTest.Point with different fields"),
+        (packed({-1: "WireTest.Point", "x": 1, "z": 1}), "WireTest.Point with different fields"),
+        (packed({-1: "WireTest.Point", 1: 1, 2: 1}), "WireTest.Point with different fields"),
+        (
+            packed({-1: "WireTest.Priced#other!", "cents": 1}),
+            "WireTest.Priced with different fields",
+        ),
         (packed({-1: "Nowhere.Thing#aZ_-09", "cents": 1}), "Nowhere.Thing"),
         (packed({-2: "WireTest.Size", 0: "Sized#other!", 1: 1}), SIZED_OTHERWISE),
         (packed({-2: "WireTest.Size", 0: "Sized", 1: 1}), SIZED_OTHERWISE),
         (packed({-2: "WireTest.Size", 0: "Small#bZ_-09", 1: 1}), "WireTest.Size.Small"),
         (packed({-2: "Nowhere.T", 0: "A"}), "Nowhere.T.A"),
         (packed({-2: "Option", 0: "Many", 1: 1}), "Option.Many"),
-        (packed({-2: "Option", 0: "Some"}), "Option.Some with other fields"),
+        (packed({-2: "Option", 0: "Some"}), "Option.Some with different fields"),
         (packed({-2: "WireTest.Point", 0: "x"}), "WireTest.Point.x"),
         (packed([1, [{-1: "Nowhere.Thing"}]]), "Nowhere.Thing"),
     ],
@@ -389,7 +392,7 @@ def test_a_type_that_is_defined_anew_has_its_new_shape() -> None:
     define("before")
     again: Any = define("after")
     assert CODEC.decode(CODEC.pack(again(1))) == again(1)
-    with pytest.raises(UnknownType, match=r"WireTest\.Again with other fields"):
+    with pytest.raises(UnknownType, match=r"WireTest\.Again with different fields"):
         CODEC.decode(packed({-1: "WireTest.Again#before", "x": 1}))
 
 

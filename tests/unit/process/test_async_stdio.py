@@ -358,7 +358,7 @@ def test_a_reader_that_goes_away_ends_it(tmp_path: Path) -> None:
 
 # Crashing processes, whose reports nobody reads. The number of them goes out when all have ended.
 CRASHES = """
-async_stdio.MOST = 10_000
+async_stdio.MAX_UNATTENDED = 10_000
 
 def crash(me, n):
     panic("x" * 1000 + str(n))
@@ -383,5 +383,5 @@ def test_reports_hold_up_nobody(in_own_process: Callable[..., Any]) -> None:
         # Trio starts them in any order.
         shown = {line.rpartition("x")[2] for line in reports}
         assert len(shown) == len(reports) and shown <= {str(n) for n in range(200)}
-        assert note == f"Mesh: {200 - len(shown)} more reports were left out, for nobody read them"
+        assert note == f"Mesh: dropped {200 - len(shown)} reports because stderr was not being read"
         assert child.wait() == 0

@@ -33,7 +33,7 @@ def attempt(me, call, *arguments):
     except Panic as panic:
         log.append(panic.message)
 """
-LATE = "service call failed: Store.slow has not answered in 5000 ms"
+LATE = "service call failed: Store.slow timed out after 5000 ms"
 
 
 @pytest.fixture
@@ -94,7 +94,7 @@ def main(me):
     one.at_exit(lambda process: log.append(process.exit_reason.text))
     spawn(attempt, ask, one, other)
 """)
-    late = "service call failed: Store.ask has not answered in 5000 ms"
+    late = "service call failed: Store.ask timed out after 5000 ms"
     assert late in ran.log
 
 
@@ -123,7 +123,7 @@ def main(me):
     yield from attempt(me, call_within, 5, slow, me, 20)
     yield from attempt(me, call_within, 5, slow, spawn(idle), 20)
 """)
-    texts = ("Store.slow has not", "the process is no Store")
+    texts = ("Store.slow timed out", "the process is not an instance of Store")
     late, none = (f"service call failed: {text}" for text in texts)
     assert [text.startswith(late) for text in ran.log] == [True, True, False, False]
     assert ran.log[2:] == [none, none]

@@ -224,7 +224,7 @@ def main(me):
 """,
             REASON=reason,
         )
-        error = f"Mesh program ended: main got the exit signal {text}\n" if text else ""
+        error = f"Mesh program ended: main received the exit signal {text}\n" if text else ""
         assert (ran.status, ran.error) == (status, error)
 
     def test_a_linked_crash_ends_main(self, program: Program) -> None:
@@ -239,7 +239,7 @@ def main(me):
         assert ran.status == 1
         assert ran.error == (
             "Mesh panic at program.mpl:3: boom\n"
-            "Mesh program ended: main got the exit signal boom, by its link with <0.2>\n"
+            "Mesh program ended: main received the exit signal boom from the linked process <0.2>\n"
         )
 
     def test_a_crash_of_another_does_not_matter(self, program: Program) -> None:

@@ -34,7 +34,7 @@ def ends(request: pytest.FixtureRequest, monkeypatch: Any) -> Iterator[tuple[int
     if request.param == "asked":
         monkeypatch.setattr(nonblocking_write, "_NOWAIT", 0)
     if request.param in ("borrowed terminal", "borrowed pipe", "asked", "shared"):
-        monkeypatch.setattr(nonblocking_write, "_opened_anew", lambda _descriptor: None)
+        monkeypatch.setattr(nonblocking_write, "_reopen", lambda _descriptor: None)
     if request.param == "shared":
         monkeypatch.setattr(nonblocking_write, "_NOWAIT", 0)
         os.set_blocking(theirs, False)
@@ -81,7 +81,7 @@ def test_small_texts_are_not_divided(ends: tuple[int, int]) -> None:
 
 
 @pytest.mark.parametrize("ends", ["borrowed terminal"], indirect=True)
-def test_a_terminal_that_cannot_be_opened_anew(ends: tuple[int, int]) -> None:
+def test_a_terminal_that_cannot_be_reopen(ends: tuple[int, int]) -> None:
     reading, writing = ends
     assert Sink(writing).send(b"abc") == 3
     assert os.read(reading, 100) == b"abc"
@@ -91,7 +91,7 @@ def test_a_terminal_that_cannot_be_opened_anew(ends: tuple[int, int]) -> None:
 def test_a_named_pipe(anew: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Linux knows RWF_NOWAIT for pipes, but not for those with names."""
     if not anew:
-        monkeypatch.setattr(nonblocking_write, "_opened_anew", lambda _descriptor: None)
+        monkeypatch.setattr(nonblocking_write, "_reopen", lambda _descriptor: None)
     path = tmp_path / "fifo"
     os.mkfifo(path)
     reading = os.open(path, os.O_RDONLY | os.O_NONBLOCK)

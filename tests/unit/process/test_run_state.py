@@ -37,7 +37,7 @@ PROCESS_WIDE = {
     "process.observe.cpu_sampler": {"_asked", "_begun", "_samples", "_spent"},
     "process.observe.interception": {"_debugging"},
     "process.scheduling.async_stdio": {"_streams"},
-    "process.scheduling.stall_detector": {"_before", "_held", "_last", "_told"},
+    "process.scheduling.stall_detector": {"_before", "_held", "_last", "_reported"},
     "python.asyncio": {"_loop"},
     "python.embedding": {"_forked", "_thread"},
     "python.thread": {"_free", "_long_calls", "_starting", "_usual_interval"},

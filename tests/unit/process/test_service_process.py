@@ -307,7 +307,11 @@ def main(me):
     log.append(len(idle_one.mailbox))
     log.append(len(me.mailbox))
 """)
-    text = "the process is no Till" if target in ("idle_one", "other", "me") else "noproc"
+    text = (
+        "the process is not an instance of Till"
+        if target in ("idle_one", "other", "me")
+        else "noproc"
+    )
     assert ran.log == [f"service call failed: {text}", 3, 0, 0]
 
 
@@ -344,17 +348,18 @@ def main(process):
     assert accept(pid, ("Main.Till", "set", "(Int)"), (8,), None) is None
     assert accept(pid, ("Main.Till", "peek", ""), (), client) is None
     assert accept(pid, ("Main.Till", "fail", ""), ("empty",), client) is None
-    here = "was asked for, but here it is"
+    here = "does not match the remote signature"
+    unknown = "refused: unknown call handler"
     for process, name, arguments, asks, why in (
-        (pid, ("Main.Till", "unknown", "()"), (), client, "refused: there is no call unknown()"),
-        (pid, ("Main.Nil", "peek", ""), (), client, "the process is no Nil"),
+        (pid, ("Main.Till", "unknown", "()"), (), client, f"{unknown} unknown()"),
+        (pid, ("Main.Nil", "peek", ""), (), client, "the process is not an instance of Nil"),
         (pid, ("Main.Till", "peek", ""), (1,), client, f"refused: peek {here} peek"),
-        (pid, ("Main.Till", "peek", ""), (), None, "refused: there is no cast peek"),
-        (pid, ("Main.Till", "set", "(Int)"), (8,), client, "refused: there is no call set(Int)"),
+        (pid, ("Main.Till", "peek", ""), (), None, "refused: unknown cast handler peek"),
+        (pid, ("Main.Till", "set", "(Int)"), (8,), client, f"{unknown} set(Int)"),
         (pid, ("Main.Till", "set", "(String)"), ("8",), None,
             f"refused: set(String) {here} set(Int)"),
-        (other, ("Main.Till", "peek", ""), (), client, "the process is no Till"),
-        (other, ("Main.Till", "set", ""), (8,), None, "the process is no Till"),
+        (other, ("Main.Till", "peek", ""), (), client, "the process is not an instance of Till"),
+        (other, ("Main.Till", "set", ""), (8,), None, "the process is not an instance of Till"),
     ):
         assert accept(process, name, arguments, asks) == why
     while len(log) < 2:

@@ -218,4 +218,4 @@ def test_versions_are_what_they_were(
     ran = program(WORKERS, SEED=seed, ROUNDS=1500, WORKERS=12, counts=counts)
     assert (ran.status, ran.error, ran.log) == (0, "", [True])
     assert counts["failed"] and counts["killed"]
-    assert set(left) == {"pre-empted", "blocked"}
+    assert set(left) == {"preempted", "blocked"}
