@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 Later = Generator[Any, Any, Any]
 
-_NO_NODE: Final = Err("this program is no node")
+_NO_NODE: Final = Err("the node is not started")
 _COPIES: Final = 2
 
 

@@ -26,7 +26,7 @@ def submit(me: Process, request_key: str, payload_hash: str) -> Generator[Any, A
     owner is lost before it finishes, the key can be submitted again. Returns `Err` if this program
     is not a node.
 
-    Example: Continuity.submit("order 7", "") == Err("this program is no node")
+    Example: Continuity.submit("order 7", "") == Err("the node is not started")
     """
     from meshrt.continuity.api import submit
 
@@ -48,7 +48,7 @@ def submit_declared_work(
     task to finish. The outcomes are the same as for `Continuity.submit`.
 
     Example: Continuity.submit_declared_work("resize", "photo 7", "{}")
-        == Err("this program is no node")
+        == Err("the node is not started")
     """
     from meshrt.continuity.api import submit
 
@@ -61,7 +61,7 @@ def status(me: Process, request_key: str) -> Generator[Any, Any, Any]:
 
     Its `phase` is `submitted`, `completed` or `rejected`.
 
-    Example: Continuity.status("order 7") == Err("this program is no node")
+    Example: Continuity.status("order 7") == Err("the node is not started")
     """
     from meshrt.continuity.api import status
 
@@ -79,7 +79,7 @@ def authority_status() -> Any:
     `promotion_epoch` counts the tasks that it has adopted from lost nodes. `replication_health` is
     `local_only` while the node has no peers.
 
-    Example: Continuity.authority_status() == Err("this program is no node")
+    Example: Continuity.authority_status() == Err("the node is not started")
     """
     from meshrt.continuity.api import authority_status
 
@@ -97,7 +97,7 @@ def mark_completed(me: Process, request_key: str, attempt_id: str) -> Generator[
     Returns `Err("stale attempt")` if `attempt_id` is not the latest attempt, because the task has
     been claimed again.
 
-    Example: Continuity.mark_completed("order 7", "") == Err("this program is no node")
+    Example: Continuity.mark_completed("order 7", "") == Err("the node is not started")
     """
     from meshrt.continuity.api import mark_completed
 
@@ -115,7 +115,7 @@ def acknowledge_replica(me: Process, request_key: str, attempt_id: str) -> Gener
     Returns the record if `attempt_id` is the latest attempt and another node has a replica.
     Replication itself is automatic.
 
-    Example: Continuity.acknowledge_replica("order 7", "") == Err("this program is no node")
+    Example: Continuity.acknowledge_replica("order 7", "") == Err("the node is not started")
     """
     from meshrt.continuity.api import acknowledge_replica
 

@@ -132,7 +132,7 @@ def test_the_cookie_from_a_file(member: type[Member], tmp_path: Path) -> None:
     path.chmod(0o644)
     code, out, err = status(a.name, "--cookie-file", str(path))
     assert (code, out) == (1, "")
-    assert "open to others" in err
+    assert "accessible to other users" in err
 
 
 def test_what_goes_wrong_is_said_in_one_line(member: type[Member], port: int) -> None:

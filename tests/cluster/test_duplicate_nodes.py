@@ -50,7 +50,7 @@ def test_the_first_stays_while_it_lives(member: type[Member]) -> None:
     b.kill()
     a.expect(f"watch: nodedown {b.name}")
     assert knock(b.name, a.name) is None
-    assert [line for line in a.errors if "second node" in line] == [
+    assert [line for line in a.errors if "duplicate node" in line] == [
         f"mesh node: rejected a duplicate node named {b.name}: the original is still alive"
     ]
 

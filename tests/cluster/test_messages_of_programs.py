@@ -143,7 +143,7 @@ def test_calls_that_cannot_be_made_fail_the_caller_alone(
         ("long reply", f"{failed}: refused: {too_long}"),
         (
             "types",
-            rf"{failed}: refused: price\(Float\) -> Int was asked for, .* price\(Int\) -> Int",
+            rf"{failed}: refused: price\(Float\) -> Int does not match .* price\(Int\) -> Int",
         ),
     ):
         b.match(f"{label}: {reason}")
@@ -153,7 +153,7 @@ def test_calls_that_cannot_be_made_fail_the_caller_alone(
     b.expect("calls: 3")
     assert a.match("a stray message: .*").group(0) == "a stray message: end"
     a.error("unknown type Main.Item")
-    a.error(r"cast from client@.* dropped: refused: pay\(Float\) was asked for, .* pay\(Int\)")
+    a.error(r"cast from client@.* dropped: refused: pay\(Float\) does not match .* pay\(Int\)")
     assert len(a.errors) == 2
 
 
