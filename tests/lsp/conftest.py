@@ -26,7 +26,7 @@ def session_editor(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Editor]
 
 @pytest.fixture
 def shared(session_editor: Editor, request: pytest.FixtureRequest) -> Editor:
-    """An editor whose server has been running for a while; each test has a directory of its own."""
+    """Return the session's editor, which reuses one server, with a new directory for this test."""
     session_editor.root = session_editor.top / str(abs(hash(request.node.nodeid)))
     session_editor.root.mkdir(exist_ok=True)
     return session_editor

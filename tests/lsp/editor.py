@@ -1,4 +1,4 @@
-"""An editor for tests: the client of pygls, which checks every message by lsprotocol's types."""
+"""LSP test client, built on pygls, which validates every message against lsprotocol's types."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ from lsprotocol import types as lsp
 from pygls.lsp.client import LanguageClient
 
 PATIENCE = 60
-"""Seconds after which an answer is no longer waited for."""
+"""Seconds to wait for a response or a notification."""
 
 
 class Editor:
-    """A client with a server of its own. `|` in a text marks the place that a question is about."""
+    """An LSP client with its own server process. `¦` in source text marks the cursor position."""
 
     def __init__(self, root: Path, encodings: list[str] | None = None) -> None:
         self.root = self.top = root
@@ -50,7 +50,7 @@ class Editor:
         return asyncio.run_coroutine_threadsafe(what, self.loop).result(PATIENCE)
 
     def close(self) -> int:
-        """Leave as the protocol says; the server's exit status."""
+        """Send `shutdown` and `exit`, and return the server's exit status."""
         self.wait(self.client.shutdown_async(None))
         self.client.exit(None)
         server = self.client._server
@@ -59,13 +59,13 @@ class Editor:
         self.loop.call_soon_threadsafe(self.loop.stop)
         return status
 
-    # ------------------------------------------------------------ texts
+    # ------------------------------------------------------------ documents
 
     def uri(self, name: str) -> str:
         return (self.root / name).as_uri()
 
     def open(self, text: str, name: str = "main.mpl", *, save: bool = True) -> lsp.Position:
-        """Show a text; gives the place of the `|` in it."""
+        """Open a document, and return the position of its `¦` marker."""
         text, position = marked(text)
         if save:
             (self.root / name).parent.mkdir(parents=True, exist_ok=True)
@@ -77,7 +77,7 @@ class Editor:
         return position
 
     def change(self, text: str, name: str = "main.mpl") -> lsp.Position:
-        """Another text in an open document."""
+        """Replace the text of an open document, and return the position of its `¦` marker."""
         text, position = marked(text)
         self.edit([lsp.TextDocumentContentChangeWholeDocument(text=text)], name)
         return position
@@ -91,33 +91,33 @@ class Editor:
         )
 
     def diagnostics(self, name: str = "main.mpl") -> list[lsp.Diagnostic]:
-        """Those of the newest version of a document."""
+        """Wait for the diagnostics of the latest version of a document, and return them."""
         uri = self.uri(name)
         while True:
             found = self.published.get(timeout=PATIENCE)
             if found.uri == uri and found.version == self.versions[uri]:
                 return list(found.diagnostics)
 
-    # ------------------------------------------------------------ questions
+    # ------------------------------------------------------------ requests
 
     def ask(self, method: str, params: Any) -> Any:
-        """Send a request by the name of the client's method."""
+        """Send a request and return its result. `method` names a method of the pygls client."""
         return self.wait(getattr(self.client, f"{method}_async")(params))
 
     def at(self, kind: str, method: str, position: lsp.Position, **more: Any) -> Any:
-        """A request about a place; `kind` is the name of its parameters."""
+        """Send a request for a position. `kind` names its parameter class, without `Params`."""
         document = lsp.TextDocumentIdentifier(uri=self.uri(more.pop("name", "main.mpl")))
         params = getattr(lsp, f"{kind}Params")(text_document=document, position=position, **more)
         return self.ask(method, params)
 
     def about(self, kind: str, method: str, **more: Any) -> Any:
-        """A request about a whole file."""
+        """Send a request for a whole document."""
         document = lsp.TextDocumentIdentifier(uri=self.uri(more.pop("name", "main.mpl")))
         return self.ask(method, getattr(lsp, f"{kind}Params")(text_document=document, **more))
 
 
 def marked(text: str) -> tuple[str, lsp.Position]:
-    """A text without its `|`, which is written `¦`, and the place of that."""
+    """Return the text without its `¦` marker, and the marker's position in UTF-16 units."""
     before, _, after = text.partition("¦")
     line = before.count("\n")
     column = before.rpartition("\n")[2]
@@ -126,7 +126,7 @@ def marked(text: str) -> tuple[str, lsp.Position]:
 
 
 def applied(text: str, edits: list[lsp.TextEdit]) -> str:
-    """A text after edits, as an editor makes them."""
+    """Return the text with the LSP edits applied."""
     lines = [*text.splitlines(keepends=True), ""]
     starts = [0]
     for line in lines:

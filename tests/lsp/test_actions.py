@@ -1,4 +1,4 @@
-"""Changes that the editor offers: what they make of a program, which compiles afterwards."""
+"""Code actions: each one makes the expected edit, and the result compiles."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ MAIN = '\n\nfn main() = println("")\n'
 
 
 def offered(editor: Editor, main: str, kinds: list[str] | None = None) -> dict[str, lsp.CodeAction]:
-    """The changes for the place of a `¦`, or for what stands between two, by their titles."""
+    """Return the code actions, by title, for the cursor `¦` or the selection between two `¦`."""
     before, mark, rest = main.partition("¦")
     _, start = marked(before + mark)
     end = start
@@ -29,7 +29,7 @@ def offered(editor: Editor, main: str, kinds: list[str] | None = None) -> dict[s
 
 
 def make(editor: Editor, main: str, title: str, kinds: list[str] | None = None) -> str:
-    """The text after a change. All files are written as it says, and the program compiles."""
+    """Apply a code action to all files, check that the program compiles, and return `main.mpl`."""
     found = offered(editor, main, kinds)
     assert title in found, list(found)
     for uri, edits in (found[title].edit.changes or {}).items():
@@ -142,22 +142,22 @@ CASES = {
 
 
 @pytest.mark.parametrize("title", CASES)
-def test_actions(shared: Editor, title: str) -> None:
+def test_code_action_makes_the_expected_edit(shared: Editor, title: str) -> None:
     main, expected = CASES[title]
     (shared.root / "shop.mpl").write_text(SHOP)
     if expected is None:
-        # Something runs in between.
+        # Inlining would move the call past another call.
         assert title not in offered(shared, main + MAIN)
         return
     assert expected in make(shared, main + MAIN, title)
 
 
-def test_inlining(shared: Editor) -> None:
+def test_inline_variable_replaces_its_use(shared: Editor) -> None:
     main = "fn g(n) = n + 1\n\nfn f() do\n  let ¦a = g(1)\n  g(a)\nend"
     assert "fn f() do\n  g(g(1))\nend" in make(shared, main + MAIN, "Inline `a`")
 
 
-def test_what_is_private_in_another_file(shared: Editor) -> None:
+def test_quick_fix_adds_pub_in_another_file(shared: Editor) -> None:
     (shared.root / "shop.mpl").write_text(SHOP)
     make(
         shared,
@@ -167,13 +167,13 @@ def test_what_is_private_in_another_file(shared: Editor) -> None:
     assert (shared.root / "shop.mpl").read_text() == f"pub {SHOP}"
 
 
-def test_organising_imports(shared: Editor) -> None:
+def test_organize_imports_removes_unused_names(shared: Editor) -> None:
     (shared.root / "shop.mpl").write_text("pub fn a() = 1\n\npub fn b() = 2\n")
     main = f"from Shop import a, b¦\n\nfn f() = a(){MAIN}"
     made = make(shared, main, "Remove unused imports", ["source.organizeImports"])
     assert made.startswith("from Shop import a\n")
 
 
-def test_nothing_is_offered_that_does_not_compile(shared: Editor) -> None:
+def test_action_is_not_offered_if_its_result_does_not_compile(shared: Editor) -> None:
     found = offered(shared, f'fn f(n :: Int) -> String do\n  gro¦s(1, n, "")\nend{MAIN}')
     assert "Replace with `gross`" not in found

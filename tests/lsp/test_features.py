@@ -1,5 +1,7 @@
-"""What an editor shows, in sound files and in half-typed ones. `¦` marks the place of a
-question."""
+"""Language features of the LSP server, in valid and in incomplete files.
+
+`¦` marks the cursor position.
+"""
 
 from __future__ import annotations
 
@@ -53,14 +55,14 @@ def texts(shown: object) -> str:
         ),
     ],
 )
-def test_hover(shared: Editor, main: str, expected: str) -> None:
+def test_hover_shows_the_type_or_signature(shared: Editor, main: str, expected: str) -> None:
     place = shared.open(main)
     assert texts(shared.at("Hover", "text_document_hover", place)).startswith(
         f"```mesh\n{expected}\n```"
     )
 
 
-def test_hover_shows_documentation_of_other_files(shared: Editor) -> None:
+def test_hover_shows_doc_comment_from_another_file(shared: Editor) -> None:
     (shared.root / "shop.mpl").write_text(SHOP)
     place = shared.open("from Shop import to¦tal\n\nfn main() do\n  total([], \nend\n")
     shown = shared.at("Hover", "text_document_hover", place)
@@ -70,7 +72,7 @@ def test_hover_shows_documentation_of_other_files(shared: Editor) -> None:
     assert (shown.range.start.character, shown.range.end.character) == (17, 22)
 
 
-def test_nothing_is_known_of_comments(shared: Editor) -> None:
+def test_hover_in_a_comment_returns_nothing(shared: Editor) -> None:
     place = shared.open('# ma¦in\nfn main() = println("")')
     assert shared.at("Hover", "text_document_hover", place) is None
 
@@ -78,7 +80,7 @@ def test_nothing_is_known_of_comments(shared: Editor) -> None:
 # ---------------------------------------------------------------- navigation
 
 
-def test_definitions_in_other_files(shared: Editor) -> None:
+def test_go_to_definition_and_type_definition_in_another_file(shared: Editor) -> None:
     (shared.root / "shop.mpl").write_text(SHOP)
     place = shared.open(
         'from Shop import total, Item\n\nfn main() do\n  let a = Item { name: "", cents: 1 }\n'
@@ -91,7 +93,7 @@ def test_definitions_in_other_files(shared: Editor) -> None:
     assert (found.uri, found.range.start.line) == (shared.uri("shop.mpl"), 1)
 
 
-def test_a_call_leads_to_its_handler(shared: Editor) -> None:
+def test_definition_of_a_service_call_is_its_handler(shared: Editor) -> None:
     place = shared.open(
         "service Till do\n  fn init() = 0\n"
         "  call PayOut() :: Int do |s|\n    (s, s)\n  end\nend\n\n"
@@ -101,7 +103,7 @@ def test_a_call_leads_to_its_handler(shared: Editor) -> None:
     assert (found.range.start.line, found.range.start.character) == (2, 7)
 
 
-def test_library_functions_lead_to_their_documentation(shared: Editor) -> None:
+def test_definition_of_a_stdlib_function_is_its_documentation(shared: Editor) -> None:
     place = shared.open('fn main() = println(String.tr¦im(""))')
     (found,) = shared.at("Definition", "text_document_definition", place)
     from pygls.uris import to_fs_path
@@ -111,7 +113,7 @@ def test_library_functions_lead_to_their_documentation(shared: Editor) -> None:
     assert lines[found.range.start.line].startswith("fn String.trim(")
 
 
-def test_references_in_tests_and_imports(shared: Editor) -> None:
+def test_references_include_test_files_and_imports(shared: Editor) -> None:
     (shared.root / "shop.mpl").write_text(SHOP)
     (shared.root / "shop.test.mpl").write_text(
         'from Shop import total\n\ntest("nothing") do\n  assert_eq(total([], 0), 0)\nend\n'
@@ -132,7 +134,7 @@ def test_references_in_tests_and_imports(shared: Editor) -> None:
 # ---------------------------------------------------------------- renaming
 
 
-def test_renaming_in_all_files(shared: Editor) -> None:
+def test_rename_edits_all_files(shared: Editor) -> None:
     shop = shared.root / "shop.mpl"
     shop.write_text(SHOP)
     main = 'from Shop import total\n\nfn main() = println("ü🙂${to¦tal([], 1)}")'
@@ -144,7 +146,7 @@ def test_renaming_in_all_files(shared: Editor) -> None:
     assert applied(SHOP, changes[shop.as_uri()]) == SHOP.replace("total", "sum_up")
 
 
-def test_handlers_and_the_functions_that_call_them_are_one_name(shared: Editor) -> None:
+def test_rename_changes_both_a_handler_and_its_client_function(shared: Editor) -> None:
     main = (
         "service Till do\n  fn init() = 0\n"
         "  call PayOut() :: Int do |s|\n    (s, s)\n  end\nend\n\n"
@@ -172,7 +174,7 @@ def test_handlers_and_the_functions_that_call_them_are_one_name(shared: Editor) 
         ('fn main() =¦ println("")', "a", "no name to rename here"),
     ],
 )
-def test_names_that_cannot_be(shared: Editor, main: str, new: str, reason: str) -> None:
+def test_invalid_rename_is_rejected(shared: Editor, main: str, new: str, reason: str) -> None:
     place = shared.open(main)
     with pytest.raises(Exception, match=reason):
         shared.at("Rename", "text_document_rename", place, new_name=new)
@@ -187,14 +189,14 @@ def labels(editor: Editor, text: str, name: str = "main.mpl") -> list[str]:
     return [item.label for item in sorted(found, key=lambda item: item.sort_text or item.label)]
 
 
-def test_fields_come_before_methods(shared: Editor) -> None:
+def test_completion_lists_fields_before_methods(shared: Editor) -> None:
     (shared.root / "shop.mpl").write_text(SHOP)
     start = "from Shop import Item\n\nfn show(item :: Item) do\n  "
     for rest in ("item.¦\nend\n", 'item.¦\n  println("")\nend\n', "println(item.¦)\nend\n"):
         assert labels(shared, f'{start}{rest}\nfn main() = println("")')[:2] == ["cents", "name"]
 
 
-def test_members_of_modules_and_services(shared: Editor) -> None:
+def test_completion_lists_members_of_modules_and_services(shared: Editor) -> None:
     found = labels(shared, "fn main() do\n  String.tr¦\nend")
     assert "trim" in found
     assert not {"println", "let"} & set(found)
@@ -205,12 +207,12 @@ def test_members_of_modules_and_services(shared: Editor) -> None:
     assert labels(shared, f"{service}fn main() do\n  Till.¦\nend") == ["pay_out", "start"]
 
 
-def test_local_names_come_first(shared: Editor) -> None:
+def test_completion_lists_local_names_first(shared: Editor) -> None:
     found = labels(shared, "fn total(n) = n\n\nfn main() do\n  let today = 1\n  println(to¦)\nend")
     assert found[:2] == ["today", "total"]
 
 
-def test_names_that_are_bound_again(shared: Editor) -> None:
+def test_completion_respects_scopes_and_shadowing(shared: Editor) -> None:
     text = (
         "fn main() do\n  let ada = 1\n  let near = fn adam -> adam end\n"
         "  println(ad¦)\n  let ada = 2\nend"
@@ -219,7 +221,7 @@ def test_names_that_are_bound_again(shared: Editor) -> None:
     assert "adam" not in labels(shared, text)
 
 
-def test_completion_in_tests(shared: Editor) -> None:
+def test_completion_works_in_test_files(shared: Editor) -> None:
     (shared.root / "shop.mpl").write_text(SHOP)
     (shared.root / "main.mpl").write_text('fn main() = println("")')
     test = 'from Shop import Item\n\ntest("one") do\n  {}\nend'.replace
@@ -230,7 +232,7 @@ def test_completion_in_tests(shared: Editor) -> None:
     assert {"assert", "assert_eq", "assert_receive"} <= set(found)
 
 
-def test_names_of_other_modules_bring_their_import(shared: Editor) -> None:
+def test_completion_adds_a_missing_import(shared: Editor) -> None:
     (shared.root / "shop.mpl").write_text(SHOP)
     main = 'fn main() do\n  println("${tota¦}")\nend'
     place = shared.open(main)
@@ -252,17 +254,17 @@ def test_names_of_other_modules_bring_their_import(shared: Editor) -> None:
         ),
     ],
 )
-def test_what_fits_a_place(shared: Editor, main: str, expected: list[str]) -> None:
+def test_completion_depends_on_the_context(shared: Editor, main: str, expected: list[str]) -> None:
     (shared.root / "shop.mpl").write_text(SHOP)
     assert labels(shared, main)[: len(expected)] == expected
 
 
 @pytest.mark.parametrize("main", ['fn main() = println("a¦")', '# a¦\nfn main() = println("")'])
-def test_nothing_in_texts_and_comments(shared: Editor, main: str) -> None:
+def test_no_completion_in_strings_and_comments(shared: Editor, main: str) -> None:
     assert labels(shared, main) == []
 
 
-# ---------------------------------------------------------------- signatures
+# ---------------------------------------------------------------- signature help
 
 
 @pytest.mark.parametrize(
@@ -276,7 +278,7 @@ def test_nothing_in_texts_and_comments(shared: Editor, main: str) -> None:
         ("println(total([], ¦", 1),
     ],
 )
-def test_signatures(shared: Editor, call: str, active: int) -> None:
+def test_signature_help_shows_the_active_parameter(shared: Editor, call: str, active: int) -> None:
     (shared.root / "shop.mpl").write_text(SHOP)
     place = shared.open(f"from Shop import total\n\nfn main() do\n  {call}\nend\n")
     found = shared.at("SignatureHelp", "text_document_signature_help", place)
@@ -286,10 +288,10 @@ def test_signatures(shared: Editor, call: str, active: int) -> None:
     assert found.active_parameter == active
 
 
-# ---------------------------------------------------------------- whole files
+# ---------------------------------------------------------------- whole documents
 
 
-def test_outline(shared: Editor) -> None:
+def test_outline_lists_definitions_and_their_members(shared: Editor) -> None:
     shared.open(
         "type T do\n  A\n  B(Int)\nend\n\nservice S do\n  fn init() = 0\n"
         "  cast Go() do |s|\n    s\n  end\nend\n\n"
@@ -300,7 +302,7 @@ def test_outline(shared: Editor) -> None:
     assert shown == {"T": ["A", "B"], "S": ["init", "Go"], "f": [], "main": []}
 
 
-def test_outline_of_tests(shared: Editor) -> None:
+def test_outline_lists_test_groups_and_tests(shared: Editor) -> None:
     text = 'describe("sums") do\n  test("one") do\n    assert(1 == 1)\n  end\nend\n'
     shared.open('fn main() = println("")')
     shared.open(text, "sums.test.mpl")
@@ -309,7 +311,7 @@ def test_outline_of_tests(shared: Editor) -> None:
     assert (group.name, [test.name for test in group.children]) == ("sums", ["one"])
 
 
-def test_folding(shared: Editor) -> None:
+def test_comments_imports_and_functions_can_be_folded(shared: Editor) -> None:
     shared.open('# one\n# two\nimport List\nimport Map\n\nfn main() do\n  println("")\nend\n')
     found = shared.about("FoldingRange", "text_document_folding_range")
     assert [(f.start_line, f.end_line, f.kind) for f in found] == [
@@ -319,7 +321,7 @@ def test_folding(shared: Editor) -> None:
     ]
 
 
-def test_inlay_hints(shared: Editor) -> None:
+def test_inlay_hints_show_inferred_types(shared: Editor) -> None:
     shared.open(
         "fn f(a :: Int) do\n  let b = a + 1\n  let c = 2\n  [b, c]\n"
         "end\n\nfn main() do\n  f(1).\nend"
@@ -332,7 +334,7 @@ def test_inlay_hints(shared: Editor) -> None:
     ]
 
 
-def test_semantic_tokens(shared: Editor) -> None:
+def test_semantic_tokens_classify_names(shared: Editor) -> None:
     shared.open("fn f(ab) do\n  let c = ab\n  c.\nend")
     data = shared.about("SemanticTokens", "text_document_semantic_tokens_full").data
     legend = shared.server.capabilities.semantic_tokens_provider.legend.token_types
@@ -349,7 +351,7 @@ def test_semantic_tokens(shared: Editor) -> None:
     ]
 
 
-def test_symbols_of_the_project(shared: Editor) -> None:
+def test_workspace_symbols_include_unopened_files(shared: Editor) -> None:
     (shared.root / "shop.mpl").write_text(SHOP)
     shared.open('from Shop import total\n\nfn main() = println("${total([], 1)}")')
     shared.diagnostics()
@@ -380,14 +382,14 @@ end
 """
 
 
-def test_messages_that_nobody_takes(shared: Editor) -> None:
+def test_unhandled_message_gets_a_hint(shared: Editor) -> None:
     shared.open(ACTORS)
     (found,) = shared.diagnostics()
     assert (found.code, found.severity, found.range.start.line) == ("H0002", 4, 16)
     assert "`Ask`" in found.message
 
 
-def test_who_sends_and_who_takes(shared: Editor) -> None:
+def test_code_lenses_show_senders_and_receivers(shared: Editor) -> None:
     shared.open(ACTORS)
     found = shared.about("CodeLens", "text_document_code_lens")
     assert [(f.range.start.line, f.command.title) for f in found] == [
@@ -398,7 +400,7 @@ def test_who_sends_and_who_takes(shared: Editor) -> None:
     ]
 
 
-def test_calls_that_can_hang(shared: Editor) -> None:
+def test_call_cycle_gets_a_deadlock_hint(shared: Editor) -> None:
     shared.open(
         "service A do\n  fn init(b :: Pid<()>) = b\n"
         "  call One() :: Int do |b|\n    (b, B.two(b))\n  end\nend\n\n"
@@ -411,7 +413,7 @@ def test_calls_that_can_hang(shared: Editor) -> None:
     assert found[0].related_information
 
 
-def test_the_tree_of_supervisors(shared: Editor) -> None:
+def test_hover_shows_the_supervision_tree(shared: Editor) -> None:
     place = shared.open(
         "service Till do\n  fn init(n :: Int) = n\nend\n\n"
         "supervisor Inner do\n  child till do\n    start: fn -> Till.start(1) end\n"
@@ -427,7 +429,7 @@ def test_the_tree_of_supervisors(shared: Editor) -> None:
 # ---------------------------------------------------------------- formatting
 
 
-def test_formatting_edits_the_lines_that_change(shared: Editor) -> None:
+def test_formatting_edits_only_changed_lines(shared: Editor) -> None:
     main = 'fn main( ) do\n  let ü = "🙂"\n  println( ü )\nend\n'
     shared.open(main)
     options = lsp.FormattingOptions(tab_size=2, insert_spaces=True)
@@ -436,7 +438,7 @@ def test_formatting_edits_the_lines_that_change(shared: Editor) -> None:
     assert [edit.range.start.line for edit in found] == [0, 2]
 
 
-def test_a_broken_file_is_not_formatted(shared: Editor) -> None:
+def test_file_with_a_syntax_error_is_not_formatted(shared: Editor) -> None:
     shared.open("fn main( ) do\n  println(\nend\n")
     options = lsp.FormattingOptions(tab_size=2, insert_spaces=True)
     assert shared.about("DocumentFormatting", "text_document_formatting", options=options) is None
@@ -446,7 +448,7 @@ def test_a_broken_file_is_not_formatted(shared: Editor) -> None:
     ("typed", "indentation"),
     [
         ("fn f(a, b) do\n  if a\n      && b do\n    1\n    end¦", 2),
-        # After an arm of several lines.
+        # After a multiline arm.
         ("fn f(x) do\n  case x do\n    1 ->\n      0\n    _ -> 1\n    end¦", 2),
         ("fn f(x) do\n  if x do\n    1\n    else¦", 2),
         ("fn f(x) do\n  x.each(fn y ->\n    if y do 1 end\n    end¦", 2),
@@ -457,7 +459,7 @@ def test_a_broken_file_is_not_formatted(shared: Editor) -> None:
         ("end¦", None),
     ],
 )
-def test_a_word_that_closes_a_block_goes_below_its_beginning(
+def test_on_type_formatting_aligns_end_and_else_with_their_block(
     shared: Editor, typed: str, indentation: int | None
 ) -> None:
     text, position = marked(typed)

@@ -1,4 +1,4 @@
-"""What an editor shows of the processes of a running node, and that it never waits for one."""
+"""Process statistics from a running node in hovers. The server never blocks on the node."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def hover(editor: Editor, place: lsp.Position) -> str:
     return shown.contents.value
 
 
-def test_how_many_live(editor: Editor, tmp_path: Path) -> None:
+def test_hover_shows_process_statistics_while_the_node_runs(editor: Editor, tmp_path: Path) -> None:
     with reserved_ports(1) as (port,), killing_programs():
         node = f"shop@127.0.0.1:{port}"
         text = MAIN.replace("PORT", str(port)).replace("COOKIE", COOKIE)
@@ -62,19 +62,19 @@ def test_how_many_live(editor: Editor, tmp_path: Path) -> None:
             pass
 
 
-def test_hover_answers_without_a_silent_node(editor: Editor, tmp_path: Path) -> None:
+def test_hover_does_not_wait_for_an_unresponsive_node(editor: Editor, tmp_path: Path) -> None:
     place = editor.open(MAIN)
     plain = hover(editor, place)
     with socket.create_server(("127.0.0.1", 0)) as listener:
         port = listener.getsockname()[1]
         look_at(editor, f"shop@127.0.0.1:{port}", tmp_path / "cookie")
-        # It has been asked, and says nothing.
+        # Accept the server's connection, but never respond.
         connection = listener.accept()[0]
         assert hover(editor, place) == plain
         connection.close()
 
 
-def test_a_lookup_returns_while_the_node_has_not_answered(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_lookup_does_not_block_while_a_query_is_pending(monkeypatch: pytest.MonkeyPatch) -> None:
     asked, released, answered = Event(), Event(), Event()
 
     def ask(_self: object) -> None:

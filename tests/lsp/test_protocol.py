@@ -1,4 +1,4 @@
-"""The server as a process: its messages, its errors, its end."""
+"""LSP protocol handling: lifecycle, error responses, document sync and diagnostics."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ PROGRAM = "fn main() do\n  println(1)\nend\n"
 
 
 class Wire:
-    """The server without any client: bytes in, bytes out."""
+    """A raw JSON-RPC connection to a server process, without a client library."""
 
     def __init__(self) -> None:
         command = [sys.executable, "-m", "meshc", "lsp"]
@@ -28,7 +28,7 @@ class Wire:
         )
 
     def send(self, *messages: dict[str, Any]) -> None:
-        """Write messages in one piece."""
+        """Send the messages in a single write."""
         data = b""
         for message in messages:
             body = json.dumps({"jsonrpc": "2.0", **message}).encode()
@@ -60,7 +60,7 @@ def wire() -> Any:
     made.process.communicate()
 
 
-def test_requests_before_and_after_their_time(wire: Wire) -> None:
+def test_invalid_requests_get_error_codes_throughout_the_lifecycle(wire: Wire) -> None:
     wire.send({"id": 1, "method": "textDocument/hover"})
     assert wire.receive()["error"]["code"] == -32002
     wire.send({"id": 2, "method": "initialize", "params": {"capabilities": {}}})
@@ -78,21 +78,21 @@ def test_requests_before_and_after_their_time(wire: Wire) -> None:
     assert wire.process.wait(60) == 0
 
 
-def test_an_end_without_shutdown_is_a_failure(wire: Wire) -> None:
+def test_exit_without_shutdown_has_status_1(wire: Wire) -> None:
     wire.send({"id": 1, "method": "initialize", "params": {}})
     wire.receive()
     wire.send({"method": "exit"})
     assert wire.process.wait(60) == 1
 
 
-def test_a_closed_input_ends_the_server(wire: Wire) -> None:
+def test_server_exits_when_stdin_is_closed(wire: Wire) -> None:
     assert wire.process.stdin is not None
     wire.process.stdin.close()
     assert wire.process.wait(60) == 1
     wire.process.stdin = None
 
 
-def test_what_is_no_message_gets_an_error(wire: Wire) -> None:
+def test_invalid_json_gets_a_parse_error(wire: Wire) -> None:
     assert wire.process.stdin is not None
     wire.process.stdin.write(b"Content-Length: 3\r\n\r\n{x}")
     wire.process.stdin.flush()
@@ -115,7 +115,7 @@ def test_cancelled_requests_are_dropped(wire: Wire, tmp_path: Path) -> None:
     assert wire.answer(3)["error"]["code"] == -32800
 
 
-def test_diagnostics_bear_the_version_of_their_text(editor: Editor) -> None:
+def test_diagnostics_carry_the_document_version(editor: Editor) -> None:
     editor.open(PROGRAM)
     assert [d.code for d in editor.diagnostics()] == ["E0001"]
     editor.change(PROGRAM.replace("1", '"a"'))
@@ -124,7 +124,7 @@ def test_diagnostics_bear_the_version_of_their_text(editor: Editor) -> None:
     assert editor.diagnostics() == []
 
 
-def test_changes_of_ranges_apply_one_after_the_other(editor: Editor) -> None:
+def test_incremental_changes_are_applied_in_order(editor: Editor) -> None:
     editor.open('fn main() do\n  println("grüße 🙂")\nend\n')
     assert editor.diagnostics() == []
 
@@ -133,14 +133,16 @@ def test_changes_of_ranges_apply_one_after_the_other(editor: Editor) -> None:
         end = lsp.Position(line=1, character=character + length)
         return lsp.TextDocumentContentChangePartial(range=lsp.Range(start, end), text=text)
 
-    # Behind the face, which takes two units: the quote goes, and a number comes.
+    # Replace the string literal with a number. The emoji is two UTF-16 code units long.
     editor.edit([change(10, 10, ""), change(10, 0, "12")])
     (found,) = editor.diagnostics()
     assert (found.code, found.range.start.character, found.range.end.character) == ("E0001", 10, 12)
 
 
 @pytest.mark.parametrize(("encoding", "character"), [("utf-8", 18), ("utf-16", 15)])
-def test_positions_in_either_encoding(tmp_path: Path, encoding: str, character: int) -> None:
+def test_positions_use_the_negotiated_encoding(
+    tmp_path: Path, encoding: str, character: int
+) -> None:
     editor = Editor(tmp_path, [encoding])
     assert editor.server.capabilities.position_encoding == encoding
     editor.open('fn main() do\n  f("ü🙂", "", x)\nend\n\nfn f(a, b, c) = println("${a}${b}${c}")\n')
@@ -149,7 +151,7 @@ def test_positions_in_either_encoding(tmp_path: Path, encoding: str, character: 
     editor.close()
 
 
-def test_errors_in_other_files_and_projects(editor: Editor) -> None:
+def test_change_updates_the_diagnostics_of_importers(editor: Editor) -> None:
     editor.open("pub fn one() = 1\n", "other.mpl")
     editor.open('from Other import one\n\nfn main() = println("${one() + 1}")\n')
     assert editor.diagnostics() == []
@@ -160,7 +162,7 @@ def test_errors_in_other_files_and_projects(editor: Editor) -> None:
     assert [d.code for d in found.diagnostics] == ["E0001"]
 
 
-def test_closing_a_document_forgets_its_diagnostics(editor: Editor) -> None:
+def test_closing_a_document_clears_its_diagnostics(editor: Editor) -> None:
     editor.open(PROGRAM)
     assert len(editor.diagnostics()) == 1
     document = lsp.TextDocumentIdentifier(uri=editor.uri("main.mpl"))
@@ -168,7 +170,7 @@ def test_closing_a_document_forgets_its_diagnostics(editor: Editor) -> None:
     assert editor.published.get(timeout=60).diagnostics == ()
 
 
-def test_a_faulty_manifest_is_told_in_each_file(editor: Editor) -> None:
+def test_invalid_manifest_is_reported_in_the_open_file(editor: Editor) -> None:
     (editor.root / "mesh.toml").write_text("[package]\nversion = 1\n")
     editor.open(PROGRAM)
     messages = [d.message for d in editor.diagnostics()]
@@ -176,7 +178,7 @@ def test_a_faulty_manifest_is_told_in_each_file(editor: Editor) -> None:
     assert messages[1].startswith("expected String")
 
 
-def test_a_missing_package_hides_no_module_of_the_project(editor: Editor) -> None:
+def test_project_modules_resolve_despite_a_missing_package(editor: Editor) -> None:
     manifest = '[package]\nname = "a"\nversion = "1"\n[dependencies]\nb = "1.0"\n'
     (editor.root / "mesh.toml").write_text(manifest)
     (editor.root / "own.mpl").write_text("pub fn one() = 1\n")
@@ -186,12 +188,12 @@ def test_a_missing_package_hides_no_module_of_the_project(editor: Editor) -> Non
     assert messages[1].startswith("expected String")
 
 
-def test_a_text_without_a_file(editor: Editor) -> None:
+def test_unsaved_document_gets_diagnostics(editor: Editor) -> None:
     editor.open(PROGRAM, "elsewhere/new.mpl", save=False)
     assert [d.code for d in editor.diagnostics("elsewhere/new.mpl")] == ["E0001"]
 
 
-def test_a_new_file_is_in_its_project_before_it_is_saved(editor: Editor) -> None:
+def test_unsaved_file_is_part_of_its_project(editor: Editor) -> None:
     editor.open("import Fresh\n\nfn main() = println(Fresh.one())\n")
     assert [d.code for d in editor.diagnostics()] == ["E0031"]
     editor.open('import Other\n\npub fn one() = "1"\n', "fresh.mpl", save=False)
@@ -200,7 +202,7 @@ def test_a_new_file_is_in_its_project_before_it_is_saved(editor: Editor) -> None
     assert editor.diagnostics() == []
 
 
-def test_modules_that_import_each_other(editor: Editor) -> None:
+def test_import_cycle_is_reported_and_analysis_continues(editor: Editor) -> None:
     editor.open("import A\nimport Sound\n\nfn main() = println(Sound.text(1))\n")
     assert [d.code for d in editor.diagnostics()] == ["E0031", "E0031"]
     editor.open('pub fn text(n :: Int) = "${n}"\n', "sound.mpl")
@@ -217,13 +219,13 @@ def test_modules_that_import_each_other(editor: Editor) -> None:
     assert [d.code for d in editor.diagnostics() if d.code != "H0001"] == []
 
 
-def test_edits_of_the_test_client() -> None:
+def test_client_helper_applies_edits_at_utf16_positions() -> None:
     text, position = marked("a\nü🙂¦b")
     edit = lsp.TextEdit(range=lsp.Range(position, position), new_text="x")
     assert applied(text, [edit]) == "a\nü🙂xb"
 
 
-def test_files_that_change_on_disk(wire: Wire, tmp_path: Path) -> None:
+def test_change_to_a_watched_file_updates_diagnostics(wire: Wire, tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("")
     (tmp_path / "other.mpl").write_text("pub fn one() = 1\n")
     uri = (tmp_path / "main.mpl").as_uri()
@@ -245,7 +247,7 @@ def test_files_that_change_on_disk(wire: Wire, tmp_path: Path) -> None:
     assert [d["code"] for d in wire.receive()["params"]["diagnostics"]] == ["E0001"]
 
 
-def test_an_interrupt_ends_the_server_cleanly(wire: Wire) -> None:
+def test_sigint_stops_the_server_cleanly(wire: Wire) -> None:
     wire.send({"id": 1, "method": "initialize", "params": {}})
     wire.receive()
     wire.process.send_signal(signal.SIGINT)

@@ -1,4 +1,4 @@
-"""Actors that become services, and states that get a field: the programs do what they did."""
+"""Service refactorings, which must preserve behaviour: convert an actor, add a state field."""
 
 from __future__ import annotations
 
@@ -100,7 +100,7 @@ def output(editor: Editor) -> str:
     return done.stdout
 
 
-def test_an_actor_becomes_a_service(shared: Editor) -> None:
+def test_actor_is_converted_to_a_service(shared: Editor) -> None:
     assert make(shared, BANK, "Convert `account` to a service") == SERVICE
     assert output(shared) == "out\ngot 30\n90\n"
 
@@ -108,18 +108,20 @@ def test_an_actor_becomes_a_service(shared: Editor) -> None:
 @pytest.mark.parametrize(
     ("before", "after"),
     [
-        # The actor ends.
+        # The actor exits.
         ("account(balance + amount)", 'println("end")'),
-        # Somebody else gets the answer.
+        # The reply is sent to a process other than the caller.
         ("Balance(self())", "Balance(pid)"),
-        # Who waits does something else when nothing comes.
+        # The caller handles a timeout.
         ('    n -> println("${n}")\n', '    n -> println("${n}")\n    after 10 -> println("?")\n'),
-        # It is more than started.
+        # The actor is used other than in a local `spawn`, or runs code before its `receive`.
         ("spawn(account, 100)", 'Node.spawn("a@b:1", account, 100)'),
         ("  receive do\n    # More", '  println("waits")\n  receive do\n    # More'),
     ],
 )
-def test_what_no_service_can_do(shared: Editor, before: str, after: str) -> None:
+def test_conversion_is_not_offered_if_a_service_would_behave_differently(
+    shared: Editor, before: str, after: str
+) -> None:
     assert before in BANK
     assert "Convert `account` to a service" not in offered(shared, BANK.replace(before, after))
 
@@ -180,7 +182,7 @@ end
 """
 
 
-def test_a_further_field_for_a_state(shared: Editor) -> None:
+def test_adding_a_field_turns_the_state_into_a_struct(shared: Editor) -> None:
     title = "Add a field to the state of `Counter`"
     made = make(shared, COUNTER, title)
     assert made.startswith(STRUCT)
@@ -191,7 +193,7 @@ def test_a_further_field_for_a_state(shared: Editor) -> None:
     assert output(shared) == "6\n0\n"
 
 
-def test_a_state_that_is_written_out(shared: Editor) -> None:
+def test_adding_a_field_updates_struct_literals(shared: Editor) -> None:
     text = """\
 struct Seen do
   names :: List<String>

@@ -1,4 +1,4 @@
-"""Values of all kinds between Python code and the Mesh functions that it calls."""
+"""Conversion of arguments and results when Python calls Mesh functions."""
 
 from __future__ import annotations
 
@@ -19,11 +19,11 @@ from meshrt.python import MeshError, MeshPanic, Mismatch
 
 @pytest.fixture(scope="module")
 def kinds() -> Any:
-    """The file `kinds.mpl`, which has values of all kinds."""
+    """Import `kinds.mpl`, which uses every kind of value."""
     return meshc.importer.install(Path(__file__).parent / "kinds.mpl")
 
 
-def test_values_of_all_kinds(kinds: Any) -> None:
+def test_values_are_converted_in_both_directions(kinds: Any) -> None:
     moment = datetime(2024, 1, 2, tzinfo=UTC)
     note = kinds.Note(1, None, moment, "new", {"x": [1, 2]})
     assert (note.id, note.class_.name, note.tags["x"][-1]) == (1, "new", 2)
@@ -44,7 +44,7 @@ def test_values_of_all_kinds(kinds: Any) -> None:
     assert kinds.first([[1, 2], [3]]) == [1, 2]
 
 
-def test_functions_both_ways(kinds: Any) -> None:
+def test_functions_can_be_passed_in_both_directions(kinds: Any) -> None:
     assert kinds.adder(3)(4) == 7
     assert kinds.twice(lambda n: n * 2, 4) == 16
     with pytest.raises(MeshPanic, match=r"^<lambda>: KeyError: 4$") as failed:
@@ -54,7 +54,7 @@ def test_functions_both_ways(kinds: Any) -> None:
     assert kinds.changed(3, lambda n: n * 2, [lambda n: n + 1, abs]) == 7
 
 
-def test_functions_that_mesh_gives_behave_as_those_of_the_module(kinds: Any) -> None:
+def test_returned_closures_behave_like_exported_functions(kinds: Any) -> None:
     assert kinds.divider(6)(2) == 3
     with pytest.raises(MeshError, match="by zero"):
         kinds.divider(6)(0)
@@ -70,53 +70,53 @@ def test_functions_that_mesh_gives_behave_as_those_of_the_module(kinds: Any) -> 
     assert [sleeper(2) for sleeper in kinds.sleepers()] == [2, 4]
 
 
-def test_functions_of_python_may_call_what_waits(kinds: Any) -> None:
+def test_python_callbacks_can_call_suspending_functions(kinds: Any) -> None:
     assert kinds.called_later(lambda n: kinds.divide_later(n, 2), 8) == 4
     assert kinds.called_later(lambda n: kinds.called_later(lambda m: m + 1, n), 8) == 9
     with pytest.raises(MeshPanic, match=r"^<lambda>: MeshPanic: division by zero$"):
         kinds.called_later(lambda n: kinds.divide_later(n, 0), 8)
 
 
-def test_names_that_mean_something_in_python(kinds: Any) -> None:
+def test_names_that_conflict_in_python_are_usable(kinds: Any) -> None:
     assert kinds.set(str="a", id=4, set={"b"}) == {"b", "a4"}
     assert kinds.lambda_(from_=1) == 1
     assert kinds.aio_() == 1
     assert (kinds.sum_1(1), kinds.sum_2(1, 2)) == (1, 3)
 
 
-def test_panics(kinds: Any) -> None:
+def test_panic_raises_mesh_panic(kinds: Any) -> None:
     for divide in (kinds.divide, kinds.divide_later):
         with pytest.raises(MeshPanic, match=r"^division by zero$"):
             divide(1, 0)
 
 
-def test_what_has_no_value_in_python_is_left_out(kinds: Any) -> None:
+def test_function_with_an_unconvertible_type_is_not_exported(kinds: Any) -> None:
     assert not hasattr(kinds, "queue")
     assert "queue: Queue<Int>: this type has no Python equivalent" in kinds.__doc__
     assert importlib.import_module("kinds.aio").find is kinds.find
 
 
-def test_the_thread_of_the_processes_does_not_wait_for_them(kinds: Any, mesh: Any) -> None:
-    """Python code that runs there, `:here`, cannot call what needs a process."""
+def test_blocking_call_from_the_scheduler_thread_is_rejected(kinds: Any, mesh: Any) -> None:
+    """Python code declared with `:here` cannot call a function that needs a process."""
     with pytest.raises(
         MeshPanic, match="RuntimeError: this thread runs the Mesh processes and cannot"
     ):
         kinds.divided_here()
 
 
-def test_threads_share_no_collections(kinds: Any, mesh: Any) -> None:
-    """A process goes on to change the map that a struct has for Python code."""
+def test_collections_are_not_shared_between_threads(kinds: Any, mesh: Any) -> None:
+    """A process keeps updating a map after it has returned the map to Python in a struct."""
     entries = {str(n): n for n in range(100)}
     book = kinds.Book.start(entries)
     page = book.page()
     book.write("0", 1)
     assert book.page().entries["0"] == 1
-    # A version that shares its dict loses it to the next one.
+    # If the returned map shared its dict, the next version would take ownership of the dict.
     assert page.entries.entries == entries
 
 
 @pytest.mark.external
-def test_recursive_structs_in_pydantic(kinds: Any) -> None:
+def test_pydantic_validates_recursive_structs(kinds: Any) -> None:
     pydantic = pytest.importorskip("pydantic")
     trees = pydantic.TypeAdapter(kinds.Tree)
     assert trees.validate_json('{"children": [{"children": []}]}') == kinds.Tree([kinds.Tree([])])

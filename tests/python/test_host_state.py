@@ -1,4 +1,4 @@
-"""Settings of the interpreter that belong to the Python program that hosts Mesh."""
+"""Mesh preserves the interpreter settings of the Python program that hosts it."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def test_csv_has_its_own_field_size_limit() -> None:
     assert parse("x" * 200_000) == Ok(List.of(List.of("x" * 200_000)))
 
 
-def test_background_processes_leave_the_collector_alone() -> None:
+def test_background_runtime_does_not_change_gc_thresholds() -> None:
     thresholds = gc.get_threshold()
     with meshrt.python.running():
         assert gc.get_threshold() == thresholds

@@ -18,7 +18,7 @@ from meshrt.python import MeshPanic, inbound_calls, inbox
 
 @pytest.fixture(scope="module")
 def busy() -> Any:
-    """The package of `busy.mpl`."""
+    """Import `busy.mpl` as a package."""
     return meshc.importer.install(Path(__file__).parent / "busy.mpl")
 
 
@@ -80,7 +80,7 @@ def test_stop_interrupts_a_computation(busy: Any, mesh: Any) -> None:
         assert isinstance(call.exception(60), MeshPanic)
 
 
-def test_the_exception_of_a_signal_handler_is_no_panic_and_no_err(busy: Any) -> None:
+def test_exception_from_a_signal_handler_propagates_unchanged(busy: Any) -> None:
     def handler(*_details: object) -> None:
         raise TimeoutError("too slow")
 

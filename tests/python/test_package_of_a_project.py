@@ -1,5 +1,4 @@
-"""A Mesh project as a Python package: its classes and functions, for people, type checkers and
-frameworks."""
+"""Importing a Mesh project as a Python package, and using it with mypy, FastAPI and Pydantic."""
 
 from __future__ import annotations
 
@@ -24,11 +23,11 @@ HERE = Path(__file__).parent
 
 @pytest.fixture(scope="module")
 def shop() -> Any:
-    """The project in `shop`, as a package."""
+    """Import the project in `shop` as a package."""
     return meshc.importer.install(HERE / "shop")
 
 
-def test_structs_and_variants(shop: Any) -> None:
+def test_structs_and_variants_behave_like_dataclasses(shop: Any) -> None:
     order = shop.Several([shop.Item("tea", 4), {"name": "cake", "price": 3}])
     match order:
         case shop.Several([shop.Item(name), *rest]):
@@ -45,14 +44,14 @@ def test_structs_and_variants(shop: Any) -> None:
     assert [field.name for field in dataclasses.fields(shop.Item)] == ["name", "price"]
 
 
-def test_errors(shop: Any) -> None:
+def test_err_result_raises_mesh_error(shop: Any) -> None:
     assert shop.parse("12") == 12
     with pytest.raises(MeshError) as failed:
         shop.parse("x")
     assert failed.value.error == "'x' is no price"
 
 
-def test_wrong_arguments(shop: Any) -> None:
+def test_argument_of_the_wrong_type_raises_type_error(shop: Any) -> None:
     from shop.pricing.tax_rate import gross
 
     for call in (
@@ -65,7 +64,7 @@ def test_wrong_arguments(shop: Any) -> None:
             call()
 
 
-def test_asynchronous_code(shop: Any, mesh: Any) -> None:
+def test_aio_functions_run_under_asyncio_and_trio(shop: Any, mesh: Any) -> None:
     from shop import aio
 
     async def together() -> list[int]:
@@ -80,7 +79,7 @@ def test_asynchronous_code(shop: Any, mesh: Any) -> None:
     assert trio.run(aio.slow, 1) == 1
 
 
-def test_who_is_cancelled_ends_the_process(shop: Any, mesh: Any) -> None:
+def test_cancelling_the_caller_stops_the_process(shop: Any, mesh: Any) -> None:
     from shop import aio
 
     inbox = mesh.Inbox()
@@ -98,7 +97,7 @@ def test_who_is_cancelled_ends_the_process(shop: Any, mesh: Any) -> None:
 
 
 @pytest.mark.external
-def test_type_checkers_know_signatures(tmp_path: Path) -> None:
+def test_mypy_checks_calls_against_generated_stubs(tmp_path: Path) -> None:
     pytest.importorskip("mypy")
     command = [sys.executable, "-m", "meshc", "stubs", HERE / "shop", "-o", tmp_path]
     forking.run(command, check=True, capture_output=True, timeout=120)
@@ -133,7 +132,7 @@ def test_type_checkers_know_signatures(tmp_path: Path) -> None:
 
 
 @pytest.mark.external
-def test_fastapi(shop: Any) -> None:
+def test_struct_works_as_a_fastapi_model(shop: Any) -> None:
     fastapi = pytest.importorskip("fastapi")
     testclient = pytest.importorskip("fastapi.testclient")
     app = fastapi.FastAPI()
@@ -153,7 +152,7 @@ def test_fastapi(shop: Any) -> None:
 
 
 @pytest.mark.external
-def test_pydantic(shop: Any) -> None:
+def test_sum_type_round_trips_through_pydantic(shop: Any) -> None:
     pydantic = pytest.importorskip("pydantic")
     order = shop.Several([shop.Item("tea", 4)])
     adapter = pydantic.TypeAdapter(shop.Order)

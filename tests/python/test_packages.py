@@ -1,4 +1,4 @@
-"""Programs that use packages of Python: for data, and for HTTP by all three ways of waiting."""
+"""Mesh programs that use Python data libraries and HTTP clients (Trio, asyncio and blocking)."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ PROGRAMS = Path(__file__).parent / "programs"
 
 
 def run(name: str, **environment: str) -> subprocess.CompletedProcess[str]:
-    """Run a program of this directory."""
+    """Run a Mesh program from `programs`."""
     return forking.run(
         [sys.executable, "-m", "meshc", "run", PROGRAMS / f"{name}.mpl"],
         env=os.environ | environment,
@@ -34,7 +34,7 @@ def run(name: str, **environment: str) -> subprocess.CompletedProcess[str]:
 
 
 @pytest.mark.external
-def test_data() -> None:
+def test_program_uses_numpy_pandas_and_pydantic() -> None:
     for package in ("numpy", "pandas", "pydantic"):
         pytest.importorskip(package)
     done = run("data")
@@ -52,7 +52,7 @@ def test_data() -> None:
 
 @pytest.fixture
 def address() -> Iterator[str]:
-    """A server that answers a request when there is another one for the same path."""
+    """Start an HTTP server that responds only once two requests for the same path are pending."""
     meetings: defaultdict[str, threading.Barrier] = defaultdict(lambda: threading.Barrier(2))
 
     class Handler(http.server.BaseHTTPRequestHandler):
@@ -67,7 +67,7 @@ def address() -> Iterator[str]:
             self.wfile.write(body)
 
         def log_message(self, *_arguments: object) -> None:
-            """Say nothing."""
+            """Suppress the request log."""
 
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
@@ -76,12 +76,12 @@ def address() -> Iterator[str]:
 
 
 @pytest.mark.external
-def test_clients(address: str) -> None:
-    """Each call waits for an answer that comes only if others go on meanwhile."""
+def test_http_clients_do_not_block_other_processes(address: str) -> None:
+    """A call gets its response only if another process sends a request concurrently."""
     for package in ("httpx", "aiohttp", "requests"):
         pytest.importorskip(package)
     with socket.socket() as closed:
-        # Bound, and nobody listens.
+        # Bind without listening, so that connections to the port are refused.
         closed.bind(("127.0.0.1", 0))
         port = closed.getsockname()[1]
         done = run("clients", BASE=address, CLOSED=str(port), NO_PROXY="127.0.0.1")
@@ -102,7 +102,7 @@ def test_clients(address: str) -> None:
 
 
 @pytest.mark.slow
-def test_python_code_that_holds_up_others_is_reported_once() -> None:
+def test_python_code_that_blocks_the_scheduler_is_reported_once() -> None:
     done = run("holding_up")
     path = PROGRAMS / "holding_up.mpl"
     assert done.stderr.splitlines() == [
@@ -113,7 +113,7 @@ def test_python_code_that_holds_up_others_is_reported_once() -> None:
 
 
 @pytest.mark.external
-def test_objects_stay_on_their_node() -> None:
+def test_python_objects_cannot_be_sent_to_another_node() -> None:
     pytest.importorskip("numpy")
     with killing_programs():
         path = PROGRAMS / "far_arrays.mpl"

@@ -1,4 +1,4 @@
-"""Python programs with Mesh processes in their main thread."""
+"""Lifecycle of Mesh processes in a Python host program."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ HERE = Path(__file__).parent
         ("finishing", signal.SIGINT, "finished 1\nclosed\n"),
     ],
 )
-def test_signals_end_processes_in_order(program: str, number: signal.Signals, said: str) -> None:
+def test_signal_stops_processes_gracefully(program: str, number: signal.Signals, said: str) -> None:
     with subprocess.Popen(
         [sys.executable, HERE / "callers" / f"{program}.py"],
         cwd=HERE,
@@ -39,7 +39,7 @@ def test_signals_end_processes_in_order(program: str, number: signal.Signals, sa
 
 
 def outcome(code: str) -> tuple[int, str, str]:
-    """The status of a Python program, what it prints, and the last line of what it reports."""
+    """Run Python code, and return its exit status, its stdout and the last line of its stderr."""
     done = subprocess.run(
         [sys.executable, "-c", code],
         cwd=HERE,
@@ -60,9 +60,9 @@ START = "import meshc.importer as m; shop = m.install('shop'); from meshrt.pytho
         ("print(run(shop.slow, 1))", (0, "1\n", "")),
         ("run(lambda: 1 / 0)", (1, "", "ZeroDivisionError: division by zero")),
         ("run(exit, 3)", (3, "", "")),
-        # The first call that needs processes starts them; they end with the program.
+        # The first call that needs the runtime starts it. It stops when the program exits.
         ("i = Inbox(); shop.keep(i.pid); print(i.get())", (0, "open\nclosed\n", "")),
-        # What was sent before the end is done.
+        # Messages sent before shutdown are still handled.
         ("run(lambda: send(shop.printer.spawn(), 'hello'))", (0, "hello\n", "")),
         (
             "import os; shop.slow(1); child = os.fork(); "
@@ -84,17 +84,17 @@ START = "import meshc.importer as m; shop = m.install('shop'); from meshrt.pytho
         ),
     ],
 )
-def test_programs(code: str, expected: tuple[int, str, str]) -> None:
+def test_exit_status_and_output_of_host_programs(code: str, expected: tuple[int, str, str]) -> None:
     assert outcome(START + code) == expected
 
 
-def test_a_project_without_processes_loads_none() -> None:
+def test_project_without_processes_imports_no_event_loop() -> None:
     code = "import sys, meshc.importer as m; tax_rate = m.install('shop/pricing/tax_rate.mpl'); "
     shown = "print(tax_rate.gross(100), {'trio', 'asyncio'} & sys.modules.keys())"
     assert outcome(code + shown) == (0, "120 set()\n", "")
 
 
-def test_processes_written_in_python(mesh: object) -> None:
+def test_async_python_function_runs_as_a_process(mesh: object) -> None:
     from queue import Empty
 
     from meshrt.python import Inbox, receive, send, start

@@ -1,4 +1,4 @@
-"""The pytest plugin, in test runs of its own."""
+"""The pytest plugin, tested by running pytest in a subprocess."""
 
 from __future__ import annotations
 
@@ -73,9 +73,11 @@ def project(tmp_path: Path) -> Path:
 
 
 def run(project: Path, *arguments: str, autoload: bool = False) -> str:
-    """Return the output of pytest, without times.
+    """Run pytest and return its output, without durations.
 
-    With `autoload`, pytest finds the plugin by itself, and first rewrites all modules of Mesh."""
+    With `autoload`, pytest discovers the plugin through its entry point, and first applies
+    assertion rewriting to all modules of the Mesh distribution.
+    """
     plugins = [] if autoload else ["--disable-plugin-autoload", "-p", "mesh", "-p", "xdist"]
     done = subprocess.run(
         [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", *plugins, *arguments],
@@ -89,7 +91,7 @@ def run(project: Path, *arguments: str, autoload: bool = False) -> str:
 
 
 @pytest.mark.slow
-def test_both_kinds_of_tests(project: Path) -> None:
+def test_python_tests_and_mesh_tests_run_together(project: Path) -> None:
     said = run(project, "-v", autoload=True)
     for line in (
         "test_x.py::test_gross PASSED",
@@ -102,7 +104,7 @@ def test_both_kinds_of_tests(project: Path) -> None:
         assert line in said, said
 
 
-def test_chosen_tests_alone_are_run(project: Path) -> None:
+def test_only_selected_tests_run(project: Path) -> None:
     said = run(project, "-s", "-k", "goes")
     assert "\ndown\n" in said
     assert "\nexact\n" not in said
@@ -110,7 +112,7 @@ def test_chosen_tests_alone_are_run(project: Path) -> None:
 
 
 @pytest.mark.slow
-def test_the_cases_of_a_loop_are_one_item(project: Path) -> None:
+def test_tests_generated_by_a_loop_are_one_item(project: Path) -> None:
     (project / "cases.test.mpl").write_text(
         """for n in [1, 2, 3] do
   test("case ${n}") do
@@ -129,7 +131,7 @@ end
 
 
 @pytest.mark.slow
-def test_a_file_is_run_once_by_several_processes(project: Path) -> None:
+def test_file_runs_only_once_with_several_xdist_workers(project: Path) -> None:
     log = project / "log"
     (project / "x.test.mpl").write_text(
         f'let _ = File.append("{log}", "run\\n")\n'
@@ -140,7 +142,7 @@ def test_a_file_is_run_once_by_several_processes(project: Path) -> None:
     assert log.read_text() == "run\n"
 
 
-def test_mistakes(project: Path) -> None:
+def test_compile_errors_are_reported_without_a_traceback(project: Path) -> None:
     (project / "x.test.mpl").write_text('test("a") do\n  assert(1 +)\nend\n')
     (project / "y.test.mpl").write_text('test("a") do\n  assert(1)\nend\n')
     said = run(project, "x.test.mpl", "y.test.mpl", "--continue-on-collection-errors")
@@ -149,7 +151,7 @@ def test_mistakes(project: Path) -> None:
     assert "Traceback" not in said
 
 
-def test_the_plugin_loads_no_compiler_without_need(tmp_path: Path) -> None:
+def test_plugin_imports_the_compiler_lazily(tmp_path: Path) -> None:
     (tmp_path / "test_a.py").write_text(
         "import sys\n\n\ndef test_a():\n"
         "    assert not [m for m in sys.modules if m.startswith(('meshrt', "

@@ -1,5 +1,4 @@
-"""A program that finishes what it does when it is told to end: its processes are there until it
-has."""
+"""A host program that shuts down gracefully. Its Mesh processes run until it returns."""
 
 from threading import Event
 

@@ -1,4 +1,4 @@
-"""Processes in a program that sleeps until Ctrl-C."""
+"""A host program that starts Mesh processes and sleeps until it is interrupted."""
 
 from time import sleep
 

@@ -1,4 +1,4 @@
-"""Built files, made from code objects by hand: they run where only the runtime is."""
+"""Build artifacts, created from handwritten code objects. They need only the runtime to run."""
 
 from __future__ import annotations
 
@@ -43,8 +43,10 @@ def program() -> Program:
 
 @pytest.fixture
 def runtime_only(tmp_path: Path) -> dict[str, str]:
-    """An environment whose Python finds a copy of meshrt, and neither meshc nor any
-    installed package (-S and -s, by way of a wrapper script)."""
+    """Return an environment in which Python can import meshrt, but not meshc or site packages.
+
+    A wrapper script passes `-S` and `-s` to the interpreter.
+    """
     library = tmp_path / "library"
     shutil.copytree(Path(meshrt.__path__[0]), library / "meshrt")
     python = tmp_path / "python-without-packages"
@@ -57,7 +59,9 @@ def run(command: list[str], env: dict[str, str] | None = None) -> subprocess.Com
     return subprocess.run(command, env=env, capture_output=True, text=True, check=False)
 
 
-def test_runnable_file(program: Program, tmp_path: Path, runtime_only: dict[str, str]) -> None:
+def test_executable_runs_without_the_compiler(
+    program: Program, tmp_path: Path, runtime_only: dict[str, str]
+) -> None:
     output = str(tmp_path / "it's here")
     artifact.write_runnable(program, output)
     done = run([output, "a", "b c"], runtime_only)
@@ -66,7 +70,7 @@ def test_runnable_file(program: Program, tmp_path: Path, runtime_only: dict[str,
 
 
 @pytest.mark.parametrize("parameters", ["", "me"], ids=["plain", "with processes"])
-def test_the_status_of_a_program_that_exits(tmp_path: Path, parameters: str) -> None:
+def test_executable_exits_with_the_status_of_the_program(tmp_path: Path, parameters: str) -> None:
     text = f"""
 from meshrt.std.prelude import exit_program, println
 def __mesh_main__({parameters}):
@@ -80,14 +84,18 @@ def __mesh_main__({parameters}):
     assert (done.returncode, done.stdout, done.stderr) == (3, "so far\n", "")
 
 
-def test_the_building_interpreter_is_the_default(program: Program, tmp_path: Path) -> None:
+def test_executable_defaults_to_the_interpreter_that_built_it(
+    program: Program, tmp_path: Path
+) -> None:
     output = str(tmp_path / "prog")
     artifact.write_runnable(program, output)
     done = run([output], {"PATH": os.defpath})
     assert (done.stdout, done.stderr) == ("types ada [] False\n", "")
 
 
-def test_unpacked_modules(program: Program, tmp_path: Path, runtime_only: dict[str, str]) -> None:
+def test_unpacked_build_runs_and_has_no_stale_files(
+    program: Program, tmp_path: Path, runtime_only: dict[str, str]
+) -> None:
     folder = tmp_path / "target" / "prog"
     stale = folder / "mesh" / "stale.pyc"
     stale.parent.mkdir(parents=True)
@@ -105,7 +113,7 @@ def test_unpacked_modules(program: Program, tmp_path: Path, runtime_only: dict[s
     assert done.stdout == "types ada ['x'] False\n"
 
 
-def test_a_python_without_the_runtime(program: Program, tmp_path: Path) -> None:
+def test_missing_runtime_is_reported_without_a_traceback(program: Program, tmp_path: Path) -> None:
     output = str(tmp_path / "prog")
     artifact.write_runnable(program, output)
     python = tmp_path / "bare"
@@ -117,7 +125,7 @@ def test_a_python_without_the_runtime(program: Program, tmp_path: Path) -> None:
     assert "Traceback" not in done.stderr
 
 
-def test_a_python_of_another_version(
+def test_other_python_version_is_rejected(
     program: Program, tmp_path: Path, runtime_only: dict[str, str]
 ) -> None:
     folder = tmp_path / "prog"
@@ -129,13 +137,13 @@ def test_a_python_of_another_version(
     assert done.stderr.startswith("error: this program was built for Python 3.4, but ")
 
 
-def test_equal_programs_are_equal_files(program: Program, tmp_path: Path) -> None:
+def test_builds_are_reproducible(program: Program, tmp_path: Path) -> None:
     artifact.write_runnable(program, str(tmp_path / "a"))
     artifact.write_runnable(program, str(tmp_path / "b"))
     assert (tmp_path / "a").read_bytes() == (tmp_path / "b").read_bytes()
 
 
-def test_a_directory_in_the_way(program: Program, tmp_path: Path) -> None:
+def test_unwritable_output_path_is_reported(program: Program, tmp_path: Path) -> None:
     (tmp_path / "api").mkdir()
     with pytest.raises(ProjectError, match="a directory with that name exists"):
         artifact.write_runnable(program, str(tmp_path / "api"))
@@ -154,11 +162,13 @@ def test_a_directory_in_the_way(program: Program, tmp_path: Path) -> None:
         ("..", "../output"),
     ],
 )
-def test_default_output(given: str, output: str) -> None:
+def test_default_output_is_named_after_the_project_directory(given: str, output: str) -> None:
     assert os.path.normpath(artifact.default_output(given)) == os.path.normpath(output)
 
 
-def test_places_beside_the_default(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_output_paths_for_the_current_directory_and_single_files(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     project = tmp_path / "shop"
     project.mkdir()
     (project / "tool.mpl").write_text("")

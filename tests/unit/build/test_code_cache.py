@@ -25,7 +25,7 @@ def program(text: str = "x = 1") -> Program:
     return Program({"mesh.main": compile(text, "main.mpl", "exec")}, True, ("w\n", "W\n"))
 
 
-def test_round_trip() -> None:
+def test_stored_program_can_be_fetched() -> None:
     assert cache.fetch("k") is None
     cache.store("k", program())
     found = cache.fetch("k")
@@ -37,7 +37,7 @@ def test_round_trip() -> None:
 
 @pytest.fixture
 def part(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """The file of a module of the compiler that has been loaded."""
+    """Register a fake compiler module in `sys.modules`, and return the path of its file."""
     path = tmp_path / "part.py"
     path.write_text("x = 1")
     os.utime(path, ns=(5, 5))
@@ -48,7 +48,7 @@ def part(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 @pytest.mark.parametrize("change", ["time", "size", "gone"])
-def test_an_entry_is_void_once_its_compiler_has_changed(part: Path, change: str) -> None:
+def test_entry_is_invalidated_when_a_compiler_file_changes(part: Path, change: str) -> None:
     cache.store("k", program())
     assert cache.fetch("k") is not None
     if change == "gone":
@@ -59,20 +59,20 @@ def test_an_entry_is_void_once_its_compiler_has_changed(part: Path, change: str)
     assert cache.fetch("k") is None
 
 
-def test_nothing_is_kept_of_a_compiler_that_changed_while_it_ran(
+def test_nothing_is_cached_if_the_compiler_changed_while_running(
     part: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(cache, "_STARTED", time.time_ns() - 2 * 10**9)
     os.utime(part, (time.time() - 1,) * 2)
     cache.store("k", program())
     assert cache.fetch("k") is None
-    # A clock that was ahead is no reason.
+    # A modification time in the future (clock skew) does not count as a change.
     os.utime(part, (time.time() + 3600,) * 2)
     cache.store("k", program())
     assert cache.fetch("k") is not None
 
 
-def test_damaged_entries_are_ignored(folder: Path) -> None:
+def test_corrupt_entries_are_ignored(folder: Path) -> None:
     cache.store("k", program())
     whole = (folder / "k").read_bytes()
     for damaged in (b"", whole[:-1], whole[:20], whole[:-1] + b"?", b"x" * 500):
@@ -108,7 +108,7 @@ def key(path: Path) -> str:
     return cache.key_of(discover(str(path)))
 
 
-def test_a_place_that_cannot_be_written_is_no_error(
+def test_unwritable_cache_directory_is_not_an_error(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / "file").write_text("")
@@ -117,7 +117,7 @@ def test_a_place_that_cannot_be_written_is_no_error(
     assert cache.fetch("k") is None
 
 
-def test_without_a_home_there_is_no_cache(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_cache_is_disabled_without_a_home_directory(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("XDG_CACHE_HOME", "relative/is/ignored")
     monkeypatch.setattr(os.path, "expanduser", lambda path: path)
     assert cache.directory() is None
@@ -125,7 +125,7 @@ def test_without_a_home_there_is_no_cache(monkeypatch: pytest.MonkeyPatch) -> No
     assert cache.fetch("k") is None
 
 
-def test_old_entries_are_dropped_and_no_temporary_file_stays(
+def test_old_entries_are_evicted_and_no_temporary_file_remains(
     folder: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(cache, "MAX_ENTRIES", 8)

@@ -1,4 +1,4 @@
-"""Checking goes on after syntax errors, and one mistake gives one message."""
+"""Type checking continues after syntax errors, without cascading diagnostics."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def errors(directory: Path, **files: str) -> list[str]:
     ]
 
 
-def test_both_kinds_are_told(tmp_path: Path) -> None:
+def test_syntax_errors_and_type_errors_are_both_reported(tmp_path: Path) -> None:
     main = 'fn f() = [1,, 2]\n\nfn main() do\n  println(1 + "a")\nend\n'
     assert errors(tmp_path, main=main) == ["P0001 main.mpl:1", "E0001 main.mpl:4"]
 
@@ -29,24 +29,24 @@ def test_both_kinds_are_told(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     "main",
     [
-        # The function is known in spite of its body, and of its header.
+        # A function is defined even if its body or its header has an error.
         "fn f(a) do\n  a.\nend\n\nfn main() = println(f(1))",
         "fn f(a :: ) = a\n\nfn main() = println(f(1))",
         "fn f(a do\n  a\nend\n\nfn main() = println(f(1))",
-        # A name is bound, whatever its value.
+        # A variable is bound even if its binding has an error.
         "fn main() do\n  let n = * 2\n  println(n)\nend",
         'fn main() do\n  n = 2\n  println("${n}")\nend',
-        # What is missing is not missed again.
+        # Code lost to a syntax error is not also reported as missing.
         'fn f(n :: Int) -> String do\n  case n do\n    1 -> "a"\n    _ ->\n  end\nend\n\n'
         "fn main() = println(f(1))",
         'type T do\n  A(\n  B\nend\n\nfn main() do\n  case A do\n    B -> println("")\n  end\nend',
     ],
 )
-def test_one_mistake_gives_one_message(tmp_path: Path, main: str) -> None:
+def test_one_syntax_error_causes_one_diagnostic(tmp_path: Path, main: str) -> None:
     assert [error[:5] for error in errors(tmp_path, main=main)] == ["P0001"]
 
 
-def test_names_of_a_broken_module_can_be_imported(tmp_path: Path) -> None:
+def test_names_can_be_imported_from_a_module_with_syntax_errors(tmp_path: Path) -> None:
     found = errors(
         tmp_path,
         main="from Other import f, g\n\nfn main() = println(f(1) <> g(1))",

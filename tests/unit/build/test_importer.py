@@ -1,4 +1,4 @@
-"""Mesh modules imported from Python."""
+"""Importing Mesh modules from Python."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def _own_cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None
     sys.meta_path[:] = [f for f in sys.meta_path if not isinstance(f, ProgramFinder)]
 
 
-def test_modules_of_a_project(tmp_path: Path) -> None:
+def test_project_modules_can_be_imported(tmp_path: Path) -> None:
     files = {
         "main.mpl": "import Pricing.TaxRate\nfn main() do\n  ()\nend\n",
         "pricing/tax_rate.mpl": "pub fn gross(net :: Int) = net * 119 / 100\n",
@@ -34,7 +34,7 @@ def test_modules_of_a_project(tmp_path: Path) -> None:
         assert module.__file__ == str(root / "pricing" / "tax_rate.mpl")
 
 
-def test_errors_are_import_errors(tmp_path: Path) -> None:
+def test_compile_error_or_missing_project_raises_import_error(tmp_path: Path) -> None:
     root = write_files(tmp_path / "shop", {"main.mpl": "fn main() do\n  println(1)\nend\n"})
     with pytest.raises(ImportError, match=r"Compilation failed[\s\S]*main\.mpl:2:11"):
         meshc.importer.install(root)

@@ -1,4 +1,4 @@
-"""Compiling takes work in proportion to the length of a program: function calls are counted."""
+"""Compilation cost, measured in function calls, is linear in the size of the program."""
 
 from __future__ import annotations
 
@@ -26,8 +26,8 @@ def calls(lines: int, folder: Path) -> int:
     return int(pstats.Stats(profile).total_calls)  # type: ignore[attr-defined]
 
 
-def test_five_times_the_lines_are_five_times_the_work(tmp_path: Path) -> None:
-    calls(58, tmp_path)  # whatever is done once
+def test_analysis_cost_is_linear_in_the_number_of_lines(tmp_path: Path) -> None:
+    calls(58, tmp_path)  # warm up imports and caches
     assert calls(1450, tmp_path) <= 5.5 * calls(290, tmp_path)
 
 
@@ -55,7 +55,9 @@ def _lets(size: int) -> str:
 
 
 @pytest.mark.parametrize("make", [_variants, _tuples, _clauses, _and, _lets])
-def test_wide_code_is_compiled_in_linear_work(make: Callable[[int], str], tmp_path: Path) -> None:
+def test_compilation_cost_is_linear_in_the_size_of_a_definition(
+    make: Callable[[int], str], tmp_path: Path
+) -> None:
     def work(size: int) -> int:
         file = tmp_path / f"{size}.mpl"
         file.write_text(make(size) + "fn main() do ()\nend\n")
@@ -66,6 +68,6 @@ def test_wide_code_is_compiled_in_linear_work(make: Callable[[int], str], tmp_pa
         profile.disable()
         return int(pstats.Stats(profile).total_calls)  # type: ignore[attr-defined]
 
-    work(2)  # whatever is done once
+    work(2)  # warm up imports and caches
     once = work(1)
     assert work(1200) - once <= 5 * (work(300) - once)

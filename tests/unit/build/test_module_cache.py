@@ -1,5 +1,4 @@
-"""Test files of one project: what they have in common is compiled once, and only where it is the
-same."""
+"""The module cache: test files share a compiled module only if its code would be identical."""
 
 from __future__ import annotations
 
@@ -73,7 +72,7 @@ def project(directory: Path, shop: str) -> Path:
     return directory
 
 
-def test_every_file_runs_as_if_it_were_alone(tmp_path: Path) -> None:
+def test_cache_does_not_affect_test_results(tmp_path: Path) -> None:
     project(tmp_path, SHOP)
     for jobs in ("1", "2"):
         done = forking.run(
@@ -86,7 +85,7 @@ def test_every_file_runs_as_if_it_were_alone(tmp_path: Path) -> None:
         assert "6 passed in" in done.stdout, done.stdout + done.stderr
 
 
-def test_a_module_is_compiled_once_where_its_code_is_the_same(tmp_path: Path) -> None:
+def test_module_is_reused_only_if_its_code_would_be_identical(tmp_path: Path) -> None:
     closed = SHOP.replace("let seen = %{}\n\npub fn remembered() = seen\n", "")
     inputs, shared = project_modules(str(project(tmp_path, closed))), ModuleCache()
 

@@ -1,4 +1,4 @@
-"""A program that is nested too deeply is an error with a position, whichever pass gives up."""
+"""Excessive nesting is reported with a position, whichever pass reaches its limit."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import pytest
 from meshc.build.pipeline import CompilationFailed, compile_program
 from meshc.discovery import discover
 
-# What this compiler takes and Python's own does not.
+# A depth that meshc accepts but CPython's compiler rejects.
 DEEP = 12_000 if sys.version_info >= (3, 13) else 2_000
 beyond_python = pytest.mark.skipif(
     sys.version_info >= (3, 14), reason="Python compiles whatever this compiler takes"
@@ -27,7 +27,9 @@ beyond_python = pytest.mark.skipif(
     ],
     ids=["methods", "minus", "more-minus", "not"],
 )
-def test_position(tmp_path: Path, expression: str, column: int) -> None:
+def test_excessive_nesting_is_reported_with_a_position(
+    tmp_path: Path, expression: str, column: int
+) -> None:
     file = tmp_path / "deep.mpl"
     file.write_text(f"fn main() do\n  let x = {expression}\nend\n")
     with pytest.raises(CompilationFailed) as failure:
@@ -37,7 +39,7 @@ def test_position(tmp_path: Path, expression: str, column: int) -> None:
     assert found[0].source.position(found[0].span.start) == (2, column)
 
 
-def test_what_is_within_the_limits(tmp_path: Path) -> None:
+def test_nesting_within_the_limit_compiles(tmp_path: Path) -> None:
     file = tmp_path / "long.mpl"
     file.write_text(f'fn main() do\n  let x = {"-" * 400}1\n  println("${{x}}")\nend\n')
     compile_program(discover(str(file)))

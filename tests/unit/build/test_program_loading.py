@@ -1,4 +1,4 @@
-"""Loading and starting a program from code objects made by hand."""
+"""Loading and starting programs, tested with handwritten code objects."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def test_runs_main_and_imports_other_modules(capsys: pytest.CaptureFixture[str])
     assert sys.modules["mesh.types.user"].__file__ == "shop/types/user.mpl"
 
 
-def test_directory_without_a_module_of_its_own_is_an_empty_package() -> None:
+def test_directory_without_a_module_is_an_empty_package() -> None:
     install({"mesh.a.b.c": module("X = 1")})
     assert importlib.import_module("mesh.a.b.c").X == 1
     assert importlib.import_module("mesh.a.b").__name__ == "mesh.a.b"
@@ -68,14 +68,16 @@ def test_a_second_program_replaces_the_first() -> None:
         ("from meshrt.values import Panic\n    raise Panic('empty basket')", "empty basket"),
     ],
 )
-def test_a_failure_is_one_line(body: str, text: str, capsys: pytest.CaptureFixture[str]) -> None:
+def test_panic_is_reported_on_one_line(
+    body: str, text: str, capsys: pytest.CaptureFixture[str]
+) -> None:
     install({"mesh.main": module(f"\ndef __mesh_main__():\n    {body}")})
     assert start("mesh.main", uses_processes=False) == 1
     line = 4 if "\n" in body else 3
     assert capsys.readouterr().err == f"Mesh panic at shop/main.mpl:{line}: {text}\n"
 
 
-def test_the_position_is_that_of_the_call_into_the_library() -> None:
+def test_exception_in_native_code_is_reported_at_the_mesh_call_site() -> None:
     script = (
         "from meshrt.loader import install, start\n"
         'text = \'__mesh__ = "Main"\\ndef __mesh_main__():\\n\\n    int("no number")\'\n'
@@ -87,19 +89,19 @@ def test_the_position_is_that_of_the_call_into_the_library() -> None:
     assert done.stderr.startswith("Mesh panic at shop/main.mpl:4: internal error: ValueError: ")
 
 
-def test_a_failing_top_level_value_is_reported(capsys: pytest.CaptureFixture[str]) -> None:
+def test_panic_in_a_top_level_value_is_reported(capsys: pytest.CaptureFixture[str]) -> None:
     install({"mesh.main": module("\n\nX = 1 // 0")})
     assert start("mesh.main", uses_processes=False) == 1
     assert capsys.readouterr().err == "Mesh panic at shop/main.mpl:3: division by zero\n"
 
 
-def test_interrupt_gives_130_and_no_output(capsys: pytest.CaptureFixture[str]) -> None:
+def test_interrupt_exits_with_status_130_and_no_output(capsys: pytest.CaptureFixture[str]) -> None:
     install({"mesh.main": module("\ndef __mesh_main__():\n    raise KeyboardInterrupt")})
     assert start("mesh.main", uses_processes=False) == 130
     assert capsys.readouterr() == ("", "")
 
 
-def test_recursion_a_hundred_thousand_deep(capsys: pytest.CaptureFixture[str]) -> None:
+def test_recursion_can_be_100000_calls_deep(capsys: pytest.CaptureFixture[str]) -> None:
     install(
         {
             "mesh.main": module(
@@ -112,7 +114,7 @@ def test_recursion_a_hundred_thousand_deep(capsys: pytest.CaptureFixture[str]) -
     assert capsys.readouterr().out == "100000\n"
 
 
-def test_the_compiler_is_not_needed(tmp_path: Path) -> None:
+def test_loader_does_not_import_the_compiler(tmp_path: Path) -> None:
     assert not any(name.startswith("meshc") for name in _imports_of("meshrt.loader"))
 
 

@@ -1,4 +1,4 @@
-"""Other nodes find the functions of every module, whether or not the program mentions them."""
+"""The functions of every module are registered for remote calls, even if they are unused."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ print(*sorted(f"{name}/{arity}" for name, arity in FUNCTIONS))
 """
 
 
-def test_a_module_that_is_only_imported(tmp_path: Path) -> None:
+def test_functions_of_an_imported_but_unused_module_are_registered(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text(MAIN)
     (tmp_path / "jobs.mpl").write_text(JOBS)
     done = subprocess.run(

@@ -1,4 +1,4 @@
-"""The examples on the pages of errors, compiled."""
+"""Helpers that compile the examples in the error catalogue."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ GIVEN = [
 
 
 def reported(files: dict[str, str]) -> list[Diagnostic]:
-    """What is reported of a project of these files, also of its declarations of Python code."""
+    """Return the diagnostics for a project, including those for its `@python` declarations."""
     inputs = [InputFile(path, path, text.encode()) for path, text in sorted(files.items())]
     try:
         analysis = analyse_program(Inputs("project", False, None, inputs))

@@ -1,6 +1,6 @@
-"""The pages of the catalogue: every code has one, and its examples are what they say.
+"""The error catalogue: every code has a page, and the examples behave as the page describes.
 
-After a change of a page: MESH_UPDATE=1 pytest tests/unit/diagnostics
+After changing a page, run: MESH_UPDATE=1 pytest tests/unit/diagnostics
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ def test_wrong_example_gets_exactly_its_code(code: str) -> None:
 
 
 @pytest.mark.parametrize("code", GIVEN)
-def test_right_example_gets_none(code: str) -> None:
+def test_right_example_gets_no_diagnostics(code: str) -> None:
     files = catalogue.page(code).example("Right")
     assert files
     found = [(d.code, d.message) for d in reported(files)]
@@ -47,7 +47,7 @@ def test_right_example_gets_none(code: str) -> None:
 
 
 @pytest.mark.parametrize("code", [code for code in catalogue.codes() if code not in GIVEN])
-def test_a_page_without_examples_says_why(code: str) -> None:
+def test_page_without_a_tested_example_states_the_reason(code: str) -> None:
     text = " ".join(catalogue.page(code).text.split())
     assert any(reason in text for reason in NOT_GIVEN)
 
@@ -59,7 +59,7 @@ def test_every_code_of_the_compiler_has_a_page() -> None:
     assert used <= set(catalogue.codes())
 
 
-def test_the_codes_of_the_language() -> None:
+def test_catalogue_lists_all_codes_in_order() -> None:
     errors = [f"E{number:04}" for number in range(1, 55)]
     warnings = [f"W{number:04}" for number in range(1, 11)]
     hints = [f"H{number:04}" for number in range(1, 4)]
@@ -79,7 +79,7 @@ def test_pages_fit_a_terminal(code: str) -> None:
         assert "```" not in bare and "## " not in bare
 
 
-def test_the_document_is_made_of_the_pages() -> None:
+def test_error_reference_is_up_to_date() -> None:
     text = catalogue.document()
     if os.environ.get("MESH_UPDATE"):
         DOCUMENT.write_text(text, encoding="utf-8")
@@ -94,7 +94,7 @@ def test_the_document_is_made_of_the_pages() -> None:
         *(("E0099", None), ("E", None), ("", None), ("E00012345", None), ("Ä1", None)),
     ],
 )
-def test_how_a_code_may_be_written(written: str, code: str | None) -> None:
+def test_lookup_accepts_abbreviated_and_lowercase_codes(written: str, code: str | None) -> None:
     assert catalogue.find(written) == code
 
 
@@ -110,7 +110,7 @@ def meshc_explain(*arguments: str, **environment: str) -> subprocess.CompletedPr
     )
 
 
-def test_the_command_prints_a_page() -> None:
+def test_explain_prints_a_page() -> None:
     done = meshc_explain("e0013")
     assert (done.returncode, done.stderr) == (0, "")
     assert done.stdout.startswith("E0013: side effect in a guard\n─────")
@@ -121,14 +121,14 @@ def test_the_command_prints_a_page() -> None:
     assert meshc_explain("w1", PYTHONIOENCODING="ascii").returncode == 0
 
 
-def test_the_command_lists_all_codes() -> None:
+def test_explain_without_arguments_lists_all_codes() -> None:
     done = meshc_explain()
     assert (done.returncode, done.stderr) == (0, "")
     assert "\nE0032    break outside of a loop\n" in done.stdout
     assert len(done.stdout.splitlines()) == len(catalogue.codes())
 
 
-def test_the_command_knows_no_such_code() -> None:
+def test_explain_rejects_an_unknown_code() -> None:
     done = meshc_explain("E0099")
     assert (done.returncode, done.stdout) == (1, "")
     assert done.stderr == (

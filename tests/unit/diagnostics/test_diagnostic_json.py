@@ -1,4 +1,4 @@
-"""The JSON form of diagnostics: one object a line, UTF-8 byte offsets."""
+"""JSON output of diagnostics: one object per line, with UTF-8 byte offsets."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def as_json(diagnostic: Diagnostic) -> Any:
     return json.loads(line)
 
 
-def test_members() -> None:
+def test_all_fields_are_serialized() -> None:
     report = Diagnostic(
         "E0001",
         "expected Int, found String",
@@ -72,7 +72,7 @@ def test_warning_without_fix() -> None:
     assert found["notes"] == []
 
 
-def test_label_in_another_file_names_it() -> None:
+def test_label_in_another_file_includes_the_file_name() -> None:
     other = Source("b.mpl", "one\ntwo\n")
     report = Diagnostic(
         "E1", "m", Source("a.mpl", "ab\n"), Span(0, 2), "here", [Label(Span(4, 7), "there", other)]
@@ -94,13 +94,15 @@ def test_label_in_another_file_names_it() -> None:
         ("名\n😀x", Span(2, 4), (4, 9, 2, 1, 2, 3)),
     ],
 )
-def test_places(text: str, span: Span, place: tuple[int, ...]) -> None:
+def test_span_is_converted_to_offsets_lines_and_columns(
+    text: str, span: Span, place: tuple[int, ...]
+) -> None:
     (found,) = as_json(Diagnostic("E1", "m", Source("a.mpl", text), span))["spans"]
     keys = ("start", "end", "line", "column", "end_line", "end_column")
     assert tuple(found[key] for key in keys) == place
 
 
-def test_parse_errors() -> None:
+def test_parse_error_is_serialized() -> None:
     _, (report,) = parse(Source("a.mpl", "let größe = (1 +\nlet b = 2\n"))
     found = as_json(report)
     assert found["code"] == "P0001"

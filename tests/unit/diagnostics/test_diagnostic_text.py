@@ -1,6 +1,6 @@
-"""The boxes of diagnostics, byte by byte.
+"""Text rendering of diagnostics, compared byte for byte.
 
-`␣` marks the blanks at the ends of rows, which editors would remove.
+`␣` represents a trailing space, which editors would otherwise strip.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from meshc.syntax.tree import Span
 
 
 def at(source: Source, text: str, line: int = 1, nth: int = 1) -> Span:
-    """The span of the n-th occurrence of a text in or after a line."""
+    """Return the span of the `nth` occurrence of `text`, searching from the start of `line`."""
     start = sum(len(row) + 1 for row in source.text.split("\n")[: line - 1]) - 1
     for _ in range(nth):
         start = source.text.index(text, start + 1)
@@ -83,7 +83,7 @@ def test_two_labels_on_one_line() -> None:
     """)
 
 
-def test_label_over_several_lines() -> None:
+def test_multiline_label() -> None:
     start, _ = at(MAIN, "case room")
     _, end = at(MAIN, "end", 11)
     report = Diagnostic(
@@ -113,7 +113,7 @@ def source(text: str) -> Source:
     return Source("a.mpl", text)
 
 
-def test_report_without_code() -> None:
+def test_diagnostic_without_a_code() -> None:
     report = Diagnostic("", "no", source("let a = b\n"), Span(4, 5), "here")
     assert render(report) == box("""
         Error: no
@@ -141,7 +141,7 @@ def test_warning() -> None:
     """)
 
 
-def test_labels_are_drawn_in_the_order_of_lines() -> None:
+def test_labels_are_drawn_in_line_order() -> None:
     report = Diagnostic(
         "E1",
         "m",
@@ -219,7 +219,7 @@ def test_label_without_text() -> None:
     """)
 
 
-def test_primary_place_without_text_is_not_marked_beside_others() -> None:
+def test_unlabelled_primary_span_is_not_underlined_if_there_are_other_labels() -> None:
     report = Diagnostic(
         "E1", "m", source("abc def ghi\n"), Span(4, 11), "", [Label(Span(8, 11), "C")]
     )
@@ -247,7 +247,7 @@ def test_tabs_are_expanded() -> None:
     """)
 
 
-def test_tab_as_the_place() -> None:
+def test_span_on_a_tab() -> None:
     report = Diagnostic("E1", "m", source("\tif\n"), Span(0, 1), "here")
     assert render(report) == box("""
         [E1] Error: m
@@ -260,7 +260,7 @@ def test_tab_as_the_place() -> None:
     """)
 
 
-def test_empty_place_before_a_newline() -> None:
+def test_empty_span_before_a_newline() -> None:
     report = Diagnostic("E1", "m", source("let a =\nb\n"), Span(7, 7), "end")
     assert render(report) == box("""
         [E1] Error: m
@@ -273,7 +273,7 @@ def test_empty_place_before_a_newline() -> None:
     """)
 
 
-def test_empty_place_at_the_end_of_the_file() -> None:
+def test_empty_span_at_end_of_file() -> None:
     report = Diagnostic("E1", "m", source("let a =\n"), Span(8, 8), "end")
     assert render(report) == box("""
         [E1] Error: m
@@ -286,7 +286,7 @@ def test_empty_place_at_the_end_of_the_file() -> None:
     """)
 
 
-def test_empty_place_at_the_end_without_newline() -> None:
+def test_empty_span_at_end_of_file_without_a_newline() -> None:
     report = Diagnostic("E1", "m", source("let a ="), Span(7, 7), "end")
     assert render(report) == box("""
         [E1] Error: m
@@ -312,7 +312,7 @@ def test_empty_file() -> None:
     """)
 
 
-def test_place_beyond_the_file() -> None:
+def test_span_past_end_of_file_is_clamped() -> None:
     report = Diagnostic("E1", "m", source("ab"), Span(10, 20), "end")
     assert render(report) == box("""
         [E1] Error: m
@@ -351,7 +351,7 @@ def test_combining_characters() -> None:
     """)
 
 
-def test_control_characters_do_not_reach_the_terminal() -> None:
+def test_control_characters_are_escaped() -> None:
     report = Diagnostic("E1", "m", source("a\x1b[31m b\u202e c"), Span(7, 8), "here")
     assert render(report) == box("""
         [E1] Error: m
@@ -364,7 +364,7 @@ def test_control_characters_do_not_reach_the_terminal() -> None:
     """)
 
 
-def test_three_lines() -> None:
+def test_three_line_span_omits_its_middle_line() -> None:
     report = Diagnostic("E1", "m", source("f(\n  1,\n  2)\n"), Span(0, 12), "all")
     assert render(report) == box("""
         [E1] Error: m
@@ -379,7 +379,7 @@ def test_three_lines() -> None:
     """)
 
 
-def test_place_that_includes_the_line_end() -> None:
+def test_span_that_includes_the_final_newline() -> None:
     report = Diagnostic("E1", "m", source("f(\n  1,\n  2)\n"), Span(0, 13), "all")
     assert render(report) == box("""
         [E1] Error: m
@@ -394,7 +394,7 @@ def test_place_that_includes_the_line_end() -> None:
     """)
 
 
-def test_two_lines() -> None:
+def test_two_line_span() -> None:
     report = Diagnostic("E1", "m", source("f(\n  1)\n"), Span(0, 7), "all")
     assert render(report) == box("""
         [E1] Error: m
@@ -408,7 +408,7 @@ def test_two_lines() -> None:
     """)
 
 
-def test_label_inside_a_label_over_several_lines() -> None:
+def test_label_inside_a_multiline_label() -> None:
     report = Diagnostic(
         "E1", "m", source("f(\n  1,\n  2)\n"), Span(0, 12), "all", [Label(Span(5, 6), "inner")]
     )
@@ -427,7 +427,7 @@ def test_label_inside_a_label_over_several_lines() -> None:
     """)
 
 
-def test_labels_before_and_after_one_over_several_lines() -> None:
+def test_labels_before_and_after_a_multiline_label() -> None:
     report = Diagnostic(
         "E1",
         "m",
@@ -482,7 +482,7 @@ def test_label_in_another_file() -> None:
     """)
 
 
-def test_several_lines_of_advice() -> None:
+def test_multiline_label_text_help_and_notes_are_indented() -> None:
     report = Diagnostic(
         "E1", "m", source("f(\n"), Span(0, 1), "two\nlines", [], ["n1", "n2\nmore"], ["h1\nmore"]
     )
@@ -506,7 +506,7 @@ def test_several_lines_of_advice() -> None:
     """)
 
 
-def test_width_of_line_numbers() -> None:
+def test_gutter_fits_the_widest_line_number() -> None:
     report = Diagnostic(
         "E1",
         "m",
@@ -530,10 +530,10 @@ def test_width_of_line_numbers() -> None:
     """)
 
 
-# ---------------------------------------------------------------- colours
+# ---------------------------------------------------------------- terminal colors
 
 
-def test_colours_of_an_error() -> None:
+def test_error_colors() -> None:
     report = Diagnostic(
         "E1", "m", source("ab cd\n"), Span(0, 2), "one", [Label(Span(3, 5), "two")], [], ["h"]
     )
@@ -552,7 +552,7 @@ def test_colours_of_an_error() -> None:
     ]
 
 
-def test_colours_of_a_warning() -> None:
+def test_warning_colors() -> None:
     report = Diagnostic("W1", "m", source("ab\n"), Span(0, 2), "one", severity="warning")
     assert render(report, color=True).replace("\x1b", "^").split("\n") == [
         "^[33m[W1] Warning:^[0m m",
@@ -565,7 +565,7 @@ def test_colours_of_a_warning() -> None:
     ]
 
 
-def test_parse_errors_mark_the_opener_only_with_colour() -> None:
+def test_parse_error_colors_only_the_opening_delimiter() -> None:
     report = Diagnostic(
         "P0001", "m", source("ab cd\n"), Span(3, 5), "one", [Label(Span(0, 2), "opened here")]
     )
@@ -582,7 +582,7 @@ def test_parse_errors_mark_the_opener_only_with_colour() -> None:
     ]
 
 
-def test_colours_over_several_lines() -> None:
+def test_multiline_label_colors() -> None:
     report = Diagnostic("E1", "m", source("x f(\n 1) y\n"), Span(2, 7), "all")
     assert render(report, color=True).replace("\x1b", "^").split("\n") == [
         "^[31m[E1] Error:^[0m m",
@@ -597,7 +597,7 @@ def test_colours_over_several_lines() -> None:
 
 
 @pytest.mark.parametrize("severity", ["error", "warning"])
-def test_without_colour_the_same_text(severity: str) -> None:
+def test_color_does_not_change_the_text(severity: str) -> None:
     report = Diagnostic(
         "E1",
         "m",

@@ -1,8 +1,8 @@
-"""The full report of every code, for people and for programs.
+"""Snapshots of the text and JSON output for every diagnostic code.
 
-`reports/CODE.md` holds the wrong example of the code's page and what is reported of it, as
-text and as JSON. After a change of messages, read what has changed, as somebody would who
-has made the mistake:
+`reports/CODE.md` contains the "Wrong" example from the code's page and its diagnostics in both
+formats. After changing a message, update the snapshots and review the diff from the point of view
+of a user who has made that error:
 
     MESH_UPDATE=1 pytest tests/unit/diagnostics
     git diff tests/unit/diagnostics/reports
@@ -35,7 +35,7 @@ def snapshot(code: str) -> str:
 
 
 @pytest.mark.parametrize("code", GIVEN)
-def test_report(code: str) -> None:
+def test_output_matches_the_snapshot(code: str) -> None:
     path = REPORTS / f"{code}.md"
     found = snapshot(code)
     if os.environ.get("MESH_UPDATE"):
@@ -43,12 +43,12 @@ def test_report(code: str) -> None:
     assert found == path.read_text(encoding="utf-8")
 
 
-def test_every_report_belongs_to_a_code() -> None:
+def test_every_snapshot_belongs_to_a_code() -> None:
     assert {path.stem for path in REPORTS.glob("*.md")} == set(GIVEN)
 
 
 @pytest.mark.parametrize("code", GIVEN)
-def test_both_forms_say_the_same(code: str) -> None:
+def test_text_and_json_output_agree(code: str) -> None:
     files = catalogue.page(code).example("Wrong")
     for diagnostic in reported(files):
         record = json.loads(render_json(diagnostic))

@@ -1,4 +1,4 @@
-"""Which of several names is meant."""
+"""Spelling suggestions ("did you mean") and edit distance."""
 
 from __future__ import annotations
 
@@ -15,16 +15,16 @@ from meshc.diagnostics.suggest import edit_distance, suggest
         ("lenght", ["height", "length"], "length"),
         ("totl", ["total", "tot"], "total"),
         ("printn", ["print", "println"], "print"),
-        # A swap counts as one edit, and comes before a substitution.
+        # A transposition counts as one edit, and is preferred to a substitution.
         ("fi", ["fn", "if"], "if"),
         ("retrun", ["return", "retry"], "return"),
         # Only case and underscores differ.
         ("toString", ["to_strings", "to_string"], "to_string"),
         ("Println", ["println", "Printed"], "println"),
         ("user_name", ["user_names", "userName"], "userName"),
-        # The first of equals.
+        # The first candidate wins a tie.
         ("cat", ["bat", "hat"], "bat"),
-        # Too far, or too short to tell.
+        # The candidate is too different, or the name is too short for a reliable guess.
         ("abcdef", ["abcxyz"], None),
         ("x", ["y"], None),
         ("name", ["case"], None),
@@ -33,7 +33,9 @@ from meshc.diagnostics.suggest import edit_distance, suggest
         ("", ["a", ""], None),
     ],
 )
-def test_what_is_meant(written: str, candidates: list[str], meant: str | None) -> None:
+def test_closest_candidate_is_suggested(
+    written: str, candidates: list[str], meant: str | None
+) -> None:
     assert suggest(written, candidates) == meant
 
 
@@ -41,14 +43,14 @@ words = st.text("abcd", max_size=7)
 
 
 @given(words, words)
-def test_a_distance_is_symmetric_and_zero_for_equals(a: str, b: str) -> None:
+def test_distance_is_symmetric_and_zero_only_for_equal_strings(a: str, b: str) -> None:
     assert edit_distance(a, b) == edit_distance(b, a)
     assert (edit_distance(a, b) == 0) is (a == b)
     assert abs(len(a) - len(b)) <= edit_distance(a, b) <= max(len(a), len(b))
 
 
 @given(words, st.integers(0, 6))
-def test_one_edit_is_a_distance_of_one(word: str, at: int) -> None:
+def test_single_edit_has_distance_one(word: str, at: int) -> None:
     at = min(at, len(word))
     assert edit_distance(word, word[:at] + "x" + word[at:]) == 1
     if at + 1 < len(word):

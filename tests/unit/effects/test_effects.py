@@ -1,4 +1,4 @@
-"""Which functions may suspend."""
+"""Effect analysis: suspending functions, brief handlers and portable functions."""
 
 from __future__ import annotations
 
@@ -34,22 +34,22 @@ def suspending(text: str) -> set[str]:
         ("fn f() = Timer.sleep(1)\nfn g() = f()\nfn main() do 1 end", {"f", "g"}),
         ("actor a() do receive do n -> n end end\nfn main() do spawn(a) end", {"a"}),
         ('actor a() do println("x") end\nfn main() do spawn(a) end', set()),
-        # Mutual recursion: both or none.
+        # Mutually recursive functions either all suspend or none does.
         (
             "fn f(n) = if n == 0 do Timer.sleep(1) else g(n - 1) end\n"
             "fn g(n) = f(n)\nfn h(n) = if n == 0 do 1 else h(n - 1) end\nfn main() do 1 end",
             {"f", "g"},
         ),
-        # A closure's waiting is not its maker's.
+        # Creating a suspending closure does not suspend.
         ("fn f() = fn -> Timer.sleep(1) end\nfn main() do 1 end", set()),
-        # A call of a value waits if a value of that arity may.
+        # An indirect call may suspend if any function value of that arity may.
         (
             "fn run(f) = f()\nfn other(f) = f(1)\nfn main() do run(fn -> Timer.sleep(1) end) end",
             {"run", "main"},
         ),
-        # In a pipe, the call has the piped value for an argument.
+        # The piped value counts as an argument of the call.
         ("fn f(n) = n |> Timer.sleep\nfn main() do 1 end", {"f"}),
-        # Nested functions are units of their own.
+        # Nested functions are analysed separately from the enclosing function.
         (
             "fn f() do\n  fn inner() = Timer.sleep(1)\n  1\nend\n"
             "fn g() do\n  fn inner() = Timer.sleep(1)\n  inner()\nend\nfn main() do 1 end",
@@ -57,7 +57,7 @@ def suspending(text: str) -> set[str]:
         ),
     ],
 )
-def test_suspending_functions(text: str, names: set[str]) -> None:
+def test_suspending_functions_are_detected(text: str, names: set[str]) -> None:
     assert suspending(text) == names
 
 
@@ -72,7 +72,7 @@ def test_suspending_functions(text: str, names: set[str]) -> None:
         ("fn main() do List.map([1], fn n -> n end) end", False),
     ],
 )
-def test_programs_that_need_the_scheduler(text: str, uses: bool) -> None:
+def test_programs_that_need_the_scheduler_are_detected(text: str, uses: bool) -> None:
     assert effects_of(text).uses_processes is uses
 
 
@@ -88,7 +88,9 @@ def test_programs_that_need_the_scheduler(text: str, uses: bool) -> None:
         ('call Act(a :: String) do |n| (n, a == "x") end', True, True),
     ],
 )
-def test_what_the_library_calls_counts(handler: str, brief: bool, with_endless: bool) -> None:
+def test_trait_methods_called_by_the_stdlib_affect_whether_a_handler_is_brief(
+    handler: str, brief: bool, with_endless: bool
+) -> None:
     for body, expected in (("7", brief), ("spin(self.n)", with_endless)):
         effects = effects_of(f"""
 struct Box do
@@ -127,7 +129,7 @@ fn main() do T.start() end
         ('Process.exit(self(), "x")\n (n, 0)', False),
     ],
 )
-def test_brief_handlers(body: str, brief: bool) -> None:
+def test_handler_is_brief_only_if_it_cannot_loop_or_suspend(body: str, brief: bool) -> None:
     effects = effects_of(f"""
 fn helper(n :: Int) -> Int = n * 2
 fn endless(n :: Int) -> Int = if n == 0 do 0 else endless(n - 1) end
@@ -154,7 +156,7 @@ fn main() do T.start() end
 
 
 def portable(text: str) -> set[str]:
-    """The functions of a program with a job that travel; `closure` if one does."""
+    """Add a `main` that starts a job, and return the names of the other portable functions."""
     found = effects_of(
         f'{text}\nfn main() do\n  println("${{Job.await(Job.async(fn -> 1 end))}}")\nend'
     )
@@ -167,7 +169,7 @@ def portable(text: str) -> set[str]:
     [
         ("fn f(n) = n + 1\nfn g(n) = f(n) * 2", {"f", "g"}),
         ('fn f() = println("x")\nfn g() = f()\nfn h() = 1', {"h"}),
-        # It would say nothing to call it, but it might be called.
+        # Referring to `println` prints nothing, but the function value might be called later.
         ("fn f() = println\nfn g() = fn n -> println(n) end\nfn h() = fn n -> n end", {"h"}),
         ("fn f(xs) = List.map(xs, println)\nfn g(xs) = List.map(xs, Int.to_string)", {"g"}),
         ('fn f() = File.read("x")\nfn g() = File.write("x", "")', {"f"}),
@@ -176,12 +178,12 @@ def portable(text: str) -> set[str]:
             {"f", "h"},
         ),
         ("fn f(pid :: Pid) = send(pid, 1)\nfn g() = Process.self()\nfn h(n) = exit(n)", set()),
-        # What a parameter does is looked at when it is passed.
+        # A function argument is checked when it is passed, not where it is called.
         ("fn f(g, n) = g(n)", {"f"}),
         # Mutual recursion.
         ("fn f(n) = if n == 0 do 0 else g(n - 1) end\nfn g(n) = f(n)", {"f", "g"}),
         ("fn f(n) = if n == 0 do exit(0) else g(n - 1) end\nfn g(n) = f(n)", set()),
-        # The library calls the text form wherever it may meet such a value.
+        # The standard library may call `to_string` wherever a value of this type can occur.
         (
             "struct A do\n  n :: Int\nend\n"
             "impl Display for A do\n  fn to_string(self) do\n"
@@ -191,7 +193,7 @@ def portable(text: str) -> set[str]:
         ),
     ],
 )
-def test_functions_that_travel(text: str, names: set[str]) -> None:
+def test_portable_functions_are_detected(text: str, names: set[str]) -> None:
     assert portable(text) == names
 
 
@@ -201,28 +203,28 @@ def test_functions_that_travel(text: str, names: set[str]) -> None:
         ('fn f(n) = n + 1\nfn g(n) = println("${f(n)}")', set()),
         ("fn f(pid :: Pid) = send(pid, 1)\nfn g() = f(Process.self())\nfn h(n) = n", {"f", "g"}),
         ("fn f() = Timer.sleep(1)\nfn g(n) = n", {"f"}),
-        # Who has the function may call it.
+        # Code that refers to a function may also call it.
         (
             "fn f(n) = Timer.sleep(n)\nfn g(xs) = List.map(xs, f)\nfn h(xs) = List.length(xs)",
             {"f", "g"},
         ),
-        # A value that comes from elsewhere may be that function.
+        # An indirect call may reach any function value of the same arity.
         ("fn f() = fn n -> Timer.sleep(n) end\nfn g(h) = h(1)\nfn i(h) = h(1, 2)", {"f", "g"}),
     ],
 )
-def test_functions_that_need_a_process(text: str, names: set[str]) -> None:
+def test_functions_that_need_a_process_are_detected(text: str, names: set[str]) -> None:
     effects = effects_of(text)
     found = bound_to_processes(list(effects.modules.values()), effects)
     assert {unit[1] for unit in found if isinstance(unit, tuple)} == names
 
 
-def test_without_jobs_nobody_asks() -> None:
+def test_portability_is_not_analysed_without_jobs() -> None:
     assert effects_of("fn f(n) = n + 1\nfn main() do f(1) end").portable == set()
 
 
-def test_every_module_of_the_library_travels_or_stays() -> None:
+def test_every_stdlib_module_is_either_portable_or_local() -> None:
     load()
-    # Benchmarks that other tests import have a module of their own.
+    # Exclude the module that benchmarks register when other tests import them.
     own = [name for name, made in LIBRARY.items() if made.python_module.startswith("meshrt.")]
     modules = {name.rpartition(".")[0] for name in own} - {""}
     assert modules == PORTABLE_MODULES | LOCAL_MODULES

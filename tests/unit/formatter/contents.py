@@ -1,4 +1,4 @@
-"""What formatting must keep: tokens and comments, in their order."""
+"""Extraction of the tokens and comments that the formatter must preserve, in order."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _LINE_END = re.compile(r"\r\n?|\n|\Z")
 
 
 def contents(text: str) -> list[str]:
-    """The tokens and comments of a text; commas are left out, since lists gain and lose them."""
+    """Return the tokens and comments of `text`, except commas, which formatting may change."""
     found = []
     end = 0
     for kind, start, stop in zip(*scan(text, SyntaxErrors(Source("a.mpl", text))), strict=True):
@@ -23,14 +23,14 @@ def contents(text: str) -> list[str]:
             continue
         found += comments(text[end:start])
         word = text[start:stop]
-        # Blanks may stand between the two characters of `%{`.
+        # Whitespace is allowed between the two characters of `%{`.
         found += ["%{"] if kind == CODE["%{"] else [word] if word not in ("", ",") else []
         end = stop
     return found
 
 
 def comments(gap: str) -> list[str]:
-    """The comments between two tokens, without blanks at the ends of lines."""
+    """Return the comments between two tokens, without trailing whitespace."""
     found = []
     at = gap.find("#")
     while at >= 0:

@@ -1,4 +1,4 @@
-"""How the tests of the formatter write texts."""
+"""Shared helper for the formatter tests."""
 
 from __future__ import annotations
 
@@ -7,8 +7,10 @@ from meshc.tools.formatter import Style, formatted
 
 
 def laid_out(text: str, width: int = 100, *, path: str = "test.mpl") -> str:
-    """The formatted text, after a look whether formatting it again changes it. `⏎` is a line end,
-    in what is given and what comes back."""
+    """Format `text`, assert that formatting is idempotent, and return the result.
+
+    `⏎` represents a newline in both the argument and the result.
+    """
     style = Style(width)
     once = formatted(Source(path, text.replace("⏎", "\n")), style)
     assert once is not None, f"does not parse: {text}"

@@ -1,5 +1,8 @@
-"""Formatting keeps tokens, comments and trees, and a second time changes nothing: over the
-programs of this project, random ones, and both with comments at random places."""
+"""Formatter invariants: it is idempotent, and preserves tokens, comments and the AST.
+
+The inputs are the programs in this repository, random programs, and programs with comments inserted
+at random positions.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +38,7 @@ _COMMENTS = (" # {}\n", "\n# {}\n", "\n\n# {}\n\n# and {}\n\n", "#= {} =#", "\n#
 
 @cache
 def sources() -> list[Source]:
-    """The files of the project that are UTF-8; not all of them parse."""
+    """Return the repository's Mesh files that are valid UTF-8. Some have syntax errors."""
     found = []
     for path in FILES:
         try:
@@ -46,7 +49,7 @@ def sources() -> list[Source]:
 
 
 def check(source: Source, style: Style) -> bool:
-    """Format a text and assert what always holds; whether it parses."""
+    """Format `source` and assert the invariants. Return False if it does not parse."""
     text = formatted(source, style)
     if text is None:
         return False
@@ -60,7 +63,7 @@ def check(source: Source, style: Style) -> bool:
 
 
 @pytest.mark.parametrize("share", sampled(range(SHARES), SHARES))
-def test_programs_of_the_project(share: int) -> None:
+def test_invariants_hold_for_repository_programs(share: int) -> None:
     parsed = [
         check(source, STYLES[number % len(STYLES)])
         for number, source in enumerate(sources()[share::SHARES])
@@ -69,8 +72,8 @@ def test_programs_of_the_project(share: int) -> None:
 
 
 @pytest.mark.slow
-def test_trees_stay_the_same() -> None:
-    """`formatted` sees to that itself; this looks at them in another way."""
+def test_ast_is_preserved() -> None:
+    """`formatted` compares the ASTs itself. This test is an independent check."""
     for source in sources()[::12]:
         text = formatted(source, STYLES[2])
         if text is not None:
@@ -78,40 +81,40 @@ def test_trees_stay_the_same() -> None:
 
 
 @pytest.mark.slow
-def test_where_lines_ended_does_not_matter() -> None:
+def test_result_does_not_depend_on_earlier_line_wrapping() -> None:
     for source in sources()[::10]:
         narrow = formatted(source, Style(30, 3))
         if narrow is not None:
             assert formatted(Source(source.path, narrow)) == formatted(source)
 
 
-def test_random_programs() -> None:
+def test_invariants_hold_for_random_programs() -> None:
     for seed in range(examples(30)):
         text, _ = random_program(seed, waits=False)
         assert check(Source("random.mpl", text), STYLES[seed % len(STYLES)])
 
 
 @pytest.mark.parametrize("seed", sampled(range(4), 4))
-def test_comments_at_random_places(seed: int) -> None:
+def test_invariants_hold_with_comments_at_random_positions(seed: int) -> None:
     rng = random.Random(seed)
     short = [source for source in sources() if len(source.text) < 2500]
     parsed = 0
     for _ in range(150):
         source = with_comments(rng.choice(short), rng)
         parsed += check(source, rng.choice(STYLES))
-    # Some line ends that the comments bring along are errors.
+    # The newlines inserted with the comments cause syntax errors in some programs.
     assert parsed > 60
 
 
 @pytest.mark.parametrize(
     "call", ['println("a"\n#= c =#)', "run(\n#= c =#fn -> let a = 1\na end)", "f(1\n#= c =#, 2)"]
 )
-def test_comments_before_what_joins_the_line_above(call: str) -> None:
+def test_comment_before_a_token_that_moves_to_the_previous_line(call: str) -> None:
     assert check(Source("a.mpl", f"fn main() do\n{call}\nend\n"), STYLES[0])
 
 
 def with_comments(source: Source, rng: random.Random) -> Source:
-    """The text with a few comments between its tokens."""
+    """Return `source` with up to three comments inserted between its tokens."""
     text = source.text
     tokens = zip(*scan(text, SyntaxErrors(source)), strict=True)
     places = [start for kind, start, _ in tokens if kind not in _INSIDE_STRINGS]
@@ -121,7 +124,7 @@ def with_comments(source: Source, rng: random.Random) -> Source:
     return Source(source.path, text)
 
 
-def test_the_check_notices_another_program() -> None:
+def test_equivalence_check_detects_a_different_program() -> None:
     one, other, third = (parse(Source("a.mpl", text))[0] for text in ("a + b", "a+b", "a + c"))
     assert same(one, other)
     assert not same(one, third)

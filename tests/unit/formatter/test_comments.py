@@ -1,4 +1,4 @@
-"""Comments stay where they are, and nothing is ever behind one."""
+"""Formatting of comments: they keep their position, and never swallow the code after them."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ from tests.unit.formatter.layouts import laid_out
 @pytest.mark.parametrize(
     ("text", "expected"),
     [
-        # Behind code
+        # Trailing comments
         ("let a=1 # one", "let a = 1  # one⏎"),
         ("fn f() do # why⏎1⏎end # f", "fn f() do  # why⏎  1⏎end  # f⏎"),
         ("case x do # a⏎1-> # b⏎2⏎end", "case x do  # a⏎  1 ->  # b⏎    2⏎end⏎"),
         ("f( # a⏎1)", "f(  # a⏎  1⏎)⏎"),
-        # On lines of their own
+        # Comments on their own line
         ("fn f() do⏎1⏎# end⏎end", "fn f() do⏎  1⏎  # end⏎end⏎"),
         ("fn f() do⏎# nothing⏎end", "fn f() do⏎  # nothing⏎end⏎"),
         ("if a do⏎1⏎# no⏎else⏎# yes⏎2⏎end", "if a do⏎  1⏎  # no⏎else⏎  # yes⏎  2⏎end⏎"),
@@ -34,12 +34,12 @@ from tests.unit.formatter.layouts import laid_out
         ("let x=a+ # a⏎b * c", "let x = a +  # a⏎  b * c⏎"),
         ("let x=a+⏎# a⏎b+ # b⏎c", "let x = a +⏎  # a⏎  b +  # b⏎  c⏎"),
         ("a # 1⏎# 2⏎|>b # 3⏎|>c", "a  # 1⏎  # 2⏎  |> b  # 3⏎  |> c⏎"),
-        # Comments that are words
+        # Block comments
         ("f(#= a =#1, b #= c =#)", "f(#= a =# 1, b #= c =#)⏎"),
         ("  #= a⏎   b =# f()", "#= a⏎   b =# f()⏎"),
         ('"${a #= b =#}"', '"${a #= b =#}"⏎'),
         ('"${a # b⏎}"', '"${a  # b⏎  }"⏎'),
-        # Runs of comments and items
+        # Comments between top-level items
         ("#!/usr/bin/env meshc run⏎import A", "#!/usr/bin/env meshc run⏎import A⏎"),
         ("# licence⏎⏎⏎## doc⏎fn f() = 1⏎# end", "# licence⏎⏎## doc⏎fn f() = 1⏎⏎# end⏎"),
         ("## not its doc⏎⏎fn f() = 1", "## not its doc⏎⏎fn f() = 1⏎"),
@@ -48,11 +48,11 @@ from tests.unit.formatter.layouts import laid_out
         ("struct S do⏎a::Int⏎⏎## b⏎b::Int⏎end", "struct S do⏎  a :: Int⏎  ## b⏎  b :: Int⏎end⏎"),
     ],
 )
-def test_comments(text: str, expected: str) -> None:
+def test_comments_keep_their_position(text: str, expected: str) -> None:
     assert laid_out(text) == expected
 
 
-def test_a_comment_breaks_no_line() -> None:
+def test_trailing_comment_does_not_cause_wrapping() -> None:
     assert laid_out("f(a, b) # long enough", 8) == "f(a, b)  # long enough⏎"
 
 
@@ -71,21 +71,21 @@ def test_a_comment_breaks_no_line() -> None:
             "## a⏎let  a=[1,⏎  2] # fmt: skip⏎let  b=2",
             "## a⏎let  a=[1,⏎  2] # fmt: skip⏎⏎let b = 2⏎",
         ),
-        # Inside of items they say nothing.
+        # The directives have no effect inside an item.
         ("fn f() do⏎# fmt: off⏎a+b⏎end", "fn f() do⏎  # fmt: off⏎  a + b⏎end⏎"),
     ],
 )
-def test_parts_that_are_copied(text: str, expected: str) -> None:
+def test_fmt_off_and_fmt_skip_disable_formatting(text: str, expected: str) -> None:
     assert laid_out(text) == expected
 
 
-def test_line_ends_and_byte_order_mark() -> None:
+def test_newlines_are_normalized_and_byte_order_mark_is_removed() -> None:
     data = "\ufefflet a=1\r\n#= b\r\n c =#\rlet d=2\r\n".encode()
     text = formatted(decode_source(data, "a.mpl"), Style())
     assert text == "let a = 1\n\n#= b\n c =#\nlet d = 2\n"
 
 
-def test_strings_are_copied() -> None:
+def test_string_contents_are_unchanged() -> None:
     text = 'let a="""\r\n   x  \r\n  """\r\nlet b="${ a+"c\n  d" }  \n e"\n'
     expected = 'let a = """\r\n   x  \r\n  """\n\nlet b = "${a + "c\n  d"}  \n e"\n'
     assert formatted(Source("a.mpl", text)) == expected

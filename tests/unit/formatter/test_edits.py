@@ -1,4 +1,4 @@
-"""What an editor is told: the lines that change, and no others."""
+"""Formatting edits for editors, which cover only the lines that change."""
 
 from __future__ import annotations
 
@@ -25,23 +25,23 @@ def applied(text: str, found: list[Edit]) -> str:
     return "".join(rows)
 
 
-def test_only_changed_lines() -> None:
+def test_edits_cover_only_changed_lines() -> None:
     assert edits(Source("a.mpl", TEXT)) == [Edit(4, 5, "fn b() do\n")]
 
 
-def test_nothing_to_change() -> None:
+def test_formatted_source_needs_no_edits() -> None:
     text = formatted(Source("a.mpl", TEXT))
     assert text is not None
     assert edits(Source("a.mpl", text)) == []
 
 
-def test_a_text_that_does_not_parse() -> None:
+def test_syntax_error_returns_none() -> None:
     assert edits(Source("a.mpl", "fn f( do")) is None
 
 
 @given(st.lists(st.sampled_from(["let a=1", "let b = 2", "", "# c", "f( 1 )"]), max_size=12))
 @settings(max_examples=examples(60))
-def test_edits_lead_to_the_formatted_text(lines: list[str]) -> None:
+def test_applying_the_edits_produces_the_formatted_source(lines: list[str]) -> None:
     for end in ("\n", "\r\n"):
         text = end.join(lines)
         found = edits(Source("a.mpl", text))
@@ -49,7 +49,7 @@ def test_edits_lead_to_the_formatted_text(lines: list[str]) -> None:
         assert applied(text, found) == formatted(Source("a.mpl", text))
 
 
-def test_edits_of_programs() -> None:
+def test_edits_for_repository_programs_are_correct_and_small() -> None:
     style = Style(60)
     for source in sources()[::20]:
         text, found = formatted(source, style), edits(source, style)
@@ -57,9 +57,9 @@ def test_edits_of_programs() -> None:
             continue
         assert applied(source.text, found) == text
         if "\r" in source.text:
-            # Line ends change, too.
+            # Normalizing the newlines changes every line.
             continue
-        # A line that is in both texts is hardly ever part of an edit.
+        # A line that occurs in both versions should rarely be part of an edit.
         old, new = lines_of(source.text), text.split("\n")
         unchanged = len(old) - sum(edit.last - edit.first for edit in found)
         assert unchanged >= 0.8 * len([line for line in old if line and line in new])

@@ -1,4 +1,4 @@
-"""Every rule of the grammar that makes a node has its layout."""
+"""The formatter handles every grammar rule that produces a node."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from meshc.syntax import grammar
 from meshc.tools.formatter.context import RULES
 from meshc.tools.formatter.spacing import SPACING
 
-# The rules above these take their nodes apart.
+# Rules whose nodes are formatted by the enclosing rule.
 TAKEN_APART = """
 chunk stmts lines line arm_lines arm_item arm_head arms members variants interface_lines
 impl_lines actor_lines service_lines supervisor_lines child_lines
@@ -18,7 +18,7 @@ json_fields json_more map_body update map_entries map_entry_more
 bare_closure full_closure closure_do closure_arrow clause clause_more arrow_value arrow_lines
 binary_more hole elif else_part
 """
-# Reported by the builder, so that there is nothing to format.
+# Rules that the AST builder reports as errors, so they never reach the formatter.
 ERRORS = frozenset(("import_star", "lone_error", "pat_string"))
 
 

@@ -1,4 +1,4 @@
-"""The standard form, construct by construct."""
+"""The formatter's output for each language construct."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ from tests.unit.formatter.layouts import laid_out
         ("⏎ ⏎", ""),
     ],
 )
-def test_constructs(text: str, expected: str) -> None:
+def test_basic_constructs(text: str, expected: str) -> None:
     assert laid_out(text) == expected
 
 
@@ -102,7 +102,7 @@ def test_constructs(text: str, expected: str) -> None:
         ("from A import b,c,", "from A import b, c⏎"),
     ],
 )
-def test_what_the_reference_breaks(text: str, expected: str) -> None:
+def test_constructs_that_are_easily_corrupted(text: str, expected: str) -> None:
     assert laid_out(text) == expected
 
 
@@ -142,7 +142,7 @@ def test_spacing(text: str, expected: str) -> None:
 @pytest.mark.parametrize(
     ("text", "expected"),
     [
-        # A closure with `do`: a literal with braces, a pipe and a block have lines of their own.
+        # The body of a `do` closure starts a new line if it is a braced literal, a pipe or a block.
         ("f(fn(x) do P{x: 1} end)", "f(fn (x) do⏎  P { x: 1 }⏎end)⏎"),
         ("f(fn(x) do %{x=>1} end)", "f(fn (x) do⏎  %{x => 1}⏎end)⏎"),
         ("f(fn(x) do x|>g end)", "f(fn (x) do⏎  x⏎    |> g⏎end)⏎"),
@@ -153,7 +153,7 @@ def test_spacing(text: str, expected: str) -> None:
         ("f(fn x->if x do 1 end end)", "f(fn x ->⏎  if x do⏎    1⏎  end⏎end)⏎"),
         ("f(fn x->⏎x⏎end)", "f(fn x -> x end)⏎"),
         ("f(fn x->⏎let y=x⏎y⏎end)", "f(fn x ->⏎  let y = x⏎  y⏎end)⏎"),
-        # Several lines anywhere but in the last argument break the call, as a pipe always does.
+        # A multiline argument wraps the call unless it is the last one. A pipe always does.
         (
             "f(fn x->⏎let y=x⏎y⏎end,1)",
             "f(⏎  fn x ->⏎    let y = x⏎    y⏎  end,⏎  1⏎)⏎",
@@ -164,7 +164,7 @@ def test_spacing(text: str, expected: str) -> None:
         ("receive do⏎n->n⏎after 5->⏎0⏎end", "receive do⏎  n -> n⏎  after 5 -> 0⏎end⏎"),
     ],
 )
-def test_several_lines(text: str, expected: str) -> None:
+def test_multiline_closures_arguments_and_arms(text: str, expected: str) -> None:
     assert laid_out(text) == expected
 
 
@@ -177,12 +177,12 @@ def test_several_lines(text: str, expected: str) -> None:
         ("let x = [10000, 20000, 30000]", "let x = [⏎  10000,⏎  20000,⏎  30000⏎]⏎"),
         ("f([10000, 20000, 30000])", "f([⏎  10000,⏎  20000,⏎  30000⏎])⏎"),
         ("f(12345, fn x -> x + y end)", "f(12345, fn x ->⏎  x + y⏎end)⏎"),
-        # These are never broken.
+        # Import lists without parentheses and interpolations are never wrapped.
         ("from A import first, second, third", "from A import first, second, third⏎"),
         ('f("${a.b(c, d, e, f, g, h, i)}")', 'f(⏎  "${a.b(c, d, e, f, g, h, i)}"⏎)⏎'),
     ],
 )
-def test_lists_that_are_too_wide(text: str, expected: str) -> None:
+def test_lists_wrap_at_the_line_width(text: str, expected: str) -> None:
     assert laid_out(text, 22) == expected
 
 
@@ -224,7 +224,7 @@ def test_chains_break_at_operators_and_dots(expected: str) -> None:
         assert laid_out(text, 22) == expected + "⏎"
 
 
-def test_characters_count_not_bytes() -> None:
+def test_width_is_measured_in_characters_not_bytes() -> None:
     assert laid_out('f("äöüäöü")', 11) == 'f("äöüäöü")⏎'
     assert laid_out('f("äöüäöü")', 10) == 'f(⏎  "äöüäöü"⏎)⏎'
 
@@ -248,11 +248,11 @@ def test_characters_count_not_bytes() -> None:
         ("fn f() do⏎⏎end", "fn f() do⏎end⏎"),
     ],
 )
-def test_empty_lines(text: str, expected: str) -> None:
+def test_empty_lines_are_normalized(text: str, expected: str) -> None:
     assert laid_out(text) == expected
 
 
-def test_tests() -> None:
+def test_test_file_constructs() -> None:
     text = (
         "describe( 'x' )do⏎setup do⏎let a=1⏎end⏎test(\"b\")do⏎assert_receive (:x,n),50⏎end⏎"
         'test "c" do⏎assert_receive n⏎end⏎end'
@@ -263,12 +263,12 @@ def test_tests() -> None:
     )
 
 
-def test_a_label_in_lines_of_its_own() -> None:
+def test_wrapped_test_name_is_joined() -> None:
     text = 'test(⏎"a"⏎) do⏎assert(true)⏎end'
     assert laid_out(text, path="a.test.mpl") == 'test("a") do⏎  assert(true)⏎end⏎'
 
 
-def test_a_program() -> None:
+def test_complete_program() -> None:
     text = """\
 from Store.Basket import add,total
 ## One line of an order.

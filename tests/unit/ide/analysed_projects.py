@@ -1,4 +1,4 @@
-"""Projects for the tests of the analysis service."""
+"""Workspace construction for the IDE analysis tests."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ Make = Callable[..., Workspace]
 
 
 def workspace_of(directory: Path, main: str, **others: str) -> Workspace:
-    """A workspace of files: `main.mpl` by its text, others by name."""
+    """Create a workspace from the source of `main.mpl` and of other files, keyed by stem."""
     (directory / "main.mpl").write_text(main)
     for name, text in others.items():
         (directory / f"{name}.mpl").write_text(text)

@@ -1,4 +1,4 @@
-"""A change costs what it touches: all else is taken over."""
+"""Incremental analysis: results that an edit does not affect are reused."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ MAIN = "from Other import one\n\n" + "\n\n".join(
 OTHER = "pub fn one() = two()\n\nfn two() = 1\n"
 
 
-def test_only_the_function_that_changes_is_inferred(workspace: Make) -> None:
+def test_only_the_edited_function_is_inferred_again(workspace: Make) -> None:
     made = workspace(f'{MAIN}\n\nfn main() = println("${{f1(1)}}")\n', other=OTHER)
     before = made.analyses()
     trees = {item.name: item for item in before["main.mpl"].module.tree.items[1:]}  # type: ignore[union-attr]
@@ -50,7 +50,7 @@ fn main() = println("${first([item()])} ${weight()}")
 """
 
 
-def test_a_type_that_changes_costs_those_who_touch_it(workspace: Make) -> None:
+def test_editing_a_type_invalidates_only_functions_that_use_it(workspace: Make) -> None:
     made = workspace(TYPES)
     assert made.analyses()["main.mpl"].diagnostics == []
     made.change(
@@ -58,11 +58,11 @@ def test_a_type_that_changes_costs_those_who_touch_it(workspace: Make) -> None:
     )
     found = made.analyses()["main.mpl"].diagnostics
     assert [each.code for each in found] == ["E0009"]
-    # `first`, `shown` and `weight`.
+    # `first`, `shown` and `weight` are reused.
     assert made.reused_groups("main.mpl") == 3
 
 
-def test_importers_are_checked_again_when_a_face_changes(workspace: Make) -> None:
+def test_importers_are_checked_again_only_if_the_interface_changes(workspace: Make) -> None:
     made = workspace(f'{MAIN}\n\nfn main() = println("")\n', other=OTHER)
     before = made.analyses()
     made.change("other.mpl", "other.mpl", OTHER.replace("= 1", "= 2"))

@@ -1,4 +1,4 @@
-"""Every name of a program is in the table, with what it means."""
+"""The name table, which maps each occurrence of a name to its symbol."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ end
 
 
 def places(make: Make, file: str, line: int, column: int) -> list[str]:
-    """The occurrences of the name at a place, as `file:line:column`."""
+    """Return all occurrences of the name at a position, as `file:line:column`."""
     files = make(PROGRAM, shop=SHOP)
     analysis = files.analysis(file)
     assert analysis is not None
@@ -64,7 +64,7 @@ def places(make: Make, file: str, line: int, column: int) -> list[str]:
     ]
 
 
-def test_a_field_in_all_files(workspace: Make) -> None:
+def test_field_is_found_in_all_files(workspace: Make) -> None:
     assert places(workspace, "shop.mpl", 3, 3) == [
         "shop.mpl:3:3",
         "shop.mpl:7:52",
@@ -73,7 +73,7 @@ def test_a_field_in_all_files(workspace: Make) -> None:
     ]
 
 
-def test_an_imported_function(workspace: Make) -> None:
+def test_function_is_found_in_imports_and_calls(workspace: Make) -> None:
     assert places(workspace, "main.mpl", 1, 19) == [
         "shop.mpl:6:8",
         "main.mpl:1:18",
@@ -81,7 +81,7 @@ def test_an_imported_function(workspace: Make) -> None:
     ]
 
 
-def test_a_variant_and_its_patterns(workspace: Make) -> None:
+def test_variant_is_found_in_patterns_and_expressions(workspace: Make) -> None:
     assert places(workspace, "main.mpl", 4, 3) == [
         "main.mpl:4:3",
         "main.mpl:15:7",
@@ -89,7 +89,7 @@ def test_a_variant_and_its_patterns(workspace: Make) -> None:
     ]
 
 
-def test_a_method_with_its_implementations(workspace: Make) -> None:
+def test_interface_method_is_found_in_implementations_and_calls(workspace: Make) -> None:
     assert places(workspace, "main.mpl", 9, 6) == [
         "main.mpl:9:6",
         "main.mpl:13:6",
@@ -97,11 +97,11 @@ def test_a_method_with_its_implementations(workspace: Make) -> None:
     ]
 
 
-def test_a_handler_and_the_function_that_calls_it(workspace: Make) -> None:
+def test_handler_and_its_client_function_are_one_symbol(workspace: Make) -> None:
     assert places(workspace, "main.mpl", 23, 8) == ["main.mpl:23:8", "main.mpl:31:19"]
 
 
-def test_local_names_end_with_their_scopes(workspace: Make) -> None:
+def test_local_names_are_resolved_by_scope(workspace: Make) -> None:
     main = 'fn main() do\n  let x = 1\n  let f = fn x -> x end\n  println("${f(x)}")\nend\n'
     analysis = workspace(main).analysis("main.mpl")
     assert analysis is not None
@@ -109,7 +109,7 @@ def test_local_names_end_with_their_scopes(workspace: Make) -> None:
     assert symbols == [19, 38, 38, 19]
 
 
-def test_names_around_a_syntax_error(workspace: Make) -> None:
+def test_names_are_found_despite_a_syntax_error(workspace: Make) -> None:
     analysis = workspace("fn half(n) = n / 2\n\nfn main() do\n  let x = half(4)\n  x.\nend\n")
     found = analysis.analysis("main.mpl")
     assert found is not None

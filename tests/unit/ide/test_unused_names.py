@@ -1,4 +1,4 @@
-"""What nothing uses is a hint."""
+"""Hints about unused names, and the catalogue examples of all hints."""
 
 from __future__ import annotations
 
@@ -26,11 +26,11 @@ OTHER = "pub type Colour do\n  Red\n  Blue\nend\n\npub fn one() = 1\n\npub fn tw
         ('import Other\n\nfn main() = println("${Other.one()}")', []),
         ('import Other\n\nfn main() = println("")', ["Other"]),
         ('from Other import Colour\n\nfn main() = println("${Red == Blue}")', []),
-        # A use may be what is missing.
+        # The code lost to a syntax error might have used the name.
         ("fn main() do\n  let a = 1\n  println(\nend", []),
     ],
 )
-def test_unused_names(workspace: Make, main: str, unused: list[str]) -> None:
+def test_unused_name_gets_a_hint(workspace: Make, main: str, unused: list[str]) -> None:
     analysis = workspace(main, other=OTHER).analysis("main.mpl")
     assert analysis is not None
     found = unused_names(analysis)
@@ -40,7 +40,9 @@ def test_unused_names(workspace: Make, main: str, unused: list[str]) -> None:
 
 @pytest.mark.parametrize("code", ["H0001", "H0002", "H0003"])
 @pytest.mark.parametrize("example", ["Wrong", "Right"])
-def test_the_pages_of_hints(workspace: Make, code: str, example: str) -> None:
+def test_catalogue_examples_get_the_documented_hints(
+    workspace: Make, code: str, example: str
+) -> None:
     files = catalogue.page(code).example(example)
     analysis = workspace(files["main.mpl"]).analysis("main.mpl")
     assert analysis is not None

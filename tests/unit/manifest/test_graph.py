@@ -1,4 +1,4 @@
-"""Which packages a project needs, and where they are."""
+"""Resolution of the dependency graph to package directories."""
 
 from __future__ import annotations
 
@@ -12,7 +12,11 @@ from tests.support.project_files import write_files
 
 
 def roots(directory: Path, **dependencies: str) -> list[str]:
-    """The packages of the project `a` beside others; each has a list of paths."""
+    """Create sibling packages, and return the directories of all dependencies of `a`.
+
+    Each keyword names a package. Its value lists the package's path dependencies, separated by
+    spaces.
+    """
     files = {}
     for name, paths in dependencies.items():
         lines = (f"{path.strip('./')} = {{ path = '{path}' }}\n" for path in paths.split())
@@ -23,21 +27,21 @@ def roots(directory: Path, **dependencies: str) -> list[str]:
     return [str(Path(path).relative_to(directory)) for path in found]
 
 
-def test_each_package_comes_once(tmp_path: Path) -> None:
+def test_shared_dependency_is_listed_once(tmp_path: Path) -> None:
     assert roots(tmp_path, a="../c ../b", b="../d", c="../d", d="") == ["b", "d", "c"]
 
 
-def test_the_project_itself_can_be_in_a_circle(tmp_path: Path) -> None:
+def test_cycle_through_the_root_project_is_rejected(tmp_path: Path) -> None:
     with pytest.raises(ProjectError, match="Dependency cycle detected: b -> a -> b"):
         roots(tmp_path, a="../b", b="../a")
 
 
-def test_a_package_without_a_manifest(tmp_path: Path) -> None:
+def test_path_dependency_needs_no_manifest(tmp_path: Path) -> None:
     (tmp_path / "b").mkdir()
     assert roots(tmp_path, a="../b") == ["b"]
 
 
-def test_two_packages_of_one_name(tmp_path: Path) -> None:
+def test_two_packages_with_the_same_name_are_rejected(tmp_path: Path) -> None:
     write_files(tmp_path / "c", {"mesh.toml": "[package]\nname = 'b'\nversion = '2'\n"})
     manifest = "[package]\nname = 'b'\nversion = '1'\n"
     write_files(tmp_path / "b", {"mesh.toml": manifest})

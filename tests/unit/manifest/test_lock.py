@@ -1,4 +1,4 @@
-"""`mesh.lock`: what is written is read again, always in one order."""
+"""Reading and writing the lock file, `mesh.lock`."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ PACKAGES = [
 ]
 
 
-def test_there_and_back(tmp_path: Path) -> None:
+def test_lock_file_is_deterministic_and_round_trips(tmp_path: Path) -> None:
     texts = {lock_text(order) for order in itertools.permutations(PACKAGES)}
     (text,) = texts
     (tmp_path / "mesh.lock").write_text(text, encoding="utf-8")
     assert list(read_lock(str(tmp_path)).values()) == PACKAGES
 
 
-def test_no_packages(tmp_path: Path) -> None:
+def test_missing_and_empty_lock_files(tmp_path: Path) -> None:
     assert read_lock(str(tmp_path)) == {}
     assert lock_text([]) == "version = 1\npackages = []\n"
 
@@ -33,7 +33,7 @@ LEADS_OUT = "[[packages]]\nname = '../x'\nsource = 'u'\nrevision = '1'\nsha256 =
 
 
 @pytest.mark.parametrize("text", ["=", "packages = 1", "[[packages]]\nname = 'x'\n", LEADS_OUT])
-def test_a_damaged_lock(text: str, tmp_path: Path) -> None:
+def test_corrupt_lock_file_is_rejected(text: str, tmp_path: Path) -> None:
     (tmp_path / "mesh.lock").write_text(text)
     with pytest.raises(ProjectError, match=r"mesh\.lock': .*; delete it"):
         read_lock(str(tmp_path))

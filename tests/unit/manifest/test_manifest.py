@@ -1,4 +1,4 @@
-"""`mesh.toml`."""
+"""Parsing and validation of the manifest, `mesh.toml`."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from meshc.manifest.schema import Dependency, ManifestError, read
 PACKAGE = '[package]\nname = "shop"\nversion = "0.1.0"\n'
 
 
-def test_a_whole_manifest() -> None:
+def test_entrypoint_is_normalized() -> None:
     text = PACKAGE + 'entrypoint = " ./lib/./start.mpl "\nlicense = "MIT"\n[dependencies]\n'
     assert read(text.encode(), "mesh.toml").entrypoint == "lib/start.mpl"
 
@@ -30,7 +30,7 @@ def test_the_entrypoint_is_optional() -> None:
         ("main.txt", "must end with .mpl"),
     ],
 )
-def test_entrypoint_rules(path: str, rule: str) -> None:
+def test_invalid_entrypoint_is_rejected(path: str, rule: str) -> None:
     with pytest.raises(ProjectError) as caught:
         read(f"{PACKAGE}entrypoint = {path!r}".encode(), "p/mesh.toml")
     assert str(caught.value) == f"Failed to parse p/mesh.toml: [package].entrypoint {rule}"
@@ -50,17 +50,17 @@ def test_entrypoint_rules(path: str, rule: str) -> None:
         (b"\xff", "the file is not valid UTF-8"),
     ],
 )
-def test_bad_manifests(data: bytes, reason: str) -> None:
+def test_invalid_manifest_is_rejected(data: bytes, reason: str) -> None:
     with pytest.raises(ProjectError, match=r"Failed to parse mesh\.toml: ") as caught:
         read(data, "mesh.toml")
     assert reason in str(caught.value)
 
 
-# ------------------------------------------------------------------------------ what is shown
+# ------------------------------------------------------------------------------ diagnostics
 
 
 def shown(text: str) -> list[str]:
-    """What is reported of a manifest: the code, the text that it is at, and the help."""
+    """Return each diagnostic of a manifest: code, marked text, message, label and hints."""
     try:
         found = read(text.encode(), "mesh.toml").warnings
     except ManifestError as error:
@@ -71,7 +71,7 @@ def shown(text: str) -> list[str]:
     ]
 
 
-def test_all_mistakes_are_told_where_they_are() -> None:
+def test_all_errors_are_reported_with_their_spans() -> None:
     text = '[package]\nname = 3\nversio = "1"\n\n[dependencies]\na = { path = "x", git = "y" }\n'
     assert shown(text) == [
         "CFG0002 package: missing key [package].version; missing from this section; "
@@ -85,7 +85,7 @@ def test_all_mistakes_are_told_where_they_are() -> None:
     ]
 
 
-def test_the_report_of_a_text_that_is_no_toml() -> None:
+def test_invalid_toml_is_reported_with_its_position() -> None:
     with pytest.raises(ManifestError) as caught:
         read(b'[package]\nname = "shop\n', "shop/mesh.toml")
     assert render(caught.value.diagnostics[0]).startswith(
@@ -105,7 +105,7 @@ def test_the_report_of_a_text_that_is_no_toml() -> None:
         ("'../up' = '1'", "`../up` is not a valid package name"),
     ],
 )
-def test_dependencies_that_cannot_be(line: str, message: str) -> None:
+def test_invalid_dependency_is_rejected(line: str, message: str) -> None:
     with pytest.raises(ManifestError) as caught:
         read(f"{PACKAGE}[dependencies]\n{line}\n".encode(), "mesh.toml")
     (found,) = caught.value.diagnostics
@@ -113,7 +113,7 @@ def test_dependencies_that_cannot_be(line: str, message: str) -> None:
     assert found.source.position(found.span.start)[0] == 5
 
 
-def test_dependencies() -> None:
+def test_version_path_and_git_dependencies_are_parsed() -> None:
     commit = "ab" * 20
     text = f"""{PACKAGE}[dependencies]
 one = "1.2.0"

@@ -1,4 +1,4 @@
-"""Where the keys of a TOML text stand: their texts are what `tomllib` makes of them."""
+"""Source spans of TOML keys and values, checked against `tomllib`."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ TEXTS = [
 
 
 def leaves(value: Any, path: tuple[str, ...] = ()) -> dict[tuple[str, ...], Any]:
-    """All values that are no tables and lists, by their paths."""
+    """Return all scalar values, keyed by path."""
     if isinstance(value, dict):
         inside = value.items()
     elif isinstance(value, list):
@@ -32,7 +32,7 @@ def leaves(value: Any, path: tuple[str, ...] = ()) -> dict[tuple[str, ...], Any]
 
 
 @pytest.mark.parametrize("text", TEXTS)
-def test_the_text_of_each_value(text: str) -> None:
+def test_span_of_each_value_parses_to_that_value(text: str) -> None:
     known = places(text)
     for path, value in leaves(tomllib.loads(text)).items():
         if path[0] == "list":
@@ -43,7 +43,7 @@ def test_the_text_of_each_value(text: str) -> None:
         assert text[key:after] and "\n" not in text[key:after]
 
 
-def test_tables_are_where_their_headers_are() -> None:
+def test_span_of_a_table_is_its_header() -> None:
     text = "[a.b]\nc = {d = 1}\n"
     assert {path: text[slice(*place.key)] for path, place in places(text).items()} == {
         ("a",): "a.b",

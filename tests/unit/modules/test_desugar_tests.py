@@ -1,4 +1,4 @@
-"""Test files become modules."""
+"""Desugaring of test files into ordinary modules."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ def rewritten(text: str, path: str = "x.test.mpl") -> tuple[tree.Module, list[st
 
 
 def runs(module: tree.Module) -> list[tuple[str, list[str]]]:
-    """The name of every test, and the names that its body calls, those of closures inside."""
+    """Return the name of each test and the functions that it calls, including in closures."""
     main = module.items[-1]
     assert isinstance(main, tree.FunctionDef)
     assert main.name == "main"
@@ -42,7 +42,7 @@ def called(closure: tree.Closure) -> list[str]:
     return names
 
 
-def test_order_of_setups_and_teardowns() -> None:
+def test_setups_and_teardowns_nest_in_order() -> None:
     module, found = rewritten(
         """
 fn f() = 1
@@ -80,12 +80,12 @@ end
     ]
 
 
-def test_of_several_setups_the_last_counts() -> None:
+def test_last_of_several_setups_is_used() -> None:
     module, _ = rewritten("setup do one() end\nsetup do two() end\ntest(()) do body() end\n")
     assert runs(module) == [("unnamed", ["two", "body"])]
 
 
-def test_no_part_of_a_setup_is_shared_by_two_tests() -> None:
+def test_each_test_gets_its_own_copy_of_the_setup() -> None:
     module, _ = rewritten("setup do up() end\ntest() do end\ntest() do end\n")
     main = module.items[-1]
     assert isinstance(main, tree.FunctionDef)
@@ -98,7 +98,7 @@ def test_no_part_of_a_setup_is_shared_by_two_tests() -> None:
     assert setups[0] is not setups[1]
 
 
-def test_other_files_and_files_without_tests_stay_as_they_are() -> None:
+def test_ordinary_files_and_files_without_tests_are_unchanged() -> None:
     text = 'fn f() = test("x")\n'
     for path in ("x.mpl", "x.test.mpl"):
         module, found = rewritten(text, path)
@@ -106,7 +106,7 @@ def test_other_files_and_files_without_tests_stay_as_they_are() -> None:
         assert found == []
 
 
-def test_blocks_in_wrong_places() -> None:
+def test_misplaced_blocks_are_rejected() -> None:
     text = 'fn f() do\n  setup do\n  end\nend\ntest("a") do\n  describe("b") do\n  end\nend\n'
     _, found = rewritten(text)
     assert sorted(found) == ["P0001 describe", "P0001 setup"]

@@ -1,4 +1,4 @@
-"""Which files make up a project."""
+"""Discovery of a project's source files."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def write(root: Path, *names: str) -> None:
         path.write_text("")
 
 
-def test_what_is_found_and_what_is_not(tmp_path: Path) -> None:
+def test_tests_hidden_files_build_output_and_nested_projects_are_skipped(tmp_path: Path) -> None:
     write(
         tmp_path,
         "main.mpl",
@@ -37,7 +37,7 @@ def test_what_is_found_and_what_is_not(tmp_path: Path) -> None:
     assert found == ["a/z.mpl", "b/x.mpl", "b.mpl", "main.mpl"]
 
 
-def test_installed_packages(tmp_path: Path) -> None:
+def test_modules_of_installed_packages_are_found(tmp_path: Path) -> None:
     write(
         tmp_path,
         "main.mpl",
@@ -74,7 +74,7 @@ def test_paths_are_shown_as_given(tmp_path: Path, monkeypatch: pytest.MonkeyPatc
     assert [f.shown for f in discover(".").files] == ["./sub/x.mpl"]
 
 
-def test_a_single_file(tmp_path: Path) -> None:
+def test_single_file_ignores_its_siblings_and_the_manifest(tmp_path: Path) -> None:
     write(tmp_path, "one.mpl", "two.mpl", "mesh.toml")
     inputs = discover(str(tmp_path / "one.mpl"))
     assert inputs.single
@@ -90,7 +90,7 @@ def test_a_single_file(tmp_path: Path) -> None:
         ("notes.txt", "'{}' is not a directory or a .mpl file"),
     ],
 )
-def test_what_cannot_be_a_project(tmp_path: Path, name: str, message: str) -> None:
+def test_invalid_project_path_is_rejected(tmp_path: Path, name: str, message: str) -> None:
     write(tmp_path, "notes.txt")
     path = str(tmp_path / name)
     with pytest.raises(ProjectError) as caught:
@@ -110,6 +110,6 @@ def test_what_cannot_be_a_project(tmp_path: Path, name: str, message: str) -> No
         ("httpServer.mpl", "HttpServer"),
     ],
 )
-def test_module_names(path: str, name: str) -> None:
+def test_module_name_is_derived_from_the_path(path: str, name: str) -> None:
     assert module_name(path) == name
     assert python_name(name) == "mesh." + name.lower()

@@ -1,7 +1,6 @@
-"""Definitions in inline modules and blocks, lifted to the top level of their file.
+"""Lifting of definitions from inline modules and blocks to the top level of their file.
 
-Where a source and what it becomes are compared, the second is written with `__` for the dots
-that names of lifted definitions have.
+Lifted names contain dots, which do not parse, so the expected source uses `__` instead.
 """
 
 from __future__ import annotations
@@ -40,13 +39,13 @@ def plain(text: str) -> str:
     return "; ".join(dump(item) for item in module.items)
 
 
-def test_a_file_without_inner_definitions_is_left_alone() -> None:
+def test_file_without_nested_definitions_is_unchanged() -> None:
     source = Source("t.mpl", "# module in a comment\ntype T = Int\nfn f(x) do\n let y = x\n y\nend")
     module, _ = parse(source)
     assert lift_definitions(source, module) == (module, [])
 
 
-def test_what_does_not_change_keeps_its_identity() -> None:
+def test_unchanged_nodes_keep_their_identity() -> None:
     source = Source("t.mpl", "module M do\n pub fn f() = 1\nend\nfn g(x) = x + 1\nfn h() = M.f()")
     module, _ = parse(source)
     flat, _ = lift_definitions(source, module)
@@ -141,7 +140,7 @@ LIFTED = [
 
 
 @pytest.mark.parametrize(("text", "flat"), LIFTED)
-def test_lifted(text: str, flat: str) -> None:
+def test_definitions_are_lifted_and_references_renamed(text: str, flat: str) -> None:
     assert shown(text) == plain(flat).replace(".", "__")
 
 
@@ -177,11 +176,11 @@ WRONG = [
 
 
 @pytest.mark.parametrize(("text", "messages"), WRONG)
-def test_wrong_names(text: str, messages: list[str]) -> None:
+def test_invalid_references_are_reported(text: str, messages: list[str]) -> None:
     assert lifted(text)[1] == messages
 
 
-def test_nothing_of_an_inline_module_is_exported(tmp_path: Path) -> None:
+def test_inline_module_members_are_not_exported(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_text("import Lib\nfn main() = Lib.f()")
     (tmp_path / "lib.mpl").write_text("module M do\n pub fn g() = 1\nend\npub fn f() = M.g()")
     project = load(tmp_path)

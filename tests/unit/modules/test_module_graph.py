@@ -1,4 +1,4 @@
-"""Projects as graphs of modules, and their imports."""
+"""The module graph: compilation order, cycles, the entry module and import resolution."""
 
 from __future__ import annotations
 
@@ -97,7 +97,7 @@ def test_every_cycle_is_reported(tmp_path: Path) -> None:
     ]
 
 
-def test_two_files_with_one_name(tmp_path: Path) -> None:
+def test_two_files_with_the_same_module_name_are_rejected(tmp_path: Path) -> None:
     with pytest.raises(
         ProjectError, match=r"'MyMod\.mpl' and 'my_mod\.mpl' are both module 'MyMod'"
     ):
@@ -106,7 +106,7 @@ def test_two_files_with_one_name(tmp_path: Path) -> None:
         load(write_files(tmp_path / "b", {"main.mpl": "", "mymod.mpl": "", "my_mod.mpl": ""}))
 
 
-# -------------------------------------------------------------------------------- the entry
+# ----------------------------------------------------------------------------- entry module
 
 
 def test_the_entry_is_always_compiled_as_main(tmp_path: Path) -> None:
@@ -139,7 +139,9 @@ def test_a_single_file_is_main_whatever_its_name(tmp_path: Path) -> None:
         ),
     ],
 )
-def test_faulty_entrypoints(tmp_path: Path, entrypoint: str | None, message: str) -> None:
+def test_invalid_entrypoint_is_rejected(
+    tmp_path: Path, entrypoint: str | None, message: str
+) -> None:
     (tmp_path / "sub.mpl").mkdir()
     write_files(tmp_path, {"a.test.mpl": ""})
     if entrypoint:
@@ -150,7 +152,7 @@ def test_faulty_entrypoints(tmp_path: Path, entrypoint: str | None, message: str
     assert str(caught.value) == message.format(tmp_path)
 
 
-def test_a_file_that_is_not_utf8(tmp_path: Path) -> None:
+def test_invalid_utf8_is_rejected(tmp_path: Path) -> None:
     (tmp_path / "main.mpl").write_bytes(b"# one\n# \xff\n")
     with pytest.raises(
         ProjectError, match=r"^'.*main\.mpl' is not valid UTF-8 \(line 2, byte \d+\)$"
@@ -176,7 +178,7 @@ def test_a_qualified_import_uses_the_last_segment(tmp_path: Path) -> None:
     assert scope.visible == ("Store.Shelf",)
 
 
-def test_listed_names(tmp_path: Path) -> None:
+def test_from_import_binds_the_listed_names(tmp_path: Path) -> None:
     text = "from Shelf import dust, Book, Colour, Name, reader"
     scope = scope_of(write_files(tmp_path, {"main.mpl": text, "shelf.mpl": SHELF}))
     assert scope.names == {n: ("Shelf", n) for n in ("dust", "Book", "Colour", "Name", "reader")}
@@ -184,7 +186,7 @@ def test_listed_names(tmp_path: Path) -> None:
     assert scope.visible == ("Shelf",)
 
 
-def test_library_imports(tmp_path: Path) -> None:
+def test_stdlib_imports_are_resolved(tmp_path: Path) -> None:
     text = "import List\nfrom String import length\nfrom Some.Where.Else.List import map"
     root = write_files(tmp_path, {"main.mpl": text})
     scopes, found = resolve(load(root))
@@ -193,12 +195,12 @@ def test_library_imports(tmp_path: Path) -> None:
     assert [d.code for d in found] == ["E0031"]
 
 
-def test_a_project_module_wins_over_the_library(tmp_path: Path) -> None:
+def test_project_module_shadows_a_stdlib_module(tmp_path: Path) -> None:
     files = {"main.mpl": "from String import twist", "string.mpl": "pub fn twist() = 1"}
     assert scope_of(write_files(tmp_path, files)).names == {"twist": ("String", "twist")}
 
 
-def test_of_two_imports_the_later_one_wins(tmp_path: Path) -> None:
+def test_later_import_shadows_an_earlier_one(tmp_path: Path) -> None:
     files = {
         "main.mpl": "import A.Util\nimport B.Util\nfrom A.Util import f\nfrom B.Util import f",
         "a/util.mpl": "pub fn f() = 1",
@@ -210,7 +212,7 @@ def test_of_two_imports_the_later_one_wins(tmp_path: Path) -> None:
     assert scope.visible == ("A.Util", "B.Util")
 
 
-def test_unknown_modules(tmp_path: Path) -> None:
+def test_unknown_module_is_reported_with_a_suggestion(tmp_path: Path) -> None:
     files = {"main.mpl": "import Shelv\nfrom Lisst import map", "shelf.mpl": SHELF}
     first, second = diagnostics_of(write_files(tmp_path, files))
     assert (first.code, first.message) == ("E0031", "module `Shelv` not found")
@@ -219,7 +221,7 @@ def test_unknown_modules(tmp_path: Path) -> None:
     assert second.helps == ["did you mean `List`?"]
 
 
-def test_unknown_names(tmp_path: Path) -> None:
+def test_unknown_name_is_reported_with_a_suggestion(tmp_path: Path) -> None:
     text = "from Shelf import dusk, Red\nfrom List import nope"
     dusk, red, nope = diagnostics_of(write_files(tmp_path, {"main.mpl": text, "shelf.mpl": SHELF}))
     assert {d.code for d in (dusk, red, nope)} == {"E0034"}
@@ -231,7 +233,7 @@ def test_unknown_names(tmp_path: Path) -> None:
     assert "filter, " in nope.notes[0]
 
 
-def test_private_names(tmp_path: Path) -> None:
+def test_private_names_cannot_be_imported(tmp_path: Path) -> None:
     text = "from Shelf import secret, Hidden"
     found = diagnostics_of(write_files(tmp_path, {"main.mpl": text, "shelf.mpl": SHELF}))
     assert [d.code for d in found] == ["E0035", "E0035"]

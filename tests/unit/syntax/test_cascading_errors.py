@@ -14,7 +14,7 @@ from tests.unit.diagnostics.examples import reported
 
 MAIN = 'import Lib\nfrom Lib import f\n\nfn main() = println("${f(1) + Lib.f(2)}")\n'
 
-# Each template defines `f`, from Int to Int. `@` stands for the name.
+# Each template defines `f`, from Int to Int. `@` is a placeholder for the name under test.
 POSITIONS = {
     "let": 'pub fn f(n) do\n  let @ = n + 1\n  println("${@}")\n  let m = @ * 2\n  @\nend',
     "tuple": "pub fn f(n) do\n  let (a, @) = (1, n)\n  @ - a\nend",
@@ -51,7 +51,7 @@ VALID_SYNTAX = {("not", "function"), ("not", "clauses"), ("fn", "arm")}
 
 
 def errors(lib: str) -> list[str]:
-    """Return the messages for a project with this module, which the editor must show too."""
+    """Return the errors of a project with this module, and assert that the IDE agrees."""
     files = {"lib.mpl": lib + "\n", "main.mpl": MAIN}
     found = [each.message for each in reported(files) if each.severity == "error"]
     inputs = [InputFile(path, path, text.encode()) for path, text in files.items()]

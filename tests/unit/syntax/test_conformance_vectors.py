@@ -1,6 +1,6 @@
-"""The conformance vectors of the language specification: what parses and how it groups.
+"""Parser conformance vectors: accepted syntax, rejected syntax and operator precedence.
 
-In the sources `⏎` stands for a newline.
+`⏎` represents a newline.
 """
 
 from __future__ import annotations
@@ -138,8 +138,8 @@ REJECTED = [
     "else",
 ]
 
-# Rejected by the reference; accepted here, each for the reason given. None of them changes
-# the meaning of a program that the reference accepts.
+# Syntax that the original Mesh compiler rejects and this parser accepts, with the reason. No
+# extension changes the meaning of a program that the original compiler accepts.
 EXTENSIONS = [
     ("for (a, b) in ps do a end", "tuple patterns in `for` are an addition"),
     ("let a = b⏎ + c", "a line that starts with a binary operator goes on with the expression"),
@@ -192,7 +192,7 @@ GROUPING = [
 ]
 
 
-def test_every_vector_is_there() -> None:
+def test_no_vector_is_missing() -> None:
     extensions = [source for source, _ in EXTENSIONS]
     assert len({*ACCEPTED, *REJECTED, *extensions}) == 147
     assert len(GROUPING) == 21
@@ -200,26 +200,26 @@ def test_every_vector_is_there() -> None:
 
 
 @pytest.mark.parametrize("source", ACCEPTED)
-def test_accepted(source: str) -> None:
+def test_valid_syntax_is_accepted(source: str) -> None:
     assert messages(source.replace("⏎", "\n")) == []
 
 
 @pytest.mark.parametrize("source", REJECTED)
-def test_rejected(source: str) -> None:
+def test_invalid_syntax_gets_one_error(source: str) -> None:
     found = messages(source.replace("⏎", "\n"))
     assert len(found) == 1, found
 
 
 @pytest.mark.parametrize(("source", "reason"), EXTENSIONS)
-def test_extension(source: str, reason: str) -> None:
+def test_extension_is_accepted(source: str, reason: str) -> None:
     assert messages(source.replace("⏎", "\n")) == [], reason
 
 
 @pytest.mark.parametrize(("source", "grouped"), GROUPING)
-def test_grouping(source: str, grouped: str) -> None:
+def test_precedence_and_associativity(source: str, grouped: str) -> None:
     assert dumped(source) == dumped(grouped)
 
 
 @pytest.mark.parametrize(("source", "grouped"), GROUPING)
-def test_dump_shows_grouping(source: str, grouped: str) -> None:
+def test_dump_parses_to_the_same_ast(source: str, grouped: str) -> None:
     assert dumped(dumped(source)) == dumped(source)

@@ -1,4 +1,4 @@
-"""The branches of a module, as measured code knows them."""
+"""Enumeration of a module's branches for coverage measurement."""
 
 from meshc.source import Source
 from meshc.syntax import parse
@@ -29,7 +29,7 @@ end
 """
 
 
-def test_branches() -> None:
+def test_clauses_arms_and_if_branches_are_listed() -> None:
     source = Source("main.mpl", TEXT)
     module, problems = parse(source)
     assert not problems

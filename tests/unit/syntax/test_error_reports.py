@@ -1,13 +1,12 @@
-"""Small wrong programs and the exact reports about them.
+"""Snapshots of syntax error diagnostics.
 
-`errors/NAME.mpl` is the program, `errors/NAME.txt` what is printed. After a change of
-messages, read what has changed, as somebody would who has made the mistake:
+`errors/NAME.mpl` is an invalid program, and `errors/NAME.txt` is the expected output. Each error
+causes one diagnostic, so a program with several errors has them in different statements. After
+changing a message, update the snapshots and review the diff from the point of view of a user who
+has made that error:
 
     MESH_UPDATE=1 pytest tests/unit/syntax/test_error_reports.py
     git diff tests/unit/syntax/errors
-
-One mistake gives one report: programs with several mistakes have them in different
-statements.
 """
 
 from __future__ import annotations
@@ -31,7 +30,7 @@ def reports(path: Path) -> str:
 
 
 @pytest.mark.parametrize("path", PROGRAMS, ids=lambda path: path.stem)
-def test_reports(path: Path) -> None:
+def test_output_matches_the_snapshot(path: Path) -> None:
     expected = path.with_suffix(".txt")
     found = reports(path)
     if os.environ.get("MESH_UPDATE"):
@@ -39,13 +38,13 @@ def test_reports(path: Path) -> None:
     assert found == expected.read_text(encoding="utf-8")
 
 
-def test_every_program_has_a_report() -> None:
+def test_every_program_has_a_snapshot() -> None:
     assert len(PROGRAMS) >= 40
     assert {path.stem for path in PROGRAMS} == {path.stem for path in DIRECTORY.glob("*.txt")}
 
 
 @pytest.mark.parametrize("path", PROGRAMS, ids=lambda path: path.stem)
-def test_positions_are_in_order(path: Path) -> None:
+def test_diagnostics_are_sorted_by_position(path: Path) -> None:
     _, diagnostics = parse(Source(path.name, path.read_text(encoding="utf-8")))
     starts = [diagnostic.span.start for diagnostic in diagnostics]
     assert starts == sorted(set(starts))

@@ -1,4 +1,4 @@
-"""Expressions: operators, postfix forms, calls, pipes, closures, control, actors."""
+"""Parsing of expressions: operators, calls, pipes, closures, control flow and `receive`."""
 
 from __future__ import annotations
 
@@ -90,7 +90,7 @@ TRAILING = [
     ("let a = f(1) do 2 end", "let a = f(1) do fn{() -> {2}}"),
     ("f(g() do 1 end)", "f(g() do fn{() -> {1}})"),
     ("f() do g() do 1 end end", "f() do fn{() -> {g() do fn{() -> {1}}}}"),
-    # In a header `do` belongs to the header, also behind a call.
+    # In a header, `do` starts the body rather than a trailing closure, even after a call.
     ("if f(x) do 1 end", "if f(x) {1}"),
     ("while f(x) do 1 end", "while f(x) {1}"),
     ("case f(x) do a -> 1 end", "case f(x) [a -> {1}]"),
@@ -166,7 +166,7 @@ CLOSURES_AS_STATEMENTS = [
 
 
 @pytest.mark.parametrize(("source", "tree_text"), CLOSURES_AS_STATEMENTS)
-def test_closures_where_an_expression_stands(source: str, tree_text: str) -> None:
+def test_closures_in_expression_positions(source: str, tree_text: str) -> None:
     assert dumped(source) == tree_text
 
 
@@ -227,7 +227,7 @@ CONTROL = [
 
 
 @pytest.mark.parametrize(("source", "tree_text"), CONTROL)
-def test_control(source: str, tree_text: str) -> None:
+def test_control_flow(source: str, tree_text: str) -> None:
     assert dumped(source) == tree_text
 
 
@@ -283,5 +283,5 @@ BAD_EXPRESSIONS = [
 
 
 @pytest.mark.parametrize(("source", "message"), BAD_EXPRESSIONS)
-def test_bad_expression(source: str, message: str) -> None:
+def test_invalid_expression_is_rejected(source: str, message: str) -> None:
     assert messages(source) == [message]

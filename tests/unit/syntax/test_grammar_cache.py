@@ -1,4 +1,4 @@
-"""The grammars built from `grammar.peg`, and the files in which they are kept."""
+"""The on-disk cache of the grammars built from `grammar.peg`."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ KINDS = "".join(CODE[name] for name in ("let", "ID", "=", "INT", "+", "ID", "EOF
 
 @pytest.fixture
 def directories(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[Path, Path]]:
-    """Two places for the cache, in the order in which they are tried."""
+    """Provide two temporary cache directories, in lookup order."""
     places = tmp_path / "package", tmp_path / "user"
     monkeypatch.setattr(grammar, "_cache_directories", lambda: map(str, places))
     fresh_start()
@@ -27,7 +27,7 @@ def directories(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[tup
 
 
 def fresh_start() -> None:
-    """Forget the grammars of this process, as a new process would."""
+    """Clear the in-memory grammars to simulate a new process."""
     grammar.lean_rules.cache_clear()
     grammar.detailed_rules.cache_clear()
 
@@ -57,7 +57,7 @@ def test_first_use_writes_and_second_use_reads(
     assert "chunk" in grammar.detailed_rules()
 
 
-def test_package_directory_that_cannot_be_written(
+def test_user_directory_is_used_if_the_package_directory_is_unwritable(
     directories: tuple[Path, Path], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     package, user = directories
@@ -69,7 +69,7 @@ def test_package_directory_that_cannot_be_written(
     assert matches(grammar.lean_rules())
 
 
-def test_nothing_can_be_written(directories: tuple[Path, Path]) -> None:
+def test_grammar_loads_without_a_writable_directory(directories: tuple[Path, Path]) -> None:
     for place in directories:
         place.write_text("a file where the directory should be")
     assert matches(grammar.lean_rules())
@@ -79,7 +79,7 @@ def test_nothing_can_be_written(directories: tuple[Path, Path]) -> None:
 @pytest.mark.parametrize(
     "damage", [b"", b"\x80\x05", b"garbage", b"\x80\x05]\x94.", b"cos\nnope\n."]
 )
-def test_damaged_file_is_replaced(directories: tuple[Path, Path], damage: bytes) -> None:
+def test_corrupt_file_is_replaced(directories: tuple[Path, Path], damage: bytes) -> None:
     package, _ = directories
     grammar.lean_rules()
     (path,) = package.iterdir()
@@ -93,7 +93,7 @@ def test_damaged_file_is_replaced(directories: tuple[Path, Path], damage: bytes)
 @pytest.mark.skipif(
     not hasattr(os, "getuid") or os.getuid() != 0, reason="needs to give files away"
 )
-def test_file_of_somebody_else_is_not_read(directories: tuple[Path, Path]) -> None:
+def test_file_owned_by_another_user_is_ignored(directories: tuple[Path, Path]) -> None:
     package, _ = directories
     grammar.lean_rules()
     (path,) = package.iterdir()
@@ -101,7 +101,7 @@ def test_file_of_somebody_else_is_not_read(directories: tuple[Path, Path]) -> No
     assert grammar._load("lean") is None
 
 
-def test_name_depends_on_the_grammar(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_cache_key_depends_on_the_grammar(monkeypatch: pytest.MonkeyPatch) -> None:
     before = grammar._key()
     assert grammar._key() == before
     text = grammar._grammar_text()
@@ -109,7 +109,7 @@ def test_name_depends_on_the_grammar(monkeypatch: pytest.MonkeyPatch) -> None:
     assert grammar._key() != before
 
 
-def test_first_uses_at_the_same_time(tmp_path: Path) -> None:
+def test_concurrent_first_uses_are_safe(tmp_path: Path) -> None:
     program = (
         "import sys; from meshc.syntax import grammar, parse; from meshc.source import Source;"
         "grammar._cache_directories = lambda: iter([sys.argv[1]]);"
@@ -134,8 +134,8 @@ def test_first_uses_at_the_same_time(tmp_path: Path) -> None:
     assert not [path for path in directory.iterdir() if path.suffix != ".pickle"]
 
 
-def test_every_rule_has_a_builder() -> None:
-    """A rule of which the tree builder knows nothing is read by the rule around it."""
+def test_every_builder_has_a_grammar_rule() -> None:
+    """The converse need not hold: a rule without a builder is handled by the enclosing rule."""
     from meshc.syntax.builder import RULES
 
     rules = grammar.lean_rules()

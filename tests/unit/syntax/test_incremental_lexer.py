@@ -1,5 +1,4 @@
-"""A text that was changed has the tokens that it would have if it were new, and few items are read
-again."""
+"""Incremental lexing produces the same tokens as a full scan, and rescans only a few items."""
 
 from __future__ import annotations
 
@@ -26,7 +25,7 @@ def tokens(text: str) -> tuple[Scan, list[tuple[str, object]]]:
 
 
 @pytest.mark.parametrize("seed", range(10))
-def test_random_changes(seed: int) -> None:
+def test_rescan_equals_a_full_scan_after_random_edits(seed: int) -> None:
     chance = random.Random(seed)
     for path in chance.sample(PROGRAMS, 10):
         text = path.read_text()
@@ -44,7 +43,7 @@ def test_random_changes(seed: int) -> None:
                 text, known = changed, found
 
 
-def test_only_items_around_a_change_are_read(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_only_items_near_an_edit_are_rescanned(monkeypatch: pytest.MonkeyPatch) -> None:
     text = "".join(f"# {at}\nfn f{at}() do\n  {at}\nend\n\n" for at in range(100))
     read: list[str] = []
 

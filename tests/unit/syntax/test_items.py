@@ -1,4 +1,4 @@
-"""Functions, types, interfaces, actors, services, supervisors, imports, doc comments."""
+"""Parsing of items: functions, types, interfaces, actors, services, supervisors and imports."""
 
 from __future__ import annotations
 
@@ -241,7 +241,7 @@ BAD_ITEMS = [
 
 
 @pytest.mark.parametrize(("source", "message"), BAD_ITEMS)
-def test_bad_item(source: str, message: str) -> None:
+def test_invalid_item_is_rejected(source: str, message: str) -> None:
     assert messages(source) == [message]
 
 
@@ -287,5 +287,5 @@ def test_doc_comments(source: str, tree_text: str) -> None:
         ("fn f() = 1", None),
     ],
 )
-def test_module_doc(source: str, doc: str | None) -> None:
+def test_module_doc_comment(source: str, doc: str | None) -> None:
     assert parsed(source).doc == doc

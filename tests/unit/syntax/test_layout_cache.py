@@ -1,4 +1,4 @@
-"""A text that was changed is laid out as if it were new, and little of it is read again."""
+"""The layout cache produces the same result as a full pass, and reprocesses only a few items."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ def laid_out(text: str, recovery: Recovery | None, known: KnownLayouts | None = 
 
 
 @pytest.mark.parametrize("seed", sampled(range(10), 10))
-def test_random_changes(seed: int) -> None:
+def test_cached_layout_equals_a_full_pass_after_random_edits(seed: int) -> None:
     chance = random.Random(seed)
     for path in chance.sample(PROGRAMS, 10):
         text = path.read_text()
@@ -69,11 +69,11 @@ def test_random_changes(seed: int) -> None:
                 assert laid_out(changed, structure, known) == laid_out(changed, structure)
             except TooDeep:
                 continue
-            # Half of the changes are undone.
+            # Undo half of the edits.
             text = chance.choice([text, changed])
 
 
-def test_an_open_text_before_a_change_may_end_elsewhere() -> None:
+def test_edit_can_move_the_end_of_an_earlier_unterminated_string() -> None:
     start = 'fn f(2) =nty"\nfn g(_ other"\n\nfn main() do\n'
     known: KnownLayouts = {}
     for rest in (
@@ -83,7 +83,7 @@ def test_an_open_text_before_a_change_may_end_elsewhere() -> None:
         assert laid_out(start + rest, None, known) == laid_out(start + rest, None)
 
 
-def test_only_items_around_a_change_are_read(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_only_items_near_an_edit_are_reprocessed(monkeypatch: pytest.MonkeyPatch) -> None:
     text = "".join(f"# {at}\nfn f{at}() do\n  {at}\nend\n\n" for at in range(100))
     known: KnownLayouts = {}
     laid_out(text, None, known)

@@ -1,6 +1,6 @@
-"""Where newlines count, where they do not, and which `do` belongs to what.
+"""Layout rules: which newlines are significant, and which construct each `do` belongs to.
 
-In the sources `⏎` stands for a newline.
+`⏎` represents a newline.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ SEPARATORS = [
     ("a #= c⏎ =# b", "a; b"),
 ]
 
-# Lines that begin with something that could go on with an expression, but begin a statement.
+# The second line starts a new statement, although its first token could continue an expression.
 NEW_STATEMENTS = [
     ("a⏎(b)", "a; b"),
     ("a⏎[b]", "a; [b]"),
@@ -132,7 +132,7 @@ RECEIVES = [
     ("receive do⏎ a -> b⏎ after⏎ 5 -> c⏎end", "receive [a -> {b} | after 5 -> {c}]"),
 ]
 
-# Newlines in brackets mean nothing, but count again in a block that stands there.
+# Newlines are ignored inside brackets, but are significant again in a block nested there.
 BRACKETS = [
     ("f(⏎)", "f()"),
     ("f(1 +⏎ 2)", "f((1 + 2))"),
@@ -185,7 +185,9 @@ ALL = [
 
 @pytest.mark.parametrize(("source", "tree_text"), ALL)
 @pytest.mark.parametrize("line_end", ["\n", "\r\n", "\r", " # note\n", "\n\n\n"], ids=repr)
-def test_layout(source: str, tree_text: str, line_end: str) -> None:
+def test_layout_is_parsed_with_every_newline_style(
+    source: str, tree_text: str, line_end: str
+) -> None:
     assert dumped(source.replace("⏎", line_end)) == tree_text
 
 
@@ -201,5 +203,5 @@ REJECTED = [
 
 
 @pytest.mark.parametrize("source", REJECTED)
-def test_rejected_layout(source: str) -> None:
+def test_invalid_layout_gets_one_error(source: str) -> None:
     assert len(messages(source.replace("⏎", "\n"))) == 1

@@ -1,4 +1,4 @@
-"""Literals: numbers, strings, heredocs, interpolations, atoms, regexes, collections."""
+"""Parsing of literals: numbers, strings, heredocs, interpolations, atoms, regexes, collections."""
 
 from __future__ import annotations
 
@@ -75,7 +75,7 @@ BAD_NUMBERS = [
 
 
 @pytest.mark.parametrize(("source", "message"), BAD_NUMBERS)
-def test_bad_number(source: str, message: str) -> None:
+def test_invalid_number_is_rejected(source: str, message: str) -> None:
     assert messages(source) == [message]
 
 
@@ -92,7 +92,7 @@ NUMBERS_AND_NEIGHBOURS = [
 
 
 @pytest.mark.parametrize(("source", "tree_text"), NUMBERS_AND_NEIGHBOURS)
-def test_where_a_number_ends(source: str, tree_text: str) -> None:
+def test_number_is_separated_from_adjacent_tokens(source: str, tree_text: str) -> None:
     assert dumped(source) == tree_text
 
 
@@ -100,7 +100,7 @@ def test_where_a_number_ends(source: str, tree_text: str) -> None:
 
 
 def text_of(source: str) -> str:
-    """The value of a string literal without interpolation."""
+    """Return the value of a string literal that has no interpolation."""
     (node,) = parsed(source).items
     assert isinstance(node, tree.String)
     return node.value
@@ -138,7 +138,7 @@ def test_string(source: str, value: str) -> None:
         (r"\u{110000}", "is out of range"),
     ],
 )
-def test_invalid_unicode_escape(form: str, escape: str, message: str) -> None:
+def test_invalid_unicode_escape_is_rejected(form: str, escape: str, message: str) -> None:
     (found,) = messages(form.replace("@", escape))
     assert message in found
 
@@ -159,7 +159,7 @@ def test_unknown_escapes_get_warnings() -> None:
     assert r"`\u{00e9}`" in found[2].helps[0]
 
 
-# `·` is a blank, `⏎` a newline, `⇥` a tab, `␍` a carriage return.
+# `·` is a space, `⏎` a newline, `⇥` a tab and `␍` a carriage return.
 HEREDOCS = [
     ('"""⏎··one⏎····two⏎··"""', "one⏎··two"),
     ('"""⏎··one⏎"""', "··one"),
@@ -244,7 +244,7 @@ BAD_STRINGS = [
 
 
 @pytest.mark.parametrize(("source", "message"), BAD_STRINGS)
-def test_bad_string(source: str, message: str) -> None:
+def test_invalid_string_is_rejected(source: str, message: str) -> None:
     assert messages(source) == [message]
 
 

@@ -1,4 +1,4 @@
-"""Patterns and type expressions."""
+"""Parsing of patterns and type expressions."""
 
 from __future__ import annotations
 
@@ -82,7 +82,7 @@ BAD_PATTERNS = [
 
 
 @pytest.mark.parametrize(("source", "message"), BAD_PATTERNS)
-def test_bad_pattern(source: str, message: str) -> None:
+def test_invalid_pattern_is_rejected(source: str, message: str) -> None:
     (found,) = messages(f"case x do {source} -> 1 end")
     assert found.startswith(message)
 
@@ -148,10 +148,10 @@ BAD_TYPES = [
 
 
 @pytest.mark.parametrize("source", BAD_TYPES)
-def test_bad_type(source: str) -> None:
+def test_invalid_type_is_rejected(source: str) -> None:
     assert len(messages(f"fn f(x :: {source}) = x")) == 1
     assert len(messages(f"struct S do\n a :: {source}\nend")) == 1
 
 
-def test_only_fun_makes_function_types() -> None:
+def test_function_type_cannot_start_with_a_name_other_than_fun() -> None:
     assert messages("fn f(x :: Gun(Int) -> Int) = x") == ["expected a type, found `Gun(`"]

@@ -1,4 +1,4 @@
-"""What is left of a tree where a syntax error is: as much as can be."""
+"""Parser error recovery, which preserves as much of the AST as possible."""
 
 from __future__ import annotations
 
@@ -35,13 +35,13 @@ def _(node: tree.ErrorExpr) -> str:
 
 
 @pytest.mark.parametrize("text", RECOVERED)
-def test_what_is_sound_is_kept(text: str) -> None:
+def test_valid_parts_are_preserved(text: str) -> None:
     module, mistakes = parse(Source("test.mpl", text))
     assert "; ".join(dump(item) for item in module.items) == RECOVERED[text]
     assert len(mistakes) == 1
 
 
-def test_names_in_what_cannot_be_read_are_known() -> None:
+def test_names_in_unparsable_items_are_recorded() -> None:
     module, _ = parse(Source("test.mpl", "fn f(a do\n  a\nend\n\nfn g() = f(1)"))
     assert "f" in module.lost
     assert [item.name for item in module.items if isinstance(item, tree.FunctionDef)] == ["g"]

@@ -1,4 +1,4 @@
-"""Reading source files; from offsets to lines and columns."""
+"""Decoding of source files, and conversion of offsets to lines and columns."""
 
 from __future__ import annotations
 
@@ -25,11 +25,13 @@ from meshc.source import Source, SourceError, decode_source
         ("a\u2028b\x0cc", 4, (1, 5)),
     ],
 )
-def test_position(text: str, offset: int, position: tuple[int, int]) -> None:
+def test_offset_is_converted_to_line_and_column(
+    text: str, offset: int, position: tuple[int, int]
+) -> None:
     assert Source("a.mpl", text).position(offset) == position
 
 
-def test_lines() -> None:
+def test_line_text_excludes_the_newline() -> None:
     source = Source("a.mpl", "one\ntwo\r\nthree\rfour")
     assert [source.line_text(n) for n in range(1, 5)] == ["one", "two", "three", "four"]
     assert Source("a.mpl", "").line_text(1) == ""
@@ -37,7 +39,7 @@ def test_lines() -> None:
 
 
 @given(st.text(st.sampled_from("ab\n\r"), max_size=30))
-def test_lines_and_columns_name_every_offset(text: str) -> None:
+def test_every_offset_has_a_distinct_position(text: str) -> None:
     source = Source("a.mpl", text)
     positions = [source.position(offset) for offset in range(len(text) + 1)]
     assert positions == sorted(set(positions))
@@ -46,7 +48,7 @@ def test_lines_and_columns_name_every_offset(text: str) -> None:
             assert source.line_text(line)[column - 1] == text[offset]
 
 
-def test_decoding() -> None:
+def test_decoding_skips_the_byte_order_mark_and_rejects_invalid_utf8() -> None:
     source = decode_source("\ufefflet größe = 1\r\n".encode(), "./a.mpl")
     assert (source.path, source.text) == ("./a.mpl", "let größe = 1\r\n")
     with pytest.raises(SourceError, match=r"^'a.mpl' is not valid UTF-8 \(line 2, byte 3\)$"):

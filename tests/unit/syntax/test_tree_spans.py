@@ -1,4 +1,4 @@
-"""Spans: every node covers its text, children lie inside their parents."""
+"""AST spans: each node covers its source text, and each child lies within its parent."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ PROGRAMS = sorted((ROOT / "tests/programs").rglob("*.mpl")) + sorted(
 
 
 def check_spans(module: tree.Module, text: str) -> int:
-    """Assert that spans nest; the number of nodes."""
+    """Assert that the spans nest, and return the number of nodes."""
     count = 0
     todo: list[tree.Node] = [module]
     while todo:
@@ -42,7 +42,7 @@ def test_spans_nest(path: Path) -> None:
 
 
 SPANS = [
-    # A source, and the source text of the expected spans by class, in order of the walk.
+    # Source, node class, and the text of each node of that class in preorder.
     ("let a = b + c * d", "Binary", ["b + c * d", "c * d"]),
     ("let a = (b + c) * d", "Binary", ["(b + c) * d", "b + c"]),
     ("let a = (b) + (c)", "Binary", ["(b) + (c)"]),
@@ -74,7 +74,7 @@ SPANS = [
 
 
 @pytest.mark.parametrize(("source", "class_name", "texts"), SPANS)
-def test_spans(source: str, class_name: str, texts: list[str]) -> None:
+def test_span_covers_the_text_of_the_node(source: str, class_name: str, texts: list[str]) -> None:
     found = []
     todo: list[tree.Node] = [parsed(source)]
     while todo:
@@ -95,7 +95,7 @@ def test_names_have_their_own_spans() -> None:
     assert text[field.name_span.start : field.name_span.end] == "x"
 
 
-def test_spans_of_an_incomplete_tree() -> None:
+def test_spans_nest_after_error_recovery() -> None:
     text = "fn f() do\n  let a = (1 +\n  b c d\n\nfn g() = 2\n"
     module, diagnostics = parse(Source("t.mpl", text))
     assert diagnostics

@@ -1,8 +1,8 @@
-"""One-line text of syntax trees, for tests.
+"""Single-line AST dumps for tests.
 
-The text looks like Mesh with all grouping written out: braces around blocks, parentheses
-around operators and patterns with operators, `fn{params -> {body} | …}` for closures. Spans
-are left out, everything else that a tree holds is shown.
+A dump looks like Mesh with explicit grouping: braces around blocks, parentheses around operator
+expressions and operator patterns, and `fn{params -> {body} | …}` for closures. It shows everything
+in the AST except spans.
 """
 
 from __future__ import annotations
@@ -15,20 +15,20 @@ from meshc.syntax import parse, tree
 
 
 def parsed(text: str) -> tree.Module:
-    """The tree of a valid source text; an AssertionError when it has syntax errors."""
+    """Parse `text` and return its AST. Raise AssertionError if it has syntax errors."""
     module, diagnostics = parse(Source("test.mpl", text))
     assert not diagnostics, [(d.message, tuple(d.span)) for d in diagnostics]
     return module
 
 
 def messages(text: str) -> list[str]:
-    """The syntax errors of a text, without the prefix that all of them have."""
+    """Return the syntax error messages for `text`, without the "Parse error: " prefix."""
     _, diagnostics = parse(Source("test.mpl", text))
     return [d.message.removeprefix("Parse error: ") for d in diagnostics]
 
 
 def dumped(text: str) -> str:
-    """The dump of a valid source text."""
+    """Parse `text`, which must be valid, and return the dump of its AST."""
     return "; ".join(dump(item) for item in parsed(text).items)
 
 

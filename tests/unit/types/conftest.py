@@ -1,4 +1,4 @@
-"""What every test of inference needs: a program in, its types and diagnostics out."""
+"""Fixtures that type-check a program and return its types and diagnostics."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from meshc.types.typed import TypedModule
 
 @dataclass
 class Checked:
-    """One checked module."""
+    """The result of type-checking one module."""
 
     text: str
     typed: TypedModule
@@ -32,13 +32,12 @@ class Checked:
         return [diagnostic.code for diagnostic in self.diagnostics]
 
     def report(self) -> str:
-        """All diagnostics as text (`report_of`)."""
+        """Format all diagnostics with `report_of`."""
         return report_of(self.diagnostics)
 
 
 def report_of(diagnostics: Sequence[Diagnostic]) -> str:
-    """Diagnostics as text, with the marked places; those outside of the main file begin with their
-    file."""
+    """Format diagnostics with their spans. A span outside the main file includes its file name."""
     lines: list[str] = []
     for found in diagnostics:
         code = found.code if found.severity == "error" else f"{found.code} (warning)"
@@ -60,7 +59,7 @@ def _place(source: Source, span: tree.Span) -> str:
 
 @dataclass
 class CheckedProject:
-    """All modules of a program."""
+    """The result of type-checking all modules of a program."""
 
     modules: dict[str, TypedModule]
     diagnostics: list[Diagnostic]
@@ -69,7 +68,7 @@ class CheckedProject:
         return report_of(self.diagnostics)
 
     def schemes(self) -> dict[str, str]:
-        """The printed types of the functions of the main module."""
+        """Return the printed type of each function in the main module."""
         return {f.name: show_scheme(f.scheme) for f in self.modules["Main"].functions}
 
 
@@ -77,7 +76,7 @@ Check = Callable[[str], Checked]
 
 
 def check_text(text: str) -> Checked:
-    """Parse and check a module without imports of project modules."""
+    """Parse and type-check a module that imports no project modules."""
     source = Source("main.mpl", text)
     module, problems = parse(source)
     assert problems == [], [problem.message for problem in problems]
@@ -98,7 +97,7 @@ def check() -> Check:
 
 @pytest.fixture
 def check_project() -> Callable[[str], CheckedProject]:
-    """Checks a program of several files: each begins with a line `@ path`."""
+    """Return a function that type-checks a project. Each file starts with a line `@ path`."""
 
     def check_files(text: str) -> CheckedProject:
         files = []

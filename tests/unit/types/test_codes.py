@@ -1,14 +1,13 @@
-"""Every diagnostic of type checking, word by word.
+"""The exact text of every type checker diagnostic.
 
-The files in `reports` hold cases: a wrong program, exactly what is reported of it, and a
-right program beside it that is accepted without a word. A report shows the line, the column
-and the text of every marked place:
+Each case in `reports` consists of an invalid program, its expected report, and a corrected program
+that has no diagnostics. A report shows the line, column and source text of every span:
 
-    CODE LINE:COLUMN `marked text` message
-      > text at the marked place
-      LINE:COLUMN `marked text` text at a further place
-      help: advice
-      note: remark
+    CODE LINE:COLUMN `source text` message
+      > primary label
+      LINE:COLUMN `source text` secondary label
+      help: suggestion
+      note: explanation
 """
 
 from __future__ import annotations
@@ -33,7 +32,7 @@ IN_SCOPE = (
 
 
 def _cases() -> Iterator[tuple[str, str, str, str]]:
-    """Name, wrong program, report and right program of every case."""
+    """Yield the name, invalid program, report and corrected program of each case."""
     for path in sorted(REPORTS.glob("*.txt")):
         for text in ("\n" + path.read_text()).split("\n## ")[1:]:
             name, _, rest = text.partition("\n")
@@ -47,7 +46,9 @@ CASES = list(_cases())
 @pytest.mark.parametrize(
     ("wrong", "report", "right"), [case[1:] for case in CASES], ids=[case[0] for case in CASES]
 )
-def test_report(check: Callable[[str], Any], wrong: str, report: str, right: str) -> None:
+def test_only_the_invalid_program_gets_the_expected_report(
+    check: Callable[[str], Any], wrong: str, report: str, right: str
+) -> None:
     assert check(wrong).report() == report
     assert check(right).report() == ""
 
@@ -56,8 +57,7 @@ def test_every_code_has_a_case() -> None:
     assert {case[0].split(" ")[0] for case in CASES} == set(IN_SCOPE)
 
 
-# Programs of the language specification that must be rejected, as the body of `main` or as
-# they are, with all codes that are reported.
+# Invalid programs, each with its only diagnostic code. Statements are wrapped in `main`.
 REJECTED = [
     ('let n :: Int = "no"', "E0001"),
     ("1 + 2.5", "E0001"),
@@ -76,7 +76,7 @@ REJECTED = [
 
 
 @pytest.mark.parametrize(("program", "code"), REJECTED)
-def test_rejected(check: Callable[[str], Any], program: str, code: str) -> None:
+def test_invalid_program_is_rejected(check: Callable[[str], Any], program: str, code: str) -> None:
     if not program.startswith(("fn", "struct")):
         program = f"fn main() do\n{program}\nend"
     assert check(program + "\n").codes == [code]

@@ -28,7 +28,7 @@ end
 
 
 def run(check: Callable[[str], Any], subject: str, arms: str) -> tuple[list[str], list[int]]:
-    """The missing patterns and the (1-based) redundant arms of a `case`."""
+    """Return the missing patterns and the (1-based) redundant arms of a `case`."""
     body = "\n".join(f"    {arm} -> 0" for arm in arms.split("; "))
     text = f"{TYPES}\nfn f({subject}) do\n  case v do\n{body}\n  end\nend\n"
     checked = check(text)
@@ -74,7 +74,7 @@ def run(check: Callable[[str], Any], subject: str, arms: str) -> tuple[list[str]
         ("v", "(a, (b, _)) as whole"),
     ],
 )
-def test_exhaustive(check: Callable[[str], Any], subject: str, arms: str) -> None:
+def test_exhaustive_match_is_accepted(check: Callable[[str], Any], subject: str, arms: str) -> None:
     assert run(check, subject, arms) == ([], [])
 
 
@@ -99,7 +99,9 @@ def test_exhaustive(check: Callable[[str], Any], subject: str, arms: str) -> Non
         ("v :: Int!String", "Ok(n)", ["Err(_)"]),
     ],
 )
-def test_missing(check: Callable[[str], Any], subject: str, arms: str, missing: list[str]) -> None:
+def test_missing_patterns_are_reported(
+    check: Callable[[str], Any], subject: str, arms: str, missing: list[str]
+) -> None:
     assert run(check, subject, arms)[0] == missing
 
 
@@ -116,27 +118,27 @@ def test_missing(check: Callable[[str], Any], subject: str, arms: str, missing: 
         ("v :: List<Int>", "[]; h :: t; _", [3]),
     ],
 )
-def test_redundant(
+def test_redundant_arms_are_reported(
     check: Callable[[str], Any], subject: str, arms: str, redundant: list[int]
 ) -> None:
     text = arms.replace("true when n", "true when 1 == 1")
     assert run(check, subject, text)[1] == redundant
 
 
-def test_clauses_that_miss_arguments_are_only_warned_about(check: Callable[[str], Any]) -> None:
+def test_non_exhaustive_clauses_get_only_a_warning(check: Callable[[str], Any]) -> None:
     checked = check("fn f(0, true) = 1\nfn f(n, false) = n\n")
     (diagnostic,) = checked.diagnostics
     assert (diagnostic.code, diagnostic.severity) == ("E0012", "warning")
     assert diagnostic.label == "missing: (_, true)"
 
 
-def test_clauses_that_cover_everything(check: Callable[[str], Any]) -> None:
+def test_exhaustive_clauses_are_accepted(check: Callable[[str], Any]) -> None:
     text = "fn f(0, _) = 1\nfn f(n, m) = n\nfn g(true) = 1\nfn g(false) = 2\n"
     assert check(text).diagnostics == []
 
 
 def _of_many(rows: list[dict[int, bool]], width: int) -> str:
-    """A `case` on many Bools, of which each row fixes some."""
+    """Return a `case` on a tuple of `width` Bools. Each row constrains some of the columns."""
     arms = []
     for row in rows:
         items = [str(row[at]).lower() if at in row else "_" for at in range(width)]
@@ -145,18 +147,18 @@ def _of_many(rows: list[dict[int, bool]], width: int) -> str:
     return f"fn f(v :: ({params})) do\n  case v do\n{''.join(arms)}  end\nend\n"
 
 
-def test_rows_that_overlap_much(check: Callable[[str], Any]) -> None:
-    # Each row fixes two of many columns: written out, the tests are 2 to the power of the columns.
+def test_heavily_overlapping_rows_are_checked(check: Callable[[str], Any]) -> None:
+    # Each row constrains two columns. Naive enumeration would take 2 ** width steps.
     width = 24
     rows = [{at: True, at + 1: False} for at in range(width - 1)]
     (diagnostic,) = check(_of_many(rows, width)).diagnostics
     assert (diagnostic.code, diagnostic.severity) == ("E0012", "error")
-    # What these leave over is false up to some column, and true from there on.
+    # The unmatched values are false up to some column, and true in all later columns.
     rows += [{0: False}, {width - 1: True}]
     assert check(_of_many(rows, width)).diagnostics == []
 
 
-def test_a_question_that_is_too_hard_gives_a_warning(check: Callable[[str], Any]) -> None:
+def test_match_that_is_too_complex_to_check_gets_a_warning(check: Callable[[str], Any]) -> None:
     chosen = Random(4)
     width = 24
     rows = [
@@ -171,7 +173,7 @@ def test_a_question_that_is_too_hard_gives_a_warning(check: Callable[[str], Any]
     )
 
 
-def test_many_literal_arms(check: Callable[[str], Any]) -> None:
+def test_match_with_400_literal_arms_is_accepted(check: Callable[[str], Any]) -> None:
     arms = "\n".join(f"    {n} -> {n}" for n in range(400))
     text = f"fn f(v) do\n  case v do\n{arms}\n    _ -> 0\n  end\nend\n"
     assert check(text).diagnostics == []

@@ -1,7 +1,8 @@
-"""The types that inference finds.
+"""Inferred type schemes.
 
-The files in `schemes` hold small programs, one for each rule. A comment `#: TYPE` above a
-function or an actor is its type as the compiler prints it. None of them gives a diagnostic.
+The files in `schemes` contain one small program for each typing rule. A comment `#: TYPE` above a
+function or an actor specifies its type as the compiler prints it. All programs must compile without
+diagnostics.
 """
 
 from __future__ import annotations
@@ -32,7 +33,7 @@ PROGRAMS = list(_programs())
 @pytest.mark.parametrize(
     "program", [text for _, text in PROGRAMS], ids=[rule for rule, _ in PROGRAMS]
 )
-def test_rule(check: Callable[[str], Any], program: str) -> None:
+def test_inferred_types_match_the_comments(check: Callable[[str], Any], program: str) -> None:
     checked = check(program)
     assert checked.report() == ""
     typed = checked.typed

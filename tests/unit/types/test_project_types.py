@@ -1,4 +1,4 @@
-"""Types, functions and actors across the files of a project."""
+"""Type checking across the modules of a project."""
 
 from __future__ import annotations
 
@@ -41,7 +41,9 @@ end
 """
 
 
-def test_what_an_import_brings(check_project: Callable[[str], Any]) -> None:
+def test_imported_functions_types_and_actors_are_usable(
+    check_project: Callable[[str], Any],
+) -> None:
     project = check_project(
         GEOMETRY
         + """
@@ -80,7 +82,7 @@ fn main() = nil
     }
 
 
-def test_later_imports_win(check_project: Callable[[str], Any]) -> None:
+def test_later_imports_shadow_earlier_ones(check_project: Callable[[str], Any]) -> None:
     project = check_project("""
 @ colours.mpl
 pub type Colour do
@@ -118,7 +120,9 @@ fn main() = nil
     }
 
 
-def test_own_names_win(check_project: Callable[[str], Any]) -> None:
+def test_own_definitions_shadow_imports_and_the_prelude(
+    check_project: Callable[[str], Any],
+) -> None:
     project = check_project(
         GEOMETRY
         + """
@@ -138,7 +142,7 @@ fn main() = nil
     assert project.schemes()["uses"] == "() -> (String, Int, Int, Int)"
 
 
-def test_what_is_not_to_be_had(check_project: Callable[[str], Any]) -> None:
+def test_inaccessible_names_are_reported_with_hints(check_project: Callable[[str], Any]) -> None:
     project = check_project(
         GEOMETRY
         + """
@@ -196,7 +200,7 @@ end
     assert project.report() == textwrap.dedent(expected).strip()
 
 
-def test_both_files_are_shown(check_project: Callable[[str], Any]) -> None:
+def test_diagnostics_point_into_the_imported_module(check_project: Callable[[str], Any]) -> None:
     project = check_project(
         GEOMETRY
         + """
@@ -254,7 +258,7 @@ end
     assert project.report() == textwrap.dedent(expected).strip()
 
 
-def test_uses_of_a_faulty_module_are_not_reported_again(
+def test_errors_in_a_module_do_not_cascade_to_importers(
     check_project: Callable[[str], Any],
 ) -> None:
     project = check_project("""
@@ -277,7 +281,7 @@ end
     assert codes == ["E0004", "E0004", "E0045", "E0001"]
 
 
-def test_uses_of_a_faulty_import_are_not_reported_again(
+def test_failed_import_does_not_cascade_to_its_uses(
     check_project: Callable[[str], Any],
 ) -> None:
     project = check_project(
@@ -311,7 +315,7 @@ fn still_wrong() = unknown("a")
     ]
 
 
-def test_a_faulty_import_hides_nothing_from_importers(
+def test_failed_import_does_not_suppress_errors_in_importers(
     check_project: Callable[[str], Any],
 ) -> None:
     project = check_project(
@@ -331,7 +335,7 @@ pub fn dig() = rake(1)
     ]
 
 
-def test_a_module_is_found_by_its_last_name(check_project: Callable[[str], Any]) -> None:
+def test_module_is_suggested_by_its_last_segment(check_project: Callable[[str], Any]) -> None:
     project = check_project(
         """
 @ main.mpl
@@ -344,7 +348,9 @@ pub fn name() = "rose"
     assert [d.helps for d in project.diagnostics] == [["did you mean `Garden.RoseBed`?"]]
 
 
-def test_what_another_module_exports_can_be_imported(check_project: Callable[[str], Any]) -> None:
+def test_import_is_suggested_for_a_name_that_another_module_exports(
+    check_project: Callable[[str], Any],
+) -> None:
     project = check_project(
         GEOMETRY
         + """

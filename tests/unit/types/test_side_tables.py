@@ -1,4 +1,4 @@
-"""What inference hands to the later passes: types and meanings of the nodes."""
+"""The side tables that type inference produces for later passes: node types and references."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ def checked(path: Path) -> TypedModule:
 
 
 @pytest.mark.parametrize("path", sampled(VALID, 5), ids=[path.stem for path in VALID])
-def test_every_node_has_its_facts(path: Path) -> None:
+def test_every_node_has_a_type_and_every_name_a_reference(path: Path) -> None:
     typed = checked(path)
     definitions = (tree.FunctionDef, tree.ActorDef, tree.Let)
     modules = set()
@@ -69,7 +69,7 @@ def test_every_node_has_its_facts(path: Path) -> None:
 
 
 def _is_qualifier(typed: TypedModule, node: tree.Name) -> bool:
-    """Whether `node` is the `M` of `M.f`, which has neither type nor meaning of its own."""
+    """Return whether `node` is the `M` of `M.f`, which has no type or reference of its own."""
     is_type = node.name[:1].isupper() or node.name in typed.interface.types
     return node not in typed.refs and is_type
 
@@ -80,7 +80,7 @@ def _is_resolved(type_: terms.Type) -> bool:
     return all(_is_resolved(part) for part in terms.children(type_))
 
 
-def test_meanings_of_names(check: Callable[[str], Any]) -> None:
+def test_names_resolve_to_their_definitions(check: Callable[[str], Any]) -> None:
     typed = check("""
 from String import trim
 struct Point do
@@ -132,7 +132,7 @@ end
     assert "x" not in refs
 
 
-def test_declarations(check: Callable[[str], Any]) -> None:
+def test_declarations_are_recorded(check: Callable[[str], Any]) -> None:
     typed = check("""
 struct Plain do
   x :: Int
@@ -174,7 +174,7 @@ end
     assert nested.clauses[0] is first and len(nested.clauses) == 2
 
 
-def test_remote_starts(check: Callable[[str], Any]) -> None:
+def test_remote_spawns_and_calls_record_their_signatures(check: Callable[[str], Any]) -> None:
     typed = check("""
 struct Job do
   n :: Int
@@ -205,7 +205,7 @@ end
     ]
 
 
-def test_default_values_are_library_functions(check: Callable[[str], Any]) -> None:
+def test_default_values_resolve_to_stdlib_functions(check: Callable[[str], Any]) -> None:
     typed = check("""
 fn main() do
   let a :: Int = default()

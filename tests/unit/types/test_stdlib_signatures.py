@@ -1,4 +1,4 @@
-"""The library's signatures as types."""
+"""Parsing and lookup of standard library signatures."""
 
 from __future__ import annotations
 
@@ -34,17 +34,17 @@ from meshrt.library_types import LIBRARY_TYPES
         ("((Int)) -> Int", "(Int) -> Int"),
     ],
 )
-def test_signatures(text: str, printed: str) -> None:
+def test_signature_is_parsed(text: str, printed: str) -> None:
     assert show_scheme(parse_signature(text)) == printed
 
 
 @pytest.mark.parametrize("text", ["", "(Int", "Int)", "List<", "Int Int", "(T) where", "{x}"])
-def test_what_is_no_signature(text: str) -> None:
+def test_invalid_signature_is_rejected(text: str) -> None:
     with pytest.raises(SignatureError):
         parse_signature(text)
 
 
-def test_every_signature_of_the_library_is_made_of_known_types_and_traits() -> None:
+def test_stdlib_signatures_use_only_known_types_and_traits() -> None:
     for name in library():
         plain, _, arity = name.partition("/")
         info = library_function(plain, int(arity) if arity else None)
@@ -62,7 +62,7 @@ def test_every_signature_of_the_library_is_made_of_known_types_and_traits() -> N
             assert traits <= BUILT_IN, name
 
 
-def test_looking_up() -> None:
+def test_lookup_by_alias_module_trait_and_arity() -> None:
     alias = flat_alias("string_length")
     assert alias is not None and alias.function.name == "String.length"
     assert flat_alias("string") is None and flat_alias("no_such") is None

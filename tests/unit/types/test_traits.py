@@ -1,4 +1,4 @@
-"""Traits: which function a use means, and how associated types take part in unification."""
+"""Traits: method resolution, associated types and dictionary passing."""
 
 from __future__ import annotations
 
@@ -65,7 +65,7 @@ def nodes(module: Any, kind: type) -> list[Any]:
 
 
 def meaning(check: Any, text: str) -> list[object]:
-    """What the callees in the function `main` mean, in order."""
+    """Return the resolved callee of each call in `main`, in order."""
     checked = check(SHAPES + text)
     assert checked.report() == ""
     start = next(f for f in checked.typed.functions if f.name == "main").clauses[0].span.start
@@ -87,35 +87,35 @@ def method(name: str, arity: int = 1) -> MethodRef:
     return MethodRef(FunctionRef("Main", name, arity))
 
 
-def test_a_known_receiver_decides_at_once(check: Any) -> None:
+def test_known_receiver_is_resolved_statically(check: Any) -> None:
     assert meaning(check, "fn main() do Square { side: 1.0 }.area() end") == [
         method("Shape for Square.area")
     ]
 
 
-def test_a_default_is_the_traits_own_function(check: Any) -> None:
+def test_default_method_resolves_to_the_function_of_the_trait(check: Any) -> None:
     assert meaning(check, "fn main() do Square { side: 1.0 }.describe() end") == [
         method("Shape.describe")
     ]
 
 
-def test_a_receiver_known_later_decides_then(check: Any) -> None:
+def test_resolution_is_deferred_until_the_receiver_is_known(check: Any) -> None:
     text = "fn main(x) do\n  let size = x.area()\n  let known :: Square = x\n  size\nend"
     assert meaning(check, text)[0] == method("Shape for Square.area")
 
 
-def test_a_local_function_is_general_in_its_receiver(check: Any) -> None:
+def test_local_function_is_generic_in_its_receiver(check: Any) -> None:
     text = "fn main() do\n  let f = fn x -> x.area() end\n  f(Square { side: 1.0 })\nend"
     assert meaning(check, text)[0] == MethodRef(TraitRef("Shape", "area", 1))
 
 
-def test_a_parameter_is_looked_up_by_class(check: Any) -> None:
+def test_generic_receiver_is_dispatched_dynamically(check: Any) -> None:
     for header in ("main<T>(x :: T) where T: Shape", "main(x)"):
         (found,) = meaning(check, f"fn {header} do x.area() end")
         assert found == MethodRef(TraitRef("Shape", "area", 1))
 
 
-def test_bare_and_qualified_names(check: Any) -> None:
+def test_method_can_be_called_by_bare_or_qualified_name(check: Any) -> None:
     text = (
         "fn main() do\n  area(Square { side: 1.0 })\n"
         "  Shape.area(Box { item: Square { side: 1.0 } })"
@@ -136,7 +136,7 @@ def _library(name: str) -> Any:
     return info.function
 
 
-def test_the_argument_chooses_among_impls(check: Any) -> None:
+def test_argument_type_selects_the_impl(check: Any) -> None:
     text = 'fn main() do\n  let s = Square { side: 1.0 }\n  s.feed(1)\n  s.feed("a")\nend'
     assert meaning(check, text) == [
         method("Feed<Int> for Square.feed", 2),
@@ -144,7 +144,7 @@ def test_the_argument_chooses_among_impls(check: Any) -> None:
     ]
 
 
-def test_the_result_chooses_among_impls(check: Any) -> None:
+def test_result_type_selects_the_impl(check: Any) -> None:
     text = (
         "fn main() do\n  let f = fn s, v -> s.feed(v) end\n"
         "  let n :: Int = f(Square { side: 1.0 }, 2)\nend"
@@ -159,13 +159,13 @@ def test_methods_of_generic_types_stay_generic(check: Any) -> None:
     assert found["Shape for Box.area"] == "(Box<A>) -> Float where A: Shape"
 
 
-def test_defaults_are_for_every_type_with_the_trait(check: Any) -> None:
+def test_default_methods_are_generic_over_all_implementers(check: Any) -> None:
     found = schemes(check, "")
     assert found["Shape.describe"] == "(A) -> String where A: Shape"
     assert found["Container.both"] == "(A) -> (B, B) where A: Container<Item = B>"
 
 
-def test_associated_types_of_a_parameter_are_types_of_the_scheme(check: Any) -> None:
+def test_associated_types_of_a_type_parameter_appear_in_the_scheme(check: Any) -> None:
     found = schemes(
         check,
         "fn twice<C>(c :: C) where C: Container do [c.first(), c.first()] end\n"
@@ -177,7 +177,7 @@ def test_associated_types_of_a_parameter_are_types_of_the_scheme(check: Any) -> 
     assert found["sum"] == "(A) -> Int where A: Container<Item = Int>"
 
 
-def test_associated_types_are_found_when_the_parameter_is(check: Any) -> None:
+def test_associated_types_are_resolved_on_instantiation(check: Any) -> None:
     found = schemes(
         check,
         "fn get(c) = c.first()\n"
@@ -190,21 +190,21 @@ def test_associated_types_are_found_when_the_parameter_is(check: Any) -> None:
     assert found["pair"] == "() -> (String, String)"
 
 
-def test_an_associated_type_that_disagrees_is_reported(check: Any) -> None:
+def test_associated_type_mismatch_is_reported(check: Any) -> None:
     text = "fn sum<C>(c :: C) where C: Container do c.first() + 1 end\n"
     checked = check(SHAPES + text + 'fn main() do sum(Box { item: "a" }) end')
     assert checked.codes == ["E0001"]
     assert "`Item` of Container is String here, but Int is needed" in checked.report()
 
 
-def test_bounds_reach_into_type_arguments(check: Any) -> None:
+def test_bounds_of_an_impl_apply_to_type_arguments(check: Any) -> None:
     text = "fn f<T>(x :: T) where T: Shape do x.area() end\nfn main() do f(Box { item: 1 }) end"
     checked = check(SHAPES + text)
     assert checked.codes == ["E0006"]
     assert "Int does not implement Shape" in checked.report()
 
 
-def test_impls_of_one_generic_type_with_inferred_bounds(check: Any) -> None:
+def test_inferred_bounds_of_a_generic_impl_are_enforced(check: Any) -> None:
     text = (
         "interface Same do\n  fn same(self, other) -> Bool\nend\n"
         "impl Same for Box do\n  fn same(self, other) = self.item == other.item\nend\n"
@@ -230,12 +230,12 @@ def test_impls_of_one_generic_type_with_inferred_bounds(check: Any) -> None:
         (TVar(1), TFun((INT,), INT), True),
     ],
 )
-def test_fits(left: Any, right: Any, expected: bool) -> None:
+def test_fits_checks_compatibility_symmetrically(left: Any, right: Any, expected: bool) -> None:
     assert fits(left, right) is expected
     assert fits(right, left) is expected
 
 
-def test_fits_binds_nothing() -> None:
+def test_fits_does_not_bind_variables() -> None:
     variable = TVar(1)
     assert fits(list_of(variable), list_of(INT))
     assert variable.ref is None
@@ -258,7 +258,7 @@ fn plain<T>(x :: T) -> T where T: Monoid do x.plus(x) end
 """
 
 
-def test_dictionary_parameters_are_found_and_handed_on(check: Any) -> None:
+def test_dictionary_parameters_are_inferred_and_propagated(check: Any) -> None:
     checked = check(GENERIC)
     assert checked.report() == ""
     assert {f.name: tuple(d.method for d in f.dictionaries) for f in checked.typed.functions} == {
@@ -270,7 +270,7 @@ def test_dictionary_parameters_are_found_and_handed_on(check: Any) -> None:
     }
 
 
-def test_what_a_call_passes_for_dictionary_parameters(check: Any) -> None:
+def test_call_sites_pass_the_right_dictionaries(check: Any) -> None:
     checked = check(
         GENERIC + "fn main() do\n  let n :: Int = make()\n  let p :: (Int, Int) = both()\nend"
     )
@@ -289,7 +289,7 @@ def test_what_a_call_passes_for_dictionary_parameters(check: Any) -> None:
     assert all(isinstance(ref, Dictionary) for refs in inside for ref in refs)
 
 
-def test_a_dictionary_parameter_must_be_decided_by_the_caller(check: Any) -> None:
+def test_ambiguous_dictionary_argument_is_rejected(check: Any) -> None:
     for body in ("make()", "let x = make()", "let f = make\n  f()"):
         checked = check(GENERIC + f"fn main() do\n  {body}\n  nil\nend")
         assert checked.codes == ["E0006"], body

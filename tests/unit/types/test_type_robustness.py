@@ -1,4 +1,4 @@
-"""Large, deep and broken programs: inference ends, in time, without an exception."""
+"""Type inference terminates without crashing on large, deeply nested and invalid programs."""
 
 from __future__ import annotations
 
@@ -58,23 +58,25 @@ NESTS = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize("program", CHAINS.values(), ids=list(CHAINS))
-def test_long_chains(check: Callable[[str], Any], program: str) -> None:
+def test_long_chain_is_accepted(check: Callable[[str], Any], program: str) -> None:
     assert check(program + "\n").codes == []
 
 
 @pytest.mark.parametrize("parts", NESTS.values(), ids=list(NESTS))
-def test_deep_nesting(check: Callable[[str], Any], parts: tuple[str, str, str]) -> None:
+def test_deep_nesting_does_not_crash(
+    check: Callable[[str], Any], parts: tuple[str, str, str]
+) -> None:
     opening, inner, closing = parts
     depth = DEPTH // 2 if "do" in opening else DEPTH
     check("fn f(x) do\n" + opening * depth + inner + closing * depth + "\nend\n")
 
 
-def test_a_chain_with_one_fault(check: Callable[[str], Any]) -> None:
+def test_error_in_a_long_chain_is_reported_once(check: Callable[[str], Any]) -> None:
     checked = check("fn f() = " + " + ".join(["1"] * LINKS + ['"a"', "2"]) + "\n")
     assert checked.codes == ["E0001"]
 
 
-# ---------------------------------------------------------------- types that explode
+# ---------------------------------------------------------------- exponentially large types
 
 
 def doubled(name: str, first: str) -> str:
@@ -82,7 +84,7 @@ def doubled(name: str, first: str) -> str:
     return f"  let {name}0 = {first}\n{lets}"
 
 
-def test_types_with_shared_parts(check: Callable[[str], Any]) -> None:
+def test_types_with_shared_subterms_are_not_expanded(check: Callable[[str], Any]) -> None:
     body = doubled("y", "a") + doubled("z", "b") + "  y59 == z59\n"
     assert check(f"fn f(a, b) do\n{body}end\n").codes == []
     checked = check(f"fn f(a) do\n{doubled('y', 'a')}  y59 + 1\nend\n")
@@ -90,7 +92,7 @@ def test_types_with_shared_parts(check: Callable[[str], Any]) -> None:
     assert len(checked.report()) < 3000
 
 
-def test_types_that_are_too_large(check: Callable[[str], Any]) -> None:
+def test_oversized_type_is_reported(check: Callable[[str], Any]) -> None:
     lets = "".join(f"  let p{n} = fn x -> (p{n - 1}(x), p{n - 1}(x)) end\n" for n in range(1, 40))
     checked = check(f"fn f() do\n  let p0 = fn x -> x end\n{lets}end\nfn g() = f() + missing\n")
     assert checked.report() == (
@@ -102,7 +104,7 @@ def test_types_that_are_too_large(check: Callable[[str], Any]) -> None:
     )
 
 
-# ---------------------------------------------------------------- broken programs
+# ---------------------------------------------------------------- invalid programs
 
 PROGRAMS = Path(__file__).parents[2] / "programs"
 _TOKEN = re.compile(r'\w+|\s+|"[^"\n]*"|[^\w\s]')
@@ -120,7 +122,7 @@ TEXTS = list(_texts())
 
 @st.composite
 def mutated_programs(draw: st.DrawFn) -> str:
-    """A program of the test suite with a few tokens lost, doubled, moved or replaced."""
+    """Generate a test program with a few tokens deleted, duplicated, swapped or replaced."""
     tokens = _TOKEN.findall(draw(st.sampled_from(TEXTS)))
     for _ in range(draw(st.integers(1, 4))):
         at = draw(st.integers(0, len(tokens) - 1))
@@ -141,7 +143,7 @@ def mutated_programs(draw: st.DrawFn) -> str:
 @given(mutated_programs())
 @example('fn main() do\n  let a = ~r/a/fn\n  println("${a}")\nend\n')
 @example('impl(for n"ef")\nt')
-def test_broken_programs(text: str) -> None:
+def test_mutated_programs_get_well_formed_diagnostics(text: str) -> None:
     source = Source("main.mpl", text)
     module, problems = parse(source)
     module, misnamed = lift_definitions(source, module)

@@ -10,7 +10,7 @@ from meshc.source import Source
 from meshc.syntax import parse
 from meshc.types import infer
 
-# About a hundred lines of everyday code; `@` is replaced by a number.
+# About 100 lines of typical code. `@` is replaced by a number.
 TEMPLATE = """
 struct Item@ do
   name :: String
@@ -96,7 +96,7 @@ PIECE = TEMPLATE.count("\n")
 
 
 def scope_of(lines: int) -> ModuleScope:
-    """A correct program of about that many lines, parsed."""
+    """Generate and parse a valid program of about `lines` lines."""
     text = "".join(TEMPLATE.replace("@", str(n)) for n in range(lines // PIECE + 1))
     source = Source("main.mpl", text)
     module, problems = parse(source)
@@ -105,7 +105,7 @@ def scope_of(lines: int) -> ModuleScope:
 
 
 def calls(scope: ModuleScope) -> int:
-    """The number of function calls of checking a program: a measure without noise."""
+    """Count the function calls of type inference. Unlike time, the count is deterministic."""
     count = 0
 
     def count_call(frame: FrameType, event: str, argument: object) -> None:
@@ -127,7 +127,7 @@ def test_inference_takes_fewer_than_300_calls_per_line() -> None:
     assert calls(scope) < 300 * scope.source.text.count("\n")
 
 
-def test_the_work_is_linear_in_the_program() -> None:
+def test_inference_cost_is_linear_in_program_size() -> None:
     small, large = scope_of(1000), scope_of(5000)
     infer(small, {})
     lines = [scope.source.text.count("\n") for scope in (small, large)]

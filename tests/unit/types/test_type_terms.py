@@ -1,4 +1,4 @@
-"""Unification, levels, schemes, printing: on hand-made types."""
+"""Type terms: unification, levels, generalization and printing."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ from meshc.types.terms.unify import unify
 
 
 def unified(left: Type, right: Type) -> str | None:
-    """What went wrong, if anything."""
+    """Unify two types. Return the kind of failure, or None on success."""
     failure = unify(left, right, [])
     return None if failure is None else failure.kind
 
@@ -56,7 +56,7 @@ def unified(left: Type, right: Type) -> str | None:
         (TCon("List"), list_of(INT)),
     ],
 )
-def test_agree(left: Type, right: Type) -> None:
+def test_compatible_types_unify(left: Type, right: Type) -> None:
     assert unified(left, right) is None
 
 
@@ -74,7 +74,7 @@ def test_agree(left: Type, right: Type) -> None:
         (JSON, INT, "mismatch"),
     ],
 )
-def test_clash(left: Type, right: Type, kind: str) -> None:
+def test_incompatible_types_do_not_unify(left: Type, right: Type, kind: str) -> None:
     assert unified(left, right) == kind
     assert unified(right, left) == kind
 
@@ -92,13 +92,13 @@ def test_occurs_check() -> None:
     assert unified(TTuple((a, b)), TTuple((list_of(b), list_of(a)))) == "infinite"
 
 
-def test_never_says_nothing_about_a_variable() -> None:
+def test_never_does_not_bind_a_variable() -> None:
     a = TVar(1)
     assert unified(a, NEVER) is None
     assert prune(a) is a
 
 
-def test_very_deep_types_are_no_problem() -> None:
+def test_deep_types_do_not_overflow_the_stack() -> None:
     def deep(end: Type) -> Type:
         for _ in range(50_000):
             end = list_of(end)
@@ -124,7 +124,7 @@ def test_shared_types_stay_shared() -> None:
     assert scheme is resolved
 
 
-def test_levels_decide_what_is_generalised() -> None:
+def test_levels_determine_which_variables_are_generalized() -> None:
     outer, inner = TVar(1), TVar(2)
     scheme = generalise(TFun((outer,), inner), 1)
     assert isinstance(scheme, Scheme) and scheme.variables == (inner,)
@@ -134,7 +134,7 @@ def test_levels_decide_what_is_generalised() -> None:
     assert isinstance(instance.result, TVar) and instance.result.level == 5
 
 
-def test_unification_makes_variables_shallower() -> None:
+def test_unification_lowers_variable_levels() -> None:
     outer, inner = TVar(1), TVar(2)
     assert unified(outer, list_of(inner)) is None
     assert inner.level == 1
@@ -160,7 +160,7 @@ def test_printing(type_: Type, text: str) -> None:
     assert show(type_) == text
 
 
-def test_printing_of_unknown_types() -> None:
+def test_printing_of_type_variables() -> None:
     a = TVar(1)
     assert show(list_of(a)) == "List<?>"
     assert (
@@ -169,12 +169,12 @@ def test_printing_of_unknown_types() -> None:
     )
 
 
-def test_types_that_would_print_alike_show_their_modules() -> None:
+def test_types_with_the_same_name_are_printed_with_their_modules() -> None:
     pair = show_pair(TCon("P", (), "A"), TCon("P", (), "B"))
     assert pair == ("A.P", "B.P")
 
 
-def test_signatures_do_not_depend_on_how_a_type_came_about() -> None:
+def test_signatures_are_printed_in_canonical_form() -> None:
     plain, literal = TCon("P", (), "Main"), TCon("P", (), "Main", True)
     assert show_signature(TFun((plain, INT), UNIT)) == "(Main.P, Int)"
     assert show_signature(TFun((literal, INT), UNIT)) == "(Main.P, Int)"
