@@ -13,7 +13,7 @@ from typing import Any
 from lsprotocol import types as lsp
 from pygls.lsp.client import LanguageClient
 
-PATIENCE = 60
+TIMEOUT_SECONDS = 60
 """Seconds to wait for a response or a notification."""
 
 
@@ -32,7 +32,7 @@ class Editor:
         self.client.feature(lsp.TEXT_DOCUMENT_PUBLISH_DIAGNOSTICS)(
             lambda found: self.published.put(found)
         )
-        self.client.feature(lsp.WINDOW_LOG_MESSAGE)(lambda said: self.logged.append(said.message))
+        self.client.feature(lsp.WINDOW_LOG_MESSAGE)(lambda entry: self.logged.append(entry.message))
         self.wait(self.client.start_io(sys.executable, "-m", "meshc", "lsp"))
         capabilities = lsp.ClientCapabilities(
             general=lsp.GeneralClientCapabilities(
@@ -46,8 +46,8 @@ class Editor:
         )
         self.client.initialized(lsp.InitializedParams())
 
-    def wait(self, what: Coroutine[Any, Any, Any]) -> Any:
-        return asyncio.run_coroutine_threadsafe(what, self.loop).result(PATIENCE)
+    def wait(self, coroutine: Coroutine[Any, Any, Any]) -> Any:
+        return asyncio.run_coroutine_threadsafe(coroutine, self.loop).result(TIMEOUT_SECONDS)
 
     def close(self) -> int:
         """Send `shutdown` and `exit`, and return the server's exit status."""
@@ -94,26 +94,26 @@ class Editor:
         """Wait for the diagnostics of the latest version of a document, and return them."""
         uri = self.uri(name)
         while True:
-            found = self.published.get(timeout=PATIENCE)
+            found = self.published.get(timeout=TIMEOUT_SECONDS)
             if found.uri == uri and found.version == self.versions[uri]:
                 return list(found.diagnostics)
 
     # ------------------------------------------------------------ requests
 
-    def ask(self, method: str, params: Any) -> Any:
+    def request(self, method: str, params: Any) -> Any:
         """Send a request and return its result. `method` names a method of the pygls client."""
         return self.wait(getattr(self.client, f"{method}_async")(params))
 
-    def at(self, kind: str, method: str, position: lsp.Position, **more: Any) -> Any:
+    def request_at(self, kind: str, method: str, position: lsp.Position, **fields: Any) -> Any:
         """Send a request for a position. `kind` names its parameter class, without `Params`."""
-        document = lsp.TextDocumentIdentifier(uri=self.uri(more.pop("name", "main.mpl")))
-        params = getattr(lsp, f"{kind}Params")(text_document=document, position=position, **more)
-        return self.ask(method, params)
+        document = lsp.TextDocumentIdentifier(uri=self.uri(fields.pop("name", "main.mpl")))
+        params = getattr(lsp, f"{kind}Params")(text_document=document, position=position, **fields)
+        return self.request(method, params)
 
-    def about(self, kind: str, method: str, **more: Any) -> Any:
+    def request_document(self, kind: str, method: str, **fields: Any) -> Any:
         """Send a request for a whole document."""
-        document = lsp.TextDocumentIdentifier(uri=self.uri(more.pop("name", "main.mpl")))
-        return self.ask(method, getattr(lsp, f"{kind}Params")(text_document=document, **more))
+        document = lsp.TextDocumentIdentifier(uri=self.uri(fields.pop("name", "main.mpl")))
+        return self.request(method, getattr(lsp, f"{kind}Params")(text_document=document, **fields))
 
 
 def marked(text: str) -> tuple[str, lsp.Position]:
@@ -141,7 +141,7 @@ def applied(text: str, edits: list[lsp.TextEdit]) -> str:
             units += 2 if ord(letter) > 0xFFFF else 1
         return starts[min(position.line, len(lines))] + len(line)
 
-    places = [(offset(e.range.start), offset(e.range.end), e.new_text) for e in edits]
-    for start, end, new in sorted(places, reverse=True):
+    spans = [(offset(e.range.start), offset(e.range.end), e.new_text) for e in edits]
+    for start, end, new in sorted(spans, reverse=True):
         text = text[:start] + new + text[end:]
     return text

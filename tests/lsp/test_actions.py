@@ -22,13 +22,13 @@ def offered(editor: Editor, main: str, kinds: list[str] | None = None) -> dict[s
         _, end = marked(before + rest)
     editor.open(main.replace("¦", ""))
     context = lsp.CodeActionContext(diagnostics=[], only=kinds)
-    found = editor.about(
+    found = editor.request_document(
         "CodeAction", "text_document_code_action", range=lsp.Range(start, end), context=context
     )
     return {action.title: action for action in found}
 
 
-def make(editor: Editor, main: str, title: str, kinds: list[str] | None = None) -> str:
+def apply_action(editor: Editor, main: str, title: str, kinds: list[str] | None = None) -> str:
     """Apply a code action to all files, check that the program compiles, and return `main.mpl`."""
     found = offered(editor, main, kinds)
     assert title in found, list(found)
@@ -149,17 +149,17 @@ def test_code_action_makes_the_expected_edit(shared: Editor, title: str) -> None
         # Inlining would move the call past another call.
         assert title not in offered(shared, main + MAIN)
         return
-    assert expected in make(shared, main + MAIN, title)
+    assert expected in apply_action(shared, main + MAIN, title)
 
 
 def test_inline_variable_replaces_its_use(shared: Editor) -> None:
     main = "fn g(n) = n + 1\n\nfn f() do\n  let ¦a = g(1)\n  g(a)\nend"
-    assert "fn f() do\n  g(g(1))\nend" in make(shared, main + MAIN, "Inline `a`")
+    assert "fn f() do\n  g(g(1))\nend" in apply_action(shared, main + MAIN, "Inline `a`")
 
 
 def test_quick_fix_adds_pub_in_another_file(shared: Editor) -> None:
     (shared.root / "shop.mpl").write_text(SHOP)
-    make(
+    apply_action(
         shared,
         f"from Shop import sec¦ret\n\nfn f() = secret(){MAIN}",
         "Add `pub` to `secret` in `Shop`",
@@ -170,8 +170,8 @@ def test_quick_fix_adds_pub_in_another_file(shared: Editor) -> None:
 def test_organize_imports_removes_unused_names(shared: Editor) -> None:
     (shared.root / "shop.mpl").write_text("pub fn a() = 1\n\npub fn b() = 2\n")
     main = f"from Shop import a, b¦\n\nfn f() = a(){MAIN}"
-    made = make(shared, main, "Remove unused imports", ["source.organizeImports"])
-    assert made.startswith("from Shop import a\n")
+    result = apply_action(shared, main, "Remove unused imports", ["source.organizeImports"])
+    assert result.startswith("from Shop import a\n")
 
 
 def test_action_is_not_offered_if_its_result_does_not_compile(shared: Editor) -> None:

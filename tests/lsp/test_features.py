@@ -23,7 +23,7 @@ end
 """
 
 
-def texts(shown: object) -> str:
+def hover_text(shown: object) -> str:
     assert isinstance(shown, lsp.Hover)
     assert isinstance(shown.contents, lsp.MarkupContent)
     return shown.contents.value
@@ -56,25 +56,25 @@ def texts(shown: object) -> str:
     ],
 )
 def test_hover_shows_the_type_or_signature(shared: Editor, main: str, expected: str) -> None:
-    place = shared.open(main)
-    assert texts(shared.at("Hover", "text_document_hover", place)).startswith(
+    cursor = shared.open(main)
+    assert hover_text(shared.request_at("Hover", "text_document_hover", cursor)).startswith(
         f"```mesh\n{expected}\n```"
     )
 
 
 def test_hover_shows_doc_comment_from_another_file(shared: Editor) -> None:
     (shared.root / "shop.mpl").write_text(SHOP)
-    place = shared.open("from Shop import to¦tal\n\nfn main() do\n  total([], \nend\n")
-    shown = shared.at("Hover", "text_document_hover", place)
-    assert texts(shown) == (
+    cursor = shared.open("from Shop import to¦tal\n\nfn main() do\n  total([], \nend\n")
+    shown = shared.request_at("Hover", "text_document_hover", cursor)
+    assert hover_text(shown) == (
         "```mesh\ntotal(items :: List<Item>, rebate :: Int) -> Int\n```\n\nThe price of all."
     )
     assert (shown.range.start.character, shown.range.end.character) == (17, 22)
 
 
 def test_hover_in_a_comment_returns_nothing(shared: Editor) -> None:
-    place = shared.open('# ma¦in\nfn main() = println("")')
-    assert shared.at("Hover", "text_document_hover", place) is None
+    cursor = shared.open('# ma¦in\nfn main() = println("")')
+    assert shared.request_at("Hover", "text_document_hover", cursor) is None
 
 
 # ---------------------------------------------------------------- navigation
@@ -82,30 +82,30 @@ def test_hover_in_a_comment_returns_nothing(shared: Editor) -> None:
 
 def test_go_to_definition_and_type_definition_in_another_file(shared: Editor) -> None:
     (shared.root / "shop.mpl").write_text(SHOP)
-    place = shared.open(
+    cursor = shared.open(
         'from Shop import total, Item\n\nfn main() do\n  let a = Item { name: "", cents: 1 }\n'
         '  println("${total([a], 0)}${a.ce¦nts}")\n  a.\nend\n'
     )
-    (found,) = shared.at("Definition", "text_document_definition", place)
+    (found,) = shared.request_at("Definition", "text_document_definition", cursor)
     assert (found.uri, found.range.start.line) == (shared.uri("shop.mpl"), 3)
-    place = lsp.Position(line=4, character=29)
-    (found,) = shared.at("TypeDefinition", "text_document_type_definition", place)
+    cursor = lsp.Position(line=4, character=29)
+    (found,) = shared.request_at("TypeDefinition", "text_document_type_definition", cursor)
     assert (found.uri, found.range.start.line) == (shared.uri("shop.mpl"), 1)
 
 
 def test_definition_of_a_service_call_is_its_handler(shared: Editor) -> None:
-    place = shared.open(
+    cursor = shared.open(
         "service Till do\n  fn init() = 0\n"
         "  call PayOut() :: Int do |s|\n    (s, s)\n  end\nend\n\n"
         'fn main() = println("${Till.pay¦_out(Till.start())}")'
     )
-    (found,) = shared.at("Definition", "text_document_definition", place)
+    (found,) = shared.request_at("Definition", "text_document_definition", cursor)
     assert (found.range.start.line, found.range.start.character) == (2, 7)
 
 
 def test_definition_of_a_stdlib_function_is_its_documentation(shared: Editor) -> None:
-    place = shared.open('fn main() = println(String.tr¦im(""))')
-    (found,) = shared.at("Definition", "text_document_definition", place)
+    cursor = shared.open('fn main() = println(String.tr¦im(""))')
+    (found,) = shared.request_at("Definition", "text_document_definition", cursor)
     from pygls.uris import to_fs_path
 
     with open(to_fs_path(found.uri) or "") as file:
@@ -118,11 +118,11 @@ def test_references_include_test_files_and_imports(shared: Editor) -> None:
     (shared.root / "shop.test.mpl").write_text(
         'from Shop import total\n\ntest("nothing") do\n  assert_eq(total([], 0), 0)\nend\n'
     )
-    place = shared.open('from Shop import total\n\nfn main() = println("${to¦tal([], 1)}")')
+    cursor = shared.open('from Shop import total\n\nfn main() = println("${to¦tal([], 1)}")')
     context = lsp.ReferenceContext(include_declaration=True)
-    found = shared.at("Reference", "text_document_references", place, context=context)
-    places = {(f.uri.rpartition("/")[2], f.range.start.line) for f in found}
-    assert places == {
+    found = shared.request_at("Reference", "text_document_references", cursor, context=context)
+    locations = {(f.uri.rpartition("/")[2], f.range.start.line) for f in found}
+    assert locations == {
         ("shop.mpl", 7),
         ("main.mpl", 0),
         ("main.mpl", 2),
@@ -138,8 +138,8 @@ def test_rename_edits_all_files(shared: Editor) -> None:
     shop = shared.root / "shop.mpl"
     shop.write_text(SHOP)
     main = 'from Shop import total\n\nfn main() = println("ü🙂${to¦tal([], 1)}")'
-    place = shared.open(main)
-    found = shared.at("Rename", "text_document_rename", place, new_name="sum_up")
+    cursor = shared.open(main)
+    found = shared.request_at("Rename", "text_document_rename", cursor, new_name="sum_up")
     changes = found.changes or {}
     text, _ = marked(main)
     assert applied(text, changes[shared.uri("main.mpl")]) == text.replace("total", "sum_up")
@@ -152,8 +152,8 @@ def test_rename_changes_both_a_handler_and_its_client_function(shared: Editor) -
         "  call PayOut() :: Int do |s|\n    (s, s)\n  end\nend\n\n"
         'fn main() = println("${Till.pay¦_out(Till.start())}")'
     )
-    place = shared.open(main)
-    found = shared.at("Rename", "text_document_rename", place, new_name="hand_over")
+    cursor = shared.open(main)
+    found = shared.request_at("Rename", "text_document_rename", cursor, new_name="hand_over")
     text, _ = marked(main)
     renamed = applied(text, (found.changes or {})[shared.uri("main.mpl")])
     assert renamed == text.replace("PayOut", "HandOver").replace("pay_out", "hand_over")
@@ -175,17 +175,17 @@ def test_rename_changes_both_a_handler_and_its_client_function(shared: Editor) -
     ],
 )
 def test_invalid_rename_is_rejected(shared: Editor, main: str, new: str, reason: str) -> None:
-    place = shared.open(main)
+    cursor = shared.open(main)
     with pytest.raises(Exception, match=reason):
-        shared.at("Rename", "text_document_rename", place, new_name=new)
+        shared.request_at("Rename", "text_document_rename", cursor, new_name=new)
 
 
 # ---------------------------------------------------------------- completion
 
 
 def labels(editor: Editor, text: str, name: str = "main.mpl") -> list[str]:
-    place = editor.open(text, name)
-    found = editor.at("Completion", "text_document_completion", place, name=name) or []
+    cursor = editor.open(text, name)
+    found = editor.request_at("Completion", "text_document_completion", cursor, name=name) or []
     return [item.label for item in sorted(found, key=lambda item: item.sort_text or item.label)]
 
 
@@ -235,8 +235,8 @@ def test_completion_works_in_test_files(shared: Editor) -> None:
 def test_completion_adds_a_missing_import(shared: Editor) -> None:
     (shared.root / "shop.mpl").write_text(SHOP)
     main = 'fn main() do\n  println("${tota¦}")\nend'
-    place = shared.open(main)
-    found = shared.at("Completion", "text_document_completion", place)
+    cursor = shared.open(main)
+    found = shared.request_at("Completion", "text_document_completion", cursor)
     item = next(item for item in found if item.label == "total")
     text, _ = marked(main)
     assert applied(text, item.additional_text_edits).startswith("from Shop import total\n\nfn main")
@@ -280,8 +280,8 @@ def test_no_completion_in_strings_and_comments(shared: Editor, main: str) -> Non
 )
 def test_signature_help_shows_the_active_parameter(shared: Editor, call: str, active: int) -> None:
     (shared.root / "shop.mpl").write_text(SHOP)
-    place = shared.open(f"from Shop import total\n\nfn main() do\n  {call}\nend\n")
-    found = shared.at("SignatureHelp", "text_document_signature_help", place)
+    cursor = shared.open(f"from Shop import total\n\nfn main() do\n  {call}\nend\n")
+    found = shared.request_at("SignatureHelp", "text_document_signature_help", cursor)
     if "[1, ¦" in call:
         return
     assert found.signatures[0].label == "total(items: List<Item>, rebate: Int) -> Int"
@@ -297,7 +297,7 @@ def test_outline_lists_definitions_and_their_members(shared: Editor) -> None:
         "  cast Go() do |s|\n    s\n  end\nend\n\n"
         'fn f(n) do\n  n.\nend\n\nfn main() = println("")'
     )
-    found = shared.about("DocumentSymbol", "text_document_document_symbol")
+    found = shared.request_document("DocumentSymbol", "text_document_document_symbol")
     shown = {s.name: [c.name for c in s.children or ()] for s in found}
     assert shown == {"T": ["A", "B"], "S": ["init", "Go"], "f": [], "main": []}
 
@@ -307,13 +307,15 @@ def test_outline_lists_test_groups_and_tests(shared: Editor) -> None:
     shared.open('fn main() = println("")')
     shared.open(text, "sums.test.mpl")
     assert shared.diagnostics("sums.test.mpl") == []
-    (group,) = shared.about("DocumentSymbol", "text_document_document_symbol", name="sums.test.mpl")
+    (group,) = shared.request_document(
+        "DocumentSymbol", "text_document_document_symbol", name="sums.test.mpl"
+    )
     assert (group.name, [test.name for test in group.children]) == ("sums", ["one"])
 
 
 def test_comments_imports_and_functions_can_be_folded(shared: Editor) -> None:
     shared.open('# one\n# two\nimport List\nimport Map\n\nfn main() do\n  println("")\nend\n')
-    found = shared.about("FoldingRange", "text_document_folding_range")
+    found = shared.request_document("FoldingRange", "text_document_folding_range")
     assert [(f.start_line, f.end_line, f.kind) for f in found] == [
         (0, 1, "comment"),
         (2, 3, "imports"),
@@ -327,7 +329,7 @@ def test_inlay_hints_show_inferred_types(shared: Editor) -> None:
         "end\n\nfn main() do\n  f(1).\nend"
     )
     whole = lsp.Range(lsp.Position(0, 0), lsp.Position(9, 0))
-    found = shared.about("InlayHint", "text_document_inlay_hint", range=whole)
+    found = shared.request_document("InlayHint", "text_document_inlay_hint", range=whole)
     assert [(h.position.line, h.position.character, h.label) for h in found] == [
         (0, 14, " -> List<Int>"),
         (1, 7, " :: Int"),
@@ -336,7 +338,7 @@ def test_inlay_hints_show_inferred_types(shared: Editor) -> None:
 
 def test_semantic_tokens_classify_names(shared: Editor) -> None:
     shared.open("fn f(ab) do\n  let c = ab\n  c.\nend")
-    data = shared.about("SemanticTokens", "text_document_semantic_tokens_full").data
+    data = shared.request_document("SemanticTokens", "text_document_semantic_tokens_full").data
     legend = shared.server.capabilities.semantic_tokens_provider.legend.token_types
     found = [
         (data[at], data[at + 1], data[at + 2], legend[data[at + 3]])
@@ -355,7 +357,7 @@ def test_workspace_symbols_include_unopened_files(shared: Editor) -> None:
     (shared.root / "shop.mpl").write_text(SHOP)
     shared.open('from Shop import total\n\nfn main() = println("${total([], 1)}")')
     shared.diagnostics()
-    found = shared.ask("workspace_symbol", lsp.WorkspaceSymbolParams(query="tot"))
+    found = shared.request("workspace_symbol", lsp.WorkspaceSymbolParams(query="tot"))
     assert shared.uri("shop.mpl") in {f.location.uri for f in found if f.name == "total"}
 
 
@@ -391,7 +393,7 @@ def test_unhandled_message_gets_a_hint(shared: Editor) -> None:
 
 def test_code_lenses_show_senders_and_receivers(shared: Editor) -> None:
     shared.open(ACTORS)
-    found = shared.about("CodeLens", "text_document_code_lens")
+    found = shared.request_document("CodeLens", "text_document_code_lens")
     assert [(f.range.start.line, f.command.title) for f in found] == [
         (8, "1 sender"),
         (9, "0 senders"),
@@ -414,7 +416,7 @@ def test_call_cycle_gets_a_deadlock_hint(shared: Editor) -> None:
 
 
 def test_hover_shows_the_supervision_tree(shared: Editor) -> None:
-    place = shared.open(
+    cursor = shared.open(
         "service Till do\n  fn init(n :: Int) = n\nend\n\n"
         "supervisor Inner do\n  child till do\n    start: fn -> Till.start(1) end\n"
         "    restart: transient\n  end\nend\n\n"
@@ -422,7 +424,7 @@ def test_hover_shows_the_supervision_tree(shared: Editor) -> None:
         "    start: fn -> spawn(Inner) end\n"
         '    restart: permanent\n  end\nend\n\nfn main() = println("")'
     )
-    shown = texts(shared.at("Hover", "text_document_hover", place))
+    shown = hover_text(shared.request_at("Hover", "text_document_hover", cursor))
     assert "└─ inner (permanent, spawn(Inner))\n   └─ till (transient, Till.start(1))" in shown
 
 
@@ -433,7 +435,9 @@ def test_formatting_edits_only_changed_lines(shared: Editor) -> None:
     main = 'fn main( ) do\n  let ü = "🙂"\n  println( ü )\nend\n'
     shared.open(main)
     options = lsp.FormattingOptions(tab_size=2, insert_spaces=True)
-    found = shared.about("DocumentFormatting", "text_document_formatting", options=options)
+    found = shared.request_document(
+        "DocumentFormatting", "text_document_formatting", options=options
+    )
     assert applied(main, found) == 'fn main() do\n  let ü = "🙂"\n  println(ü)\nend\n'
     assert [edit.range.start.line for edit in found] == [0, 2]
 
@@ -441,7 +445,10 @@ def test_formatting_edits_only_changed_lines(shared: Editor) -> None:
 def test_file_with_a_syntax_error_is_not_formatted(shared: Editor) -> None:
     shared.open("fn main( ) do\n  println(\nend\n")
     options = lsp.FormattingOptions(tab_size=2, insert_spaces=True)
-    assert shared.about("DocumentFormatting", "text_document_formatting", options=options) is None
+    assert (
+        shared.request_document("DocumentFormatting", "text_document_formatting", options=options)
+        is None
+    )
 
 
 @pytest.mark.parametrize(
@@ -465,7 +472,7 @@ def test_on_type_formatting_aligns_end_and_else_with_their_block(
     text, position = marked(typed)
     shared.open(text + "\n")
     options = lsp.FormattingOptions(tab_size=2, insert_spaces=True)
-    found = shared.about(
+    found = shared.request_document(
         "DocumentOnTypeFormatting",
         "text_document_on_type_formatting",
         position=position,

@@ -29,7 +29,7 @@ end
 """
 
 
-def look_at(editor: Editor, node: str, cookie_file: Path) -> None:
+def configure_node(editor: Editor, node: str, cookie_file: Path) -> None:
     cookie_file.write_text(COOKIE)
     cookie_file.chmod(0o600)
     settings = {"mesh": {"node": node, "cookieFile": str(cookie_file)}}
@@ -38,8 +38,8 @@ def look_at(editor: Editor, node: str, cookie_file: Path) -> None:
     )
 
 
-def hover(editor: Editor, place: lsp.Position) -> str:
-    shown = editor.at("Hover", "text_document_hover", place)
+def hover(editor: Editor, cursor: lsp.Position) -> str:
+    shown = editor.request_at("Hover", "text_document_hover", cursor)
     assert isinstance(shown.contents, lsp.MarkupContent)
     return shown.contents.value
 
@@ -48,46 +48,46 @@ def test_hover_shows_process_statistics_while_the_node_runs(editor: Editor, tmp_
     with reserved_ports(1) as (port,), killing_programs():
         node = f"shop@127.0.0.1:{port}"
         text = MAIN.replace("PORT", str(port)).replace("COOKIE", COOKIE)
-        place = editor.open(text)
+        cursor = editor.open(text)
         program = Program(tmp_path / "main.mpl")
         program.expect("up")
-        plain = hover(editor, place)
-        assert plain == "```mesh\nactor clerk() -> Pid<String>\n```"
-        look_at(editor, node, tmp_path / "cookie")
-        while (shown := hover(editor, place)) == plain:
+        static = hover(editor, cursor)
+        assert static == "```mesh\nactor clerk() -> Pid<String>\n```"
+        configure_node(editor, node, tmp_path / "cookie")
+        while (shown := hover(editor, cursor)) == static:
             pass
-        assert shown == f"{plain}\n\nOn `{node}`: 2 running, longest mailbox 1, restarts 0"
+        assert shown == f"{static}\n\nOn `{node}`: 2 running, longest mailbox 1, restarts 0"
         program.kill()
-        while hover(editor, place) != plain:
+        while hover(editor, cursor) != static:
             pass
 
 
 def test_hover_does_not_wait_for_an_unresponsive_node(editor: Editor, tmp_path: Path) -> None:
-    place = editor.open(MAIN)
-    plain = hover(editor, place)
+    cursor = editor.open(MAIN)
+    static = hover(editor, cursor)
     with socket.create_server(("127.0.0.1", 0)) as listener:
         port = listener.getsockname()[1]
-        look_at(editor, f"shop@127.0.0.1:{port}", tmp_path / "cookie")
+        configure_node(editor, f"shop@127.0.0.1:{port}", tmp_path / "cookie")
         # Accept the server's connection, but never respond.
         connection = listener.accept()[0]
-        assert hover(editor, place) == plain
+        assert hover(editor, cursor) == static
         connection.close()
 
 
 def test_lookup_does_not_block_while_a_query_is_pending(monkeypatch: pytest.MonkeyPatch) -> None:
-    asked, released, answered = Event(), Event(), Event()
+    queried, released, responded = Event(), Event(), Event()
 
-    def ask(_self: object) -> None:
-        asked.set()
+    def query(_self: object) -> None:
+        queried.set()
         released.wait(60)
-        answered.set()
+        responded.set()
 
-    monkeypatch.setattr(live_node_info.LiveNodeInfo, "_ask", ask)
+    monkeypatch.setattr(live_node_info.LiveNodeInfo, "_ask", query)
     info = live_node_info.LiveNodeInfo("shop@127.0.0.1:1", "")
     try:
-        assert asked.wait(60)
+        assert queried.wait(60)
         assert info.of("Main", "clerk") is None
-        assert not answered.is_set()
+        assert not responded.is_set()
     finally:
         info.close()
         released.set()

@@ -45,7 +45,7 @@ class Wire:
         found: dict[str, Any] = json.loads(self.process.stdout.read(length))
         return found
 
-    def answer(self, number: int) -> dict[str, Any]:
+    def response(self, number: int) -> dict[str, Any]:
         while True:
             found = self.receive()
             if found.get("id") == number:
@@ -54,10 +54,10 @@ class Wire:
 
 @pytest.fixture
 def wire() -> Any:
-    made = Wire()
-    yield made
-    made.process.kill()
-    made.process.communicate()
+    connection = Wire()
+    yield connection
+    connection.process.kill()
+    connection.process.communicate()
 
 
 def test_invalid_requests_get_error_codes_throughout_the_lifecycle(wire: Wire) -> None:
@@ -67,13 +67,13 @@ def test_invalid_requests_get_error_codes_throughout_the_lifecycle(wire: Wire) -
     result = wire.receive()["result"]
     assert result["serverInfo"]["name"] == "meshc"
     wire.send({"id": 3, "method": "textDocument/nothing", "params": {}})
-    assert wire.answer(3)["error"]["code"] == -32601
+    assert wire.response(3)["error"]["code"] == -32601
     wire.send({"id": 4, "method": "textDocument/hover", "params": {}})
-    assert wire.answer(4)["error"]["code"] == -32602
+    assert wire.response(4)["error"]["code"] == -32602
     wire.send({"method": "$/unknown"}, {"id": 5, "method": "shutdown"})
-    assert wire.answer(5)["result"] is None
+    assert wire.response(5)["result"] is None
     wire.send({"id": 6, "method": "textDocument/hover", "params": {}})
-    assert wire.answer(6)["error"]["code"] == -32600
+    assert wire.response(6)["error"]["code"] == -32600
     wire.send({"method": "exit"})
     assert wire.process.wait(60) == 0
 
@@ -111,8 +111,8 @@ def test_cancelled_requests_are_dropped(wire: Wire, tmp_path: Path) -> None:
         {"id": 3, "method": "textDocument/hover", "params": hover},
         {"method": "$/cancelRequest", "params": {"id": 3}},
     )
-    assert "main" in wire.answer(2)["result"]["contents"]["value"]
-    assert wire.answer(3)["error"]["code"] == -32800
+    assert "main" in wire.response(2)["result"]["contents"]["value"]
+    assert wire.response(3)["error"]["code"] == -32800
 
 
 def test_diagnostics_carry_the_document_version(editor: Editor) -> None:
@@ -231,14 +231,14 @@ def test_change_to_a_watched_file_updates_diagnostics(wire: Wire, tmp_path: Path
     uri = (tmp_path / "main.mpl").as_uri()
     text = 'from Other import one\n\nfn main() = println("${one() + 1}")\n'
     document = {"uri": uri, "languageId": "mesh", "version": 1, "text": text}
-    can = {"workspace": {"didChangeWatchedFiles": {"dynamicRegistration": True}}}
-    wire.send({"id": 1, "method": "initialize", "params": {"capabilities": can}})
+    capabilities = {"workspace": {"didChangeWatchedFiles": {"dynamicRegistration": True}}}
+    wire.send({"id": 1, "method": "initialize", "params": {"capabilities": capabilities}})
     wire.receive()
     wire.send({"method": "initialized", "params": {}})
     wire.receive()
-    asked = wire.receive()
-    assert asked["method"] == "client/registerCapability"
-    wire.send({"id": asked["id"], "result": None})
+    request = wire.receive()
+    assert request["method"] == "client/registerCapability"
+    wire.send({"id": request["id"], "result": None})
     wire.send({"method": "textDocument/didOpen", "params": {"textDocument": document}})
     assert wire.receive()["params"]["diagnostics"] == []
     (tmp_path / "other.mpl").write_text('pub fn one() = "1"\n')

@@ -7,7 +7,7 @@ import sys
 import pytest
 
 from tests.lsp.editor import Editor
-from tests.lsp.test_actions import make, offered
+from tests.lsp.test_actions import apply_action, offered
 from tests.support import forking
 
 BANK = """\
@@ -101,7 +101,7 @@ def output(editor: Editor) -> str:
 
 
 def test_actor_is_converted_to_a_service(shared: Editor) -> None:
-    assert make(shared, BANK, "Convert `account` to a service") == SERVICE
+    assert apply_action(shared, BANK, "Convert `account` to a service") == SERVICE
     assert output(shared) == "out\ngot 30\n90\n"
 
 
@@ -184,10 +184,10 @@ end
 
 def test_adding_a_field_turns_the_state_into_a_struct(shared: Editor) -> None:
     title = "Add a field to the state of `Counter`"
-    made = make(shared, COUNTER, title)
-    assert made.startswith(STRUCT)
+    result = apply_action(shared, COUNTER, title)
+    assert result.startswith(STRUCT)
     assert output(shared) == "6\n0\n"
-    again = make(shared, made.replace("service Counter", "service Cou¦nter"), title)
+    again = apply_action(shared, result.replace("service Counter", "service Cou¦nter"), title)
     assert "  added :: Int\n  added2 :: Int\nend" in again
     assert "CounterState { n: start, added: 0, added2: 0 }" in again
     assert output(shared) == "6\n0\n"
@@ -216,6 +216,6 @@ end
 
 fn main() = println("")
 """
-    made = make(shared, text, "Add a field to the state of `Guests`")
-    assert "    count: 0,\n    added: 0\n  }" in made
-    assert "      count: seen.count + 1,\n      added: seen.added\n    }" in made
+    result = apply_action(shared, text, "Add a field to the state of `Guests`")
+    assert "    count: 0,\n    added: 0\n  }" in result
+    assert "      count: seen.count + 1,\n      added: seen.added\n    }" in result

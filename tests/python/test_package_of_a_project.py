@@ -33,7 +33,7 @@ def test_structs_and_variants_behave_like_dataclasses(shop: Any) -> None:
         case shop.Several([shop.Item(name), *rest]):
             assert (name, len(rest), shop.total(order)) == ("tea", 1, 7)
         case _:
-            pytest.fail("it is a Several")
+            pytest.fail("the pattern for Several did not match")
     assert isinstance(order, shop.Order)
     assert not isinstance(order, shop.Empty)
     assert shop.total(shop.Empty()) == 0
@@ -84,7 +84,7 @@ def test_cancelling_the_caller_stops_the_process(shop: Any, mesh: Any) -> None:
 
     inbox = mesh.Inbox()
 
-    async def give_up() -> bool:
+    async def cancel_call() -> bool:
         with trio.CancelScope() as scope:
             async with trio.open_nursery() as nursery:
                 nursery.start_soon(aio.slow_after_telling, inbox.pid)
@@ -92,7 +92,7 @@ def test_cancelling_the_caller_stops_the_process(shop: Any, mesh: Any) -> None:
                 scope.cancel()
         return scope.cancelled_caught
 
-    assert trio.run(give_up)
+    assert trio.run(cancel_call)
     assert inbox.get(60) == "ended"
 
 
@@ -143,8 +143,8 @@ def test_struct_works_as_a_fastapi_model(shop: Any) -> None:
     tax.__annotations__ = {"item": shop.Item, "return": shop.Item}
     app.post("/tax")(tax)
     client = testclient.TestClient(app)
-    answer = client.post("/tax", json={"name": "tea", "price": 100})
-    assert (answer.status_code, answer.json()) == (200, {"name": "tea", "price": 120})
+    response = client.post("/tax", json={"name": "tea", "price": 100})
+    assert (response.status_code, response.json()) == (200, {"name": "tea", "price": 120})
     for wrong in ("x", 2**64):
         assert client.post("/tax", json={"name": "tea", "price": wrong}).status_code == 422
     schema = client.get("/openapi.json").json()["components"]["schemas"]["Item"]

@@ -53,13 +53,13 @@ def test_program_uses_numpy_pandas_and_pydantic() -> None:
 @pytest.fixture
 def address() -> Iterator[str]:
     """Start an HTTP server that responds only once two requests for the same path are pending."""
-    meetings: defaultdict[str, threading.Barrier] = defaultdict(lambda: threading.Barrier(2))
+    barriers: defaultdict[str, threading.Barrier] = defaultdict(lambda: threading.Barrier(2))
 
     class Handler(http.server.BaseHTTPRequestHandler):
         protocol_version = "HTTP/1.1"
 
         def do_GET(self) -> None:
-            meetings[self.path].wait(60)
+            barriers[self.path].wait(60)
             body = json.dumps({self.path: 2}).encode()
             self.send_response(200)
             self.send_header("content-length", str(len(body)))

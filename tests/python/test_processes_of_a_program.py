@@ -13,14 +13,16 @@ HERE = Path(__file__).parent
 
 
 @pytest.mark.parametrize(
-    ("program", "number", "said"),
+    ("program", "number", "output"),
     [
         ("interrupted", signal.SIGINT, "closed\n"),
         ("interrupted", signal.SIGTERM, "closed\n"),
         ("finishing", signal.SIGINT, "finished 1\nclosed\n"),
     ],
 )
-def test_signal_stops_processes_gracefully(program: str, number: signal.Signals, said: str) -> None:
+def test_signal_stops_processes_gracefully(
+    program: str, number: signal.Signals, output: str
+) -> None:
     with subprocess.Popen(
         [sys.executable, HERE / "callers" / f"{program}.py"],
         cwd=HERE,
@@ -32,7 +34,7 @@ def test_signal_stops_processes_gracefully(program: str, number: signal.Signals,
             assert running.stdout is not None
             assert running.stdout.readline() == "open\n"
             running.send_signal(number)
-            assert running.communicate(timeout=60) == (said, "")
+            assert running.communicate(timeout=60) == (output, "")
             assert running.returncode == 128 + number
         finally:
             running.kill()
@@ -101,8 +103,8 @@ def test_async_python_function_runs_as_a_process(mesh: object) -> None:
 
     async def doubler(name: str) -> None:
         while True:
-            who, n = await receive()
-            send(who, f"{name}: {2 * n}")
+            sender, n = await receive()
+            send(sender, f"{name}: {2 * n}")
 
     inbox = Inbox()
     pid = start(doubler, "worker")

@@ -92,7 +92,7 @@ def run(project: Path, *arguments: str, autoload: bool = False) -> str:
 
 @pytest.mark.slow
 def test_python_tests_and_mesh_tests_run_together(project: Path) -> None:
-    said = run(project, "-v", autoload=True)
+    output = run(project, "-v", autoload=True)
     for line in (
         "test_x.py::test_gross PASSED",
         "test_x.py::test_cluster PASSED",
@@ -101,14 +101,14 @@ def test_python_tests_and_mesh_tests_run_together(project: Path) -> None:
         "x.test.mpl:9: assert_eq failed\n  left:  1\n  right: 2\n",
         "1 failed, 3 passed",
     ):
-        assert line in said, said
+        assert line in output, output
 
 
 def test_only_selected_tests_run(project: Path) -> None:
-    said = run(project, "-s", "-k", "goes")
-    assert "\ndown\n" in said
-    assert "\nexact\n" not in said
-    assert "1 passed, 3 deselected" in said
+    output = run(project, "-s", "-k", "goes")
+    assert "\ndown\n" in output
+    assert "\nexact\n" not in output
+    assert "1 passed, 3 deselected" in output
 
 
 @pytest.mark.slow
@@ -124,10 +124,10 @@ test("other") do
 end
 """
     )
-    said = run(project, "-v", "cases.test.mpl")
-    assert "cases.test.mpl::case ${n} FAILED" in said
-    assert "cases.test.mpl:3: assert failed: n < 2\n" * 2 in said
-    assert "cases.test.mpl::other PASSED" in said
+    output = run(project, "-v", "cases.test.mpl")
+    assert "cases.test.mpl::case ${n} FAILED" in output
+    assert "cases.test.mpl:3: assert failed: n < 2\n" * 2 in output
+    assert "cases.test.mpl::other PASSED" in output
 
 
 @pytest.mark.slow
@@ -137,18 +137,18 @@ def test_file_runs_only_once_with_several_xdist_workers(project: Path) -> None:
         f'let _ = File.append("{log}", "run\\n")\n'
         + "".join(f'test("{n}") do\n  assert({n} < 5)\nend\n' for n in range(6))
     )
-    said = run(project, "-n2", "x.test.mpl")
-    assert "1 failed, 5 passed" in said
+    output = run(project, "-n2", "x.test.mpl")
+    assert "1 failed, 5 passed" in output
     assert log.read_text() == "run\n"
 
 
 def test_compile_errors_are_reported_without_a_traceback(project: Path) -> None:
     (project / "x.test.mpl").write_text('test("a") do\n  assert(1 +)\nend\n')
     (project / "y.test.mpl").write_text('test("a") do\n  assert(1)\nend\n')
-    said = run(project, "x.test.mpl", "y.test.mpl", "--continue-on-collection-errors")
-    assert "x.test.mpl:2:13" in said
-    assert "COMPILE ERROR: Compilation failed due to errors above." in said
-    assert "Traceback" not in said
+    output = run(project, "x.test.mpl", "y.test.mpl", "--continue-on-collection-errors")
+    assert "x.test.mpl:2:13" in output
+    assert "COMPILE ERROR: Compilation failed due to errors above." in output
+    assert "Traceback" not in output
 
 
 def test_plugin_imports_the_compiler_lazily(tmp_path: Path) -> None:

@@ -6,15 +6,15 @@ import meshc.importer
 from meshrt.python import Inbox, run
 
 shop = meshc.importer.install("shop")
-asked = Event()
+stop_requested = Event()
 
 
 def program() -> None:
     inbox = Inbox()
     shop.keep(inbox.pid)
     print(inbox.get(), flush=True)
-    asked.wait()
+    stop_requested.wait()
     print("finished", shop.slow(1))
 
 
-run(program, stop=asked.set)
+run(program, stop=stop_requested.set)

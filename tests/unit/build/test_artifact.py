@@ -69,7 +69,7 @@ def test_executable_runs_without_the_compiler(
     assert done.returncode == 0
 
 
-@pytest.mark.parametrize("parameters", ["", "me"], ids=["plain", "with processes"])
+@pytest.mark.parametrize("parameters", ["", "me"], ids=["without processes", "with processes"])
 def test_executable_exits_with_the_status_of_the_program(tmp_path: Path, parameters: str) -> None:
     text = f"""
 from meshrt.std.prelude import exit_program, println

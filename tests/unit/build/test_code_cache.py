@@ -36,7 +36,7 @@ def test_stored_program_can_be_fetched() -> None:
 
 
 @pytest.fixture
-def part(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+def compiler_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """Register a fake compiler module in `sys.modules`, and return the path of its file."""
     path = tmp_path / "part.py"
     path.write_text("x = 1")
@@ -48,26 +48,28 @@ def part(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 @pytest.mark.parametrize("change", ["time", "size", "gone"])
-def test_entry_is_invalidated_when_a_compiler_file_changes(part: Path, change: str) -> None:
+def test_entry_is_invalidated_when_a_compiler_file_changes(
+    compiler_file: Path, change: str
+) -> None:
     cache.store("k", program())
     assert cache.fetch("k") is not None
     if change == "gone":
-        part.unlink()
+        compiler_file.unlink()
     else:
-        part.write_text("x = 2" if change == "time" else "x = 22")
-        os.utime(part, ns=(5, 6 if change == "time" else 5))
+        compiler_file.write_text("x = 2" if change == "time" else "x = 22")
+        os.utime(compiler_file, ns=(5, 6 if change == "time" else 5))
     assert cache.fetch("k") is None
 
 
 def test_nothing_is_cached_if_the_compiler_changed_while_running(
-    part: Path, monkeypatch: pytest.MonkeyPatch
+    compiler_file: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(cache, "_STARTED", time.time_ns() - 2 * 10**9)
-    os.utime(part, (time.time() - 1,) * 2)
+    os.utime(compiler_file, (time.time() - 1,) * 2)
     cache.store("k", program())
     assert cache.fetch("k") is None
     # A modification time in the future (clock skew) does not count as a change.
-    os.utime(part, (time.time() + 3600,) * 2)
+    os.utime(compiler_file, (time.time() + 3600,) * 2)
     cache.store("k", program())
     assert cache.fetch("k") is not None
 

@@ -13,7 +13,7 @@ from meshc.discovery import discover
 # A depth that meshc accepts but CPython's compiler rejects.
 DEEP = 12_000 if sys.version_info >= (3, 13) else 2_000
 beyond_python = pytest.mark.skipif(
-    sys.version_info >= (3, 14), reason="Python compiles whatever this compiler takes"
+    sys.version_info >= (3, 14), reason="CPython accepts any depth that meshc accepts"
 )
 
 

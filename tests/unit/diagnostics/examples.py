@@ -8,7 +8,7 @@ from meshc.diagnostics.diagnostic import Diagnostic
 from meshc.discovery import InputFile, Inputs
 from meshc.tools.python_signatures.checking import check_signatures
 
-GIVEN = [
+EMITTED_CODES = [
     code for code in catalogue.codes() if catalogue.page(code).given and not code.startswith("H")
 ]
 

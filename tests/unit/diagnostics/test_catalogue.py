@@ -16,12 +16,12 @@ import pytest
 import meshc
 from meshc.diagnostics import catalogue
 from tests.support import forking
-from tests.unit.diagnostics.examples import GIVEN, reported
+from tests.unit.diagnostics.examples import EMITTED_CODES, reported
 
 COMPILER = Path(meshc.__file__).parent
 DOCUMENT = Path(__file__).parents[3] / "docs/reference/errors.md"
 
-NOT_GIVEN = (
+REASONS_FOR_NO_EXAMPLE = (
     "The compiler never emits this code",
     "Belongs to the HTTP part",
     "With `--json`",
@@ -32,13 +32,13 @@ NOT_GIVEN = (
 )
 
 
-@pytest.mark.parametrize("code", GIVEN)
+@pytest.mark.parametrize("code", EMITTED_CODES)
 def test_wrong_example_gets_exactly_its_code(code: str) -> None:
     found = [d.code for d in reported(catalogue.page(code).example("Wrong"))]
     assert found == [code]
 
 
-@pytest.mark.parametrize("code", GIVEN)
+@pytest.mark.parametrize("code", EMITTED_CODES)
 def test_right_example_gets_no_diagnostics(code: str) -> None:
     files = catalogue.page(code).example("Right")
     assert files
@@ -46,10 +46,10 @@ def test_right_example_gets_no_diagnostics(code: str) -> None:
     assert found == []
 
 
-@pytest.mark.parametrize("code", [code for code in catalogue.codes() if code not in GIVEN])
+@pytest.mark.parametrize("code", [code for code in catalogue.codes() if code not in EMITTED_CODES])
 def test_page_without_a_tested_example_states_the_reason(code: str) -> None:
     text = " ".join(catalogue.page(code).text.split())
-    assert any(reason in text for reason in NOT_GIVEN)
+    assert any(reason in text for reason in REASONS_FOR_NO_EXAMPLE)
 
 
 def test_every_code_of_the_compiler_has_a_page() -> None:

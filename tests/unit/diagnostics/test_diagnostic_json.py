@@ -83,7 +83,7 @@ def test_label_in_another_file_includes_the_file_name() -> None:
 
 
 @pytest.mark.parametrize(
-    ("text", "span", "place"),
+    ("text", "span", "expected"),
     [
         ("", Span(0, 0), (0, 0, 1, 1, 1, 1)),
         ("ab\n", Span(3, 3), (2, 3, 1, 3, 2, 1)),
@@ -95,11 +95,11 @@ def test_label_in_another_file_includes_the_file_name() -> None:
     ],
 )
 def test_span_is_converted_to_offsets_lines_and_columns(
-    text: str, span: Span, place: tuple[int, ...]
+    text: str, span: Span, expected: tuple[int, ...]
 ) -> None:
     (found,) = as_json(Diagnostic("E1", "m", Source("a.mpl", text), span))["spans"]
     keys = ("start", "end", "line", "column", "end_line", "end_column")
-    assert tuple(found[key] for key in keys) == place
+    assert tuple(found[key] for key in keys) == expected
 
 
 def test_parse_error_is_serialized() -> None:

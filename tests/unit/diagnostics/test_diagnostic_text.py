@@ -530,10 +530,10 @@ def test_gutter_fits_the_widest_line_number() -> None:
     """)
 
 
-# ---------------------------------------------------------------- terminal colors
+# ---------------------------------------------------------------- terminal colours
 
 
-def test_error_colors() -> None:
+def test_error_colours() -> None:
     report = Diagnostic(
         "E1", "m", source("ab cd\n"), Span(0, 2), "one", [Label(Span(3, 5), "two")], [], ["h"]
     )
@@ -552,7 +552,7 @@ def test_error_colors() -> None:
     ]
 
 
-def test_warning_colors() -> None:
+def test_warning_colours() -> None:
     report = Diagnostic("W1", "m", source("ab\n"), Span(0, 2), "one", severity="warning")
     assert render(report, color=True).replace("\x1b", "^").split("\n") == [
         "^[33m[W1] Warning:^[0m m",
@@ -565,7 +565,7 @@ def test_warning_colors() -> None:
     ]
 
 
-def test_parse_error_colors_only_the_opening_delimiter() -> None:
+def test_parse_error_colours_only_the_opening_delimiter() -> None:
     report = Diagnostic(
         "P0001", "m", source("ab cd\n"), Span(3, 5), "one", [Label(Span(0, 2), "opened here")]
     )
@@ -582,7 +582,7 @@ def test_parse_error_colors_only_the_opening_delimiter() -> None:
     ]
 
 
-def test_multiline_label_colors() -> None:
+def test_multiline_label_colours() -> None:
     report = Diagnostic("E1", "m", source("x f(\n 1) y\n"), Span(2, 7), "all")
     assert render(report, color=True).replace("\x1b", "^").split("\n") == [
         "^[31m[E1] Error:^[0m m",
@@ -597,7 +597,7 @@ def test_multiline_label_colors() -> None:
 
 
 @pytest.mark.parametrize("severity", ["error", "warning"])
-def test_color_does_not_change_the_text(severity: str) -> None:
+def test_colour_does_not_change_the_text(severity: str) -> None:
     report = Diagnostic(
         "E1",
         "m",

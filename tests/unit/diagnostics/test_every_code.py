@@ -17,7 +17,7 @@ from pathlib import Path
 import pytest
 
 from meshc.diagnostics import catalogue, render, render_json
-from tests.unit.diagnostics.examples import GIVEN, reported
+from tests.unit.diagnostics.examples import EMITTED_CODES, reported
 
 REPORTS = Path(__file__).parent / "reports"
 
@@ -34,7 +34,7 @@ def snapshot(code: str) -> str:
     return "\n\n".join(parts) + "\n"
 
 
-@pytest.mark.parametrize("code", GIVEN)
+@pytest.mark.parametrize("code", EMITTED_CODES)
 def test_output_matches_the_snapshot(code: str) -> None:
     path = REPORTS / f"{code}.md"
     found = snapshot(code)
@@ -44,10 +44,10 @@ def test_output_matches_the_snapshot(code: str) -> None:
 
 
 def test_every_snapshot_belongs_to_a_code() -> None:
-    assert {path.stem for path in REPORTS.glob("*.md")} == set(GIVEN)
+    assert {path.stem for path in REPORTS.glob("*.md")} == set(EMITTED_CODES)
 
 
-@pytest.mark.parametrize("code", GIVEN)
+@pytest.mark.parametrize("code", EMITTED_CODES)
 def test_text_and_json_output_agree(code: str) -> None:
     files = catalogue.page(code).example("Wrong")
     for diagnostic in reported(files):

@@ -225,7 +225,9 @@ def test_portability_is_not_analysed_without_jobs() -> None:
 def test_every_stdlib_module_is_either_portable_or_local() -> None:
     load()
     # Exclude the module that benchmarks register when other tests import them.
-    own = [name for name, made in LIBRARY.items() if made.python_module.startswith("meshrt.")]
+    own = [
+        name for name, function in LIBRARY.items() if function.python_module.startswith("meshrt.")
+    ]
     modules = {name.rpartition(".")[0] for name in own} - {""}
     assert modules == PORTABLE_MODULES | LOCAL_MODULES
     assert not PORTABLE_MODULES & LOCAL_MODULES

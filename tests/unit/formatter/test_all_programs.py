@@ -30,7 +30,7 @@ FILES = sorted(
     path for folder in ("samples", "scripts", "tests") for path in (ROOT / folder).rglob("*.mpl")
 )
 STYLES = (Style(), Style(60, 4), Style(30, 3))
-SHARES = 12
+SHARDS = 12
 
 _INSIDE_STRINGS = kind_set("STEXT IOPEN SEND")
 _COMMENTS = (" # {}\n", "\n# {}\n", "\n\n# {}\n\n# and {}\n\n", "#= {} =#", "\n#= {}\n  =#\n")
@@ -53,20 +53,20 @@ def check(source: Source, style: Style) -> bool:
     text = formatted(source, style)
     if text is None:
         return False
-    place = f"{source.path} {style}\n{source.text}"
-    assert contents(text) == contents(source.text), place
+    context = f"{source.path} {style}\n{source.text}"
+    assert contents(text) == contents(source.text), context
     again = Source(source.path, text)
-    assert formatted(again, style) == text, place
+    assert formatted(again, style) == text, context
     if '"' not in text and "# fmt" not in text and "#=" not in text:
-        assert not re.search(r"[ \t]\n", text), place
+        assert not re.search(r"[ \t]\n", text), context
     return True
 
 
-@pytest.mark.parametrize("share", sampled(range(SHARES), SHARES))
-def test_invariants_hold_for_repository_programs(share: int) -> None:
+@pytest.mark.parametrize("shard", sampled(range(SHARDS), SHARDS))
+def test_invariants_hold_for_repository_programs(shard: int) -> None:
     parsed = [
         check(source, STYLES[number % len(STYLES)])
-        for number, source in enumerate(sources()[share::SHARES])
+        for number, source in enumerate(sources()[shard::SHARDS])
     ]
     assert sum(parsed) > 100
 
@@ -117,10 +117,10 @@ def with_comments(source: Source, rng: random.Random) -> Source:
     """Return `source` with up to three comments inserted between its tokens."""
     text = source.text
     tokens = zip(*scan(text, SyntaxErrors(source)), strict=True)
-    places = [start for kind, start, _ in tokens if kind not in _INSIDE_STRINGS]
-    for place in sorted(rng.sample(places, min(3, len(places))), reverse=True):
+    offsets = [start for kind, start, _ in tokens if kind not in _INSIDE_STRINGS]
+    for offset in sorted(rng.sample(offsets, min(3, len(offsets))), reverse=True):
         comment = rng.choice(_COMMENTS).replace("{}", f"c{rng.randrange(100)}")
-        text = text[:place] + comment + text[place:]
+        text = text[:offset] + comment + text[offset:]
     return Source(source.path, text)
 
 

@@ -9,7 +9,7 @@ from meshc.tools.formatter.context import RULES
 from meshc.tools.formatter.spacing import SPACING
 
 # Rules whose nodes are formatted by the enclosing rule.
-TAKEN_APART = """
+HANDLED_BY_PARENT = """
 chunk stmts lines line arm_lines arm_item arm_head arms members variants interface_lines
 impl_lines actor_lines service_lines supervisor_lines child_lines
 variant_list variant_more signature_list signature_more types type_more patterns pattern_more
@@ -28,10 +28,12 @@ def test_every_rule_has_a_layout() -> None:
         for name, expression in grammar.lean_rules().items()
         if isinstance(expression, Sequence | Quantifier)
     }
-    layouts = [*RULES, *SPACING, *TAKEN_APART.split(), *ERRORS]
-    assert sorted(nodes.keys() - layouts) == [], "say how these are laid out"
-    assert sorted(layouts) == sorted(set(layouts)), "laid out in two ways"
-    assert sorted(set(layouts) - grammar.lean_rules().keys()) == [], "no longer in the grammar"
+    layouts = [*RULES, *SPACING, *HANDLED_BY_PARENT.split(), *ERRORS]
+    assert sorted(nodes.keys() - layouts) == [], "these rules have no layout"
+    assert sorted(layouts) == sorted(set(layouts)), "a rule has more than one layout"
+    assert sorted(set(layouts) - grammar.lean_rules().keys()) == [], (
+        "these rules are not in the grammar"
+    )
     assert {name: len(SPACING[name]) for name in SPACING if len(SPACING[name]) > 1} == {
         name: nodes[name] for name in SPACING if len(SPACING[name]) > 1
     }

@@ -8,7 +8,7 @@ from pathlib import Path
 from meshc.discovery import discover
 from meshc.tools.ide.workspace import Workspace
 
-Make = Callable[..., Workspace]
+WorkspaceFactory = Callable[..., Workspace]
 
 
 def workspace_of(directory: Path, main: str, **others: str) -> Workspace:

@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.unit.ide.analysed_projects import Make, workspace_of
+from tests.unit.ide.analysed_projects import WorkspaceFactory, workspace_of
 
 
 @pytest.fixture
-def workspace(tmp_path: Path) -> Make:
+def workspace(tmp_path: Path) -> WorkspaceFactory:
     return partial(workspace_of, tmp_path)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from tests.unit.ide.analysed_projects import Make
+from tests.unit.ide.analysed_projects import WorkspaceFactory
 
 FUNCTIONS = 12
 MAIN = "from Other import one\n\n" + "\n\n".join(
@@ -11,19 +11,19 @@ MAIN = "from Other import one\n\n" + "\n\n".join(
 OTHER = "pub fn one() = two()\n\nfn two() = 1\n"
 
 
-def test_only_the_edited_function_is_inferred_again(workspace: Make) -> None:
-    made = workspace(f'{MAIN}\n\nfn main() = println("${{f1(1)}}")\n', other=OTHER)
-    before = made.analyses()
+def test_only_the_edited_function_is_inferred_again(workspace: WorkspaceFactory) -> None:
+    project = workspace(f'{MAIN}\n\nfn main() = println("${{f1(1)}}")\n', other=OTHER)
+    before = project.analyses()
     trees = {item.name: item for item in before["main.mpl"].module.tree.items[1:]}  # type: ignore[union-attr]
-    text = made.text("main.mpl")
+    text = project.text("main.mpl")
     assert text is not None
-    made.change("main.mpl", "main.mpl", text.replace("n + 5 +", "n + 55 +"))
-    after = made.analyses()
+    project.change("main.mpl", "main.mpl", text.replace("n + 5 +", "n + 55 +"))
+    after = project.analyses()
     changed = [
         name for name, item in trees.items() if item not in after["main.mpl"].module.tree.items
     ]
     assert changed == ["f5"]
-    assert made.reused_groups("main.mpl") == FUNCTIONS
+    assert project.reused_groups("main.mpl") == FUNCTIONS
     assert after["other.mpl"].typed is before["other.mpl"].typed
 
 
@@ -50,24 +50,26 @@ fn main() = println("${first([item()])} ${weight()}")
 """
 
 
-def test_editing_a_type_invalidates_only_functions_that_use_it(workspace: Make) -> None:
-    made = workspace(TYPES)
-    assert made.analyses()["main.mpl"].diagnostics == []
-    made.change(
+def test_editing_a_type_invalidates_only_functions_that_use_it(workspace: WorkspaceFactory) -> None:
+    project = workspace(TYPES)
+    assert project.analyses()["main.mpl"].diagnostics == []
+    project.change(
         "main.mpl", "main.mpl", TYPES.replace("cents :: Int\n", "cents :: Int\n  tax :: Int\n")
     )
-    found = made.analyses()["main.mpl"].diagnostics
+    found = project.analyses()["main.mpl"].diagnostics
     assert [each.code for each in found] == ["E0009"]
     # `first`, `shown` and `weight` are reused.
-    assert made.reused_groups("main.mpl") == 3
+    assert project.reused_groups("main.mpl") == 3
 
 
-def test_importers_are_checked_again_only_if_the_interface_changes(workspace: Make) -> None:
-    made = workspace(f'{MAIN}\n\nfn main() = println("")\n', other=OTHER)
-    before = made.analyses()
-    made.change("other.mpl", "other.mpl", OTHER.replace("= 1", "= 2"))
-    assert made.analyses()["main.mpl"].typed is before["main.mpl"].typed
-    made.change("other.mpl", "other.mpl", OTHER.replace("= 1", '= "1"'))
-    after = made.analyses()["main.mpl"]
+def test_importers_are_checked_again_only_if_the_interface_changes(
+    workspace: WorkspaceFactory,
+) -> None:
+    project = workspace(f'{MAIN}\n\nfn main() = println("")\n', other=OTHER)
+    before = project.analyses()
+    project.change("other.mpl", "other.mpl", OTHER.replace("= 1", "= 2"))
+    assert project.analyses()["main.mpl"].typed is before["main.mpl"].typed
+    project.change("other.mpl", "other.mpl", OTHER.replace("= 1", '= "1"'))
+    after = project.analyses()["main.mpl"]
     assert after.typed is not before["main.mpl"].typed
     assert {found.code for found in after.diagnostics} == {"E0001"}

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from tests.unit.ide.analysed_projects import Make
+from tests.unit.ide.analysed_projects import WorkspaceFactory
 
 PROGRAM = """from Shop import total, Item
 
@@ -48,9 +48,9 @@ end
 """
 
 
-def places(make: Make, file: str, line: int, column: int) -> list[str]:
+def occurrences_at(workspace: WorkspaceFactory, file: str, line: int, column: int) -> list[str]:
     """Return all occurrences of the name at a position, as `file:line:column`."""
-    files = make(PROGRAM, shop=SHOP)
+    files = workspace(PROGRAM, shop=SHOP)
     analysis = files.analysis(file)
     assert analysis is not None
     starts = [0]
@@ -64,8 +64,8 @@ def places(make: Make, file: str, line: int, column: int) -> list[str]:
     ]
 
 
-def test_field_is_found_in_all_files(workspace: Make) -> None:
-    assert places(workspace, "shop.mpl", 3, 3) == [
+def test_field_is_found_in_all_files(workspace: WorkspaceFactory) -> None:
+    assert occurrences_at(workspace, "shop.mpl", 3, 3) == [
         "shop.mpl:3:3",
         "shop.mpl:7:52",
         "main.mpl:15:28",
@@ -73,35 +73,37 @@ def test_field_is_found_in_all_files(workspace: Make) -> None:
     ]
 
 
-def test_function_is_found_in_imports_and_calls(workspace: Make) -> None:
-    assert places(workspace, "main.mpl", 1, 19) == [
+def test_function_is_found_in_imports_and_calls(workspace: WorkspaceFactory) -> None:
+    assert occurrences_at(workspace, "main.mpl", 1, 19) == [
         "shop.mpl:6:8",
         "main.mpl:1:18",
         "main.mpl:16:25",
     ]
 
 
-def test_variant_is_found_in_patterns_and_expressions(workspace: Make) -> None:
-    assert places(workspace, "main.mpl", 4, 3) == [
+def test_variant_is_found_in_patterns_and_expressions(workspace: WorkspaceFactory) -> None:
+    assert occurrences_at(workspace, "main.mpl", 4, 3) == [
         "main.mpl:4:3",
         "main.mpl:15:7",
         "main.mpl:31:33",
     ]
 
 
-def test_interface_method_is_found_in_implementations_and_calls(workspace: Make) -> None:
-    assert places(workspace, "main.mpl", 9, 6) == [
+def test_interface_method_is_found_in_implementations_and_calls(
+    workspace: WorkspaceFactory,
+) -> None:
+    assert occurrences_at(workspace, "main.mpl", 9, 6) == [
         "main.mpl:9:6",
         "main.mpl:13:6",
         "main.mpl:31:45",
     ]
 
 
-def test_handler_and_its_client_function_are_one_symbol(workspace: Make) -> None:
-    assert places(workspace, "main.mpl", 23, 8) == ["main.mpl:23:8", "main.mpl:31:19"]
+def test_handler_and_its_client_function_are_one_symbol(workspace: WorkspaceFactory) -> None:
+    assert occurrences_at(workspace, "main.mpl", 23, 8) == ["main.mpl:23:8", "main.mpl:31:19"]
 
 
-def test_local_names_are_resolved_by_scope(workspace: Make) -> None:
+def test_local_names_are_resolved_by_scope(workspace: WorkspaceFactory) -> None:
     main = 'fn main() do\n  let x = 1\n  let f = fn x -> x end\n  println("${f(x)}")\nend\n'
     analysis = workspace(main).analysis("main.mpl")
     assert analysis is not None
@@ -109,7 +111,7 @@ def test_local_names_are_resolved_by_scope(workspace: Make) -> None:
     assert symbols == [19, 38, 38, 19]
 
 
-def test_names_are_found_despite_a_syntax_error(workspace: Make) -> None:
+def test_names_are_found_despite_a_syntax_error(workspace: WorkspaceFactory) -> None:
     analysis = workspace("fn half(n) = n / 2\n\nfn main() do\n  let x = half(4)\n  x.\nend\n")
     found = analysis.analysis("main.mpl")
     assert found is not None

@@ -8,7 +8,7 @@ from meshc.diagnostics import catalogue
 from meshc.tools.ide.call_deadlocks import circular_calls
 from meshc.tools.ide.message_flow import lost_messages
 from meshc.tools.ide.unused_names import unused_names
-from tests.unit.ide.analysed_projects import Make
+from tests.unit.ide.analysed_projects import WorkspaceFactory
 
 OTHER = "pub type Colour do\n  Red\n  Blue\nend\n\npub fn one() = 1\n\npub fn two() = 2\n"
 
@@ -30,7 +30,7 @@ OTHER = "pub type Colour do\n  Red\n  Blue\nend\n\npub fn one() = 1\n\npub fn tw
         ("fn main() do\n  let a = 1\n  println(\nend", []),
     ],
 )
-def test_unused_name_gets_a_hint(workspace: Make, main: str, unused: list[str]) -> None:
+def test_unused_name_gets_a_hint(workspace: WorkspaceFactory, main: str, unused: list[str]) -> None:
     analysis = workspace(main, other=OTHER).analysis("main.mpl")
     assert analysis is not None
     found = unused_names(analysis)
@@ -41,7 +41,7 @@ def test_unused_name_gets_a_hint(workspace: Make, main: str, unused: list[str]) 
 @pytest.mark.parametrize("code", ["H0001", "H0002", "H0003"])
 @pytest.mark.parametrize("example", ["Wrong", "Right"])
 def test_catalogue_examples_get_the_documented_hints(
-    workspace: Make, code: str, example: str
+    workspace: WorkspaceFactory, code: str, example: str
 ) -> None:
     files = catalogue.page(code).example(example)
     analysis = workspace(files["main.mpl"]).analysis("main.mpl")

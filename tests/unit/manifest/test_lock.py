@@ -29,10 +29,12 @@ def test_missing_and_empty_lock_files(tmp_path: Path) -> None:
     assert lock_text([]) == "version = 1\npackages = []\n"
 
 
-LEADS_OUT = "[[packages]]\nname = '../x'\nsource = 'u'\nrevision = '1'\nsha256 = 'a'\n"
+PATH_TRAVERSAL = "[[packages]]\nname = '../x'\nsource = 'u'\nrevision = '1'\nsha256 = 'a'\n"
 
 
-@pytest.mark.parametrize("text", ["=", "packages = 1", "[[packages]]\nname = 'x'\n", LEADS_OUT])
+@pytest.mark.parametrize(
+    "text", ["=", "packages = 1", "[[packages]]\nname = 'x'\n", PATH_TRAVERSAL]
+)
 def test_corrupt_lock_file_is_rejected(text: str, tmp_path: Path) -> None:
     (tmp_path / "mesh.lock").write_text(text)
     with pytest.raises(ProjectError, match=r"mesh\.lock': .*; delete it"):

@@ -59,7 +59,7 @@ def test_invalid_manifest_is_rejected(data: bytes, reason: str) -> None:
 # ------------------------------------------------------------------------------ diagnostics
 
 
-def shown(text: str) -> list[str]:
+def diagnostics_of(text: str) -> list[str]:
     """Return each diagnostic of a manifest: code, marked text, message, label and hints."""
     try:
         found = read(text.encode(), "mesh.toml").warnings
@@ -73,7 +73,7 @@ def shown(text: str) -> list[str]:
 
 def test_all_errors_are_reported_with_their_spans() -> None:
     text = '[package]\nname = 3\nversio = "1"\n\n[dependencies]\na = { path = "x", git = "y" }\n'
-    assert shown(text) == [
+    assert diagnostics_of(text) == [
         "CFG0002 package: missing key [package].version; missing from this section; "
         """['write `version = "0.1.0"`']""",
         "CFG0002 3: [package].name must be a string; this is a number; ['write `name = \"3\"`']",

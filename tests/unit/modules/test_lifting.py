@@ -27,13 +27,13 @@ def lifted(text: str) -> tuple[tree.Module, list[str]]:
     return flat, [f"{d.code} {d.message}" for d in diagnostics]
 
 
-def shown(text: str) -> str:
+def dump_lifted(text: str) -> str:
     flat, found = lifted(text)
     assert found == []
     return "; ".join(dump(item) for item in flat.items).replace(".", "__")
 
 
-def plain(text: str) -> str:
+def dump_unlifted(text: str) -> str:
     module, problems = parse(Source("t.mpl", text))
     assert problems == []
     return "; ".join(dump(item) for item in module.items)
@@ -141,7 +141,7 @@ LIFTED = [
 
 @pytest.mark.parametrize(("text", "flat"), LIFTED)
 def test_definitions_are_lifted_and_references_renamed(text: str, flat: str) -> None:
-    assert shown(text) == plain(flat).replace(".", "__")
+    assert dump_lifted(text) == dump_unlifted(flat).replace(".", "__")
 
 
 WRONG = [

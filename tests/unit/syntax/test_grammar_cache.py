@@ -19,10 +19,10 @@ KINDS = "".join(CODE[name] for name in ("let", "ID", "=", "INT", "+", "ID", "EOF
 @pytest.fixture
 def directories(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[Path, Path]]:
     """Provide two temporary cache directories, in lookup order."""
-    places = tmp_path / "package", tmp_path / "user"
-    monkeypatch.setattr(grammar, "_cache_directories", lambda: map(str, places))
+    paths = tmp_path / "package", tmp_path / "user"
+    monkeypatch.setattr(grammar, "_cache_directories", lambda: map(str, paths))
     fresh_start()
-    yield places
+    yield paths
     fresh_start()
 
 
@@ -52,7 +52,7 @@ def test_first_use_writes_and_second_use_reads(
     assert files(package) == ["detailed", "lean"]
     assert not user.exists()
     fresh_start()
-    monkeypatch.setattr(grammar, "build", lambda **_: pytest.fail("built again"))
+    monkeypatch.setattr(grammar, "build", lambda **_: pytest.fail("the grammar was rebuilt"))
     assert matches(grammar.lean_rules())
     assert "chunk" in grammar.detailed_rules()
 
@@ -65,13 +65,13 @@ def test_user_directory_is_used_if_the_package_directory_is_unwritable(
     assert matches(grammar.lean_rules())
     assert files(user) == ["lean"]
     fresh_start()
-    monkeypatch.setattr(grammar, "build", lambda **_: pytest.fail("built again"))
+    monkeypatch.setattr(grammar, "build", lambda **_: pytest.fail("the grammar was rebuilt"))
     assert matches(grammar.lean_rules())
 
 
 def test_grammar_loads_without_a_writable_directory(directories: tuple[Path, Path]) -> None:
-    for place in directories:
-        place.write_text("a file where the directory should be")
+    for directory in directories:
+        directory.write_text("a file where the directory should be")
     assert matches(grammar.lean_rules())
     assert "chunk" in grammar.detailed_rules()
 
@@ -90,9 +90,7 @@ def test_corrupt_file_is_replaced(directories: tuple[Path, Path], damage: bytes)
     assert path.stat().st_size == good
 
 
-@pytest.mark.skipif(
-    not hasattr(os, "getuid") or os.getuid() != 0, reason="needs to give files away"
-)
+@pytest.mark.skipif(not hasattr(os, "getuid") or os.getuid() != 0, reason="chown requires root")
 def test_file_owned_by_another_user_is_ignored(directories: tuple[Path, Path]) -> None:
     package, _ = directories
     grammar.lean_rules()

@@ -13,7 +13,7 @@ from meshc.syntax.error_collector import SyntaxErrors
 from meshc.syntax.lexer import Scan, scan
 
 PROGRAMS = sorted((Path(__file__).parents[2] / "programs").rglob("*.mpl"))
-PIECES = (
+FRAGMENTS = (
     *('"', '"""', "${", "}", "#", "#=", "=#", "\n", " ", "(", ":", "::", ".", "|", "not", "type"),
     *("fn f() = 1\n", "\nstruct A do\n", "@", "type :: Int"),
 )
@@ -26,20 +26,20 @@ def tokens(text: str) -> tuple[Scan, list[tuple[str, object]]]:
 
 @pytest.mark.parametrize("seed", range(10))
 def test_rescan_equals_a_full_scan_after_random_edits(seed: int) -> None:
-    chance = random.Random(seed)
-    for path in chance.sample(PROGRAMS, 10):
+    rng = random.Random(seed)
+    for path in rng.sample(PROGRAMS, 10):
         text = path.read_text()
         known, wrong = tokens(text)
         for _ in range(30 if not wrong else 0):
-            at = chance.randrange(len(text) + 1)
-            end = min(len(text), at + chance.choice([0, 0, 1, 5, 40, 400]))
-            added = "".join(chance.choices(PIECES, k=chance.randrange(3)))
+            at = rng.randrange(len(text) + 1)
+            end = min(len(text), at + rng.choice([0, 0, 1, 5, 40, 400]))
+            added = "".join(rng.choices(FRAGMENTS, k=rng.randrange(3)))
             changed = text[:at] + added + text[end:]
             problems = SyntaxErrors(Source("a.mpl", changed))
             found = incremental_lexer.rescan(text, known, changed, problems)
-            said = [(each.message, each.span) for each in problems.found]
-            assert (found, said) == tokens(changed), (path, text[at:end], added)
-            if not said:
+            errors = [(each.message, each.span) for each in problems.found]
+            assert (found, errors) == tokens(changed), (path, text[at:end], added)
+            if not errors:
                 text, known = changed, found
 
 
@@ -47,12 +47,12 @@ def test_only_items_near_an_edit_are_rescanned(monkeypatch: pytest.MonkeyPatch) 
     text = "".join(f"# {at}\nfn f{at}() do\n  {at}\nend\n\n" for at in range(100))
     read: list[str] = []
 
-    def noted(part: str, problems: SyntaxErrors) -> Scan:
+    def recording_scan(part: str, problems: SyntaxErrors) -> Scan:
         read.append(part)
         return scan(part, problems)
 
     known, _ = tokens(text)
-    monkeypatch.setattr(incremental_lexer, "scan", noted)
+    monkeypatch.setattr(incremental_lexer, "scan", recording_scan)
     changed = text.replace("  50\n", '  "fifty"\n')
     found = incremental_lexer.rescan(text, known, changed, SyntaxErrors(Source("a.mpl", changed)))
     assert found == tokens(changed)[0]

@@ -18,7 +18,7 @@ from meshc.syntax.tokens import Recovery, Tokens
 from tests.support.tiers import sampled
 
 PROGRAMS = sorted((Path(__file__).parents[2] / "programs").rglob("*.mpl"))
-PIECES = (
+FRAGMENTS = (
     *(
         '"',
         "(",
@@ -52,16 +52,14 @@ def laid_out(text: str, recovery: Recovery | None, known: KnownLayouts | None = 
 
 @pytest.mark.parametrize("seed", sampled(range(10), 10))
 def test_cached_layout_equals_a_full_pass_after_random_edits(seed: int) -> None:
-    chance = random.Random(seed)
-    for path in chance.sample(PROGRAMS, 10):
+    rng = random.Random(seed)
+    for path in rng.sample(PROGRAMS, 10):
         text = path.read_text()
         known: KnownLayouts = {}
         for _ in range(30):
-            at = chance.randrange(len(text) + 1)
-            end = min(len(text), at + chance.choice([0, 0, 1, 5, 40]))
-            changed = (
-                text[:at] + "".join(chance.choices(PIECES, k=chance.randrange(3))) + text[end:]
-            )
+            at = rng.randrange(len(text) + 1)
+            end = min(len(text), at + rng.choice([0, 0, 1, 5, 40]))
+            changed = text[:at] + "".join(rng.choices(FRAGMENTS, k=rng.randrange(3))) + text[end:]
             try:
                 expected = laid_out(changed, None)
                 assert laid_out(changed, None, known) == expected, (path, text[at:end])
@@ -70,7 +68,7 @@ def test_cached_layout_equals_a_full_pass_after_random_edits(seed: int) -> None:
             except TooDeep:
                 continue
             # Undo half of the edits.
-            text = chance.choice([text, changed])
+            text = rng.choice([text, changed])
 
 
 def test_edit_can_move_the_end_of_an_earlier_unterminated_string() -> None:
@@ -87,14 +85,14 @@ def test_only_items_near_an_edit_are_reprocessed(monkeypatch: pytest.MonkeyPatch
     text = "".join(f"# {at}\nfn f{at}() do\n  {at}\nend\n\n" for at in range(100))
     known: KnownLayouts = {}
     laid_out(text, None, known)
-    line_end = layouts._HANDLERS[CODE["NL"]]
+    handle_newline = layouts._HANDLERS[CODE["NL"]]
     read: list[int] = []
 
-    def noted(run: layouts._Layout, i: int, kind: str) -> str | None:
+    def recording_handler(run: layouts._Layout, i: int, kind: str) -> str | None:
         read.append(i)
-        return line_end(run, i, kind)
+        return handle_newline(run, i, kind)
 
-    monkeypatch.setitem(layouts._HANDLERS, CODE["NL"], noted)
+    monkeypatch.setitem(layouts._HANDLERS, CODE["NL"], recording_handler)
     for number in (50, 70, 30):
         text = text.replace(f"  {number}\n", f"  ({number})\n")
         expected = laid_out(text, None)

@@ -187,7 +187,7 @@ def test_heredoc(source: str, value: str) -> None:
     assert text_of(source.translate(_MARKS)) == value.translate(_MARKS)
 
 
-HEREDOCS_WITH_HOLES = [
+INTERPOLATED_HEREDOCS = [
     ('"""⏎··a #{x} b⏎··"""', '#["a " x " b"]'),
     ('"""⏎··#{x} #{y}⏎··"""', '#[x " " y]'),
     ('"""⏎··one⏎··#{x}⏎··"""', '#["one\\n" x]'),
@@ -200,7 +200,7 @@ HEREDOCS_WITH_HOLES = [
 ]
 
 
-@pytest.mark.parametrize(("source", "tree_text"), HEREDOCS_WITH_HOLES)
+@pytest.mark.parametrize(("source", "tree_text"), INTERPOLATED_HEREDOCS)
 def test_heredoc_with_interpolation(source: str, tree_text: str) -> None:
     assert dumped(source.translate(_MARKS)) == tree_text
 

@@ -36,9 +36,9 @@ def _(node: tree.ErrorExpr) -> str:
 
 @pytest.mark.parametrize("text", RECOVERED)
 def test_valid_parts_are_preserved(text: str) -> None:
-    module, mistakes = parse(Source("test.mpl", text))
+    module, errors = parse(Source("test.mpl", text))
     assert "; ".join(dump(item) for item in module.items) == RECOVERED[text]
-    assert len(mistakes) == 1
+    assert len(errors) == 1
 
 
 def test_names_in_unparsable_items_are_recorded() -> None:

@@ -34,7 +34,7 @@ def dumped(text: str) -> str:
 
 @singledispatch
 def dump(node: object) -> str:
-    raise TypeError(f"no dump of {type(node).__name__}")
+    raise TypeError(f"cannot dump {type(node).__name__}")
 
 
 def _list(nodes: tuple[object, ...]) -> str:

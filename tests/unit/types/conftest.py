@@ -41,16 +41,16 @@ def report_of(diagnostics: Sequence[Diagnostic]) -> str:
     lines: list[str] = []
     for found in diagnostics:
         code = found.code if found.severity == "error" else f"{found.code} (warning)"
-        lines.append(f"{code} {_place(found.source, found.span)} {found.message}")
+        lines.append(f"{code} {_format_span(found.source, found.span)} {found.message}")
         lines.append(f"  > {found.label}")
         for label in found.labels:
-            lines.append(f"  {_place(label.source or found.source, label.span)} {label.text}")
+            lines.append(f"  {_format_span(label.source or found.source, label.span)} {label.text}")
         lines += [f"  help: {text}" for text in found.helps]
         lines += [f"  note: {text}" for text in found.notes]
     return "\n".join(lines)
 
 
-def _place(source: Source, span: tree.Span) -> str:
+def _format_span(source: Source, span: tree.Span) -> str:
     line, column = source.position(span.start)
     first, newline, _ = source.text[span.start : span.end].partition("\n")
     file = "" if source.path == "main.mpl" else f"{source.path}:"

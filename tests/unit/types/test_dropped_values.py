@@ -25,7 +25,7 @@ def marked(text: str) -> list[tuple[str, str]]:
 
 @pytest.mark.parametrize("value", ['Err("no")', "Ok(1)", "None", "Some(n)", "n |> Err", "save(n)"])
 @pytest.mark.parametrize(
-    "place",
+    "context",
     [
         "if n < 0 do @ end",
         'if n < 0 do println("a") else @ end',
@@ -39,8 +39,8 @@ def marked(text: str) -> list[tuple[str, str]]:
         "fn last() -> () ! String do\n if n < 0 do @ end\n end",
     ],
 )
-def test_dropped_result_or_variant_gets_a_warning(place: str, value: str) -> None:
-    assert marked(PROGRAM.replace("@", place.replace("@", value))) == [("W0005", value)]
+def test_dropped_result_or_variant_gets_a_warning(context: str, value: str) -> None:
+    assert marked(PROGRAM.replace("@", context.replace("@", value))) == [("W0005", value)]
 
 
 def test_dropped_result_in_a_variable_gets_one_warning() -> None:

@@ -137,7 +137,7 @@ def test_exhaustive_clauses_are_accepted(check: Callable[[str], Any]) -> None:
     assert check(text).diagnostics == []
 
 
-def _of_many(rows: list[dict[int, bool]], width: int) -> str:
+def _wide_case(rows: list[dict[int, bool]], width: int) -> str:
     """Return a `case` on a tuple of `width` Bools. Each row constrains some of the columns."""
     arms = []
     for row in rows:
@@ -151,24 +151,24 @@ def test_heavily_overlapping_rows_are_checked(check: Callable[[str], Any]) -> No
     # Each row constrains two columns. Naive enumeration would take 2 ** width steps.
     width = 24
     rows = [{at: True, at + 1: False} for at in range(width - 1)]
-    (diagnostic,) = check(_of_many(rows, width)).diagnostics
+    (diagnostic,) = check(_wide_case(rows, width)).diagnostics
     assert (diagnostic.code, diagnostic.severity) == ("E0012", "error")
     # The unmatched values are false up to some column, and true in all later columns.
     rows += [{0: False}, {width - 1: True}]
-    assert check(_of_many(rows, width)).diagnostics == []
+    assert check(_wide_case(rows, width)).diagnostics == []
 
 
 def test_match_that_is_too_complex_to_check_gets_a_warning(check: Callable[[str], Any]) -> None:
-    chosen = Random(4)
+    rng = Random(4)
     width = 24
-    rows = [
-        {at: chosen.random() < 0.5 for at in chosen.sample(range(width), 3)} for _ in range(300)
-    ]
-    (diagnostic,) = check(_of_many(rows, width)).diagnostics
+    rows = [{at: rng.random() < 0.5 for at in rng.sample(range(width), 3)} for _ in range(300)]
+    (diagnostic,) = check(_wide_case(rows, width)).diagnostics
     assert (diagnostic.code, diagnostic.severity) == ("E0012", "warning")
     assert diagnostic.message.endswith("is too complex to check for exhaustiveness")
     assert (
-        check(_of_many([*rows, {}], width).replace(f"({', '.join('_' * width)})", "_")).diagnostics
+        check(
+            _wide_case([*rows, {}], width).replace(f"({', '.join('_' * width)})", "_")
+        ).diagnostics
         == []
     )
 

@@ -31,7 +31,7 @@ PROGRAMS = Path(__file__).parents[2] / "programs"
 VALID = sorted(path for path in PROGRAMS.rglob("*.mpl") if path.with_suffix(".out").exists())
 
 
-def below(root: tree.Node) -> Iterator[tree.Node]:
+def descendants(root: tree.Node) -> Iterator[tree.Node]:
     stack = [root]
     while stack:
         node = stack.pop()
@@ -57,7 +57,7 @@ def test_every_node_has_a_type_and_every_name_a_reference(path: Path) -> None:
     modules = set()
     for item in typed.tree.items:
         if isinstance(item, definitions):
-            for node in below(item):
+            for node in descendants(item):
                 if isinstance(node, tree.Expr.__args__ + tree.Pattern.__args__):  # type: ignore[attr-defined]
                     if isinstance(node, tree.Name) and _is_qualifier(typed, node):
                         modules.add(node)

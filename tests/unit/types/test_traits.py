@@ -64,7 +64,7 @@ def nodes(module: Any, kind: type) -> list[Any]:
     return found
 
 
-def meaning(check: Any, text: str) -> list[object]:
+def callees(check: Any, text: str) -> list[object]:
     """Return the resolved callee of each call in `main`, in order."""
     checked = check(SHAPES + text)
     assert checked.report() == ""
@@ -88,30 +88,30 @@ def method(name: str, arity: int = 1) -> MethodRef:
 
 
 def test_known_receiver_is_resolved_statically(check: Any) -> None:
-    assert meaning(check, "fn main() do Square { side: 1.0 }.area() end") == [
+    assert callees(check, "fn main() do Square { side: 1.0 }.area() end") == [
         method("Shape for Square.area")
     ]
 
 
 def test_default_method_resolves_to_the_function_of_the_trait(check: Any) -> None:
-    assert meaning(check, "fn main() do Square { side: 1.0 }.describe() end") == [
+    assert callees(check, "fn main() do Square { side: 1.0 }.describe() end") == [
         method("Shape.describe")
     ]
 
 
 def test_resolution_is_deferred_until_the_receiver_is_known(check: Any) -> None:
     text = "fn main(x) do\n  let size = x.area()\n  let known :: Square = x\n  size\nend"
-    assert meaning(check, text)[0] == method("Shape for Square.area")
+    assert callees(check, text)[0] == method("Shape for Square.area")
 
 
 def test_local_function_is_generic_in_its_receiver(check: Any) -> None:
     text = "fn main() do\n  let f = fn x -> x.area() end\n  f(Square { side: 1.0 })\nend"
-    assert meaning(check, text)[0] == MethodRef(TraitRef("Shape", "area", 1))
+    assert callees(check, text)[0] == MethodRef(TraitRef("Shape", "area", 1))
 
 
 def test_generic_receiver_is_dispatched_dynamically(check: Any) -> None:
     for header in ("main<T>(x :: T) where T: Shape", "main(x)"):
-        (found,) = meaning(check, f"fn {header} do x.area() end")
+        (found,) = callees(check, f"fn {header} do x.area() end")
         assert found == MethodRef(TraitRef("Shape", "area", 1))
 
 
@@ -120,7 +120,7 @@ def test_method_can_be_called_by_bare_or_qualified_name(check: Any) -> None:
         "fn main() do\n  area(Square { side: 1.0 })\n"
         "  Shape.area(Box { item: Square { side: 1.0 } })"
     )
-    assert meaning(check, text + "\n  to_string(1)\n  Square.area(Square { side: 1.0 })\nend") == [
+    assert callees(check, text + "\n  to_string(1)\n  Square.area(Square { side: 1.0 })\nend") == [
         FunctionRef("Main", "Shape for Square.area", 1),
         FunctionRef("Main", "Shape for Box.area", 1),
         LibraryRef(_library("Display.to_string")),
@@ -138,7 +138,7 @@ def _library(name: str) -> Any:
 
 def test_argument_type_selects_the_impl(check: Any) -> None:
     text = 'fn main() do\n  let s = Square { side: 1.0 }\n  s.feed(1)\n  s.feed("a")\nend'
-    assert meaning(check, text) == [
+    assert callees(check, text) == [
         method("Feed<Int> for Square.feed", 2),
         method("Feed<String> for Square.feed", 2),
     ]
@@ -149,7 +149,7 @@ def test_result_type_selects_the_impl(check: Any) -> None:
         "fn main() do\n  let f = fn s, v -> s.feed(v) end\n"
         "  let n :: Int = f(Square { side: 1.0 }, 2)\nend"
     )
-    assert meaning(check, text)[0] == method("Feed<Int> for Square.feed", 2)
+    assert callees(check, text)[0] == method("Feed<Int> for Square.feed", 2)
 
 
 def test_methods_of_generic_types_stay_generic(check: Any) -> None:

@@ -32,7 +32,7 @@ CHAINS = {
     "fields": "fn f(x) = x" + ".a" * LINKS,
     "indexes": "fn f(x) = x" + "[0]" * LINKS,
     "calls": "fn f(x) = x" + "(1)" * LINKS,
-    "questions": "fn f(x) = x" + "?" * LINKS,
+    "try operators": "fn f(x) = x" + "?" * LINKS,
     "statements": "fn f(x) do\n" + "  let x = x + 1\n" * 3000 + "  x\nend",
     "else if": "fn f(x) do\n  if x == 0 do 0\n"
     + "".join(f"  else if x == {n} do {n}\n" for n in range(1, 500))
@@ -42,7 +42,7 @@ CHAINS = {
     "patterns": "fn f(x) do\n  case x do\n"
     + "".join(f"    {n} -> {n}\n" for n in range(1000))
     + "    _ -> 0\n  end\nend",
-    "functions in a circle": "\n".join(f"fn f{n}(x) = f{(n + 1) % 2000}(x)" for n in range(2000)),
+    "call cycle": "\n".join(f"fn f{n}(x) = f{(n + 1) % 2000}(x)" for n in range(2000)),
 }
 
 NESTS = {

@@ -92,12 +92,12 @@ fn run@(n) do
   end
 end
 """
-PIECE = TEMPLATE.count("\n")
+TEMPLATE_LINES = TEMPLATE.count("\n")
 
 
 def scope_of(lines: int) -> ModuleScope:
     """Generate and parse a valid program of about `lines` lines."""
-    text = "".join(TEMPLATE.replace("@", str(n)) for n in range(lines // PIECE + 1))
+    text = "".join(TEMPLATE.replace("@", str(n)) for n in range(lines // TEMPLATE_LINES + 1))
     source = Source("main.mpl", text)
     module, problems = parse(source)
     assert problems == []
