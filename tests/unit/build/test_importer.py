@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 import meshc.importer
-from meshrt.loader import ProgramFinder
+from meshrt.loader import install
 from tests.support.project_files import write_files
 
 
@@ -18,7 +18,8 @@ from tests.support.project_files import write_files
 def _own_cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
     yield
-    sys.meta_path[:] = [f for f in sys.meta_path if not isinstance(f, ProgramFinder)]
+    # Installing an empty program also removes the previous program from `sys.modules`.
+    sys.meta_path.remove(install({}))
 
 
 def test_project_modules_can_be_imported(tmp_path: Path) -> None:

@@ -10,7 +10,7 @@ from types import CodeType
 
 import pytest
 
-from meshrt.loader import ProgramFinder, install, start
+from meshrt.loader import install, start
 
 
 @pytest.fixture(autouse=True)
@@ -18,7 +18,8 @@ def _unchanged_interpreter() -> object:
     limit = sys.getrecursionlimit()
     yield
     sys.setrecursionlimit(limit)
-    sys.meta_path[:] = [f for f in sys.meta_path if not isinstance(f, ProgramFinder)]
+    # Installing an empty program also removes the previous program from `sys.modules`.
+    sys.meta_path.remove(install({}))
 
 
 def code(text: str, path: str = "shop/main.mpl") -> CodeType:
