@@ -1,7 +1,7 @@
-"""Which functions may suspend: the colouring that decides between `def` and generator.
+"""Effect analysis: function colouring, which decides whether a function becomes a generator.
 
-facts      what each body of code does by itself, and what it calls
-analysis   what follows for the whole program
+facts      collects the direct effects and the callees of each body of code
+analysis   propagates these facts over the call graph
 """
 
 from meshc.effects.analysis import Effects, analyse, bound_to_processes

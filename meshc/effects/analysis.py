@@ -1,22 +1,20 @@
-"""What of a program may suspend, and what is over soon.
+"""Whole-program effect analysis: suspension, brief handlers and portability.
 
-A function may suspend if its own code (closures inside it not counted) receives, calls a
-library function that suspends, or calls a function that may suspend: the least fixed point
-over the call graph of the whole program.
+A function may suspend if its own code (excluding nested closures) receives a message or calls a
+function that may suspend. The analysis computes the least fixed point over the call graph.
 
-Calls through function *values* are judged by what can flow there: such a call may suspend
-when somewhere in the program a function of that many parameters which may suspend is used
-as a value (a closure, or a function's name outside callee position). That is coarse, and
-safe in both directions: a suspending value reached from plain code parks the worker
-greenlet, so a colour is only ever a matter of speed.
+Indirect calls are approximated by arity: a call through a function value may suspend if the program
+uses any suspending function of that arity as a value (a closure, or a function name outside callee
+position). This is coarse but always safe. When non-suspending code calls a suspending value, the
+worker greenlet parks, so a function's colour affects only speed.
 
-A handler of a service is *brief* if it cannot suspend, does not loop, and calls nothing that
-might, nor anything that may park its process, as printing may: then a caller may run it in its
-own turn (`meshrt.process.behaviours.service`). What the library calls counts too: the program's own
-text form, say, of a value whose type is not known.
+A service handler is *brief* if neither it nor its callees can suspend, loop or park the process (as
+printing can). A caller may run a brief handler within its own time slice
+(`meshrt.process.behaviours.service`). Callbacks from the standard library count as callees, such as
+a user-defined `Display` impl for a value of unknown type.
 
-A unit *travels* if all that it does is compute, or look at files, the time and chance: `Job` may
-have it done by another process of the operating system (`meshrt.multicore`).
+A unit is *portable* if it only computes or uses files, the clock and random numbers. `Job` may
+offload portable units to another OS process (`meshrt.multicore`).
 """
 
 from __future__ import annotations
@@ -39,13 +37,18 @@ from meshrt.library import LibraryFunction
 
 @dataclass(slots=True)
 class Effects:
-    """`suspending` holds the units that may suspend; `value_arities` the parameter counts
-    of suspending function values; `uses_processes` tells whether the program needs the
-    scheduler (and so Trio) at all; `modules` are the program's typed modules by name.
-    `dispatched` are the methods, by trait and name, that something looks up by class;
-    `traits` gives the module that declares each trait. `brief` holds the handlers that a caller
-    may run itself; `portable` what can be done by another process of the operating system, in a
-    program with jobs."""
+    """The results of effect analysis for a program.
+
+    Attributes:
+        suspending: The units that may suspend.
+        brief: The service handlers that a caller may run itself.
+        portable: The units that can run in another OS process. Empty if the program has no jobs.
+        value_arities: The arities of the function values that may suspend.
+        uses_processes: Whether the program needs the scheduler, and therefore Trio.
+        modules: The typed modules of the program, by name.
+        dispatched: The (trait, method) pairs that are dispatched dynamically by class.
+        traits: The module that declares each trait.
+    """
 
     suspending: set[Unit] = field(default_factory=set)
     brief: set[tree.Handler] = field(default_factory=set)
@@ -60,7 +63,7 @@ class Effects:
         return ("trait", ref.trait, ref.method) in self.suspending
 
     def library_suspends(self, function: LibraryFunction) -> bool:
-        """Whether this program's calls of a library function may suspend."""
+        """Return whether calls to a standard library function may suspend in this program."""
         return function.suspends and (self.uses_processes or function.alone is None)
 
     def function_suspends(self, ref: FunctionRef) -> bool:
@@ -76,7 +79,7 @@ class Effects:
 def analyse(modules: list[TypedModule]) -> Effects:
     """Colour every function, actor and closure of a program.
 
-    `modules` are all its typed modules; the order does not matter.
+    `modules` must contain all typed modules of the program, in any order.
     """
     program = _collect(modules)
     effects = Effects(
@@ -100,8 +103,11 @@ def analyse(modules: list[TypedModule]) -> Effects:
 
 
 def bound_to_processes(modules: list[TypedModule], effects: Effects) -> set[Unit]:
-    """What can run in a process only: it waits, spawns, sends, or may call what does. All else can
-    be called in any thread."""
+    """Return the units that must run in a process.
+
+    These units may suspend, spawn or send, directly or through a callee. All other units can be
+    called from any thread.
+    """
     program = _collect(modules)
     users = _users(program)
     bound: set[Unit] = set()
@@ -110,7 +116,7 @@ def bound_to_processes(modules: list[TypedModule], effects: Effects) -> set[Unit
     if not bound.isdisjoint(_answers(modules)):
         _spread([unit for unit, facts in program.facts.items() if facts.open], users, bound)
     while True:
-        # A function value may be any of those with as many parameters.
+        # An indirect call may reach any function value of the same arity.
         arities = {arity for unit, arity in program.values.items() if unit in bound}
         callers = [
             unit
@@ -131,8 +137,10 @@ def _collect(modules: list[TypedModule]) -> ProgramFacts:
 
 
 def _colour(program: ProgramFacts, effects: Effects) -> None:
-    """What calls something that may suspend may itself; so may what calls a function value, if
-    a function with as many parameters that is used as a value may."""
+    """Propagate suspension from callees to callers until a fixed point is reached.
+
+    An indirect call suspends if any function value of the same arity does.
+    """
     suspending = effects.suspending
     changed = True
     while changed:
@@ -157,11 +165,11 @@ def _colour(program: ProgramFacts, effects: Effects) -> None:
 def _brief_handlers(
     program: ProgramFacts, modules: list[TypedModule], suspending: set[Unit]
 ) -> set[tree.Handler]:
-    """The handlers that are over soon."""
+    """Return the service handlers that are guaranteed to finish quickly."""
     known: dict[Unit, bool] = {}
     answers = _answers(modules)
     if not all(_is_brief(unit, program, suspending, known, 0) for unit in answers):
-        # Wherever the library may call one of them it may take long.
+        # Some impl is slow, so any unit that may reach an impl through the standard library is too.
         for facts in program.facts.values():
             facts.lengthy |= facts.open
         known.clear()
@@ -169,19 +177,21 @@ def _brief_handlers(
 
 
 def _portable(program: ProgramFacts, modules: list[TypedModule]) -> set[Unit]:
-    """What does nothing that would not be the same in another process of the operating system, nor
-    calls such or has it as a value."""
+    """Return the units that behave the same in another OS process.
+
+    A unit is not portable if it calls or references a unit that is not.
+    """
     users = _users(program)
     staying: set[Unit] = set()
     _spread([unit for unit, facts in program.facts.items() if facts.stays], users, staying)
     if not staying.isdisjoint(_answers(modules)):
-        # Wherever the library may call one of them.
+        # Some impl is not portable, and these units may reach it through the standard library.
         _spread([unit for unit, facts in program.facts.items() if facts.open], users, staying)
     return program.facts.keys() - staying
 
 
 def _users(program: ProgramFacts) -> dict[Unit, list[Unit]]:
-    """For each unit those that call it, or have it as a value."""
+    """Map each unit to the units that call it or reference it as a value."""
     users: dict[Unit, list[Unit]] = {}
     for unit, facts in program.facts.items():
         for used in facts.calls | facts.values:
@@ -190,7 +200,7 @@ def _users(program: ProgramFacts) -> dict[Unit, list[Unit]]:
 
 
 def _spread(found: list[Unit], users: dict[Unit, list[Unit]], to: set[Unit]) -> None:
-    """Add these units to `to`, and all that use them."""
+    """Add the units in `found` and all their transitive users to `to`. Empties `found`."""
     while found:
         unit = found.pop()
         if unit not in to:
@@ -199,7 +209,7 @@ def _spread(found: list[Unit], users: dict[Unit, list[Unit]], to: set[Unit]) -> 
 
 
 def _answers(modules: list[TypedModule]) -> list[Unit]:
-    """The functions of the program that the library calls."""
+    """Return the user-defined methods that the standard library may call back."""
     return [
         (ref.module, ref.name, ref.arity)
         for module in modules
@@ -209,21 +219,21 @@ def _answers(modules: list[TypedModule]) -> list[Unit]:
     ]
 
 
-# Traits whose impls the library calls.
+# Traits whose impls the standard library calls.
 _ANSWERED = BUILT_IN | {"Iterable", "Iterator"}
 
-# A chain of calls longer than this is not brief.
+# The maximum call depth of a brief unit.
 _CHAIN = 50
 
 
 def _is_brief(
     unit: Unit, program: ProgramFacts, suspending: set[Unit], known: dict[Unit, bool], depth: int
 ) -> bool:
-    """Whether a unit is over soon, whatever its arguments. `known` are answers given before."""
+    """Return whether a unit finishes quickly for all arguments. `known` memoizes the results."""
     found = known.get(unit)
     if found is not None:
         return found
-    # While it is looked at it counts as not brief: what calls itself may go on for long.
+    # Assume the worst while visiting the unit, so that recursive functions are not brief.
     known[unit] = False
     facts = program.facts.get(unit)
     if facts is None or facts.lengthy or unit in suspending or depth > _CHAIN:

@@ -1,5 +1,8 @@
-"""What each body of code does by itself, for `meshc.effects.analysis`: whether it waits, what it
-calls, which functions it has as values."""
+"""Local effect facts, the input of `meshc.effects.analysis`.
+
+For each body of code, record its direct effects, its callees and the functions that it references
+as values.
+"""
 
 from __future__ import annotations
 
@@ -39,20 +42,31 @@ Unit = (
     | tuple[str, str]
     | tuple[Literal["trait"], str, str]
 )
-"""A body of code: (module, function, arity), (module, actor), a closure, a nested function
-(the first FunctionDef of its clauses), a handler of a service or its `receive`, or ("trait", key,
-method): all functions that a call through a type parameter may reach. These have one colour. Client
-functions of services are functions with a dotted name; `Till.start` includes the initialiser."""
+"""A body of code that has a single colour.
+
+A unit is (module, function, arity), (module, actor), a closure, a nested function (identified by
+its first clause), a service handler, a service's `receive`, or ("trait", key, method). The last
+form represents all functions that a call through a type parameter may reach. The client functions
+of a service have dotted names, and `Till.start` includes the initializer.
+"""
 
 
 @dataclass(slots=True)
 class Facts:
-    """What one unit does by itself: whether it suspends outright, or does so in a program
-    with processes; the units it calls, those that it has as values, and the numbers of arguments
-    with which it calls function values. `processes`: it has to do with them, so that it must run in
-    one. `stays`: what it does would not be the same in another process of the operating system.
-    `lengthy`: it may take long, or needs to be the running process. `open`: it has text, order or
-    the like made of values whose type may have an impl of the program's own."""
+    """The direct effects of one unit, excluding those of its callees.
+
+    Attributes:
+        suspends: The unit may suspend in any program.
+        suspends_among_others: The unit may suspend if the program uses processes.
+        processes: The unit uses process operations, so it must run in a process.
+        lengthy: The unit may run for a long time, or must run in its own process.
+        open: The unit formats, compares or otherwise passes values to the standard library, which
+            may call a user-defined impl.
+        stays: The unit would behave differently in another OS process.
+        calls: The units that it calls directly.
+        values: The units that it references as values.
+        value_calls: The argument counts of its indirect calls.
+    """
 
     suspends: bool = False
     suspends_among_others: bool = False
@@ -67,9 +81,14 @@ class Facts:
 
 @dataclass(slots=True)
 class ProgramFacts:
-    """The facts of all units. `values` are those that are used as values, with their numbers of
-    parameters, and `library_values` library functions that may suspend; `dispatched` are methods,
-    by trait and name, that are looked up by class. `shares_work`: it has jobs."""
+    """The facts of all units in a program.
+
+    Attributes:
+        values: The arity of each unit that is used as a value.
+        library_values: The suspending standard library functions that are used as values.
+        shares_work: Whether the program uses `Job`.
+        dispatched: The (trait, method) pairs that are dispatched dynamically by class.
+    """
 
     facts: dict[Unit, Facts] = field(default_factory=dict)
     values: dict[Unit, int] = field(default_factory=dict)
@@ -80,13 +99,15 @@ class ProgramFacts:
     dispatched: set[tuple[str, str]] = field(default_factory=set)
 
     def dispatch(self, ref: TraitRef) -> Unit:
-        """The unit of a method that is looked up by class."""
+        """Record that a method is dispatched dynamically, and return its unit."""
         self.dispatched.add((ref.trait, ref.method))
         return "trait", ref.trait, ref.method
 
     def join_impls(self, modules: list[TypedModule]) -> None:
-        """Let all functions that one lookup may find have one colour, so that its caller
-        need not ask which one it has found."""
+        """Force all targets of a dynamic dispatch to have the same colour.
+
+        The call site can then use one calling convention for every target.
+        """
         for module in modules:
             for impl in module.impls:
                 for method, ref in impl.methods.items():
@@ -102,7 +123,7 @@ _LOOPS = frozenset({tree.While, tree.For})
 
 
 class Collector:
-    """Reads the facts of every unit of one module."""
+    """A visitor that collects the facts of every unit in one module."""
 
     def __init__(self, module: TypedModule, program: ProgramFacts) -> None:
         self.module = module
@@ -114,7 +135,7 @@ class Collector:
         }
 
     def collect(self) -> None:
-        """Add them to those of the program."""
+        """Add the facts of this module to the program's facts."""
         module = self.module
         for function in (*module.functions, *module.methods):
             facts = self.facts((module.name, function.name, function.arity))
@@ -145,7 +166,7 @@ class Collector:
         facts = self.facts(service.start.unit)
         for definition in service.init:
             self.visit_all(children(definition.clause), facts, {})
-        # What takes `init` into the new process iterates it.
+        # The helper that runs `init` in the new process drives it as a generator.
         facts.suspends = facts.suspends or service.begins_apart
         for handler in service.handlers:
             self.facts(handler.client.unit).suspends = handler.definition.kind == "call"
@@ -153,7 +174,7 @@ class Collector:
             self.program.handlers.append(handler.definition)
         messages = service.definition.messages
         if messages is not None:
-            # What takes the messages is always iterated.
+            # The runtime always drives a service's `receive` as a generator.
             facts = self.facts(messages)
             facts.suspends = True
             self.visit_all(children(messages), facts, {})
@@ -163,7 +184,7 @@ class Collector:
         return self.program.facts.setdefault(unit, Facts())
 
     def needs_processes(self, facts: Facts) -> None:
-        """So does the unit of these facts, and with it the program."""
+        """Record that this unit, and therefore the program, uses processes."""
         facts.processes = self.program.uses_processes = True
 
     def visit_all(
@@ -173,7 +194,7 @@ class Collector:
             self.visit(node, facts, local)
 
     def visit(self, node: tree.Node, facts: Facts, local: dict[str, tree.FunctionDef]) -> None:
-        # An explicit stack: operator chains may be thousands deep.
+        # Use an explicit stack, because operator chains may be thousands of nodes deep.
         stack = [node]
         while stack:
             at = stack.pop()
@@ -228,8 +249,11 @@ class Collector:
             stack.extend(children(at))
 
     def python_code(self, code: tree.PythonCode, facts: Facts) -> None:
-        """A call of Python code: a thread makes it where there are other processes, unless the
-        declaration says where else."""
+        """Record a call to Python code.
+
+        In a program with processes, the call runs in a thread unless the declaration has the option
+        `:here`, `:trio` or `:asyncio`.
+        """
         facts.lengthy = facts.stays = True
         if "trio" in code.options or "asyncio" in code.options:
             facts.suspends = True
@@ -238,7 +262,7 @@ class Collector:
             facts.suspends_among_others |= "here" not in code.options
 
     def is_open(self, node: tree.Node) -> bool:
-        """Whether what the library does with the value may be an impl of the program's own."""
+        """Return whether an operation on the value of `node` may call a user-defined impl."""
         type_ = self.module.types.get(node)
         type_ = None if type_ is None else prune(type_)
         return (
@@ -250,8 +274,8 @@ class Collector:
     def spawn(self, spawn: tree.Spawn, facts: Facts, stack: list[tree.Node]) -> None:
         self.needs_processes(facts)
         facts.stays = True
-        # What is spawned runs in another process; a supervisor's spawner waits until its
-        # children have been started.
+        # The target runs in another process, so its effects do not count here. Spawning a
+        # supervisor suspends until its children have started.
         facts.suspends |= isinstance(self.module.refs.get(spawn.target), SupervisorRef)
         self.pass_dictionaries(spawn.target, facts)
         stack.extend(spawn.args)
@@ -360,7 +384,7 @@ class Collector:
             facts.lengthy |= ref.function.process or ref.function.parks
             facts.stays |= not is_portable_stdlib_function(ref.function)
             self.program.shares_work |= ref.function.name.startswith("Job.")
-            # Its arguments are not looked at: it may be in the middle of a pipe.
+            # Be conservative: in a pipe, the argument types are not available here.
             facts.open = True
             if ref.function.process:
                 self.needs_processes(facts)
@@ -379,12 +403,12 @@ class Collector:
             facts.stays |= isinstance(ref, SupervisorRef)
 
     def look_up(self, method: DynamicMethodRef, facts: Facts) -> None:
-        """The functions of a method that several traits have are values in its table."""
+        """Record the targets of a multi-trait method as values held by its dispatch table."""
         for ref in method.traits:
             self.is_value(self.program.dispatch(ref), ref.arity, facts)
 
     def pass_dictionaries(self, node: tree.Node, facts: Facts) -> None:
-        """Functions that are passed for dictionary parameters are values."""
+        """Record the functions that `node` passes as dictionary arguments as values."""
         self.are_values(self.module.dictionaries.get(node, ()), facts)
 
     def are_values(self, passed: Iterable[Passed | None], facts: Facts) -> None:
@@ -399,7 +423,7 @@ class Collector:
         facts.values.add(unit)
 
     def value(self, node: tree.Node, facts: Facts, local: dict[str, tree.FunctionDef]) -> None:
-        """A name that is not called: what it means may be called elsewhere."""
+        """Record a name outside callee position, which may be called indirectly elsewhere."""
         ref = self.module.refs.get(node)
         program = self.program
         self.pass_dictionaries(node, facts)
