@@ -1,20 +1,21 @@
-"""Between which bounds the Ints of a module lie: an abstract interpretation of its functions.
+"""Interprocedural interval analysis of the Ints in a module.
 
-Mesh's Int wraps at 64 bits, Python's does not, so arithmetic is emitted with a check where
-its result can leave them. This pass finds where it cannot. It runs every function on
-intervals instead of numbers (Cousot & Cousot, POPL 1977): literals, lengths, loop variables,
-and the comparisons on the path (`if n < 2 do … else <n is at least 2 here>`) give intervals
-to start with. A private function that is only ever called gets for its parameters what its
-calls pass, and for its result what it returns. Public functions, function values and actors
-may be called with any number. A function that calls itself is run twice, once with what
-others pass and once with what it passes itself, so that even of `pub fn fib(n)` it is known
-that inner calls get no negative number.
+Mesh's Int wraps at 64 bits and Python's does not, so arithmetic that may overflow needs a check.
+This pass proves where overflow is impossible, by abstract interpretation over intervals (Cousot &
+Cousot, POPL 1977). The initial intervals come from literals, lengths, loop variables and branch
+conditions (`if n < 2 do … else <n is at least 2 here>`).
 
-The module is cut into *units*, bodies of code that are run one by one
-(`meshc.ranges.interpreter`). What they tell each other are the intervals of *unknowns*:
-parameters and results. `meshc.ranges.equations` solves their equations, and knows how to
-bound counters and sums, for which intervals alone can say nothing. A unit is run again when
-an interval that it has read has changed.
+If a private function is only called directly, its parameters get the intervals of its arguments,
+and its calls get the interval of its result. Public functions, function values and actors may
+receive any number. A recursive function is analysed twice, once for external calls and once for its
+own recursive calls. Even for `pub fn fib(n)`, this proves that the inner calls never receive a
+negative number.
+
+The module is divided into *units*, bodies of code that are interpreted separately
+(`meshc.ranges.interpreter`). Units communicate through the intervals of *unknowns*: parameters and
+results. `meshc.ranges.equations` solves the equations between them, and bounds counters and sums,
+which intervals alone cannot do. A unit is interpreted again whenever an interval that it read
+changes.
 """
 
 from __future__ import annotations
@@ -37,14 +38,19 @@ _NARROWINGS = 3
 
 @dataclass(slots=True)
 class Ranges:
-    """The result: intervals of expressions of type Int that are known to be within less than
-    64 bits, and the divisions that leave no remainder."""
+    """The result of interval analysis.
+
+    Attributes:
+        intervals: The intervals of the Int expressions that are narrower than the full 64-bit
+            range.
+        exact: The divisions that never leave a remainder.
+    """
 
     intervals: dict[tree.Node, Interval] = field(default_factory=dict)
     exact: set[tree.Node] = field(default_factory=set)
 
     def of(self, node: object) -> Interval:
-        """The interval of a node."""
+        """Return the interval of a node, or `FULL` if it is unknown."""
         if isinstance(node, tree.Int):
             return node.value, node.value
         return self.intervals.get(node, FULL)  # type: ignore[call-overload, no-any-return]
@@ -52,9 +58,11 @@ class Ranges:
 
 @dataclass(slots=True, eq=False)
 class _Unit:
-    """A body of code, and what has been noted when it was run last. Of a function: which one,
-    and the unknowns that are its parameters (None: it may be called with anything) and its
-    result."""
+    """A body of code, with the facts recorded by its most recent interpretation.
+
+    For a function, `key` identifies it, and `params` and `result` are its unknowns. `params` is
+    None if it may receive any arguments.
+    """
 
     run: Callable[[], Value]
     notes: RangeFacts = field(default_factory=RangeFacts)
@@ -65,14 +73,14 @@ class _Unit:
 
 @dataclass(slots=True)
 class _Function:
-    """A function of the module: what others call, and what it calls itself, if it does."""
+    """The units of a function: `outer` for external calls, and `inner` for any recursive calls."""
 
     outer: _Unit
     inner: _Unit | None
 
 
 def ranges(module: TypedModule) -> Ranges:
-    """Find the intervals of a module's expressions."""
+    """Compute the intervals of a module's expressions."""
     return _Analysis(module).solved()
 
 
@@ -108,11 +116,10 @@ class _Analysis:
             unit.params = [self._unknowns.number((unit, i)) for i in range(key[1])]
         return unit
 
-    # -- what there is
+    # -- discovery
 
     def _uses(self) -> tuple[set[Key], dict[Key, dict[Key, None]]]:
-        """The functions that are not only called from code that this pass looks at, and which
-        functions each function calls."""
+        """Return the functions that may have unknown callers, and the callees of each function."""
         callees: set[tree.Node] = set()
         calls: dict[Key, dict[Key, None]] = {}
         for key, definitions in self._clauses.items():
@@ -132,7 +139,7 @@ class _Analysis:
         return {key for key in keys if key is not None}, calls
 
     def _others(self) -> list[Callable[[], Value]]:
-        """Code that is not a function's which is followed."""
+        """Return runners for all code outside top-level functions, such as actors and methods."""
         found: list[Callable[[], Value]] = []
         interpreter = self._interpreter
         for _, block in self._blocks():
@@ -149,13 +156,13 @@ class _Analysis:
         return found
 
     def _definitions(self) -> list[tree.FunctionDef]:
-        """Clauses that may be called with anything."""
+        """Return the clauses that may receive any arguments: methods and service initializers."""
         module = self.module
         found = [d for method in module.methods for d in method.clauses]
         return found + [d for service in module.services for d in service.init]
 
     def _blocks(self) -> list[tuple[tuple[tree.Param, ...], tree.Block]]:
-        """The bodies of actors and handlers, with their parameters."""
+        """Return the bodies of actors and handlers, with their parameters."""
         found: list[tuple[tuple[tree.Param, ...], tree.Block]] = []
         for actor in self.module.actors:
             definition = actor.definition
@@ -177,11 +184,11 @@ class _Analysis:
     # -- solving
 
     def solved(self) -> Ranges:
-        """Solve the equations and collect what is then noted."""
+        """Solve the equations and collect the recorded intervals."""
         self._ascend(self._units)
         unused = [unit for unit in self._units if self._is_unused(unit)]
         for unit in unused:
-            # The program does not use it, but it is compiled.
+            # The function is never called but is still compiled, so assume arbitrary arguments.
             unit.params = None
         self._ascend(unused)
         self._unknowns.narrowing = True
@@ -196,17 +203,18 @@ class _Analysis:
         if unit.params is None or unit.key is None:
             return False
         if unit is self._functions[unit.key].inner:
-            # Its code is compiled as the outer one's, too.
+            # The outer unit already covers this code.
             return False
         return any(self._unknowns.intervals[param] is None for param in unit.params)
 
     def _ascend(self, units: list[_Unit]) -> None:
-        """Run these, and whatever depends on what has changed, until nothing does."""
+        """Interpret `units` and their dependents until the intervals stop growing."""
         pending = self._unknowns.pending
         pending.update(units)
         forwards = True
         while pending:
-            # What is passed reaches all functions going forwards, what is returned going back.
+            # Alternate directions: arguments propagate in the forward pass, and results in the
+            # backward pass.
             for unit in self._units if forwards else reversed(self._units):
                 if unit in pending:
                     self._run(unit)
@@ -290,13 +298,13 @@ class _Analysis:
         self._bind(unknown, value)
         found = self._unknowns.read(unknown, inside, self._current)
         if found is None and value is not None:
-            # It is seen for the first time: go on with what it starts as.
+            # On the first visit, continue with the accumulator's initial value.
             return contents(value)
         return found
 
 
 def _callees(nodes: Iterable[tree.Node], refs: dict[tree.Node, Ref]) -> list[tree.Node]:
-    """The nodes that are called, somewhere below, by the code or by the library."""
+    """Return the callee nodes under `nodes`, including standard library callbacks."""
     found: list[tree.Node] = []
     stack = list(nodes)
     while stack:
@@ -311,7 +319,7 @@ def _callees(nodes: Iterable[tree.Node], refs: dict[tree.Node, Ref]) -> list[tre
 
 
 def _callers_first(calls: dict[Key, dict[Key, None]]) -> list[Key]:
-    """The functions in an order in which callers mostly stand before what they call."""
+    """Return the functions in reverse postorder, so that callers usually precede their callees."""
     order: list[Key] = []
     seen: set[Key] = set()
     for root in calls:

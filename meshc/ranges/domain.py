@@ -1,14 +1,16 @@
-"""What the analysis of `meshc.ranges.analysis` knows of a value: an interval, and sums.
+"""The abstract domain of interval analysis: an interval plus symbolic sums.
 
-A *known* value that is an Int lies in the interval `low..high`; of any other value, every Int
-inside does, such as the elements of a list. Where nothing is inside, the interval is EMPTY.
+For an Int, the interval `low..high` bounds the value. For any other value, it bounds every Int that
+the value contains, such as the elements of a list. A value that contains no Ints has the interval
+`EMPTY`.
 
-Besides, the value may be described by alternative *sums*: it is what an unknown was bound to
-(a parameter, the result of a call, an accumulator: see `meshc.ranges.equations`), plus or
-minus others, plus a number from a small interval. `i + 1` is `i + [1, 1]`. With divisions, a
-value can also lie *between* two alternatives: `(low + high) / 2` is between `low` and `high`.
-Sums hold modulo 2^64, as Mesh's arithmetic does, so nothing need be known of the interval of
-`i` to say so. What is between others holds only where the operands do not wrap.
+A value may also be described by alternative *sums*. A sum adds and subtracts the values of unknowns
+(parameters, call results and accumulators; see `meshc.ranges.equations`) and a constant from a
+small interval. For example, `i + 1` is `i + [1, 1]`. After a division, a value can also lie
+*between* two alternatives: `(low + high) / 2` is between `low` and `high`.
+
+Sums hold modulo 2^64, like Mesh's arithmetic, so they are valid whatever the interval of `i` is. A
+"between" relation holds only if the operands do not wrap.
 """
 
 from __future__ import annotations
@@ -24,16 +26,18 @@ from meshc.ranges.intervals import (
     fits,
 )
 
-# What a remainder is need not be known where it is less than this.
+# A remainder with a smaller magnitude needs no symbolic description.
 _BOUNDED = 2**53
 _MOST_SUMS = 6
 _MOST_TERMS = 6
 
 
 class Term(NamedTuple):
-    """`sign` (1 or -1) times what the unknown number `unknown` was bound to, which is within
-    `low..high` here. `site` is the expression or name whose value that is; two terms of one
-    site in one sum are the same binding. None: it may be any binding, as of a list's element."""
+    """A term of a sum: `sign` (1 or -1) times the value of `unknown`, which lies in `low..high`.
+
+    `site` is the expression or name that has this value. Terms of one sum with the same site denote
+    the same run-time value. A site of None denotes any value of the unknown, as for a list element.
+    """
 
     unknown: int
     sign: int
@@ -43,14 +47,14 @@ class Term(NamedTuple):
 
 
 class Sum(NamedTuple):
-    """The terms together, plus something within `low..high`."""
+    """A symbolic sum of `terms` and a constant in `low..high`."""
 
     terms: tuple[Term, ...]
     low: int
     high: int
 
     def interval(self) -> Interval:
-        """The bounds of the sum, before wrapping."""
+        """Return the bounds of the sum before wrapping."""
         low, high = self.low, self.high
         for term in self.terms:
             if term.sign > 0:
@@ -61,7 +65,7 @@ class Sum(NamedTuple):
 
 
 class AbstractValue(NamedTuple):
-    """See the module. `sums` is None where the interval is all."""
+    """An interval with optional alternative sums. `sums` is None if only the interval is known."""
 
     low: int
     high: int
@@ -72,24 +76,24 @@ class AbstractValue(NamedTuple):
         return self.low, self.high
 
     def alternatives(self) -> tuple[Sum, ...]:
-        """The sums; the interval where there are none."""
+        """Return the sums, or the interval as a single sum without terms."""
         return (Sum((), self.low, self.high),) if self.sums is None else self.sums
 
 
 Value = AbstractValue | None
-"""What an expression can be; None: it never has a value."""
+"""The abstract value of an expression. None (bottom) means that it never produces a value."""
 
 ANYTHING = AbstractValue(*FULL)
 NOTHING = AbstractValue(*EMPTY)
 
 
 def number(value: int) -> AbstractValue:
-    """A literal."""
+    """Return the abstract value of an Int literal."""
     return AbstractValue(value, value)
 
 
 def of_unknown(unknown: int, interval: Interval, site: object) -> AbstractValue:
-    """What an unknown is bound to."""
+    """Return the abstract value of an unknown that is read at `site`."""
     low, high = interval
     if low > high:
         return NOTHING
@@ -97,7 +101,7 @@ def of_unknown(unknown: int, interval: Interval, site: object) -> AbstractValue:
 
 
 def join(*values: Value) -> Value:
-    """What is one of some values, or between them."""
+    """Return the join of abstract values, which also covers everything between them."""
     found = [value for value in values if value is not None]
     if len(found) < 2:
         return found[0] if found else None
@@ -109,7 +113,7 @@ def join(*values: Value) -> Value:
 
 
 def _united(sums: list[Sum]) -> tuple[Sum, ...] | None:
-    """Alternatives, those of the same terms joined; None where they are too many."""
+    """Merge the alternatives that have the same terms. Return None if too many remain."""
     united: dict[object, Sum] = {}
     for of in sums:
         if not of.terms and of.low > of.high:
@@ -129,7 +133,7 @@ def _binding(term: Term) -> tuple[int, int, int]:
 
 
 def _hull(a: Sum, b: Sum) -> Sum:
-    """A sum around two of the same terms."""
+    """Return the hull of two sums that have the same terms."""
     terms = tuple(
         t._replace(low=min(t.low, other.low), high=max(t.high, other.high))
         for t, other in zip(a.terms, b.terms, strict=True)
@@ -138,7 +142,7 @@ def _hull(a: Sum, b: Sum) -> Sum:
 
 
 def negative(value: AbstractValue) -> AbstractValue:
-    """`-value`."""
+    """Return the abstract value of `-value`."""
     low, high = after_wrap((-value.high, -value.low))
     if value.sums is None:
         return AbstractValue(low, high)
@@ -150,7 +154,7 @@ def _negative(of: Sum) -> Sum:
 
 
 def arithmetic(op: str, left: AbstractValue, right: AbstractValue) -> AbstractValue:
-    """`left op right` of Ints."""
+    """Return the abstract value of the Int operation `left op right`."""
     low, high = after_wrap(combine(op, left.interval, right.interval))
     if op in "+-":
         if left.sums is None and right.sums is None:
@@ -165,7 +169,7 @@ def arithmetic(op: str, left: AbstractValue, right: AbstractValue) -> AbstractVa
 
 
 def _within(low: int, high: int, sums: tuple[Sum, ...] | None) -> AbstractValue:
-    """A value with an interval and, where all are known not to wrap, what the sums say of it."""
+    """Return a value in `low..high`, tightened by `sums` if none of them can wrap."""
     if sums is None:
         return AbstractValue(low, high)
     bounds = [of.interval() for of in sums]
@@ -189,7 +193,7 @@ def _sum(left: AbstractValue, right: AbstractValue) -> tuple[Sum, ...] | None:
 
 
 def _together(a: tuple[Term, ...], b: tuple[Term, ...]) -> tuple[Term, ...]:
-    """The terms of both; those that are taken away from themselves are gone."""
+    """Concatenate two lists of terms, cancelling opposite terms for the same value."""
     if not a or not b:
         return a or b
     left = list(a)
@@ -205,8 +209,11 @@ def _together(a: tuple[Term, ...], b: tuple[Term, ...]) -> tuple[Term, ...]:
 
 
 def _quotient(low: int, high: int, left: AbstractValue, divisor: int) -> AbstractValue:
-    """The value of a division of `left` by `divisor` or more. The sum of at most that many
-    terms, divided, is between zero and one of the terms, plus the constant."""
+    """Return the abstract value of `left` divided by at least `divisor`.
+
+    If a sum has at most `divisor` terms, the quotient lies between zero and one of the terms, plus
+    the constant.
+    """
     assert left.sums is not None
     sums = [Sum((), 0, 0)]
     for of in left.sums:
@@ -218,7 +225,7 @@ def _quotient(low: int, high: int, left: AbstractValue, divisor: int) -> Abstrac
 
 
 def _clipped(of: Sum, low: int, high: int) -> Sum:
-    """An alternative of one term for something within `low..high`."""
+    """Tighten a single-term sum, given that its value lies in `low..high`."""
     (term,) = of.terms
     first, last = low - of.high, high - of.low
     if term.sign < 0:
@@ -228,7 +235,7 @@ def _clipped(of: Sum, low: int, high: int) -> Sum:
 
 
 def _between_zero(value: AbstractValue) -> tuple[Sum, ...] | None:
-    """The alternatives of something between `value` and zero."""
+    """Return the alternatives for a number between zero and `value`, or None."""
     assert value.sums is not None
     if not all(fits(of.interval()) for of in value.sums):
         return None
@@ -236,7 +243,7 @@ def _between_zero(value: AbstractValue) -> tuple[Sum, ...] | None:
 
 
 def refined(value: AbstractValue, interval: Interval) -> AbstractValue:
-    """The value, which has turned out to be within `interval`."""
+    """Refine a value with the knowledge that it lies in `interval`."""
     low, high = interval
     if value.sums is None or len(value.sums) != 1:
         return AbstractValue(low, high, value.sums)
@@ -255,7 +262,7 @@ def refined(value: AbstractValue, interval: Interval) -> AbstractValue:
 
 
 def contents(value: AbstractValue) -> AbstractValue:
-    """What a value becomes inside a container, where one stands for many."""
+    """Return the abstraction of a value as one of many elements in a container."""
     if value.sums is None:
         return value
     sums = [Sum(tuple(t._replace(site=None) for t in of.terms), *of[1:]) for of in value.sums]

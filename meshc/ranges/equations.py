@@ -1,31 +1,30 @@
-"""The unknowns of the analysis of `meshc.ranges.analysis`, and the equations between them.
+"""The equation solver of interval analysis, with widening, narrowing and closed forms.
 
-An unknown is a parameter of a function, the result of a function, or the accumulator of a
-reduction: something that is *bound* to a value many times in a run. Each part of the code
-(a *unit*) that binds it contributes what it binds it to. The interval of an unknown is the
-least solution of these equations that the iteration finds: while it ascends, bounds that keep
-growing are widened, and a solution is then narrowed.
+An *unknown* is a function parameter, a function result or the accumulator of a reduction. It is
+*bound* to a value many times during a run. Each *unit* of code contributes the values that it binds
+the unknown to. The solver iterates upwards towards the least solution, widens bounds that keep
+growing, and then narrows the result.
 
-Plain intervals can say nothing of `count + 1` that is passed round and round. For that there
-is one assumption about the world outside: no run does anything 2^52 times, which would take
-more than a year; and nothing has more than 2^40 elements. Consider unknowns that depend on
-each other (a *group*: a strongly connected component of the graph in which there is an edge from
-an unknown to the terms of the sums that it is bound to), and what comes in from outside it, the
-*entry*.
+Intervals alone cannot bound a counter such as a recursively passed `count + 1`. The solver
+therefore assumes two physical limits: no run performs 2^52 steps, which would take more than a
+year, and no collection has more than 2^40 elements.
 
-- *Paths*: every sum has only one term of the group. Then each value that is bound is one
-  bound before, plus a constant of that binding: following these back to the entry goes
-  through different moments of the run, fewer than 2^52. So all of them lie within 2^52 times the
-  outermost constants of the entry, however they travel through functions. This holds for
-  what lies *between* such sums, too: for the upper bound follow the larger one.
-- *Trees*: the sums are of results of different calls that the same activation has made (or
-  of steps of a reduction that it has made), none of them twice. Each activation has one
-  caller, so it is part of the result of any other at most once; and the results are sums of
-  what each activation has added itself: fewer than 2^52 constants or entries.
+The dependency graph has an edge from each unknown to the terms of the sums that it is bound to. A
+*group* is a strongly connected component of this graph, and its *entry* is the interval of the
+values that enter it from outside. Two kinds of group have closed-form bounds:
 
-That sums hold modulo 2^64 only does no harm: if the bounds so found are within 64 bits, the
-values on the way are, by induction over the moments of the run. Where they are not, only
-the plain interval counts.
+- *Paths*: every sum has only one term from the group. Each bound value is then an earlier value
+  plus a constant. Tracing these back to the entry visits distinct steps of the run, fewer than
+  2^52. All values therefore lie within 2^52 times the extreme constants of the entry, whichever
+  functions they pass through. This also holds for values *between* such sums: for the upper bound,
+  follow the larger sum.
+- *Trees*: the sums combine the results of distinct calls or reduction steps of one activation, each
+  at most once. Every activation has one caller, so it contributes to any other result at most once.
+  A result is therefore a sum of fewer than 2^52 constants or entry values.
+
+It does not matter that sums hold only modulo 2^64. If the computed bounds fit in 64 bits, so do all
+intermediate values, by induction over the steps of the run. Otherwise only the ordinary interval is
+used.
 """
 
 from __future__ import annotations
@@ -38,33 +37,35 @@ from meshc.types.declarations.call_graph import strongly_connected_components
 
 EVENTS = 2**52
 ELEMENTS = 2**40
-# How often an interval grows before it is widened, before only thresholds are left, and
-# before it is given up.
+# How many times an interval may grow before it is widened, before closed forms are no longer tried,
+# and before it is set to the full range.
 _PATIENCE = 3
 _CLOSINGS = 8
 _LIMIT = 30
-# Of more unknowns that depend on each other, intervals are not widened step by step.
+# A group with more unknowns than this is widened straight to the full range.
 _LARGE = 20
 
 Unit = Hashable
-"""Names a part of the code."""
+"""The identity of a unit of code."""
 
 
 class Unknowns:
-    """All unknowns, by number. `pending` are the units that have read an interval which has
-    changed since."""
+    """The numbered unknowns and their current intervals.
+
+    `pending` holds the units that must be interpreted again, because an interval that they read has
+    changed.
+    """
 
     def __init__(self) -> None:
         self._numbers: dict[Hashable, int] = {}
         self.intervals: list[Interval | None] = []
-        # Results of calls and steps of reductions, each of which has one consumer in a tree.
+        # Call results and reduction steps are linear: each has a single consumer in a tree.
         self._is_linear: list[bool] = []
         self._is_reduction: list[bool] = []
         self._growth: list[int] = []
         self._contributions: list[dict[Unit, list[AbstractValue]]] = []
         self._readers: list[dict[Unit, None]] = []
-        # Those that are bound to more than their intervals: because they have grown too often,
-        # or because a closed form says that there is no more.
+        # Unknowns that have grown too often. They now grow only by widening or by a closed form.
         self._late: dict[int, None] = {}
         self._bounds_of: dict[int, Interval | None] = {}
         self._group_of: list[int] | None = None
@@ -72,10 +73,10 @@ class Unknowns:
         self.pending: set[Unit] = set()
         self.narrowing = False
 
-    # -- what units ask and say
+    # -- interface for units
 
     def number(self, name: Hashable, *, linear: bool = False, reduction: bool = False) -> int:
-        """The unknown called `name`; a new one without values if there is none yet."""
+        """Return the number of the unknown `name`, creating an empty unknown if necessary."""
         number = self._numbers.get(name)
         if number is None:
             number = self._numbers[name] = len(self.intervals)
@@ -89,13 +90,13 @@ class Unknowns:
         return number
 
     def read(self, unknown: int, site: object, reader: Unit) -> Value:
-        """What the unknown is bound to, as far as is known yet."""
+        """Return the current value of an unknown, and record that `reader` depends on it."""
         self._readers[unknown][reader] = None
         interval = self.intervals[unknown]
         return None if interval is None else of_unknown(unknown, interval, site)
 
     def contribute(self, unit: Unit, values: dict[int, list[AbstractValue]]) -> None:
-        """What a unit binds unknowns to, in place of what it has said before."""
+        """Record the values that a unit binds unknowns to, replacing its previous contributions."""
         for unknown, known in values.items():
             before = self._contributions[unknown].get(unit)
             self._contributions[unknown][unit] = known
@@ -126,7 +127,7 @@ class Unknowns:
     # -- solving
 
     def widen(self) -> None:
-        """Let those grow that have grown too often, as far as their equations say."""
+        """Widen the unknowns that have grown too often, using a closed form where there is one."""
         for unknown in list(self._late):
             candidate = self._candidate(unknown)
             interval = self.intervals[unknown]
@@ -147,8 +148,10 @@ class Unknowns:
                 self._change(unknown, wide)
 
     def _raise(self, unknown: int, bounds: Interval) -> None:
-        """Let an unknown and those that depend on it and it on them, where they have values,
-        be anything within some bounds: that saves going round until each is there."""
+        """Extend all non-empty unknowns in the group of `unknown` to cover `bounds`.
+
+        This saves the iterations that would propagate the bounds around the group.
+        """
         for other in self._others(unknown):
             interval = self.intervals[other]
             if interval is not None:
@@ -168,12 +171,12 @@ class Unknowns:
             self._change(unknown, smaller)
 
     def narrow(self) -> None:
-        """Take the solution of each equation where that is less than what was assumed."""
+        """Narrow each unknown to the value of its equation, where that is tighter."""
         for unknown in range(len(self.intervals)):
             self._narrow(unknown)
 
     def _candidate(self, unknown: int) -> Interval | None:
-        """Around all values that the unknown is bound to, by what is known now."""
+        """Return the hull of an unknown's current contributions, limited by its closed form."""
         contributions = self._contributions[unknown]
         if not contributions:
             return self.intervals[unknown]
@@ -187,8 +190,7 @@ class Unknowns:
     # -- closed forms
 
     def _closed(self, unknown: int) -> Interval | None:
-        """The bounds of the values of the group of an unknown; None where the rules say
-        nothing."""
+        """Return the closed-form bounds of an unknown's group, or None if no rule applies."""
         if self._group_of is None or len(self._group_of) < len(self.intervals):
             self._find_groups()
         assert self._group_of is not None
@@ -200,8 +202,8 @@ class Unknowns:
         return self._bounds_of[group]
 
     def _forget_bounds(self, group: int) -> None:
-        # Bounds that were right of more possibilities are right still, when narrowing: no need
-        # to go through many equations after each change.
+        # During narrowing, stale bounds are still sound, so avoid recomputing those of a large
+        # group after every change.
         if group in self._bounds_of and not (self.narrowing and len(self._members[group]) > _LARGE):
             del self._bounds_of[group]
 
@@ -239,7 +241,7 @@ class Unknowns:
         return self._is_linear[unknown] and site is not None
 
     def _find_groups(self) -> None:
-        """Number the groups of unknowns that depend on each other, or on themselves."""
+        """Find and number the cyclic strongly connected components of the dependency graph."""
         self._bounds_of.clear()
         graph = [self._terms_of(unknown) for unknown in range(len(self.intervals))]
         self._group_of = numbers = [-1] * len(graph)
@@ -264,7 +266,7 @@ def _terms(known: list[AbstractValue] | None) -> set[int]:
 
 
 def _entry(value: AbstractValue, of: Sum) -> Interval:
-    """The interval of an alternative of a value."""
+    """Return the interval of the alternative `of` of a value."""
     interval = of.interval()
     if not fits(interval):
         return value.interval

@@ -33,11 +33,12 @@ from meshc.types.typed import TypedModule
 from meshrt.library_types import LIBRARY_TYPES
 
 Key = tuple[str, int]
-"""A function of the module: name and arity."""
+"""The name and arity of a function in the module."""
 
 Env = dict[Any, Any]
-"""Known values by Mesh name. Under `("divisors", name)` is the set of literals that are known
-to divide the value."""
+"""Abstract values by Mesh name. The key `("divisors", name)` holds the literals that are known to
+divide the value.
+"""
 
 _COMPARISONS = frozenset({"<", ">", "<=", ">=", "==", "!="})
 _NEGATED = {"<": ">=", ">": "<=", "<=": ">", ">=": "<", "==": "!=", "!=": "=="}
@@ -46,22 +47,21 @@ _ARITHMETIC = frozenset("+-*/%")
 
 
 class RangeFacts:
-    """What has been found for expressions: the interval around all values that each has, and
-    whether each division always leaves no remainder."""
+    """The facts recorded for expressions: their intervals, and which divisions are always exact."""
 
     def __init__(self) -> None:
         self.intervals: dict[tree.Node, Interval] = {}
         self.exact: dict[tree.Node, bool] = {}
 
     def note(self, node: tree.Node, low: int, high: int) -> None:
-        """The value of a node can be within these."""
+        """Extend the interval of a node to include `low..high`."""
         before = self.intervals.get(node)
         if before is not None:
             low, high = min(low, before[0]), max(high, before[1])
         self.intervals[node] = FULL if (low, high) == FULL else (low, high)
 
     def note_division(self, node: tree.Node, is_exact: bool) -> None:
-        """A division is walked."""
+        """Record one evaluation of a division. It is exact only if every evaluation is."""
         self.exact[node] = is_exact and self.exact.get(node, True)
 
 
@@ -69,20 +69,22 @@ class Solver(Protocol):
     """The interprocedural part of the analysis, as the interpreter sees it."""
 
     def key(self, ref: object) -> Key | None:
-        """The function that a name means, if it is one of this module that is followed."""
+        """Return the key of `ref` if it is an analysed function of this module, otherwise None."""
 
     def passed(self, key: Key, site: tree.Node, values: list[AbstractValue]) -> Value:
-        """A call of a function passes `values`: what it returns."""
+        """Record a call with the arguments `values`, and return its abstract result."""
 
     def top_level(self, name: str) -> Value:
-        """The value of a top-level `let` of this module."""
+        """Return the abstract value of a top-level `let` of this module."""
 
     def returned(self, value: Value) -> None:
-        """The current function returns `value` early."""
+        """Record that the current function returns `value` early."""
 
     def accumulator(self, site: tree.Node, value: Value, inside: object) -> Value:
-        """The accumulator of the reduction `site` is, among others, `value`: what it can be;
-        `inside` is the name for its value of this step."""
+        """Add `value` to the accumulator of the reduction `site`, and return the accumulator.
+
+        `inside` is the site that identifies its value in the current step.
+        """
 
 
 class Interpreter:
@@ -101,7 +103,7 @@ class Interpreter:
     # -- clauses
 
     def clauses(self, clauses: Sequence[tree.Clause], params: Sequence[AbstractValue]) -> Value:
-        """The result of the clauses of the current function."""
+        """Evaluate the clauses of the current function and return their joined result."""
         result: Value = None
         left: list[Value] = list(params)
         for clause in clauses:
@@ -123,7 +125,7 @@ class Interpreter:
         return result
 
     def _exclude(self, clause: tree.Clause, left: list[Value], env: Env) -> None:
-        """What the parameters can be when a clause has not been chosen."""
+        """Refine the parameters in `left` with the knowledge that `clause` did not match."""
         refutable = [
             i
             for i, param in enumerate(clause.params)
@@ -189,7 +191,7 @@ class Interpreter:
         inside, op = env, ""
         for link in reversed(spine):
             if link.op in ("and", "or"):
-                # In a chain of one operator, the environment has the first operands already.
+                # In a chain of the same operator, the earlier operands are already assumed.
                 before = link.left.right if op == link.op else link.left  # type: ignore[union-attr]
                 if op != link.op:
                     inside, op = dict(env), link.op
@@ -246,7 +248,7 @@ class Interpreter:
     def _bind_value(
         self, pattern: tree.Pattern, of: tree.Node, value: AbstractValue, env: Env
     ) -> bool:
-        """`bind` for the value of an expression; of a tuple that is written out, item by item."""
+        """Like `bind`, but bind item by item if the expression `of` is a tuple literal."""
         if isinstance(pattern, tree.PTuple) and isinstance(of, tree.Tuple):
             matches = True
             for item, part in zip(pattern.items, self._items[of], strict=False):
@@ -321,7 +323,8 @@ class Interpreter:
                 outcome = self.value(block, inside) if block is not None else ANYTHING
             outcomes.append(outcome)
             if outcome is None:
-                # What follows runs only after the other branch.
+                # This branch never completes, so later code can assume the other branch's
+                # condition.
                 self.assume(node.condition, env, not holds)
         return join(*outcomes)
 
@@ -358,9 +361,10 @@ class Interpreter:
     def _failed(
         self, arm: tree.Arm, name: str | None, subject: AbstractValue, inside: Env, env: Env
     ) -> Value:
-        """Add to `env` that the guard of an arm that takes every value has failed; `inside` is
-        the environment of the arm, `name` what the value is called outside. The value of the
-        subject then."""
+        """Refine `env` after an irrefutable arm's guard fails. Return the refined subject.
+
+        `inside` is the arm's environment. `name` is the subject's variable, if it has one.
+        """
         assert arm.guard is not None
         failed = dict(inside)
         if not self.assume(arm.guard, failed, False):
@@ -426,7 +430,7 @@ class Interpreter:
         return contents(result)
 
     def is_list_of_ints(self, node: tree.Node) -> bool:
-        """Whether the items of an expression are Ints, so that one without Ints has no items."""
+        """Return whether a collection holds Ints, so that an empty interval means no items."""
         type_ = self.module.types.get(node)
         if not isinstance(type_, TCon) or type_.module is not None:
             return False
@@ -455,20 +459,19 @@ class Interpreter:
         return self.notes.intervals.get(node, ANYTHING.interval)
 
     def is_int(self, node: tree.Node) -> bool:
-        """Whether a node is an Int."""
+        """Return whether a node has type Int."""
         type_ = self.module.types.get(node)
         return isinstance(type_, TCon) and type_.name == "Int"
 
     def may_hold_ints(self, node: tree.Node) -> bool:
-        """Whether there can be Ints in the values of a node."""
+        """Return whether the values of a node may contain Ints."""
         type_ = self.module.types.get(node)
         return type_ is None or _may_hold_ints(type_)
 
     # -- patterns
 
     def bind(self, pattern: tree.Pattern, value: AbstractValue, env: Env) -> bool:
-        """Give the names of a pattern what they are when a value matches; False where none
-        can."""
+        """Bind the variables of a pattern in `env`. Return False if the pattern cannot match."""
         if isinstance(pattern, tree.PName):
             if pattern not in self.refs:
                 _forget(pattern.name, env)
@@ -490,7 +493,7 @@ class Interpreter:
         return True
 
     def without(self, value: Value, pattern: tree.Pattern) -> Value:
-        """What a value can be that a pattern does not match."""
+        """Refine a value with the knowledge that it does not match `pattern`."""
         if value is None:
             return None
         if isinstance(pattern, tree.PWildcard):
@@ -508,8 +511,7 @@ class Interpreter:
     # -- conditions
 
     def assume(self, condition: tree.Expr, env: Env, holds: bool) -> bool:
-        """Add to `env` what `condition` being true (or false) tells about names; False where it
-        cannot be."""
+        """Refine `env` given that `condition` equals `holds`. Return False if impossible."""
         possible = True
         stack: list[tuple[tree.Expr, bool]] = [(condition, holds)]
         while stack:
@@ -530,7 +532,7 @@ class Interpreter:
         return possible
 
     def _now(self, node: tree.Expr, env: Env) -> Interval:
-        """What is known of an operand: of a name, by now."""
+        """Return the interval of an operand, using the latest refinement if it is a variable."""
         if isinstance(node, tree.Name):
             known = env.get(node.name)
             if known is not None:
@@ -555,8 +557,7 @@ class Interpreter:
     # -- calls and closures
 
     def items_of(self, source: tree.Node, value: AbstractValue, most: int) -> AbstractValue:
-        """What a loop goes through that takes `value` item by item; there are at most so many of
-        them."""
+        """Return the abstract item of `value`, for a loop of at most `most` iterations."""
         if isinstance(source, tree.Binary) and source.op == ".." and source not in self.refs:
             low, high = self.interval_of(source.left), self.interval_of(source.right)
             first, last = low[0], min(high[1] - 1, low[1] + most)
@@ -564,14 +565,14 @@ class Interpreter:
         return contents(value)
 
     def part(self, node: tree.Node, env: Env) -> Value:
-        """What something is inside a container."""
+        """Evaluate an expression as an element of a container."""
         value = self.value(node, env)
         if value is None:
             return None
         return contents(value) if self.may_hold_ints(node) else NOTHING
 
     def called(self, node: tree.Call | tree.Pipe, env: Env) -> Value:
-        """What a call gives."""
+        """Evaluate a call or pipe."""
         ref, args = _application(node, self.refs)
         if ref is None:
             self.value(callee_of(node), env)
@@ -633,12 +634,12 @@ class Interpreter:
         function: tree.Expr,
         env: Env,
     ) -> Value:
-        """A library function that calls a closure which is written out, or a function."""
+        """Evaluate a standard library call whose callback is a closure or a known function."""
         values = [self.value(arg, env) for arg in args]
         if None in values:
             return None
         takes = TAKES[name]
-        # The results of `map` are as many as the items.
+        # `map` stores one result per item, so memory bounds its trip count.
         most = ELEMENTS if name.rpartition(".")[2] == "map" else EVENTS
         items = self.items_of(args[0], values[0], most) if values[0] is not None else ANYTHING
         if takes.gives == "accumulator":
@@ -662,18 +663,18 @@ class Interpreter:
     def _applied(
         self, node: tree.Node, function: tree.Expr, values: list[AbstractValue], env: Env
     ) -> Value:
-        """What a library function that is called by `node` gets from one of its calls."""
+        """Evaluate one invocation of a callback by the standard library call `node`."""
         if isinstance(function, tree.Closure):
             return self._closure_of(function, values, env)
         key = self.solver.key(self.refs.get(function))
         assert key is not None and key[1] == len(values)
         self.notes.note(function, *FULL)
-        # Results of two calls by the library would have the same site.
+        # Drop the site from the result, because all invocations of the callback would share it.
         result = self.solver.passed(key, node, values)
         return None if result is None else contents(result)
 
     def is_position(self, node: tree.Expr, env: Env) -> None:
-        """A list has had an element at this index, or what follows does not run."""
+        """Assume that `node` is a valid list index, since the lookup did not panic."""
         if isinstance(node, tree.Name):
             known = env.get(node.name, ANYTHING)
             low, high = max(known.low, 0), min(known.high, SIZE[1])
@@ -681,14 +682,14 @@ class Interpreter:
                 env[node.name] = refined(known, (low, high))
 
     def leave(self, value: Value) -> None:
-        """What is around the code returns a value: a closure, or the current function."""
+        """Record an early return from the innermost closure, or from the current function."""
         if self._closures:
             self._closures[-1].append(value)
         else:
             self.solver.returned(value)
 
     def _closure_of(self, closure: tree.Closure, values: list[AbstractValue], env: Env) -> Value:
-        """What a closure gives that is called with `values`, while the code around it runs."""
+        """Evaluate a closure that is called with `values` while the enclosing code is running."""
         self.notes.note(closure, *ANYTHING.interval)
         env = _map_known(env, contents)
         returned: list[Value] = []
@@ -713,7 +714,7 @@ class Interpreter:
         return join(*returned)
 
     def inner(self, clause: tree.Clause, env: Env) -> None:
-        """A closure's clause: called with anything, perhaps when the function has ended."""
+        """Evaluate a clause that may get any arguments, even after its creator returns."""
         self._closures.append([])
         inside = _map_known(env, contents)
         for param in clause.params:
@@ -728,18 +729,18 @@ class Interpreter:
 
 
 def _is_divisible(env: Env, name: str, divisor: int) -> bool:
-    """Whether a condition on the path says that `divisor` divides what `name` is."""
+    """Return whether a dominating condition shows that `divisor` divides the variable `name`."""
     return divisor in env.get(("divisors", name), ())
 
 
 def _forget(name: str, env: Env) -> None:
-    """A new meaning of `name`: nothing is known of it."""
+    """Discard all facts about `name`, because it is being rebound."""
     env.pop(name, None)
     env.pop(("divisors", name), None)
 
 
 def _map_known(env: Env, change: Callable[[AbstractValue], AbstractValue]) -> Env:
-    """An environment with all values changed."""
+    """Return a copy of `env` with `change` applied to every abstract value."""
     return {k: change(v) if isinstance(v, AbstractValue) else v for k, v in env.items()}
 
 
@@ -757,7 +758,7 @@ def _may_hold_ints(type_: Type) -> bool:
 
 
 def callee_of(node: tree.Call | tree.Pipe) -> tree.Expr:
-    """What a call or pipe calls, as it is written."""
+    """Return the callee expression of a call or pipe."""
     if isinstance(node, tree.Call):
         return node.callee
     return node.right.callee if isinstance(node.right, tree.Call) else node.right
@@ -766,8 +767,10 @@ def callee_of(node: tree.Call | tree.Pipe) -> tree.Expr:
 def _application(
     node: tree.Call | tree.Pipe, refs: dict[tree.Node, Ref]
 ) -> tuple[Ref | None, list[tree.Expr]]:
-    """What a call or pipe calls, and with which arguments, one for each parameter: a method's
-    receiver is the first, the map of all keyword arguments the last."""
+    """Return the resolved callee of a call or pipe, and one argument per parameter.
+
+    A method's receiver comes first. Keyword arguments are collected into a map, which comes last.
+    """
     call = node if isinstance(node, tree.Call) else node.right
     args = list(call.args) if isinstance(call, tree.Call) else []
     if isinstance(node, tree.Pipe):
@@ -784,7 +787,7 @@ def _application(
 
 
 def applied_function(node: tree.Call | tree.Pipe, refs: dict[tree.Node, Ref]) -> tree.Expr | None:
-    """The argument that is called, where `node` calls a library function known to do that."""
+    """Return the callback argument if `node` calls a known higher-order function, or else None."""
     ref, args = _application(node, refs)
     if isinstance(ref, LibraryRef) and ref.function.name in TAKES:
         return args[-1] if len(args) == TAKES[ref.function.name].arity else None
@@ -796,13 +799,13 @@ def _is_span(node: tree.Expr) -> bool:
 
 
 def _is_numbered(node: tree.Expr, refs: dict[tree.Node, Ref]) -> bool:
-    """Whether it is a list of pairs that begin with their places."""
+    """Return whether `node` is a call to `List.enumerate`, whose pairs start with an index."""
     ref = _application(node, refs)[0] if isinstance(node, tree.Call | tree.Pipe) else None
     return isinstance(ref, LibraryRef) and ref.function.name == "List.enumerate"
 
 
 def _is_built_in(ref: object) -> bool:
-    """Whether a name means a variant of the language, such as `Some`."""
+    """Return whether `ref` is a built-in variant, such as `Some`."""
     return isinstance(ref, VariantRef) and ref.module is None
 
 

@@ -1,4 +1,4 @@
-"""Arithmetic on intervals of Ints: what `meshc.ranges.analysis` reckons with."""
+"""Interval arithmetic on Ints, for `meshc.ranges.analysis`."""
 
 from __future__ import annotations
 
@@ -7,10 +7,10 @@ Interval = tuple[int, int]
 INT_MIN = -(2**63)
 INT_MAX = 2**63 - 1
 FULL: Interval = (INT_MIN, INT_MAX)
-# No number at all.
+# The empty interval.
 EMPTY: Interval = (INT_MAX, INT_MIN)
 
-# No collection or string comes near this size. (A range does: it takes no memory.)
+# No collection or string comes near this size. A range can, because it uses no memory.
 SIZE: Interval = (0, 2**48)
 
 
@@ -19,7 +19,7 @@ def fits(interval: Interval) -> bool:
 
 
 def combine(op: str, a: Interval, b: Interval) -> Interval:
-    """The interval of `x op y` before wrapping."""
+    """Return the interval of `x op y` before wrapping, for `x` in `a` and `y` in `b`."""
     if op == "+":
         return a[0] + b[0], a[1] + b[1]
     if op == "-":
@@ -32,7 +32,7 @@ def combine(op: str, a: Interval, b: Interval) -> Interval:
         low = 0 if a[0] >= 0 else -min(bound, -a[0])
         high = 0 if a[1] <= 0 else min(bound, a[1])
         return low, high
-    # Division never makes a number larger, except MIN / -1, which wraps. It truncates.
+    # Division truncates and never increases the magnitude, except for MIN / -1, which wraps.
     if b[0] > 0:
         low = a[0] // b[1] if a[0] >= 0 else -(-a[0] // b[0])
         return low, a[1] // b[0] if a[1] >= 0 else -(-a[1] // b[1])
@@ -45,7 +45,7 @@ def after_wrap(interval: Interval) -> Interval:
 
 
 def meet(a: Interval | None, b: Interval | None) -> Interval | None:
-    """What two intervals have in common."""
+    """Return the intersection of two intervals, or None if it is empty."""
     if a is None or b is None:
         return None
     low, high = max(a[0], b[0]), min(a[1], b[1])
@@ -58,8 +58,7 @@ _LOWER = (*(-n for n in reversed(_THRESHOLDS)), 1)
 
 
 def widened(before: Interval | None, grown: Interval | None) -> Interval | None:
-    """An interval around `grown` that is one of few: bounds that have moved since `before` go
-    to the next threshold."""
+    """Widen with thresholds: move each bound that grew since `before` to the next threshold."""
     if before is None or grown is None:
         return grown
     low, high = grown
@@ -71,7 +70,7 @@ def widened(before: Interval | None, grown: Interval | None) -> Interval | None:
 
 
 def compared(op: str, of: Interval, other: Interval) -> Interval | None:
-    """The numbers of `of` that are `op` some number of `other`."""
+    """Restrict `of` to the numbers `x` with `x op y` for some `y` in `other`. None means empty."""
     low, high = of
     if op == "<":
         high = min(high, other[1] - 1)

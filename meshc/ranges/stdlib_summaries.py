@@ -1,7 +1,7 @@
-"""What functions of the library give, for the analysis of `meshc.ranges.analysis`: which
-arguments the Ints in their results come from, and what they call a closure with.
+"""Summaries of standard library functions for interval analysis.
 
-A function that is in none of the tables can give anything.
+A summary specifies which arguments the Ints in the result come from, and which values a callback
+receives. A function without a summary may return anything.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from meshrt.library_types import LIBRARY_TYPES
 _A_SIZE = AbstractValue(*SIZE)
 
 RESULTS = {
-    # They count what is in memory, as the items of a range are not, or count one by one.
+    # These count items in memory, or count one by one. The length of a range does neither.
     **dict.fromkeys(
         (
             f"{owner}.{name}"
@@ -29,17 +29,17 @@ RESULTS = {
     **dict.fromkeys(("List.index_of", "List.find_index", "String.index_of"), _A_SIZE),
     "String.codes": AbstractValue(0, 0x10FFFF),
     **dict.fromkeys(("Bytes.at", "Bytes.to_list"), AbstractValue(0, 255)),
-    # Of an instant that may be any number of milliseconds.
+    # A timestamp may be any 64-bit number of milliseconds.
     "DateTime.year": AbstractValue(-(2**32), 2**32),
     **dict.fromkeys(
         (f"DateTime.{part}" for part in ("month", "day", "weekday", "hour", "minute", "second")),
         AbstractValue(0, 59),
     ),
 }
-"""Functions whose results are within the same bounds, whatever the arguments are."""
+"""Functions whose results have fixed bounds for all arguments."""
 
 INDEXED = frozenset({"List.get", "List.nth"})
-"""Functions that panic where the second argument is no index of the list."""
+"""Functions that panic if the second argument is not a valid index into the list."""
 
 SOURCES: dict[str, tuple[int, ...]] = {
     "List.new": (),
@@ -89,11 +89,11 @@ SOURCES: dict[str, tuple[int, ...]] = {
     "Tuple.second": (0,),
     "Tuple.nth": (0,),
 }
-"""By function: the arguments, by place, that all Ints in the result come from."""
+"""For each function, the positions of the arguments that all Ints in its result come from."""
 
 
 def or_zero(name: str, result: Value) -> Value:
-    """`Map.get` gives 0 for a key that the map has not."""
+    """Add 0 to the result of `Map.get`, which returns it for a missing key."""
     return join(result, AbstractValue(0, 0)) if name == "Map.get" else result
 
 
@@ -108,7 +108,7 @@ def _absolute(values: list[AbstractValue]) -> Value:
     both = join(of, negative(of))
     assert both is not None
     if both.high == ANYTHING.high and of.low == ANYTHING.low:
-        return ANYTHING  # The least number has no absolute value.
+        return ANYTHING  # The absolute value of the minimum Int wraps.
     return AbstractValue(0, both.high)
 
 
@@ -127,7 +127,7 @@ def _maximum(values: list[AbstractValue]) -> Value:
 
 
 def _modulo(values: list[AbstractValue]) -> Value:
-    """It has the sign of the divisor."""
+    """Return the interval of `Int.modulo`, whose result has the sign of the divisor."""
     _, by = values
     return AbstractValue(min(by.low + 1, 0), max(by.high - 1, 0))
 
@@ -140,13 +140,18 @@ PARTS: dict[str, Callable[[list[AbstractValue]], Value]] = {
     "Math.min": _minimum,
     "Math.max": _maximum,
 }
-"""Functions with results of their own, by what is known of the arguments."""
+"""Functions with a custom transfer function over their abstract arguments."""
 
 
 class CallbackSummary(NamedTuple):
-    """A function of `arity` arguments, the last of which is called with `items` items of the
-    first. `gives` is what the result holds: `items`, the `results` of the calls, `both`, an
-    `accumulator` that starts as the second argument, or anything (``)."""
+    """The summary of a higher-order function whose last argument is a callback.
+
+    Attributes:
+        arity: The number of arguments.
+        items: The number of items of the first argument that each callback invocation receives.
+        gives: The contents of the result: "items", the callback's "results", "both", an
+            "accumulator" that starts as the second argument, or "" for anything.
+    """
 
     arity: int
     items: int

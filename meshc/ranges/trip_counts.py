@@ -1,5 +1,4 @@
-"""Which loops make a list that has an item for each of their steps: those have no more steps than
-there is memory for."""
+"""Trip count bounds: a loop that stores one item per iteration is limited by available memory."""
 
 from __future__ import annotations
 
@@ -10,8 +9,7 @@ from meshc.types.typed import TypedModule
 
 
 def full_lists(module: TypedModule) -> frozenset[tree.For]:
-    """The `for` expressions of the module's functions whose value is a list with an item for each
-    step, and is used."""
+    """Return the `for` expressions that build a list with one item per iteration, if it is used."""
     found: set[tree.For] = set()
     stack: list[tuple[tree.Node, bool]] = [
         (definition.clause.body, True)
@@ -37,7 +35,7 @@ def full_lists(module: TypedModule) -> frozenset[tree.For]:
         elif isinstance(node, tree.Let):
             stack.append((node.value, not isinstance(node.pattern, tree.PWildcard)))
         elif isinstance(node, tree.Closure | tree.FunctionDef | tree.While):
-            # What calls a closure may have no use for its value.
+            # The caller of a closure may discard its result.
             stack += [(child, False) for child in children(node)]
         else:
             stack += [(child, True) for child in children(node)]
@@ -45,7 +43,7 @@ def full_lists(module: TypedModule) -> frozenset[tree.For]:
 
 
 def _skips(body: tree.Node) -> bool:
-    """Whether there is a `continue` in the body of a loop."""
+    """Return whether a loop body contains a `continue`."""
     stack = [body]
     while stack:
         node = stack.pop()
