@@ -1,4 +1,4 @@
-"""Which emitted code may run many times. There it pays to write more, and to save a call."""
+"""Static detection of hot code, where trading code size for fewer calls pays off."""
 
 from __future__ import annotations
 
@@ -11,8 +11,11 @@ from meshc.lower.pyast.walking import parts_of
 
 
 def repeated_functions(body: Statements) -> set[str]:
-    """The functions that a loop or a closure calls, or that call themselves, and all that they
-    call."""
+    """Return the names of the functions that may run many times.
+
+    These are the recursive functions, the functions called from a loop or closure, and all their
+    transitive callees.
+    """
     functions = {node.name: node for node in body if isinstance(node, ast.FunctionDef)}
     named = {
         name: loaded_names(function) & functions.keys() for name, function in functions.items()
@@ -29,7 +32,7 @@ def repeated_functions(body: Statements) -> set[str]:
 
 
 def rounds(whole: ast.AST) -> Iterator[ast.AST]:
-    """The parts of some code that may run many times when it runs once."""
+    """Yield the subtrees of `whole` that may run many times per execution of `whole`."""
     left = [whole]
     while left:
         match node := left.pop():

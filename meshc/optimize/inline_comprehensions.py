@@ -1,13 +1,14 @@
-"""For CPython 3.11, a comprehension that is evaluated again and again is a loop of statements:
+"""Inlining of hot comprehensions as loops on CPython 3.11.
 
     fresh = [n for n in links[node] if n not in seen]       fresh = []
                                                             for n in links[node]:
                                                                 if n not in seen:
                                                                     fresh.append(n)
 
-There a comprehension is a function that is made and called, which takes as long as twenty rounds
-lose by `append`, and most lists inside a loop are shorter. Later versions do the same by themselves
-(PEP 709). What is only counted, summed up or added to another list needs no list of its own then.
+On 3.11, each evaluation of a comprehension creates and calls a function. That costs as much as the
+overhead of twenty `append` calls, and most lists built inside a loop are shorter. Later versions
+inline comprehensions themselves (PEP 709). If the result is only counted, summed or added to
+another list, the intermediate list is eliminated too.
 """
 
 from __future__ import annotations
@@ -32,9 +33,9 @@ from meshc.lower.pyast.walking import parts_of, walk
 from meshc.optimize.hot_code import repeated_functions, rounds
 
 ARE_CALLED = sys.version_info < (3, 12)
-"""Whether comprehensions are functions."""
+"""Whether this Python version compiles comprehensions to functions."""
 
-# Loops one inside another.
+# The maximum nesting depth of loops.
 _DEEPEST = 6
 
 _COMPREHENSIONS = (ast.ListComp, ast.DictComp)
@@ -46,8 +47,10 @@ _HEADS: dict[type[ast.stmt], str] = {
 
 
 def inline_comprehensions(module: ModuleContext, body: Statements) -> None:
-    """Give the functions among the statements of a module such bodies. It comes late: others look
-    for comprehensions."""
+    """Inline the hot comprehensions in a module's functions.
+
+    This pass runs late, because other passes match on comprehensions.
+    """
     if not ARE_CALLED or module.entries:
         return
     functions = {node.name: node for node in body if isinstance(node, ast.FunctionDef)}
@@ -75,7 +78,7 @@ def _as_loops(py: AstBuilder, loops: list[ast.comprehension], body: Statements) 
 
 
 class _Writer:
-    """Rewrites one function, of which `nodes` are all."""
+    """A rewriter for one function. `nodes` lists all nodes of the function."""
 
     def __init__(self, f: Lowerer, nodes: list[ast.AST]) -> None:
         self._f = f
@@ -116,13 +119,13 @@ class _Writer:
         out.append(node)
 
     def _pays(self, made: ast.expr, depth: int, *, is_repeated: bool) -> bool:
-        """Whether a comprehension can become statements, and should."""
+        """Return whether inlining a comprehension is both valid and profitable."""
         assert isinstance(made, _COMPREHENSIONS)
         if depth + len(made.generators) > _DEEPEST:
             return False
         if not is_repeated and not contains(rounds(made), _COMPREHENSIONS):
             return False
-        # Its variables become those of the function.
+        # Its variables become locals of the function, so they must not be used anywhere else.
         own = Counter(node.id for node in walk(made) if isinstance(node, ast.Name))
         names = {name for loop in made.generators for name in stored_names(loop.target)}
         return all(own[name] == self._mentions[name] for name in names)
@@ -130,8 +133,11 @@ class _Writer:
     def _builder(
         self, made: ast.ListComp | ast.DictComp, whole: ast.expr, statement: ast.stmt | None
     ) -> tuple[str, ast.expr | None, Statements]:
-        """The variable for the value of `whole`, which is that of the `statement`, if there is one;
-        what it begins with, unless it has been there; and what each round does."""
+        """Return the accumulator variable for `whole`, its initial value, and the loop body.
+
+        `statement` is the statement whose value is `whole`, if any. The initial value is None if
+        the loop extends an existing list.
+        """
         py = self._py
         pair = None if statement is None else assigned(statement)
 
@@ -141,7 +147,7 @@ class _Writer:
         if isinstance(made, ast.DictComp):
             name, key = variable("table"), made.key
             steps: Statements = []
-            # A statement computes the value before the key.
+            # An assignment evaluates the value before the key, unlike a comprehension.
             if contains_walrus(key) or not (is_unnoticed(key) or is_unnoticed(made.value)):
                 key = self._f.saved(key, steps, "key")
             return name, py.dict_(), [*steps, py.assign_item(py.name(name), key, made.value)]
@@ -166,10 +172,13 @@ class _Writer:
 
 
 def _path_to_first(value: ast.AST, earlier: list[ast.AST]) -> list[ast.expr]:
-    """The expressions down to a comprehension that is sure to be evaluated, and may as well be that
-    before all else. `earlier` is what has been evaluated, and gets more."""
+    """Return the path to a comprehension that can be hoisted out of `value`, or an empty list.
+
+    The comprehension must be evaluated unconditionally and be safe to evaluate first. `earlier`
+    accumulates the expressions that are evaluated before it.
+    """
     if isinstance(value, _COMPREHENSIONS):
-        # To get the items may change in place what has been looked into.
+        # A call in the iterable may mutate an object whose attribute was read earlier.
         may_look = not contains([value.generators[0].iter], (ast.Call,))
         is_free = all(
             isinstance(node, ast.Name | ast.Constant)
@@ -195,8 +204,10 @@ def _path_to_first(value: ast.AST, earlier: list[ast.AST]) -> list[ast.expr]:
 
 
 def _taker(path: list[ast.expr]) -> ast.expr | None:
-    """The call at the end of a path that only counts the items of a list, sums them up or puts them
-    elsewhere."""
+    """Return the call that can be fused with the comprehension at the end of `path`, or None.
+
+    Such a call only counts the items, sums them or adds them to another collection.
+    """
     match path:
         case [*_, ast.Call(ast.Name("len"), [_]) as call, ast.ListComp(item)]:
             return call if is_unnoticed(item) else None
@@ -215,7 +226,7 @@ def _taker(path: list[ast.expr]) -> ast.expr | None:
 
 
 def _with_part(value: ast.expr, old: ast.expr, new: ast.expr) -> ast.expr:
-    """An expression with another in the first place of a part. A lambda stays the same node."""
+    """Replace the first occurrence of `old` in `value` with `new`. Lambdas keep their identity."""
     left = [new]
     return rewritten(
         value,

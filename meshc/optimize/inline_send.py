@@ -1,14 +1,16 @@
-"""A loop that sends and never waits finds earlier messages in the mailbox of its receiver, and adds
-to them without a call:
+"""Inlining of `send` in loops that never suspend.
+
+Such a loop usually finds its earlier messages still in the receiver's mailbox, and can append to it
+without a call:
 
     target.send(n)              if target.mailbox and FAST_SEND:
                                     target.mailbox.append(n)
                                 else:
                                     target.send(n)
 
-A process that has messages in its mailbox does not wait for one, and no other runs between the test
-and the `append`. The pids of other nodes have an empty one. `FAST_SEND` is empty while somebody
-wants to hear of each message.
+A process with a non-empty mailbox is not waiting for a message, and no other process runs between
+the test and the `append`. The mailbox of a remote pid is always empty. `FAST_SEND` is empty, and
+thus false, while sends are intercepted or debugged.
 """
 
 from __future__ import annotations
@@ -22,7 +24,7 @@ from meshc.lower.pyast.rewriting import contains, replace
 
 
 def inline_sends(module: ModuleContext, body: Statements) -> None:
-    """Give the functions among the statements of a module such bodies."""
+    """Inline the sends in the non-suspending loops of a module's functions."""
     if module.effects.uses_processes:
         for function in body:
             if isinstance(function, ast.FunctionDef) and contains([function], (Sending,)):

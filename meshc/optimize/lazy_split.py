@@ -1,10 +1,12 @@
-"""A loop that is the only one to go through the lines, words or other pieces of a text gets them
-bit by bit, so that those of a large file are never all there:
+"""Lazy string splitting.
+
+If a loop is the only consumer of a string's lines, words or other parts, they are produced lazily,
+so that the parts of a large file are never all in memory:
 
     for line in text.split('\\n'):               for line in each_piece(text, '\\n'):
 
-The text is cut at once if it is short (`meshrt.std.string_lazy_split`). A separator without a
-newline is one inside a line, where the call would take too long.
+A short string is still split eagerly (`meshrt.std.string_lazy_split`). A separator without a
+newline is assumed to split a single line, where the extra call would cost too much.
 """
 
 from __future__ import annotations
@@ -22,8 +24,10 @@ _LAZY = {"split_at_blanks": "each_word", "split_at_lines": "each_line"}
 
 
 def make_splits_lazy(module: ModuleContext, body: Statements) -> None:
-    """Change the loops of a module so. This comes late: the other passes know the calls that make
-    lists."""
+    """Rewrite the loops of a module to split strings lazily.
+
+    This pass runs late, because other passes recognize only the eager calls.
+    """
     for function in body:
         if not isinstance(function, ast.FunctionDef):
             continue
@@ -43,8 +47,7 @@ def make_splits_lazy(module: ModuleContext, body: Statements) -> None:
 
 
 def _in_variables(module: ModuleContext, block: Statements, once: set[str]) -> None:
-    """The same for pieces that have a name, by which only a loop of the same block asks for
-    them."""
+    """Rewrite splits stored in a variable that only one loop in the same block uses."""
     gone_through = {name for statement in block if (name := _source(statement)) in once}
     if gone_through:
         # A variable that is live on entry is read before it is assigned, so perhaps more than once.
@@ -56,7 +59,7 @@ def _in_variables(module: ModuleContext, block: Statements, once: set[str]) -> N
 
 
 def _source(statement: ast.stmt) -> str | None:
-    """The variable that a statement goes through, once."""
+    """Return the variable that a statement iterates over exactly once, or None."""
     value = statement.iter if isinstance(statement, ast.For) else getattr(statement, "value", None)
     is_loop = isinstance(statement, ast.For)
     while True:
@@ -76,7 +79,7 @@ def _source(statement: ast.stmt) -> str | None:
 
 
 def _cuts(node: ast.AST) -> bool:
-    """Whether it is a call that makes a list of the pieces of a text which may be long."""
+    """Return whether a node is a call that eagerly splits a potentially long string."""
     match node:
         case ast.Call(Method(text, "split"), [ast.Constant(str(separator))]) | ast.Call(
             ast.Name("split_at"), [text, ast.Constant(str(separator))]
@@ -88,7 +91,7 @@ def _cuts(node: ast.AST) -> bool:
 
 
 def _lazy(module: ModuleContext, items: ast.expr) -> ast.expr | None:
-    """What gives the items of a list one by one, if it is one of such pieces."""
+    """Return the lazy equivalent of a list produced by splitting a string, or None."""
     py = module.python
 
     def call(name: str, args: list[ast.expr]) -> ast.expr:

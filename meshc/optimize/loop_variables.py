@@ -127,7 +127,10 @@ def _choose(
 
 
 class _Representation:
-    """Another form of the variable `name` during a loop. Subclasses define the conversions."""
+    """An alternative representation of the variable `name` during a loop.
+
+    Subclasses define the conversions.
+    """
 
     def __init__(self, f: Lowerer, name: str) -> None:
         self.f = f

@@ -1,8 +1,9 @@
-"""The optimizer's pipeline: every optimization, by name and in order.
+"""The optimization pipeline: all passes, by name and in order.
 
 The first passes run during lowering, because they need types. The others rewrite the Python AST of
-a whole module. Each pass can be switched off alone, and a program has the same result with any
-subset of them. Tail calls become loops in any case, because programs rely on that for their stack.
+a whole module. Each pass can be disabled individually, and a program has the same result with any
+subset of them. Tail call elimination is always enabled, because programs rely on it for bounded
+stack use.
 """
 
 from __future__ import annotations
@@ -25,7 +26,7 @@ from meshc.types.typed import TypedModule
 
 
 class Pass(NamedTuple):
-    """An optimization. `run` is None for one that lowering applies itself."""
+    """An optimization pass. `run` is None if the pass is applied during lowering."""
 
     name: Optimization
     summary: str

@@ -1,4 +1,7 @@
-"""A private function whose callers take its Option or Result apart returns a success as it is:
+"""Unwrapping of Option and Result return values.
+
+If the callers of a private function destructure its result, the function returns a success as the
+*bare* payload:
 
     def evaluate(term):                             def evaluate(term):
         …                                               …
@@ -7,10 +10,10 @@
             return left                                     return left
         return Ok(-left._0)                             return -left
 
-To make an `Ok` takes as long as three calls. Failures stay what they are, so this is for functions
-whose payload cannot be taken for one. Who wants the value whole makes it, by `as_result` or
-`as_option`. So it is with variables that get nothing but such values, or Options that the library
-has found.
+Allocating an `Ok` costs as much as three calls. Failures keep their representation, so the pass
+applies only if the payload cannot be confused with a failure. A use that needs the wrapped value
+rebuilds it with `as_result` or `as_option`. The same representation is used for variables that hold
+only such results, or Options from inlined standard library calls.
 """
 
 from __future__ import annotations
@@ -29,13 +32,13 @@ from meshc.lower.pyast.walking import walk
 from meshc.types.terms.term import TFun, prune
 
 Kinds = Mapping[str, str]
-"""`Option` or `Result`, by the names of functions or variables."""
+"""A mapping from function or variable names to "Option" or "Result"."""
 
 _HERE = "."
 
 
 def unwrap_results(module: ModuleContext, body: Statements) -> None:
-    """Give the functions among the statements of a module such bodies."""
+    """Unwrap the Option and Result values in a module's functions."""
     bare = _candidates(module)
     if not bare and ("meshrt.values", "Some") not in module.names.imports:
         return
@@ -59,7 +62,7 @@ def _candidates(module: ModuleContext) -> dict[str, str]:
         type_ = prune(function.scheme.type)
         if isinstance(type_, TFun) and (kind := distinct_kind(module, type_.result)):
             found[name] = kind
-    # These return what the loop of their cycle gives.
+    # Members of a cycle return the result of their merged loop, which is not unwrapped.
     for cycle in module.cycles:
         for name in cycle.members.values():
             found.pop(name, None)
@@ -67,8 +70,7 @@ def _candidates(module: ModuleContext) -> dict[str, str]:
 
 
 def _used_otherwise(node: ast.stmt) -> set[str]:
-    """The globals that a statement of the module does more with than to call them, and wait for
-    that."""
+    """Return the names that a top-level statement uses other than in a direct call."""
     if not isinstance(node, ast.FunctionDef):
         return loaded_names(node)
     if node.decorator_list:
@@ -85,7 +87,7 @@ def _used_otherwise(node: ast.stmt) -> set[str]:
 
 
 def _called(value: ast.AST | None) -> str:
-    """The function of which a value is the result, if it is one."""
+    """Return the callee's name if `value` is a direct call, otherwise an empty string."""
     match value:
         case ast.Call(ast.Name(name)) | ast.YieldFrom(ast.Call(ast.Name(name))):
             return name
@@ -93,8 +95,10 @@ def _called(value: ast.AST | None) -> str:
 
 
 def _holders(function: ast.FunctionDef, bare: Kinds) -> dict[str, set[str]]:
-    """The variables that get nothing but what can be bare, and are asked for their variants; each
-    with the functions that it comes from."""
+    """Return the variables that can hold bare values, each with the functions that supply them.
+
+    Such a variable is assigned only values that can be bare, and is tested for its variant.
+    """
     sources: dict[str, set[str]] = {}
     others: Counter[str] = Counter(arg.arg for arg in function.args.args)
     asked: set[str] = set()
@@ -117,7 +121,7 @@ def _holders(function: ast.FunctionDef, bare: Kinds) -> dict[str, set[str]]:
 
 
 def _sources(value: ast.expr) -> set[str]:
-    """The functions whose results a value may be. An Option that is made here is from `_HERE`."""
+    """Return the functions that a value may come from, with `_HERE` for a local Option."""
     match value:
         case ast.IfExp(_, then, orelse):
             return _sources(then) | _sources(orelse)
@@ -129,19 +133,19 @@ def _sources(value: ast.expr) -> set[str]:
 
 
 def _common_kind(sources: set[str], bare: Kinds) -> str:
-    """Empty unless all of them give bare values of one kind."""
+    """Return the kind of bare value that all sources produce, or an empty string if they differ."""
     kinds = {"Option" if source == _HERE else bare.get(source, "") for source in sources}
     return kinds.pop() if len(kinds) == 1 else ""
 
 
 def _variable(value: ast.expr) -> str:
-    """The variable that has a value, if one has."""
+    """Return the variable that holds `value`, or an empty string."""
     named = value.target if isinstance(value, ast.NamedExpr) else value
     return named.id if isinstance(named, ast.Name) else ""
 
 
 def _taken_apart(functions: list[ast.FunctionDef], bare: Kinds) -> set[str]:
-    """Those whose results somebody takes apart, and those whose results these return."""
+    """Return the functions whose results are destructured, directly or after being returned."""
     by_name = {function.name: function for function in functions}
     waiting = [n for each in functions for called in _holders(each, bare).values() for n in called]
     found: set[str] = set()
@@ -154,7 +158,7 @@ def _taken_apart(functions: list[ast.FunctionDef], bare: Kinds) -> set[str]:
 
 
 def _shortened(value: ast.expr) -> ast.expr:
-    """`entries.get(key, NONE)`, where that is what a choice comes to."""
+    """Simplify a lookup that maps `ABSENT` to `NONE` to `entries.get(key, NONE)`."""
     match value:
         case ast.IfExp(
             ast.Compare(
@@ -168,7 +172,7 @@ def _shortened(value: ast.expr) -> ast.expr:
 
 
 class _Writer:
-    """Rewrites one function."""
+    """A rewriter for one function."""
 
     def __init__(self, f: Lowerer, bare: Kinds, function: ast.FunctionDef) -> None:
         self._f = f
@@ -179,7 +183,7 @@ class _Writer:
         }
 
     def block(self, body: Statements, failed: str = "") -> Statements:
-        """`failed` is a variable that is a failure where the statements begin."""
+        """Rewrite statements. `failed` names a variable known to hold a failure on entry."""
         py = self._f.py
         out: Statements = []
         for node in body:
@@ -202,7 +206,7 @@ class _Writer:
         return out
 
     def _kind(self, value: ast.expr) -> str | None:
-        """Of which a value is the bare form, if it is one."""
+        """Return "Option" or "Result" if `value` is in bare form, otherwise None."""
         return self._bare.get(_called(value)) or self._holders.get(_variable(value))
 
     def _as_it_is(self, value: ast.expr) -> ast.expr:
@@ -233,7 +237,7 @@ class _Writer:
         return f.py.class_is(value, f.runtime("meshrt.values", "Err"))
 
     def _whole(self, node: N) -> N:
-        """Code that means what it meant."""
+        """Rewrite a node so that it still evaluates to its original, wrapped value."""
         if isinstance(node, ast.Assign) and _variable(node.targets[0]) in self._holders:
             return replace(node, value=self._unwrapped(node.value))
         if isinstance(node, ast.Lambda | ast.FunctionDef):
@@ -246,7 +250,7 @@ class _Writer:
         return found or with_parts(node, self._whole)  # type: ignore[return-value]
 
     def _use(self, node: ast.expr) -> ast.expr | None:
-        """What is done with a bare value; None if the node is about none."""
+        """Rewrite a use of a bare value, or return None if `node` is not such a use."""
         py = self._f.py
         asked = tested(node)
         if asked is not None and (kind := self._kind(asked[0])):

@@ -1,4 +1,4 @@
-"""Putting steps together, each behind those that lead to it."""
+"""Primitives for building the control-flow graph of a function."""
 
 from __future__ import annotations
 
@@ -8,17 +8,19 @@ from itertools import count
 
 from meshc.optimize.ownership.ops import Branch, Flow, Move, Path, Read, Return, Step
 
-# The time for a function grows with the square of its steps.
+# The analysis time is quadratic in the number of steps in a function.
 _MOST_STEPS = 2000
 
 
 class Unsupported(Exception):
-    """The function is left as it is."""
+    """The function cannot be analysed and is left unchanged."""
 
 
 class Graph:
-    """The part of the builder of a `flow` that knows nothing of Python. `_ends` are the steps that
-    the next one follows."""
+    """The part of the CFG builder that is independent of the Python AST.
+
+    `_ends` holds the predecessors of the next step.
+    """
 
     def __init__(self, flow: Flow) -> None:
         self.flow = flow
@@ -43,7 +45,7 @@ class Graph:
         return str(next(self._numbers))
 
     def _fork(self, variable: str) -> tuple[list[Step], list[Step]]:
-        """Where it goes on after a success, and after a failure."""
+        """Branch on an Option or Result. Return the open ends for success and for failure."""
         fork = self._add(Branch(None, variable))
         success = self._add(Step(None))
         self._ends = [fork]

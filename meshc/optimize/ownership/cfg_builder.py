@@ -1,4 +1,4 @@
-"""An emitted function as a graph of steps, in the order in which Python evaluates it."""
+"""Construction of the control-flow graph of a generated function, in Python's evaluation order."""
 
 from __future__ import annotations
 
@@ -42,7 +42,11 @@ from meshc.optimize.ownership.ops import (
 
 
 def flow_of(function: ast.FunctionDef, known: KnownCalls) -> Flow | None:
-    """None for a function that may go on after a failure, or is too long."""
+    """Return the CFG of a function, or None if the function is unsupported.
+
+    This includes functions that are too long, and functions that may run more code after an
+    exception.
+    """
     if function.decorator_list:
         return None
     try:
@@ -52,7 +56,7 @@ def flow_of(function: ast.FunctionDef, known: KnownCalls) -> Flow | None:
 
 
 class _Builder(Graph):
-    """Builds the graph of one function."""
+    """The CFG builder for one function."""
 
     def __init__(self, function: ast.FunctionDef, known: KnownCalls) -> None:
         parameters = [arg.arg for arg in function.args.args]
@@ -113,7 +117,8 @@ class _Builder(Graph):
                 self._ends = []
             case ast.Expr() | ast.Delete() | ast.Pass() | ast.Import():
                 self._give_parts(node)
-            # An actor's `terminate` clause reads the variables whenever it ends.
+            # An actor's `terminate` clause is unsupported, because it may read the variables at any
+            # exit.
             case ast.FunctionDef(name) if name != "terminate":
                 self._capture(node)
             case _:
@@ -127,7 +132,7 @@ class _Builder(Graph):
             self._add(Step(name))
 
     def _store(self, target: ast.expr, value: str | None) -> None:
-        """Assign the value of a temporary."""
+        """Assign the temporary `value` to `target`."""
         match target:
             case ast.Name(name):
                 self._take(name, (value,) if value and name in self._followed else None)
@@ -182,10 +187,10 @@ class _Builder(Graph):
         for name in sorted(loaded_names(function)):
             self._give(ast.Name(name, ast.Load()))
 
-    # ------------------------------------------------------------ what is done with a value
+    # ------------------------------------------------------------ uses of values
 
     def _give(self, node: ast.expr) -> None:
-        """Evaluate it for somebody who may keep it."""
+        """Evaluate an expression whose value escapes to code that may retain it."""
         if not isinstance(node, ast.Constant):
             self._value(node)
 
@@ -197,23 +202,29 @@ class _Builder(Graph):
                 self._give_parts(part)
 
     def _value(self, node: ast.expr) -> str | None:
-        """A temporary that has the value."""
+        """Evaluate an expression into a temporary. Return None if the value is not tracked."""
         path = self._path(node)
         if path is None:
             return None
         return path[0] if _is_temporary(path) else self._take(self._temporary(), path)
 
     def _values(self, nodes: Sequence[ast.expr]) -> list[str | None]:
-        """The parts of a new value. Variables may as well be read last: then others may look at
-        them first."""
+        """Evaluate the components of a new value.
+
+        Variables are moved last, so that the other components can still read them without sharing
+        them.
+        """
         values: list[str | None] = [None] * len(nodes)
         for at in sorted(range(len(nodes)), key=lambda at: isinstance(nodes[at], ast.Name)):
             values[at] = self._value(nodes[at])
         return values
 
     def _stored(self, node: ast.expr) -> str | None:
-        """As `_value`, of what is put into a map. Numbers there would make the maps of a tree
-        shared at paths without end."""
+        """Like `_value`, for a value that is stored in a map.
+
+        A scalar counts as a fresh value. Otherwise it would mark nested maps as shared at
+        unboundedly long paths.
+        """
         value = self._value(node)
         return self._result(Construct(None, {}))[0] if self._known.is_scalar(node) else value
 
@@ -221,7 +232,8 @@ class _Builder(Graph):
         path = self._path(node)
         last = self.flow.steps[-1]
         if path and _is_temporary(path) and last.target == path[0] and self._ends == [last]:
-            # So a call stands right before the question whether it has succeeded.
+            # Retarget the step instead of adding a move, so that a call directly precedes the test
+            # of its success.
             last.target = target
         else:
             self._take(target, path)
@@ -229,7 +241,7 @@ class _Builder(Graph):
     # ------------------------------------------------------------ expressions
 
     def _path(self, node: ast.expr) -> Path | None:
-        """Evaluate an expression, but for reading the place where its value is then."""
+        """Evaluate an expression and return its access path, without reading that path."""
         match node:
             case ast.Name(name):
                 return self._name(name)
@@ -260,7 +272,8 @@ class _Builder(Graph):
             case ast.BoolOp(op, [first, *others]):
                 rest = ast.BoolOp(op, others) if len(others) > 1 else others[0]
                 ways = (lambda: self._look(self._path(rest)), lambda: None)
-                # Unpacked in the call, a long chain would use up the C stack of Python 3.12.
+                # Unpack here: with `*ways` in the call, a long chain would overflow the C stack on
+                # Python 3.12.
                 holds, fails = ways if isinstance(op, ast.And) else ways[::-1]
                 self._branch(first, holds, fails)
             case ast.UnaryOp(ast.Not(), operand):
@@ -355,7 +368,7 @@ class _Builder(Graph):
         if name == "put":
             path = self._with_arguments(method.value, args[:1])
             value = self._stored(args[1])
-            # Other keys may differ from themselves.
+            # Only native keys are certain to equal themselves.
             key = self._same_key(args[0]) if isinstance(method, KeyedOperation) else None
             return path and self._result(Update(None, path, key, {VALUES: value}, node))
         path = self._with_arguments(method.value, args)
@@ -389,7 +402,7 @@ class _Builder(Graph):
         return path and self._result(MapGet(None, path, self._same_key(key), other, site))
 
     def _same_key(self, node: ast.expr) -> Key | None:
-        """A key that has been evaluated, and has to mean the same until now."""
+        """Return the syntactic form of a key, and keep its variables live up to this point."""
         key = key_of(node)
         if key is not None:
             self._give(node)

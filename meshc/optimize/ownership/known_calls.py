@@ -1,4 +1,4 @@
-"""What the names and forms of emitted code mean, as far as that bears on who has a value."""
+"""Ownership semantics of the runtime functions and methods that generated code calls."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ from meshc.optimize.ownership.ops import Key
 TABLE_CHANGES = frozenset({"add", "delete", "put", "remove"})
 MERGES = frozenset({"merge", "union"})
 SEQUENCE_CHANGES = frozenset({"append", "drop", "prepend", "push", "replaced", "rest", "tail"})
-"""Operations that return another version of a collection."""
+"""Operations that return a new version of a collection."""
 
-# These keep nothing of a collection but its keys, or the items of a list.
+# These retain only the keys of a table or the items of a list, not the collection itself.
 READING_METHODS = frozenset({"front", "keys", "to_python"})
 _READING_FUNCTIONS = [("meshrt.std.list", name) for name in ("get", "head", "last")]
 
-# What gives a collection that shares nothing with its arguments but the items.
+# These return a fresh collection that shares only items with their arguments.
 MAKING_METHODS = frozenset({"adopt", "from_pairs", "of_list"})
 _MAKING_FUNCTIONS = [
     *(("meshrt.std.list", name) for name in ("collect", "flatten", "map_items", "sort_by")),
@@ -37,7 +37,7 @@ _MAKING_FUNCTIONS = [
 
 
 class KnownCalls:
-    """What the globals of a module mean."""
+    """The ownership semantics of a module's global names."""
 
     def __init__(
         self, module: ModuleContext, classes: Mapping[str, Constructor], functions: Collection[str]
@@ -50,24 +50,23 @@ class KnownCalls:
         self.makers = set(map(imports.get, _MAKING_FUNCTIONS))
         self.unchanging = {"ABSENT", "EMPTY_LIST", "NONE"}
         self.unchanging.update(name for name, made in classes.items() if not made.labels)
-        # A loop over a value of the program's own type hands it to an impl.
+        # With a user-defined iterator, a loop may pass its iterable to an impl that retains it.
         self.loops_only_read = not (module.has_impl("Iterable") or module.has_impl("Iterator"))
         self._types = module.value_types
 
     def is_scalar(self, node: ast.expr) -> bool:
-        """Whether a value is known to have no parts, so that it does not matter who else has it."""
+        """Return whether a value is known to be a scalar, whose ownership does not matter."""
         type_ = self._types.get(node)
         return type_ is not None and not has_parts(type_)
 
 
 def is_worth_adding(more: ast.expr) -> bool:
-    """Return whether `concat` loses nothing by copying its second list, which has just been
-    made."""
+    """Return whether the second list of a `concat` is freshly built and so cheap to copy."""
     return as_python(more) is not more
 
 
 def key_of(node: ast.expr) -> Key | None:
-    """How a key is written, if that tells whether it is the same as another."""
+    """Return the syntactic form of a map key, or None if its form does not determine its value."""
     if isinstance(node, Field):
         whole = key_of(node.value)
         return whole and (*whole, f".{node.attr}")
@@ -80,7 +79,7 @@ def key_of(node: ast.expr) -> Key | None:
 
 
 def certain_fields(node: ast.AST) -> Iterator[Field]:
-    """The fields that are read whenever an expression is evaluated."""
+    """Yield the field reads that an expression evaluates unconditionally."""
     if isinstance(node, Field):
         yield node
     if isinstance(node, ast.IfExp):
@@ -91,8 +90,10 @@ def certain_fields(node: ast.AST) -> Iterator[Field]:
 
 
 def variables(function: ast.FunctionDef) -> tuple[set[str], set[str]]:
-    """The variables that a function assigns; and those that are not worth following: numbers,
-    texts, and the items of collections."""
+    """Return the variables that a function assigns, and the variables that are not worth tracking.
+
+    Numbers, strings and loop items are not tracked.
+    """
     stored: set[str] = set()
     plain: set[str] = set()
     for node in walk(function):

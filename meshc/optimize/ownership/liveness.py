@@ -1,17 +1,17 @@
-"""Which paths are *live* behind each step: they will be read again.
+"""Interprocedural liveness analysis of access paths. A path is *live* if it may be read again.
 
-What a caller reads again after a call is live wherever the function returns. Many callers do so
-only if it has failed,
+An argument that a caller reads after the call is live at the callee's returns. Many callers read it
+only if the call failed:
 
     case transfer(accounts, order) do
       Ok(changed) -> changed
       Err(_) -> accounts
     end
 
-and then the function may change its argument from where on it is sure to succeed.
+The callee may then update the argument in place once it is certain to succeed.
 
-A map whose next use is to put something under a key has all its values live but that one: so what
-is taken out, changed and put back has one owner.
+If the next use of a map overwrites a key, the value for that key is dead while all other values
+stay live. A value that is looked up, updated and stored back therefore has a unique owner.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ Live = frozenset[Path]
 
 
 class Need(IntEnum):
-    """When callers read an argument again."""
+    """The condition under which callers read an argument after the call."""
 
     NEVER = 0
     AFTER_FAILURE = 1
@@ -45,18 +45,22 @@ class Need(IntEnum):
 
 
 def is_live(path: Path, live: Iterable[Path]) -> bool:
-    """Whether it will be read again, or a part of it, or what it is a part of."""
+    """Return whether a path overlaps any live path."""
     return any(other[0] == path[0] and overlap(path, other) for other in live)
 
 
 def is_entry_live(values: Path, key: Key | None, live: Live) -> bool:
-    """As `is_live`; with a key, of that one among the values of a map."""
+    """Like `is_live`, for the values of a map. With a key, only that key's value counts."""
     return is_live(values, live if key is None else live - {other_values(values[:-1], key)})
 
 
 class Liveness:
-    """Of functions that call one another. `behind` has what is live behind each step, without the
-    target's new value; `needs` has the needs of all callers, by function and parameter."""
+    """The liveness solution for a set of functions that call each other.
+
+    Attributes:
+        behind: The paths that are live after each step, excluding the new value of its target.
+        needs: The combined `Need` of all callers, by function and parameter.
+    """
 
     def __init__(self, flows: Mapping[str, Flow]) -> None:
         self.behind: dict[Step, Live] = {}
@@ -74,7 +78,7 @@ class Liveness:
                     pending[step.function] = None
 
     def _sweep(self, flow: Flow, needs: Mapping[str, Need]) -> bool:
-        """Go through a function backwards: whether something has changed that was used before."""
+        """Run one backward pass over a function, and return whether another pass is needed."""
         changed = False
         used: set[Step] = set()
         for step in reversed(flow.steps):
@@ -92,14 +96,14 @@ class Liveness:
         return changed
 
     def _at(self, steps: Iterable[Step], assigned: str | None) -> Live:
-        """What is live before one of the steps, and before an assignment that leads there."""
+        """Return the paths that are live before any of `steps` and survive assigning `assigned`."""
         live: Live = frozenset().union(*[self._before.get(step, ()) for step in steps])
         if assigned is None:
             return live
         return frozenset([_without_key(path, assigned) for path in live if path[0] != assigned])
 
     def _demand(self, call: Call) -> bool:
-        """Tell a function what this caller needs: whether that is news."""
+        """Add this call's needs to those of the callee, and return whether they changed."""
         needs = self.needs.get(call.function, {})
         on_success = self.behind[call]
         match call.after:
@@ -114,7 +118,7 @@ class Liveness:
 
 
 def _without_key(path: Path, variable: str) -> Path:
-    """All values of a map, if the path leaves one out by a key in that variable."""
+    """Widen a path to all values of a map if the key that it excludes depends on `variable`."""
     if BUT in path and variable in path[path.index(BUT) :]:
         return path[: path.index(BUT)]
     return path

@@ -1,8 +1,8 @@
-"""What happens to the values of a function, as far as it bears on who has them.
+"""The intermediate representation of ownership analysis.
 
-A *path* is a variable, or a part of it: `("bank", "Bank.accounts", VALUES)` are the values of the
-map in a field of `bank`. Values without a name get temporary variables. Where None stands for a
-path, the value is not followed: it counts as shared.
+A *path* is a variable or a part of a variable. For example, `("bank", "Bank.accounts", VALUES)`
+denotes the values of the map in a field of `bank`. Unnamed values are held in temporaries. None in
+place of a path means that the value is untracked, and it counts as shared.
 """
 
 from __future__ import annotations
@@ -15,24 +15,23 @@ from typing import NamedTuple
 Path = tuple[str, ...]
 
 VALUES = "*"
-"""In a path: all values of a map."""
+"""The path label for all values of a map."""
 
 SHELL = ""
-"""In a path: whatever a value has that is not followed, such as its class, its keys, its
-numbers."""
+"""The path label for the untracked parts of a value, such as its class, keys and scalars."""
 
 BUT = "-"
-"""In a path, behind `VALUES`: without that of the key which follows."""
+"""The path label, after `VALUES`, that excludes the value for the key that follows."""
 
 Key = tuple[str, ...]
-"""The key of a map, by how it is written: variables, perhaps with fields behind them, constants,
-and brackets."""
+"""The syntactic form of a map key, as tokens: variables, field accesses, constants and
+parentheses.
+"""
 
 
 @dataclass(slots=True, eq=False)
 class Step:
-    """Gives the variable `target`, if there is one, a shared value. `after` are the steps that may
-    follow."""
+    """An instruction that sets `target`, if any, to a shared value. `after` has its successors."""
 
     target: str | None
     after: list[Step] = field(default_factory=list, init=False, repr=False)
@@ -40,7 +39,7 @@ class Step:
 
 @dataclass(slots=True, eq=False)
 class Read(Step):
-    """Reads a value and keeps nothing of it. `site` looks a key up."""
+    """An instruction that borrows a value without retaining it. `site` is a key lookup, if any."""
 
     path: Path
     site: ast.AST | None = None
@@ -48,15 +47,17 @@ class Read(Step):
 
 @dataclass(slots=True, eq=False)
 class Move(Step):
-    """Gives a value to the target, or to somebody unknown."""
+    """An instruction that moves a value to the target, or to unknown code if the target is None."""
 
     path: Path
 
 
 @dataclass(slots=True, eq=False)
 class Construct(Step):
-    """A new value, with those of temporaries in it. The object in the variable `donor` is of its
-    class."""
+    """An instruction that builds a new value from temporaries.
+
+    `donor` is a variable that holds an object of the same class, which may be reused.
+    """
 
     parts: dict[str, str | None]
     site: ast.AST | None = None
@@ -65,7 +66,7 @@ class Construct(Step):
 
 @dataclass(slots=True, eq=False)
 class MapGet(Step):
-    """Takes the value under a key out of a map; or else that of the temporary `default`."""
+    """An instruction that looks up a key in a map, falling back to the temporary `default`."""
 
     path: Path
     key: Key | None
@@ -75,7 +76,10 @@ class MapGet(Step):
 
 @dataclass(slots=True, eq=False)
 class Update(Step):
-    """Another version of a collection; `parts` are put into it, under `key` if it is a map."""
+    """An instruction that creates a new version of a collection.
+
+    `parts` are inserted into it, under `key` if it is a map.
+    """
 
     path: Path
     key: Key | None
@@ -85,7 +89,7 @@ class Update(Step):
 
 @dataclass(slots=True, eq=False)
 class Call(Step):
-    """Of a function of the module. No two arguments overlap."""
+    """A call to a function of the same module. Its arguments never overlap."""
 
     function: str
     arguments: list[Path | None]
@@ -93,25 +97,27 @@ class Call(Step):
 
 @dataclass(slots=True, eq=False)
 class Branch(Step):
-    """Goes on with the first step after it if a variable is `Some` or `Ok`, and else with the
-    second."""
+    """A branch to the first successor for `Some` or `Ok`, and otherwise to the second."""
 
     variable: str
 
 
 @dataclass(slots=True, eq=False)
 class Return(Step):
-    """Ends the function with the value of a temporary; `succeeds` if that is sure to be `Some` or
-    `Ok`."""
+    """A return of a temporary. `succeeds` is true if the value is certain to be `Some` or `Ok`."""
 
     value: str | None
     succeeds: bool
 
 
 class Flow(NamedTuple):
-    """A function, which begins with the first of its `steps`. `fixed` are those of its `parameters`
-    that are followed and never get another value. `escaping` are the functions of the module that
-    it uses otherwise than by a `Call`."""
+    """The control-flow graph of a function.
+
+    Attributes:
+        fixed: The tracked parameters that are never reassigned.
+        steps: All instructions. The first is the entry.
+        escaping: The functions of the module that it uses other than through a `Call`.
+    """
 
     parameters: list[str]
     fixed: frozenset[str]
@@ -120,17 +126,17 @@ class Flow(NamedTuple):
 
 
 def overlap(a: Path, b: Path) -> bool:
-    """Whether one of two is the other, or a part of it."""
+    """Return whether one path is a prefix of the other."""
     return a[: len(b)] == b[: len(a)]
 
 
 def other_values(table: Path, key: Key | None) -> Path:
-    """The values of a map but that under a key."""
+    """Return the path for all values of a map except the value for `key`."""
     return (*table, VALUES) if key is None else (*table, VALUES, BUT, *key)
 
 
 def reads(step: Step) -> Iterable[Path]:
-    """What a step reads. Temporaries that are taken whole are left out: nothing else reads them."""
+    """Return the paths that a step reads, omitting the single-use temporaries it consumes."""
     match step:
         case Move():
             return (step.path,)

@@ -1,14 +1,15 @@
-"""The code for values that have one owner:
+"""Rewriting of updates to uniquely owned values as in-place updates.
 
     memo.put(n, steps)                          memo.entries[n] = steps
     Node(insert(tree._0, x), tree._1)           tree._0 = insert(tree._0, x)
     sizes.replaced(at, size)                    sizes.replaced_in_place(at, size)
 
-Assignments come to stand before the statement that they were a part of. What is evaluated on a
-condition only stays an expression: a method changes a table, and a struct is made anew.
+The resulting assignments are hoisted before the enclosing statement. A conditionally evaluated
+update must remain an expression, so a table is updated by a method call and a struct is
+reallocated.
 
-Plain keys are looked up in the dict of a table, which saves a call; an older version has none, so
-where that may be one it is `(memo.entries or memo).get(n, 0)`.
+Native keys are looked up directly in a table's dict, which saves a call. An old version of a table
+has no dict, so a table that may be an old version is read as `(memo.entries or memo).get(n, 0)`.
 """
 
 from __future__ import annotations
@@ -41,7 +42,7 @@ from meshrt.values.slots import alias_of
 
 
 def change_in_place(module: ModuleContext, body: Statements) -> None:
-    """Give the functions among the statements of a module such bodies."""
+    """Run ownership analysis on a module's functions and rewrite their updates in place."""
     functions = {node.name: node for node in body if isinstance(node, ast.FunctionDef)}
     classes = constructors(module)
     known = KnownCalls(module, classes, functions)
@@ -75,14 +76,14 @@ def _writable(target: ast.expr) -> ast.expr:
 
 
 class _Writer:
-    """Rewrites one function."""
+    """A rewriter for one function."""
 
     def __init__(self, f: Lowerer, classes: Mapping[str, Constructor], sites: Sites) -> None:
         self._f = f
         self._classes = classes
         self._sites = sites
         self._copies: dict[str, Field] = {}
-        """Variables that have what is in a field, where code has come to."""
+        """The variables that hold a copy of a field at the current statement."""
 
     def block(self, body: Statements) -> Statements:
         py = self._f.py
@@ -124,19 +125,19 @@ class _Writer:
         }
 
     def _change(self, node: ast.AST) -> str | None:
-        """The method that a node calls, if that is on a value with one owner."""
+        """Return the operation's name if `node` calls an operation on a uniquely owned value."""
         match node:
             case ast.Call(Operation(_, name)) if node in self._sites:
                 return name
         return None
 
-    # ------------------------------------------------------------ inside of expressions
+    # ------------------------------------------------------------ expressions
 
     def _expression(self, node: N) -> N:
         if isinstance(node, ast.Name | ast.Constant):
             return node
         if isinstance(node, ast.Lambda | ast.FunctionDef):
-            # It stays the same node, by which it is known whether it travels.
+            # Mutate the node, because portable functions are recorded by node identity.
             inner = _Writer(self._f, self._classes, {})
             node.body = with_parts(node, inner._expression).body
             return node
@@ -154,7 +155,8 @@ class _Writer:
             case ast.Compare(_, [op], [table]) if isinstance(op, KeyIn | KeyNotIn):
                 return replace(node, comparators=[self._entries(table, is_owned)])
             case ast.Call(KeyedOperation(table, "get") as get, args):
-                # During a call others may run, and take the dict over for another version.
+                # During a call, other code may run and move the dict to another version of the
+                # table.
                 if is_owned or (is_stable(args[1]) and not contains(args, _CALLING)):
                     return replace(node, func=replace(get, value=self._entries(table, is_owned)))
             case ast.Subscript(table, key) if isinstance(node, KeyedEntry):
@@ -170,10 +172,10 @@ class _Writer:
             return entries
         return self._f.py.any_of([entries, table]) if is_stable(table) else table
 
-    # ------------------------------------------------------------ as statements
+    # ------------------------------------------------------------ hoisting to statements
 
     def _hoisting(self, node: ast.expr, out: Statements) -> ast.expr:
-        """What remains of an expression; `out` gets the assignments in it."""
+        """Hoist in-place updates into `out`, and return the remaining expression."""
         before = self._f.py.beside(node)
         change = self._change(node)
         result: ast.expr
@@ -201,8 +203,11 @@ class _Writer:
         earlier: Sequence[ast.expr] = (),
         donor: str = "",
     ) -> list[ast.expr]:
-        """The values of operands, behind `earlier` ones. Meanwhile the fields of `donor` stay as
-        they are."""
+        """Rewrite operands in order and return them appended to `earlier`.
+
+        Earlier values are spilled if a later operand hoists statements. The fields of `donor` do
+        not change during this, so they need no spilling.
+        """
         values = list(earlier)
         for node in nodes:
             more: Statements = []
@@ -219,7 +224,7 @@ class _Writer:
     def _reused(
         self, donor: str, made: Constructor, args: Sequence[ast.expr], out: Statements
     ) -> ast.expr:
-        """The object in a variable, with other values in its slots."""
+        """Reuse the object in `donor` for a new value by overwriting the slots that differ."""
         py = self._f.py
         own = py.name(donor)
         values = zip(made.labels, self._operands(args, out, donor=donor), strict=True)
@@ -228,7 +233,7 @@ class _Writer:
             for slot, value in values
             if _slot(self._copies.get(getattr(value, "id", ""), value), donor) != slot
         ]
-        # What needs no computing can wait, and others may read the old value of its field.
+        # Store names and constants last, so that other values can still read the old fields.
         changes.sort(key=lambda change: _is_there(change[1], donor))
         while changes and not any(_reads(value, donor, changes[0][0]) for _, value in changes[1:]):
             slot, value = changes.pop(0)
@@ -251,16 +256,16 @@ _IN_PLACE = {
 
 
 def _is_there(value: ast.expr, donor: str) -> bool:
-    """Whether a value is the same at any time while the fields of a variable are changed."""
+    """Return whether a value is a name or constant that updates to `donor` cannot affect."""
     return isinstance(value, ast.Constant | ast.Name) and not is_name(value, donor)
 
 
 def _slot(value: ast.AST, variable: str) -> str | None:
-    """Which field of a variable a value is."""
+    """Return the slot name if `value` is a field of `variable`, otherwise None."""
     return value.attr if isinstance(value, Field) and is_name(value.value, variable) else None
 
 
 def _reads(value: ast.expr, variable: str, slot: str) -> bool:
-    """Whether a value may depend on a field of a variable."""
+    """Return whether a value may depend on the field `slot` of `variable`."""
     others = sum(_slot(node, variable) not in (None, slot) for node in walk(value))
     return occurrences(value, [variable]) > others

@@ -1,8 +1,9 @@
-"""Which values have one owner where they are changed.
+"""Sharing analysis: find the updates whose target is uniquely owned.
 
-What is known of a value is its *sharing*: the paths below it that others may have too, with all
-that is in them. A parameter has the sharing of all arguments together, a call that of all that the
-function returns. At first nothing is taken to be shared, and then more and more, until all agree.
+The abstract value is a *sharing*: the set of paths within a value that may be aliased, including
+everything under those paths. A parameter's sharing is the union over all arguments passed to it,
+and a call's sharing is the union over all returns of the callee. The analysis starts by assuming
+that nothing is shared and iterates to a fixed point.
 """
 
 from __future__ import annotations
@@ -33,19 +34,20 @@ Sharing = frozenset[Path]
 _OWNED: Sharing = frozenset()
 _SHARED: Sharing = frozenset({()})
 
-# What is shared further down, or in more places, makes a larger part shared.
+# Limits on path length and path count. Beyond them, paths are truncated, so a larger part counts as
+# shared.
 _DEEPEST = 5
 _WIDEST = 40
 
 State = dict[str, Sharing]
-"""By variable; those that are shared whole are left out."""
+"""The sharing of each variable. Fully shared variables are omitted."""
 
 Sites = dict[ast.AST, str]
-"""The nodes that change, or look into, what nobody else has; each with the variable that has it."""
+"""The nodes that update or read a uniquely owned value, each with the variable that owns it."""
 
 
 def owned_sites(flows: Mapping[str, Flow], entries: Iterable[str]) -> dict[str, Sites]:
-    """The sites of the functions of a module. Unknown code may call the `entries`."""
+    """Return the uniquely owned sites of each function. Unknown code may call the `entries`."""
     reached: dict[str, Flow] = {}
     unknown = set(entries)
     waiting = sorted(unknown)
@@ -60,8 +62,13 @@ def owned_sites(flows: Mapping[str, Flow], entries: Iterable[str]) -> dict[str, 
 
 @dataclass(slots=True)
 class _Summary:
-    """Of a function. `leaks`: what it makes shared of an argument that the caller keeps. `refused`
-    are sites that have been met with a shared value: one node may stand in several places."""
+    """The interprocedural summary of a function.
+
+    Attributes:
+        leaks: The parts of each argument that become shared while the caller still holds it.
+        refused: The sites that were reached with a shared value. A node may appear several times in
+            the tree, and one shared occurrence disqualifies it.
+    """
 
     parameters: dict[str, Sharing]
     leaks: dict[str, Sharing]
@@ -80,7 +87,7 @@ class _Analysis:
         self._name = ""
 
     def _first_summary(self, name: str, is_entry: bool) -> _Summary:
-        # Nobody can tell what becomes of an argument whose variable gets other values.
+        # The argument of a reassigned parameter cannot be tracked, so assume that it leaks.
         leaks = {
             parameter: _SHARED if need and parameter not in self._flows[name].fixed else _OWNED
             for parameter, need in self._liveness.needs[name].items()
@@ -94,7 +101,7 @@ class _Analysis:
             before = own.result, dict(own.leaks)
             self._run(self._flows[self._name].steps, own)
             if before != (own.result, own.leaks):
-                # Last, for they may call many others.
+                # Process the callers last, because their other callees may change too.
                 self._pending = own.callers | self._pending
         return {name: summary.sites for name, summary in self._summaries.items()}
 
@@ -120,7 +127,7 @@ class _Analysis:
                         changed.add(following)
 
     def _step(self, step: Step, state: State, own: _Summary) -> Sharing:
-        """Do a step: what its target gets."""
+        """Apply a step's transfer function to `state`, and return its target's sharing."""
         live = self._liveness.behind[step]
         match step:
             case Move():
@@ -150,7 +157,7 @@ class _Analysis:
         return _SHARED
 
     def _decide(self, site: ast.AST, path: Path, sharing: Sharing) -> bool:
-        """Whether a site has the value at a path for itself."""
+        """Record and return whether a site uniquely owns the value at `path`."""
         own = self._summaries[self._name]
         if () not in sharing and site not in own.refused:
             own.sites[site] = path[0]
@@ -167,7 +174,7 @@ class _Analysis:
         return _SHARED
 
     def _leak(self, state: State, path: Path, parts: Sharing) -> None:
-        """Others get parts of what is at a path, and will be read again."""
+        """Mark `parts` of the value at `path` as shared, after aliasing them while live."""
         variable, below = path[0], {path[1:] + part for part in parts}
         _set(state, variable, state.get(variable, _SHARED) | below)
         if self._liveness.needs[self._name].get(variable):
@@ -207,13 +214,15 @@ def _of(state: State, path: Path) -> Sharing:
 
 
 def _failed(outcome: Sharing) -> Sharing:
-    """Of an Option or Result that is a failure: there is no success in it, and nobody changes an
-    `Err`."""
+    """Return the sharing of an Option or Result that is known to be a failure.
+
+    It contains no success payload, and an `Err` itself is never updated in place.
+    """
     return frozenset(path or (ERR.name,) for path in outcome if overlap(path, (ERR.name,)))
 
 
 def _moved(state: State, path: Path) -> Sharing:
-    """The value at a path, which is somebody else's from now on."""
+    """Move the value out of `path` and return its sharing. The path is then marked as shared."""
     sharing = _of(state, path)
     _set(state, path[0], state.get(path[0], _SHARED) | {path[1:]})
     return sharing
@@ -243,7 +252,7 @@ def _either(one: State, other: State) -> State:
 
 
 def _bounded(sharing: Sharing) -> Sharing:
-    """The same, or more, said with few and short paths."""
+    """Over-approximate a sharing with a bounded number of short paths."""
     depth = _DEEPEST if len(sharing) <= _WIDEST else 1
     cut = {path[:depth] for path in sharing}
     return frozenset(path for path in cut if not any(path[:at] in cut for at in range(len(path))))

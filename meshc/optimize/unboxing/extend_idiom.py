@@ -1,4 +1,4 @@
-"""A loop that only adds to a list or queue of Python's is one call:
+"""Loop idiom recognition: replace a loop that only appends to a list or deque with `extend`.
 
 for node in fresh:              queue.extend(fresh)
     queue.append(node)
@@ -14,7 +14,7 @@ from meshc.lower.pyast.rewriting import as_python, is_name, mentions
 
 
 def as_extension(py: AstBuilder, loop: ast.For) -> ast.stmt | None:
-    """That call; None for another loop."""
+    """Return the `extend` call that is equivalent to `loop`, or None."""
     [first, *others] = loop.body
     call = first.value if isinstance(first, ast.Expr) else None
     if others or loop.orelse or not isinstance(call, ast.Call):

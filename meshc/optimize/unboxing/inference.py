@@ -1,4 +1,4 @@
-"""The shapes in the statements and expressions of a module's emitted functions."""
+"""Shape inference for the statements and expressions of generated functions."""
 
 from __future__ import annotations
 
@@ -35,12 +35,14 @@ from meshc.optimize.unboxing.stdlib_summaries import RESULT, argument
 
 
 def infer_shapes(module: ModuleContext, body: Statements) -> Sites:
-    """The sites in the functions among the statements of a module. Its other statements are unknown
-    code."""
+    """Infer shapes for a module's functions and return their collection sites.
+
+    Other top-level statements count as unknown code.
+    """
     followed = {*module.private_functions(), *(cycle.name for cycle in module.cycles)}
-    # Of one that nobody calls nothing would be known.
+    # Skip unreferenced functions, since nothing would constrain their shapes.
     followed &= {name for node in body for name in loaded_names(node) - {getattr(node, "name", "")}}
-    # Nobody imports that module, so its top-level `let`s are its own.
+    # The entry module is never imported, so its top-level `let`s are private.
     if module.typed.name == ENTRY:
         followed |= _lets(module)
     inference = _Inference(module, {name: Shape() for name in followed})
@@ -57,7 +59,10 @@ def _lets(module: ModuleContext) -> set[str]:
 
 
 class _Inference(Operations):
-    """The variables of a function, and of all inside it, are told apart by their names alone."""
+    """The shape inference visitor.
+
+    Variables are identified by name alone within a top-level function and its nested functions.
+    """
 
     def __init__(self, module: ModuleContext, followed: dict[str, Shape]) -> None:
         super().__init__(module)
@@ -69,8 +74,7 @@ class _Inference(Operations):
         self._variables: dict[str, Shape] = {}
         self._result: Shape | None = None
         self._failed: frozenset[str] = frozenset()
-        """Variables that are known to be failures, so that nothing that a success has is in
-        them."""
+        """Variables that are known to hold a failure, and therefore contain no success payload."""
 
     def top_level(self, function: ast.FunctionDef) -> None:
         self._variables = {}
@@ -87,7 +91,7 @@ class _Inference(Operations):
         if name in self._lets:
             self._variables[name] = self.followed.get(name, UNKNOWN)
         elif name in self._globals:
-            # It may mean something else in another part of the function.
+            # The same name may refer to the global elsewhere in the function.
             self._variables[name] = escape(self.followed.get(name))
         elif name not in self._variables:
             self._variables[name] = Shape()
@@ -117,7 +121,11 @@ class _Inference(Operations):
         return escape(shape, *map(self.value, decorators)) if decorators else shape
 
     def _closure(self, node: ast.FunctionDef | ast.Lambda) -> Shape | None:
-        """What it has captured may travel with it to another process of the operating system."""
+        """Return the shape of a closure.
+
+        It includes the captured variables, which may be serialized with the closure to another OS
+        process.
+        """
         own = {each.arg for each in node.args.args}
         names = loaded_names(node).intersection(self._variables) - own
         captured = made_of({(node, name): self._variables[name] for name in sorted(names)})
@@ -160,7 +168,7 @@ class _Inference(Operations):
                 self._unknown(node)
 
     def _knowing(self, test: ast.expr, holds: bool, branch: Iterable[ast.AST]) -> frozenset[str]:
-        """Begin a branch. Gives what was known to have failed before."""
+        """Record any failure that a branch's test implies. Return the previous `_failed`."""
         before = self._failed
         match tested(test):
             case ast.Name(name), succeeds if succeeds != holds:
@@ -281,7 +289,8 @@ class _Inference(Operations):
                 escape(operands[0], part(operands[1], EACH))
                 note(operands[1], SEARCHED)
             case [ast.Eq() | ast.NotEq()]:
-                # It stands only where Python's own equality is right, with boxes or without.
+                # Lowering emits `==` only where Python's equality is correct for both boxed and
+                # unboxed values.
                 self._compared.append(unite(*operands))
             case [ast.Is() | ast.IsNot()]:
                 pass

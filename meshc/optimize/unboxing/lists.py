@@ -1,5 +1,4 @@
-"""What emitted code does with a `List`, done with one of Python's; and with a `Queue`, done with a
-deque."""
+"""Rewrite rules that unbox a `List` to a Python list and a `Queue` to a deque."""
 
 from __future__ import annotations
 
@@ -19,24 +18,23 @@ _COPIES = ("keys", "pairs", "to_python", "values")
 
 
 class Lists:
-    """The part of the writer that has the rules for lists. They take nodes as they were, and give
-    new ones."""
+    """The list rules of the unboxing rewriter, which map original nodes to new nodes."""
 
     def __init__(self, f: Lowerer, sites: Sites) -> None:
         self.f = f
         self.py = f.py
         self.sites = sites
         self.may_name = True
-        """Whether a walrus may stand here."""
+        """Whether `:=` is allowed at the current position."""
         imports = f.module.names.imports
         self._askers = {imports.get(("meshrt.std.list", n)): n for n in ("get", "head", "last")}
 
     def expression(self, node: ast.expr) -> ast.expr:
-        """What becomes of an expression."""
+        """Rewrite an expression."""
         raise NotImplementedError
 
     def helped(self, name: str, args: Sequence[ast.expr]) -> ast.expr:
-        """A call of a function of `meshrt.values.collections.unboxed`."""
+        """Return a call to a helper in `meshrt.values.collections.unboxed`."""
         return self.py.call(self.f.runtime("meshrt.values.collections.unboxed", name), [*args])
 
     def _sliced(self, items: ast.expr, first: ast.expr | None, last: ast.expr | None) -> ast.expr:
@@ -58,7 +56,7 @@ class Lists:
         return py.constant(0)
 
     def emptiness(self, node: ast.Compare) -> ast.expr | None:
-        """`items.start == items.stop`, or its opposite."""
+        """Rewrite `items.start == items.stop` or its negation, or return None."""
         match node:
             case ast.Compare(Storage(items, "start") as start, [op], [Storage(_, "stop")]) if (
                 start in self.sites and bare_kind(self.sites[start].operands[0])
@@ -70,7 +68,7 @@ class Lists:
         return None
 
     def simplified(self, node: ast.expr) -> ast.expr:
-        """Without the sums that there is no need for where lists begin at 0."""
+        """Simplify index arithmetic, given that unboxed lists start at index 0."""
         match node:
             case ast.BinOp(other, ast.Sub(), ast.Constant(0)) if _is_length(other):
                 return other
@@ -83,18 +81,21 @@ class Lists:
                 return replace(node, slice=self.py.constant(-1))
         return node
 
-    # ------------------------------------------------------------ copies that are not made
+    # ------------------------------------------------------------ copy elimination
 
     def is_copy(self, node: ast.expr) -> int:
-        """The kind of the bare collection of which a node makes a Python list, if it does."""
+        """Return the kind of the unboxed collection that `node` copies to a Python list, or 0."""
         match node:
             case ast.Call(Operation(_, name)) if name in _COPIES and node in self.sites:
                 return bare_kind(self.sites[node].operands[0])
         return 0
 
     def gone_through(self, items: ast.expr, meanwhile: Sequence[ast.AST] = ()) -> ast.expr:
-        """What somebody goes through, and keeps nothing of but the items, while some code runs.
-        Only by the name of its owner can that change a collection."""
+        """Rewrite an iterable whose consumer retains only its items, avoiding a copy.
+
+        `meanwhile` is the code that runs during the iteration. It can mutate the collection only
+        through the variable that owns it.
+        """
         match items:
             case ast.Call(ast.Name("enumerate" | "reversed"), [inner]):
                 return replace(items, args=[self.gone_through(inner, meanwhile)])
@@ -105,12 +106,12 @@ class Lists:
         return self.expression(items)
 
     def contents(self, copying: str, own: ast.expr) -> ast.expr:
-        """What has the items of which a method of the box makes a list."""
+        """Return a view of `own` with the items that the boxed method `copying` would return."""
         name = {"values": "values", "pairs": "items"}.get(copying)
         return own if name is None else self.py.method(own, name, [])
 
     def version(self, items: ast.expr) -> ast.expr | None:
-        """The Python list of another version of a list, which is made for nothing else."""
+        """Return a Python list for a derived list that exists only to be copied, or None."""
         match items:
             case ast.Call(Operation(whole, name), args) if (
                 plain_name(name) in SHARING and items in self.sites
@@ -163,7 +164,7 @@ class Lists:
         return made if bare_kind(site.result) else self.f.adopted(made)
 
     def popped(self, pair: ast.Tuple) -> ast.expr | None:
-        """The front of a queue and its rest, if a tuple is that."""
+        """Rewrite a tuple of a queue's front and rest to use `popleft`, or return None."""
         match pair.elts:
             case [
                 ast.Call(Operation(ast.Name(name), "front")),
@@ -173,11 +174,11 @@ class Lists:
         return None
 
     def hoisted(self, node: ast.expr, out: Statements) -> ast.expr:
-        """What becomes of the value of a statement; `out` gets the change in place that it is."""
+        """Rewrite the value of a statement. If it is an in-place update, hoist that into `out`."""
         site = self.sites.get(node)
         match node:
             case ast.Call(Operation(ast.Name("EMPTY_LIST"))):
-                # That is no variable: it becomes a new list wherever it stands.
+                # This is not a variable: each occurrence becomes a new list.
                 pass
             case ast.Call(Operation(whole, "rest_in_place")) if (
                 site is not None and bare_kind(site.result) and is_stable(whole)
@@ -207,7 +208,7 @@ class Lists:
         if not index:
             method = "append" if IN_PLACE[name] == "item_appended" else "extend"
             return py.change(own, method, [self.expression(item)])
-        # Python computes what it assigns before the index.
+        # Python evaluates the assigned value before the index.
         if not is_stable(index[0]) or (
             isinstance(index[0], ast.Attribute) and not is_unnoticed(item)
         ):
@@ -224,7 +225,7 @@ class Lists:
     # ------------------------------------------------------------ items
 
     def asked(self, node: ast.Call, site: Site) -> ast.expr | None:
-        """`List.get`, `List.head` and `List.last`; None for a call of another function."""
+        """Rewrite `List.get`, `List.head` or `List.last`. Return None for any other call."""
         which = self._askers.get(getattr(node.func, "id", ""))
         if which is None:
             return None
@@ -236,7 +237,8 @@ class Lists:
         if which == "get":
             index = self.expression(node.args[1])
             if isinstance(as_python(items), ast.List):
-                # This is what says that there is none, where an item has been looked for.
+                # A call on a literal is the fallback of an inlined lookup, and reports the missing
+                # item.
                 return self.helped("item_of", [own, index])
             return self._item(own, shape, index)
         py = self.py
@@ -280,7 +282,7 @@ class Lists:
 
 
 def _owners(value: ast.expr) -> set[str]:
-    """The variables of which a value may be a part."""
+    """Return the variables that a value may be a part of."""
     match value:
         case ast.Attribute(whole) | ast.Subscript(whole):
             return _owners(whole)

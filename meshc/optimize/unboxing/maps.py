@@ -1,4 +1,4 @@
-"""What emitted code does with a `Map` or a `Set`, done with a dict."""
+"""Rewrite rules that unbox a `Map` or `Set` to a dict."""
 
 from __future__ import annotations
 
@@ -20,23 +20,24 @@ _HELPERS = {
 
 
 class Tables(Lists):
-    """The part of the writer that has the rules for tables."""
+    """The map and set rules of the unboxing rewriter."""
 
     def table_of(self, entries: ast.expr, *, is_map: bool) -> ast.expr:
-        """The box around a dict."""
+        """Box a dict as a `Map` or `Set`."""
         kind = "Map" if is_map else "Set"
         return self.py.call(
             self.f.runtime(f"meshrt.values.collections.{kind.lower()}", kind), [entries]
         )
 
     def new_table(self, node: ast.Call, site: Site) -> ast.expr | None:
-        """A call that makes a table; None where it stays as it is."""
+        """Rewrite a call that creates a map or set. Return None to leave it unchanged."""
         py, is_bare = self.py, bare_kind(site.result)
         match node:
             case ast.Call(Operation(ast.Name(kind), "of_list" | "from_pairs"), [items]) if (
                 node.func in self.f.module.plain_makers
             ):
-                # The runtime cuts long work into pieces, between which other processes go on.
+                # With processes, keep the runtime call, which works in chunks so that other
+                # processes can run.
                 if not self.f.module.effects.uses_processes:
                     made = self._filled(kind, self.gone_through(items))
                     return made if is_bare else self.table_of(made, is_map=kind == "Map")
@@ -60,7 +61,7 @@ class Tables(Lists):
         return py.call("dict", [items])
 
     def common(self, node: ast.expr) -> ast.expr | None:
-        """What has the elements of an intersection in any order, if a node is one."""
+        """Rewrite an intersection as an unordered `&` of dict keys, or return None."""
         match node:
             case ast.Call(Operation(one, "intersection"), [other]) if (
                 node in self.sites
@@ -72,8 +73,7 @@ class Tables(Lists):
         return None
 
     def added_to_group(self, target: ast.expr, value: ast.expr) -> ast.stmt | None:
-        """`groups.setdefault(key, []).append(item)`, if an assignment to an entry of a dict comes
-        to that."""
+        """Rewrite an assignment as `groups.setdefault(key, []).append(item)`, if possible."""
         match value:
             case ast.Call(
                 ast.Name("item_appended"),
@@ -95,7 +95,7 @@ class Tables(Lists):
         is_entry = isinstance(target, ast.Subscript) and is_stable(table)
         if not is_entry or not _is_alike(target.value, table) or not _is_alike(target.slice, key):  # type: ignore[attr-defined]
             return None
-        # The entry is there before the item is made.
+        # `setdefault` creates the entry before the item is evaluated, which must be unobservable.
         if not is_unnoticed(key) or not is_unnoticed(item) or mentions(item, *loaded_names(table)):
             return None
         group = self.py.method(table, "setdefault", [key, self.py.list_([])])

@@ -1,4 +1,4 @@
-"""The shapes in calls of the methods and functions that emitted code has for collections."""
+"""Shape constraints for the collection methods and functions that generated code calls."""
 
 from __future__ import annotations
 
@@ -42,8 +42,7 @@ from meshc.optimize.unboxing.stdlib_summaries import library_call, library_funct
 ASKERS = ("List.get", "List.head", "List.last")
 
 SHARING = frozenset({"append", "between", "concat", "drop", "prepend", "tail"})
-"""Methods of a list whose result shares its buffer, also with `_in_place` behind their
-names."""
+"""List methods whose result shares the receiver's buffer. Their `_in_place` forms do too."""
 
 IN_PLACE = {
     "append_in_place": "item_appended",
@@ -52,10 +51,10 @@ IN_PLACE = {
     "replaced_in_place": "item_set",
     "rest_in_place": "front_dropped",
 }
-"""Methods that change a list or a queue, and what does that to a list or a deque of Python's."""
+"""Methods that mutate a list or queue, with the equivalent helpers for a Python list or deque."""
 
 CONSUMING = frozenset({"drop_in_place", "prepend_in_place", "tail_in_place"})
-"""Methods that change the front of a list, which takes one of Python's as long as a copy."""
+"""Methods that mutate the front of a list, which for a Python list costs as much as a copy."""
 
 _TABLES = {"Map": MAP, "Set": SET}
 
@@ -65,31 +64,33 @@ def plain_name(method: str) -> str:
 
 
 class Operations:
-    """The part of the inference that knows the runtime."""
+    """The part of shape inference that models the runtime's operations."""
 
     def __init__(self, module: ModuleContext) -> None:
         self._module = module
         self._library = library_functions(module)
-        # A loop over a value of the program's own type hands it to an impl.
+        # With a user-defined iterator, a loop may pass its iterable to an impl.
         self._loops_call = module.has_impl("Iterable") or module.has_impl("Iterator")
         self._sites: Sites = {}
         self._following: list[tuple[Shape | None, Shape | None]] = []
-        """Unless the first is bare, the second is boxed."""
+        """Pairs in which the second shape must be boxed unless the first is unboxed."""
         self._copied: list[tuple[Shape | None, Shape]] = []
-        """The second is another version of the first, of which a box would make no more than one
-        without a copy: the first is used up. So to copy is as good, unless the first is made of
-        the second again."""
+        """Pairs in which the second shape is a new version that consumes the first.
+
+        A box would avoid only one copy here, so copying is acceptable unless the second shape flows
+        back into the first.
+        """
         self._compared: list[Shape | None] = []
-        """Python's `==` goes through these, and through all that is in them."""
+        """Shapes that are compared with `==`, which iterates over them and all their parts."""
 
     def value(self, node: ast.expr) -> Shape | None:
-        """The shape of what an expression gives."""
+        """Infer the shape of an expression."""
         raise NotImplementedError
 
     def site(
         self, node: ast.AST, operands: Sequence[Shape | None], result: Shape | None
     ) -> Shape | None:
-        """Remember the shapes at a node, which may stand in several places. Gives `result`."""
+        """Record the shapes at a node, unifying repeated occurrences. Return `result`."""
         known = self._sites.get(node)
         if known is not None:
             operands = [unite(*pair) for pair in zip(known.operands, operands, strict=True)]
@@ -98,7 +99,7 @@ class Operations:
         return result
 
     def settled(self) -> Sites:
-        """The sites, once all shapes have been united."""
+        """Solve the deferred constraints after all unification is done, and return the sites."""
         for shape in with_all_parts(self._compared):
             note(shape, WALKED)
         for shape in on_cycles(self._copied):
@@ -112,7 +113,7 @@ class Operations:
                 note(each, BOXED)
 
     def items(self, node: ast.expr) -> Shape | None:
-        """The shape of what a loop gets of an expression."""
+        """Return the shape of the items that iterating over an expression yields."""
         whole = self.value(node)
         if self._loops_call and not _is_python_list(node):
             return escape(whole)
@@ -122,7 +123,7 @@ class Operations:
     # ------------------------------------------------------------ functions
 
     def function(self, node: ast.Call, name: str) -> Shape | None:
-        """A call of a global that is neither a private function nor a constructor."""
+        """Infer a call to a global that is neither a private function nor a constructor."""
         match name, node.args:
             case (("len" | "no_item"), [whole, *index]):
                 self.value(whole)
@@ -195,7 +196,7 @@ class Operations:
     def _maker(
         self, node: ast.Call, made: Shape | None, operands: Sequence[Shape | None] = ()
     ) -> Shape | None:
-        """A call that gives something new, which may be a table."""
+        """Record a call that creates a new value. A table stays boxed unless it has native keys."""
         if has(made, MAP | SET) and node.func not in self._module.plain_makers:
             note(made, BOXED)
         return self.site(node, operands, made)
@@ -208,7 +209,7 @@ class Operations:
     # ------------------------------------------------------------ methods
 
     def method(self, node: ast.Call, method: ast.Attribute) -> Shape | None:
-        """A call of an attribute that is no field."""
+        """Infer a method call."""
         name, args = method.attr, node.args
         if not isinstance(method, Operation):
             return self._python_method(node, method)
@@ -221,7 +222,8 @@ class Operations:
         own = self.value(method.value)
         operands = [own, *map(self.value, args)]
         if name == "take" and len(args) == 1 and not is_few(args[0]):
-            # It may give the list itself, which takes no time however long that is.
+            # The result may be the list itself, returned in constant time, so the two share a
+            # shape.
             escape(operands[1])
             return self.site(node, operands, unite(own, sequence(None, LIST)))
         for rules in (self._of_list, self._of_table):
@@ -267,7 +269,7 @@ class Operations:
         return self._maker(node, table(part(item, 1) if kind == "Map" else None, _TABLES[kind]))
 
     def _copy(self, node: ast.Call, items: ast.expr) -> Shape | None:
-        """`items.to_python()`. A version that is only made for this does not outlive it."""
+        """Infer `items.to_python()`. A version created only for this call needs no box."""
         match items:
             case ast.Call(Operation(of, name), args) if plain_name(name) in SHARING:
                 operands = [self.value(of), *map(self.value, args)]
@@ -279,7 +281,7 @@ class Operations:
 
     @staticmethod
     def _put_into(name: str, operands: list[Shape | None]) -> None:
-        """The arguments of a method that gives another version of a list."""
+        """Constrain the arguments of a method that returns a new version of a list."""
         own, *args = operands
         if name == "concat":
             unite(own, *args)
@@ -348,7 +350,7 @@ class Operations:
 
 
 def _is_python_list(node: ast.expr) -> bool:
-    """Whether a loop over it is sure to run no code of the program."""
+    """Return whether iterating over `node` is certain not to call user code."""
     if isinstance(node, ast.Call):
         return isinstance(node.func, Operation) and node.func.attr in (
             "pairs",

@@ -1,4 +1,4 @@
-"""The code of a module without the boxes that nobody needs."""
+"""The unboxing rewriter, which removes the boxes that shape inference found unnecessary."""
 
 from __future__ import annotations
 
@@ -25,20 +25,19 @@ from meshc.optimize.unboxing.shapes import (
     is_changed,
 )
 
-# Functions and methods that go through their only argument at once, and call no code of the
-# program.
+# Functions and methods that consume their only argument eagerly and never call user code.
 _CONSUMERS = frozenset(
     {"extend", "fromkeys", "join", "max", "min", "sorted", "sum", "text_of_codes"}
 )
 
-# So many items are put together as quickly as a constant is read.
+# Building a collection of up to this many items is as fast as loading a constant.
 _FEW = 3
-# Not lists: those in it might be changed.
+# Nested lists are excluded, because they might be mutated.
 _LITERAL = (ast.Constant, ast.Tuple, ast.UnaryOp, ast.USub)
 
 
 def unbox(module: ModuleContext, body: Statements) -> None:
-    """Give the functions among the statements of a module such bodies."""
+    """Unbox the collections in a module's functions."""
     sites = infer_shapes(module, body)
     for node in body:
         if isinstance(node, ast.FunctionDef):
@@ -46,7 +45,7 @@ def unbox(module: ModuleContext, body: Statements) -> None:
 
 
 class _Writer(Tables):
-    """Rewrites one function."""
+    """A rewriter for one function."""
 
     def __init__(self, f: Lowerer, sites: Sites, name: str) -> None:
         super().__init__(f, sites)
@@ -80,7 +79,7 @@ class _Writer(Tables):
                 loop = replace(node, iter=self.gone_through(items, body), body=self.block(body))
                 out.append(as_extension(self.py, loop) or loop)
             case ast.FunctionDef():
-                # It stays the same node, by which it is known whether it travels.
+                # Mutate the node, because portable functions are recorded by node identity.
                 node.body = self.block(node.body)
                 out.append(node)
             case _:
@@ -111,7 +110,7 @@ class _Writer(Tables):
         return made
 
     def _at_site(self, node: ast.expr, site: Site) -> ast.expr | None:
-        """None where all stays as it is."""
+        """Rewrite a collection site, or return None if it needs no change."""
         own = bare_kind(site.operands[0]) if site.operands else 0
         match node:
             case ast.Name():
@@ -136,8 +135,7 @@ class _Writer(Tables):
         return None
 
     def _once(self, node: ast.expr, made: ast.expr, wanted: str) -> ast.expr:
-        """What has been made of a node; a constant of the module, if that is a collection which is
-        the same each time, and stays so."""
+        """Hoist the rewritten `node` to a module constant if it is a never-mutated literal."""
         site = self.sites.get(node)
         is_once = self._name == "__mesh_init__"
         if is_once or site is None or is_changed(site.result) or not _is_long_literal(made):
@@ -145,7 +143,7 @@ class _Writer(Tables):
         return module_constant(self.f, f"{self._name} {ast.dump(made)}", wanted.upper(), made)
 
     def _of_library(self, node: ast.Call, site: Site) -> ast.expr:
-        """A call with boxes around its arguments, and without one around its result."""
+        """Rewrite a standard library call to box its arguments and unbox its result."""
         pairs = zip(node.args, site.operands, strict=True)
         call = replace(node, args=[self._boxed(each, bare_kind(shape)) for each, shape in pairs])
         kind = bare_kind(site.result)
@@ -161,7 +159,7 @@ class _Writer(Tables):
         return self.f.adopted(value) if kind == LIST else self.table_of(value, is_map=kind == MAP)
 
     def _around(self, node: ast.expr) -> ast.expr:
-        """A node that stays, with what has become of its parts."""
+        """Rewrite the children of a node, applying peephole rules where they match."""
         match node:
             case ast.Lambda():
                 node.body = self.expression(node.body)
@@ -200,7 +198,7 @@ class _Writer(Tables):
             case ast.Subscript(items) if (
                 items not in self.sites or bare_kind(self.sites[items].result) != LIST
             ):
-                # To a dict, -1 is a key like any other.
+                # Skip `simplified`, because a dict treats the index -1 as an ordinary key.
                 return with_parts(node, self._other)
         made = with_parts(node, self._other)
         return made if made is node else self.simplified(made)
@@ -209,7 +207,7 @@ class _Writer(Tables):
         loops: list[ast.comprehension] = []
         for at, loop in enumerate(node.generators):
             later = [node.elt, *loop.ifs, *node.generators[at + 1 :]]
-            # Python's grammar has no walrus where a comprehension takes its items from.
+            # Python does not allow `:=` in the iterable of a comprehension.
             before, self.may_name = self.may_name, False
             items = self.gone_through(loop.iter, later)
             self.may_name = before
@@ -217,7 +215,7 @@ class _Writer(Tables):
         return _with(node, elt=self.expression(node.elt), generators=loops)
 
     def test(self, node: ast.expr) -> ast.expr:
-        """An expression of which only its truth matters."""
+        """Rewrite an expression that is used only for its truth value."""
         made = self.expression(node)
         return made if made is node else _truth(made)
 
@@ -251,13 +249,13 @@ def _truth(node: ast.expr) -> ast.expr:
 
 
 def _with(node: N, **fields: object) -> N:
-    """As `replace`; the node itself if it has these fields already."""
+    """Like `replace`, but return the same node if no field changes."""
     is_same = all(getattr(node, name) == value for name, value in fields.items())
     return node if is_same else replace(node, **fields)
 
 
 def _is_same(target: ast.expr, value: ast.expr) -> bool:
-    """Whether an assignment would change nothing."""
+    """Return whether an assignment is a no-op."""
     if isinstance(target, ast.Attribute) and isinstance(value, ast.Attribute):
         return target.attr == value.attr and _is_same(target.value, value.value)
     return isinstance(target, ast.Name) and is_name(value, target.id)

@@ -1,7 +1,7 @@
-"""What is known of the values in some places of a module: disjoint sets (Tarjan, 1975), each with
-its parts.
+"""Shapes: the abstract values of unboxing, stored in a union-find structure (Tarjan, 1975).
 
-None stands for the shape of a value that has no parts and is no collection.
+A shape describes all values that may occupy a set of locations, and has a child shape for each of
+their parts. None is the shape of a scalar. An unboxed collection is also called *bare*.
 """
 
 from __future__ import annotations
@@ -13,31 +13,36 @@ from typing import Final, NamedTuple
 from meshc.types.declarations.call_graph import strongly_connected_components
 
 LIST, MAP, SET, QUEUE = 1, 2, 4, 256
-"""Facts: some are Mesh's collections of that kind."""
+"""Flags: some values of the shape are Mesh collections of this kind."""
 TABLE = MAP | SET
 
 BOXED = 8
-"""Somebody needs the box."""
+"""Flag: some use requires the box."""
 SEEN = 16
-"""Unknown code may get all parts, or has made them."""
+"""Flag: all parts may escape to unknown code, or come from it."""
 CHANGED = 32
-"""One is changed in place, or becomes the buffer of a list."""
+"""Flag: some value is mutated in place, or becomes the buffer of a list."""
 SEARCHED = 64
-"""One is asked whether something is in it."""
+"""Flag: some value is the container in a membership test."""
 WALKED = 128
-"""One is gone through."""
+"""Flag: some value is iterated over."""
 
 EACH, AT = "each", "at"
-"""Labels of parts: what a loop gets, and what a subscript gives. They are the same of a list, and
-the keys and the values of a table. The parts of a tuple have their numbers, until one of these is
-asked of it."""
+"""Part labels for iteration and for subscripting.
+
+They denote the same part in a list, and the keys and the values in a table. The components of a
+tuple are labelled by index, and are merged if the tuple is accessed through either label.
+"""
 
 ANY_SIZE = -1
 
 
 class Shape:
-    """`size` is how many items all lists have, if they are written out; None as long as there are
-    none."""
+    """A union-find node that describes a set of values.
+
+    `size` is the common length if all its lists are literals of the same length, None if it has no
+    lists yet, and otherwise `ANY_SIZE`.
+    """
 
     __slots__ = ("facts", "parts", "same", "size")
 
@@ -48,7 +53,7 @@ class Shape:
         self.same: Shape | None = None
 
     def found(self) -> Shape:
-        """The one that stands for all that have been united with this."""
+        """Return the representative of this shape's set, compressing the path to it."""
         root = self
         while root.same is not None:
             root = root.same
@@ -59,11 +64,11 @@ class Shape:
 
 
 UNKNOWN: Final = Shape(BOXED | SEEN | CHANGED, ANY_SIZE)
-"""Of what unknown code has, with all that is in it. It never changes."""
+"""The shape of values that unknown code can reach, and of all their parts. It never changes."""
 
 
 def part(whole: Shape | None, label: Hashable) -> Shape | None:
-    """The shape of what is in a value, or of what a function gets, gives or has captured."""
+    """Return the shape of a part: a component, or a function's argument, result or capture."""
     if whole is None:
         return None
     whole = whole.found()
@@ -77,32 +82,32 @@ def part(whole: Shape | None, label: Hashable) -> Shape | None:
 
 
 def made_of(parts: dict[Hashable, Shape | None], facts: int = 0) -> Shape:
-    """The shape of a new value."""
+    """Return the shape of a new value with the given parts."""
     shape = Shape(facts, ANY_SIZE)
     shape.parts = {label: of for label, of in parts.items() if of is not None}
     return shape
 
 
 def sequence(item: Shape | None, facts: int = 0) -> Shape:
-    """The shape of a new list, or of whatever else has such items."""
+    """Return the shape of a new list or other sequence with items of shape `item`."""
     item = item or Shape()
     return made_of({EACH: item, AT: item}, facts)
 
 
 def table(value: Shape | None, facts: int = 0) -> Shape:
-    """The shape of a new dict, map or set. Keys are hashed, so they are not followed."""
+    """Return the shape of a new dict, map or set. Keys are hashed, so they are not tracked."""
     return made_of({EACH: UNKNOWN, AT: value or Shape()}, facts)
 
 
 def unite(*shapes: Shape | None) -> Shape | None:
-    """The one shape of values that may be in the same place."""
+    """Unify the shapes of values that may flow to the same location, and return the result."""
     found = [shape for shape in shapes if shape is not None]
     _unite_all([(found[0], other) for other in found[1:]])
     return found[0] if found else None
 
 
 def escape(*shapes: Shape | None) -> Shape:
-    """Unknown code gets such values. Gives the shape of what it gives."""
+    """Mark shapes as escaping to unknown code, and return `UNKNOWN` as that code's result."""
     unite(UNKNOWN, *shapes)
     return UNKNOWN
 
@@ -133,7 +138,7 @@ def _unite_all(pairs: list[tuple[Shape, Shape]]) -> None:
 
 
 def _implied(shape: Shape) -> list[tuple[Shape, Shape]]:
-    """What has to be one shape because of what is known of this."""
+    """Return the pairs that must be unified because of this shape's flags and labels."""
     parts = shape.parts
     if shape.facts & SEEN:
         return [(UNKNOWN, inner) for inner in parts.values()]
@@ -142,7 +147,7 @@ def _implied(shape: Shape) -> list[tuple[Shape, Shape]]:
 
 
 def on_cycles(edges: Sequence[tuple[Shape | None, Shape]]) -> list[Shape]:
-    """The shapes from which these lead back to themselves."""
+    """Return the shapes that lie on a cycle in the graph `edges`."""
     pairs = [(start.found(), end.found()) for start, end in edges if start is not None]
     shapes = list(dict.fromkeys(shape for pair in pairs for shape in pair))
     numbers = {shape: at for at, shape in enumerate(shapes)}
@@ -158,7 +163,7 @@ def on_cycles(edges: Sequence[tuple[Shape | None, Shape]]) -> list[Shape]:
 
 
 def with_all_parts(shapes: Sequence[Shape | None]) -> set[Shape]:
-    """These shapes, and those of whatever is in their values."""
+    """Return these shapes and, transitively, the shapes of all their parts."""
     found: set[Shape] = set()
     left = [shape for shape in shapes if shape is not None]
     while left:
@@ -169,18 +174,17 @@ def with_all_parts(shapes: Sequence[Shape | None]) -> set[Shape]:
 
 
 def bare_kind(shape: Shape | None) -> int:
-    """`LIST`, `MAP`, `SET` or `QUEUE`, if the values of a shape are such and have no box; else
-    0."""
+    """Return `LIST`, `MAP`, `SET` or `QUEUE` if a shape is an unboxed collection, otherwise 0."""
     facts = 0 if shape is None else shape.found().facts
     kind = facts & (LIST | TABLE | QUEUE)
     if facts & BOXED or kind not in (LIST, MAP, SET, QUEUE):
         return 0
-    # Python's lists take a NaN for itself.
+    # A searched list stays boxed, because Python's `in` treats a NaN as equal to itself.
     return 0 if kind == LIST and facts & SEARCHED else kind
 
 
 def has(shape: Shape | None, facts: int) -> bool:
-    """Whether one of some facts holds."""
+    """Return whether a shape has any of the flags in `facts`."""
     return shape is not None and bool(shape.found().facts & facts)
 
 
@@ -189,7 +193,7 @@ def is_changed(shape: Shape | None) -> bool:
 
 
 def size_of(shape: Shape | None) -> int | None:
-    """How many items all lists of a shape have."""
+    """Return the length that all lists of a shape have, or None if it is unknown."""
     if shape is None or is_changed(shape):
         return None
     size = shape.found().size
@@ -197,8 +201,7 @@ def size_of(shape: Shape | None) -> int | None:
 
 
 class Site(NamedTuple):
-    """The shapes at a node that does something with collections. The receiver of a method is the
-    first operand."""
+    """The shapes at a collection operation. A method's receiver is the first operand."""
 
     operands: Sequence[Shape | None]
     result: Shape | None

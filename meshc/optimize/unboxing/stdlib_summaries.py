@@ -1,6 +1,8 @@
-"""The shapes in calls of the library, which its signatures tell: what a function that does not look
-into a value of a type parameter gives of that type, it has been given (Wadler, "Theorems for
-free!", 1989)."""
+"""Shape summaries of standard library functions, derived from their signatures.
+
+By parametricity, a function that never inspects values of a type parameter can return only values
+of that type that it received (Wadler, "Theorems for free!", 1989).
+"""
 
 from __future__ import annotations
 
@@ -26,7 +28,7 @@ from meshc.types.terms.term import Scheme, TCon, TFun, TTuple, TVar, Type
 from meshrt.library import LibraryFunction
 
 RESULT = "result"
-"""The label of what a function gives."""
+"""The part label of a function's result."""
 
 _COPYING = frozenset(
     {
@@ -40,9 +42,11 @@ _COPYING = frozenset(
         *("String.chars", "String.codes", "String.from_codes", "String.split"),
     }
 )  # fmt: skip
-"""Functions that keep nothing of the collections that are their arguments but the items, so that a
-box may be put around those for the call; and whose result, if that is a collection, is a new one
-that fills its buffer, so that the box may be dropped."""
+"""Functions whose arguments can be boxed just for the call, and whose result can be unboxed.
+
+They retain only the items of their collection arguments. A collection that they return is new and
+fills its whole buffer.
+"""
 
 _MOVING = frozenset(
     {
@@ -56,7 +60,7 @@ _MOVING = frozenset(
         *("Result.ok", "Result.unwrap_or"),
     }
 )  # fmt: skip
-"""Functions that look into no value of a type parameter. The others hash, compare or show them."""
+"""Functions that never inspect values of a type parameter. Others hash, compare or format them."""
 
 _FIRST_MOVING = frozenset(
     {
@@ -64,19 +68,19 @@ _FIRST_MOVING = frozenset(
         *("Result.expect", "Result.unwrap"),
     }
 )
-"""Those that do not look into values of their first one."""
+"""Functions that never inspect values of their first type parameter."""
 
 _FOLLOWED = _COPYING | _MOVING | _FIRST_MOVING
 _PAYLOADS = {"Option": (SOME,), "Result": (OK, ERR)}
 
 
 def argument(at: int) -> Hashable:
-    """The label of what a function gets."""
+    """Return the part label of a function's argument at index `at`."""
     return "argument", at
 
 
 def library_functions(module: ModuleContext) -> dict[str, LibraryFunction]:
-    """Those of which something is known here, by their names in a module."""
+    """Return the summarized functions that a module imports, keyed by their global names."""
     imports = module.names.imports
     functions = (
         library()[name] for name in (*_FOLLOWED, "List.get", "List.head", "List.last", "Queue.new")
@@ -91,8 +95,11 @@ def library_functions(module: ModuleContext) -> dict[str, LibraryFunction]:
 def library_call(
     function: LibraryFunction, operands: Sequence[Shape | None]
 ) -> tuple[Site, Shape] | None:
-    """The shapes of those arguments, and of such a result, that may do without a box; and that of
-    the result in any case. None if it is a call of unknown code."""
+    """Infer a standard library call from its signature, or return None if that fails.
+
+    Return a site with the shapes of the arguments and result that may be unboxed, and the full
+    shape of the result.
+    """
     info = library_function(function.name)
     type_ = info and (info.type.type if isinstance(info.type, Scheme) else info.type)
     if not isinstance(type_, TFun) or len(type_.params) != len(operands):
@@ -110,14 +117,14 @@ def library_call(
 
 
 class _Instance:
-    """The shapes for the types of one call."""
+    """An instantiation of a signature with shapes, for one call."""
 
     def __init__(self, name: str) -> None:
         self._name = name
         self._variables: dict[TVar, Shape] = {}
 
     def of(self, type_: Type, facts: int = BOXED, *, is_given: bool = False) -> Shape:
-        """`facts` are about a collection that it is the type of."""
+        """Return the shape for a type. `facts` are added to it if it is a collection."""
         match type_:
             case TVar():
                 is_first = not self._variables
