@@ -1,4 +1,4 @@
-"""Constants of an emitted module: values that are made once, when it is loaded."""
+"""The constant pool: values that are created once, when a generated module is loaded."""
 
 from __future__ import annotations
 
@@ -9,8 +9,11 @@ from meshc.lower.pyast.names import mangle
 
 
 def module_constant(f: Lowerer, key: str, wanted: str, value: ast.expr) -> ast.expr:
-    """The constant known as `key`. If there is none yet it gets `value`, and a name like `wanted`
-    that no local of the function has."""
+    """Return a reference to the constant identified by `key`, adding it to the pool if necessary.
+
+    A new constant is initialized with `value`. Its name is based on `wanted` and does not collide
+    with any local of the current function.
+    """
     constants = f.module.constants
     if key not in constants:
         name, n = wanted, 1
@@ -22,6 +25,6 @@ def module_constant(f: Lowerer, key: str, wanted: str, value: ast.expr) -> ast.e
 
 
 def atom_constant(f: Lowerer, name: str) -> ast.expr:
-    """The constant that holds an atom."""
+    """Return a reference to the pooled constant for an atom."""
     value = f.py.call(f.runtime("meshrt.values", "Atom"), [f.py.constant(name)])
     return module_constant(f, ":" + name, f"atom_{mangle(name)}", value)

@@ -1,5 +1,4 @@
-"""The classes of structs and variants that a module's code can name, and which of their fields are
-followed."""
+"""The struct and variant classes that a module uses, and the fields that analyses track."""
 
 from __future__ import annotations
 
@@ -18,15 +17,18 @@ from meshrt.library_types import LIBRARY_TYPES
 
 
 class Constructor(NamedTuple):
-    """`labels` has the slots in order, each with what stands for it in a path; None if it is not
-    followed."""
+    """A struct or variant class.
+
+    `labels` maps each slot, in order, to its label in an access path, or to None if the slot is not
+    tracked.
+    """
 
     owner: Owner
     labels: dict[str, str | None]
 
 
 def constructors(module: ModuleContext) -> dict[str, Constructor]:
-    """By their names in emitted code."""
+    """Return the constructors that a module can refer to, keyed by their Python names."""
     found = {ref.name: Constructor(ref, {"_0": ref.name}) for ref in (SOME, OK, ERR)}
     for source in (*module.others, module.typed.name):
         for key, owner, slots in _declared(module.effects.modules[source]):
@@ -38,7 +40,7 @@ def constructors(module: ModuleContext) -> dict[str, Constructor]:
 
 
 def _declared(typed: TypedModule) -> Iterator[tuple[Key, Owner, dict[str, bool]]]:
-    """The structs and variants of a module, and of each slot whether it is followed."""
+    """Yield the structs and variants of a module, with a flag per slot that marks it as tracked."""
     for struct in typed.structs:
         info = typed.interface.types.get(struct.ref.name)
         if isinstance(info, StructInfo):
@@ -50,7 +52,8 @@ def _declared(typed: TypedModule) -> Iterator[tuple[Key, Owner, dict[str, bool]]
             continue
         is_tree = any(_is(part, info) for each in info.variants.values() for part in each.payload)
         for variant in info.variants.values():
-            # Of a tree only the nodes: what they carry would be shared at paths without end.
+            # In a recursive type, track only the recursive fields. Tracking the other payloads
+            # would require unbounded access paths.
             slots = {
                 f"_{at}": _is(part, info) if is_tree else has_parts(part)
                 for at, part in enumerate(variant.payload)
@@ -63,7 +66,7 @@ def _is(type_: Type, info: SumInfo) -> bool:
 
 
 def has_parts(type_: Type) -> bool:
-    """Whether there may be something in the values of a type that could change in place."""
+    """Return whether values of a type may contain something that could be updated in place."""
     if isinstance(type_, TCon) and type_.module is None and type_.name in LIBRARY_TYPES:
         return not LIBRARY_TYPES[type_.name].is_scalar
     return True

@@ -1,16 +1,16 @@
-"""The heart of lowering: one `Lowerer` a Python function, and tables of rules by node type.
+"""The lowering context: one `Lowerer` per Python function, and the rule registries.
 
-Mesh is made of expressions, Python of statements. An expression is lowered in one of two
-ways. `value` gives a Python expression and appends to `out` the statements that must run
-before it; `into` puts the value where a *destination* says: returned, assigned to a name,
-or dropped. Constructs with blocks (`if`, `case`, loops, `receive`) have their natural form
-as statements, so their rule is an `into` rule, and `value` gives them a temporary.
+Mesh is expression-oriented and Python is statement-oriented, so an expression can be lowered in two
+ways. `value` returns a Python expression and appends any prerequisite statements to `out`. `into`
+delivers the value to a *destination*: it is returned, assigned to a local, or discarded. Constructs
+with blocks (`if`, `case`, loops, `receive`) map naturally to statements. They have an `into` rule,
+and `value` lowers them into a temporary.
 
-Order of evaluation: when a later operand needs statements, the values of earlier ones are
-first saved in temporaries (`values`).
+To preserve evaluation order, `values` spills earlier operands to temporaries when a later operand
+needs statements.
 
-Rules register themselves with `@value_rule` and `@into_rule`; the modules of this package
-that hold them import this one, never each other's insides.
+Rules register themselves with `@value_rule` and `@into_rule`. Modules that define rules import this
+module, and never each other's private names.
 """
 
 from __future__ import annotations
@@ -60,7 +60,7 @@ Optimization = Literal[
 
 @dataclass(frozen=True, slots=True)
 class Assign:
-    """Destination: the value becomes the value of a local."""
+    """The destination that assigns the value to a local."""
 
     name: str
 
@@ -70,25 +70,31 @@ class _Marker:
 
 
 RETURN = _Marker()
-"""Destination: the value is returned from the function; nothing runs after it."""
+"""The destination that returns the value from the function."""
 DISCARD = _Marker()
-"""Destination: the value is not wanted."""
+"""The destination that discards the value."""
 
 Destination = Assign | _Marker
 
 
 @dataclass(slots=True)
 class Local:
-    """What a Mesh name means inside a function: a Python expression, and for a named
-    nested function its first clause (whose colour decides how it is called)."""
+    """The binding of a Mesh name inside a function.
+
+    `value` is the Python expression for the name. For a named nested function, `nested` is its
+    first clause, whose colour determines the calling convention.
+    """
 
     value: ast.expr
     nested: tree.FunctionDef | None = None
 
 
 class Cycle(NamedTuple):
-    """Functions or actors of a module that call one another in tail position, and the Python name
-    of the loop that they become (`meshc.lower.loops.mutual_recursion`)."""
+    """A group of mutually tail-recursive functions or actors in one module.
+
+    `name` is the Python name of the loop that they are merged into
+    (`meshc.lower.loops.mutual_recursion`).
+    """
 
     name: str
     members: dict[FunctionRef | ActorRef, str]
@@ -96,7 +102,7 @@ class Cycle(NamedTuple):
 
 @dataclass(slots=True)
 class ModuleContext:
-    """What all functions of a module share."""
+    """The lowering state shared by all functions of a module."""
 
     typed: TypedModule
     effects: Effects
@@ -111,32 +117,34 @@ class ModuleContext:
     library_calls: dict[ast.expr, tuple[LibraryFunction, list[ast.expr]]] = field(
         default_factory=dict
     )
-    """What stands for calls of functions that only make a list of something: who goes through it
-    may go through that (`meshc.lower.stdlib_inliner`)."""
+    """The function and arguments behind each call that only converts an iterable to a list. A loop
+    can iterate over the source directly (`meshc.lower.stdlib_inliner`).
+    """
     value_types: dict[ast.expr, Type | None] = field(default_factory=dict)
-    """The types of expressions that have been lowered."""
+    """The Mesh types of lowered expressions."""
     positions: dict[ast.expr, Interval] = field(default_factory=dict)
-    """Between which bounds the indices of lists lie."""
+    """The intervals of index expressions."""
     plain_makers: set[ast.expr] = field(default_factory=set)
-    """What is called to make a map or set whose keys are plain."""
+    """The callee nodes of calls that create a map or set with native keys."""
     inlining_stack: list[tree.Block] = field(default_factory=list)
-    """The bodies of named functions that are just being lowered as those of loops."""
+    """The bodies of the named functions that are currently being inlined into loops."""
     inlined: set[str] = field(default_factory=set)
-    """The Python names of functions whose bodies stand in loops."""
+    """The Python names of the functions that have been inlined into loops."""
     discarded_results: dict[tree.Node, Ending] = field(default_factory=dict)
-    """Closures that are processes or tests, so that nobody gets what they give."""
+    """Closures that run as processes or tests, whose results are therefore discarded."""
     portable: list[ast.AST] = field(default_factory=list)
-    """The emitted functions and lambdas of units that travel."""
+    """The generated functions and lambdas that can run in another OS process."""
     entries: dict[Span, int] = field(default_factory=dict)
-    """In code that is to be measured, the line number that says that a block was entered
-    (`meshc.syntax.coverage_branches`)."""
+    """With coverage enabled, the synthetic line number that marks entry into each block
+    (`meshc.syntax.coverage_branches`).
+    """
 
     def is_enabled(self, optimization: Optimization) -> bool:
-        """Return whether an optimization is switched on."""
+        """Return whether an optimization is enabled."""
         return optimization in self.enabled
 
     def exports(self, module: str) -> Exports:
-        """The Python names of the definitions of a project module."""
+        """Return the Python names of the definitions in a project module."""
         if module == self.typed.name:
             return self.own
         found = self.others.get(module)
@@ -145,14 +153,14 @@ class ModuleContext:
         return found
 
     def definition(self, module: str, key: Key) -> str:
-        """The global that holds a definition of this or another project module."""
+        """Return the global name of a definition, importing it if it belongs to another module."""
         name = self.exports(module).names[key]
         if module == self.typed.name:
             return name
         return self.names.import_name(python_name(module), name)
 
     def imported(self, module: str, key: Key) -> str | None:
-        """As `definition`; None if no code has named it."""
+        """Return the global name of a definition, or None if it has not been imported."""
         name = self.exports(module).names[key]
         return (
             name
@@ -161,7 +169,7 @@ class ModuleContext:
         )
 
     def private_functions(self) -> dict[str, Function]:
-        """Those that no code calls but this module's, by their Python names."""
+        """Return the module's private functions, keyed by their Python names."""
         return {
             self.own.names["fn", function.name, function.arity]: function
             for function in self.typed.functions
@@ -169,12 +177,12 @@ class ModuleContext:
         }
 
     def has_impl(self, trait: str) -> bool:
-        """Whether the program has an impl of a trait of the language, for whatever type."""
+        """Return whether the program implements a built-in trait for any type."""
         modules = self.effects.modules.values()
         return any(impl.trait == trait for module in modules for impl in module.impls)
 
     def has_plain_keys(self, type_: Type | None) -> bool:
-        """Whether a type is that of a map or set whose keys can be looked up in its dict."""
+        """Return whether a type is a map or set whose keys can be used directly as dict keys."""
         return (
             isinstance(type_, TCon)
             and type_.module is None
@@ -183,23 +191,25 @@ class ModuleContext:
         )
 
     def reopened(self, function: ast.FunctionDef) -> Lowerer:
-        """The state with which a finished function gets more code."""
+        """Return a `Lowerer` for adding code to a function that has already been lowered."""
         names = Locals(self.names, None)
         names.used = all_names(function)
         return Lowerer(self, names, None, False)
 
     def in_cycle(self, ref: object) -> bool:
-        """Whether `ref` is one of the functions that become one loop."""
+        """Return whether `ref` belongs to a group of mutually tail-recursive functions."""
         return any(ref in cycle.members for cycle in self.cycles)
 
     def import_module(self, module: str) -> str:
-        """The global that holds another project module itself."""
+        """Import another project module as an object and return its global name."""
         package, name = python_name(module).rsplit(".", 1)
         return self.names.import_name(package, name, name + "_module")
 
     def runtime(self, module: str, name: str) -> str:
-        """The global under which a name of the runtime is imported. User names never
-        collide with it: `reserve` has kept it free."""
+        """Import a name from the runtime and return its global name.
+
+        The name is reserved, so it never collides with user-defined names.
+        """
         return self.names.import_reserved(module, name)
 
 
@@ -207,8 +217,10 @@ ModulePass = Callable[[ModuleContext, Statements], None]
 """A pass that rewrites the functions among the top-level statements of a module, in place."""
 
 Ending = tuple[str, str]
-"""The function of the runtime, by its module and name, that ends what is run with what a `?` has
-found: where nobody gets a result, the report has the line of the `?`."""
+"""The (module, name) of the runtime function that handles a failed `?` in a process or test.
+
+No caller receives the result there, so the function reports the failure at the line of the `?`.
+"""
 
 PROCESS_ENDING: Ending = ("meshrt.crash_report", "end_process")
 TEST_ENDING: Ending = ("meshrt.std.test", "end_test")
@@ -216,10 +228,15 @@ TEST_ENDING: Ending = ("meshrt.std.test", "end_test")
 
 @dataclass(slots=True)
 class Tail:
-    """The function whose self tail calls are jumps: who is called, and its parameters.
-    `observed` says that other code reads them at any time (a `terminate` clause). `front` is the
-    variable for the items that it puts before its own result
-    (`meshc.lower.loops.tail_modulo_cons`)."""
+    """The state of a function whose self tail calls are lowered to jumps.
+
+    Attributes:
+        ref: The function itself.
+        params: The Python names of its parameters.
+        observed: Whether a `terminate` clause may read the parameters at any time.
+        front: The accumulator for items that the function prepends to its own result
+            (`meshc.lower.loops.tail_modulo_cons`).
+    """
 
     ref: FunctionRef | ActorRef | tree.FunctionDef
     params: list[str]
@@ -228,8 +245,10 @@ class Tail:
 
 
 class DictionaryScope(NamedTuple):
-    """The dictionary parameters around, by their Python names: functions for methods, and the
-    decoders, the encoders and the zeros of type parameters."""
+    """The Python names of the dictionary parameters in scope.
+
+    They supply the methods, JSON decoders, JSON encoders and zero values of type parameters.
+    """
 
     methods: dict[Dictionary, str]
     decoders: dict[TVar, str]
@@ -238,7 +257,7 @@ class DictionaryScope(NamedTuple):
 
 
 class Lowerer:
-    """State while one Python function is made."""
+    """The state for lowering one Python function."""
 
     def __init__(
         self, module: ModuleContext, names: Locals, unit: Unit | None, suspends: bool
@@ -261,10 +280,10 @@ class Lowerer:
         self.ending: Ending | None = None
         self.told = DictionaryScope({}, {}, {}, {})
 
-    # -- the two ways
+    # -- expressions
 
     def value(self, node: tree.Expr | ast.expr, out: Statements) -> ast.expr:
-        """A Python expression for the value of `node`; what must run before goes to `out`."""
+        """Lower `node` to a Python expression, appending prerequisite statements to `out`."""
         if isinstance(node, ast.expr):
             return node
         before = self.py.at(node.span)
@@ -283,7 +302,7 @@ class Lowerer:
         return result
 
     def into(self, node: tree.Expr, dest: Destination, out: Statements) -> None:
-        """Evaluate `node` and put its value where `dest` says."""
+        """Lower `node` and deliver its value to `dest`."""
         before = self.py.at(node.span)
         void = self.void
         if void and dest is RETURN and self._may_fail(node):
@@ -299,7 +318,7 @@ class Lowerer:
         self.py.back(before)
 
     def _may_fail(self, node: tree.Expr) -> bool:
-        """Whether a value may be an `Err`, which an actor must not end with unseen."""
+        """Return whether a value may be an `Err`, which an actor must not discard on exit."""
         type_ = self.types.get(node)
         return isinstance(type_, TVar) or (isinstance(type_, TCon) and type_.name == "Result")
 
@@ -320,11 +339,11 @@ class Lowerer:
             out.append(py.return_(value))
 
     def finish_unit(self, dest: Destination, out: Statements) -> None:
-        """Deliver `()`."""
+        """Deliver `()` to a destination."""
         self.finish(self.py.constant(None), dest, out)
 
     def values(self, nodes: Sequence[tree.Expr | ast.expr], out: Statements) -> list[ast.expr]:
-        """The values of several operands, evaluated in order."""
+        """Lower several operands, preserving left-to-right evaluation order."""
         results: list[ast.expr] = []
         for node in nodes:
             more: Statements = []
@@ -336,13 +355,13 @@ class Lowerer:
         return results
 
     def save(self, values: list[ast.expr], out: Statements) -> None:
-        """Evaluate `values` now, leaving names or constants in the list."""
+        """Spill `values` to temporaries, replacing them in the list with names or constants."""
         for i, value in enumerate(values):
             if not is_stable(value):
                 values[i] = self.saved(value, out)
 
     def saved(self, value: ast.expr, out: Statements, hint: str = "value") -> ast.expr:
-        """`value` in a local, unless it can be repeated as it is."""
+        """Spill `value` to a temporary unless it is safe to evaluate repeatedly."""
         if is_stable(value):
             return value
         name = self.names.claim(hint)
@@ -352,8 +371,10 @@ class Lowerer:
         return local
 
     def named(self, value: ast.expr, hint: str = "value") -> tuple[ast.expr, ast.expr]:
-        """`value`, to be evaluated first, and what stands for it from then on in the same
-        expression."""
+        """Bind `value` with `:=` if necessary, so that one expression can use it several times.
+
+        Return the node for the first use and the node for all later uses.
+        """
         if is_stable(value):
             return value, value
         name = self.names.claim(hint)
@@ -365,7 +386,7 @@ class Lowerer:
     # -- blocks
 
     def block(self, block: tree.Block, dest: Destination, out: Statements) -> None:
-        """The statements of a block, with a scope of their own."""
+        """Lower a block in a new scope."""
         saved = self.env
         self.env = dict(saved)
         self.enter(block.span, out)
@@ -373,30 +394,30 @@ class Lowerer:
         self.env = saved
 
     def enter(self, start: Span, out: Statements) -> None:
-        """Where code is measured, note that a branch is taken."""
+        """Emit the coverage marker for a branch, if coverage is enabled."""
         line = self.module.entries.get(start)
         if line is not None:
             out.append(ast.Pass(lineno=line, col_offset=0))
 
     def block_statements(self, block: tree.Block, dest: Destination) -> Statements:
-        """A block as a list of its own."""
+        """Lower a block to a new list of statements."""
         out: Statements = []
         self.block(block, dest, out)
         return out
 
     def bind(self, name: str, value: ast.expr, out: Statements) -> None:
-        """Bind a Mesh name to a new local that gets `value`."""
+        """Bind a Mesh name to a new local initialized with `value`."""
         local = self.names.claim(name)
         out.append(self.py.assign(local, value))
         self.env[name] = Local(self.py.name(local))
 
     def declare(self, name: str) -> str:
-        """A new local for a Mesh name that something else will assign."""
+        """Bind a Mesh name to a new local and return its Python name. The caller assigns it."""
         local = self.names.claim(name)
         self.env[name] = Local(self.py.name(local))
         return local
 
-    # -- facts
+    # -- types and references
 
     def ref(self, node: tree.Node) -> Ref | None:
         return self.refs.get(node)
@@ -407,12 +428,11 @@ class Lowerer:
         return self.types.get(node)
 
     def is_keyed(self, table: tree.Node | ast.expr) -> bool:
-        """Whether a node is a map or set whose keys are plain."""
+        """Return whether a node is a map or set with native keys."""
         return self.module.has_plain_keys(self.type_of(table))
 
     def keyed(self, value: ast.expr) -> ast.expr:
-        """A call of a method, a subscript or an `in`, marked if it is about a table whose keys are
-        plain."""
+        """Tag a method call, subscript or `in` test if it operates on a table with native keys."""
         match value:
             case ast.Call(Operation(table) as method) if self.is_keyed(table):
                 return replace(value, func=KeyedOperation(**vars(method)))
@@ -423,17 +443,17 @@ class Lowerer:
         return value
 
     def noted(self, value: ast.expr, node: tree.Node) -> ast.expr:
-        """The value of a node, among the `plain_makers` if it is a call of one."""
+        """Return `value`, recording it in `plain_makers` if it creates a table with native keys."""
         if isinstance(value, ast.Call) and self.is_keyed(node):
             self.module.plain_makers.add(value.func)
         return value
 
     def passed(self, node: tree.Node) -> Sequence[Passed | None]:
-        """What `node` passes for the dictionary parameters of the function that it means."""
+        """Return the dictionary arguments that `node` passes to the function it refers to."""
         return self.module.typed.dictionaries.get(node, ())
 
     def type_name(self, node: tree.Node | ast.expr) -> str | None:
-        """The name of a node's type if that is one of the language; None for any other."""
+        """Return the name of a node's type if the type is built in, otherwise None."""
         type_ = self.type_of(node)
         return type_.name if isinstance(type_, TCon) and type_.module is None else None
 
@@ -441,19 +461,19 @@ class Lowerer:
         return self.module.runtime(module, name)
 
     def inspected(self, function: str, values: list[ast.expr], kind: str | None) -> ast.expr:
-        """A call of `display`, `equal` or `less` with values whose type is called `kind`."""
+        """Return a call to `display`, `equal` or `less` on values of the type named `kind`."""
         name = self.py.name(self.runtime("meshrt.values", function))
         return self.py.call(
             Inspecting(**vars(name)) if kind in ("List", "Map", "Set") else name, values
         )
 
     def adopted(self, items: ast.expr) -> ast.expr:
-        """The Mesh list that takes a Python list over."""
+        """Wrap a Python list in a Mesh list that takes ownership of it."""
         cls = self.py.name(self.runtime("meshrt.values.collections.list", "List"))
         return self.py.operation(cls, "adopt", [items])
 
     def process(self) -> ast.expr:
-        """The running process."""
+        """Return an expression for the current process."""
         if self.has_me:
             return self.py.name("me")
         return self.py.call(self.runtime("meshrt.process", "current"), [])
@@ -469,7 +489,7 @@ BLOCK_RULE: list[BlockRule] = []
 
 
 def value_rule(*kinds: type) -> Callable[[ValueRule], ValueRule]:
-    """Register the rule that gives nodes of these kinds as an expression."""
+    """Register a rule that lowers these node types to an expression."""
 
     def register(rule: ValueRule) -> ValueRule:
         for kind in kinds:
@@ -480,7 +500,7 @@ def value_rule(*kinds: type) -> Callable[[ValueRule], ValueRule]:
 
 
 def into_rule(*kinds: type) -> Callable[[IntoRule], IntoRule]:
-    """Register the rule that gives nodes of these kinds as statements."""
+    """Register a rule that lowers these node types to statements."""
 
     def register(rule: IntoRule) -> IntoRule:
         for kind in kinds:

@@ -1,4 +1,4 @@
-"""A whole module: imports, types, functions, actors, top-level lets and the start."""
+"""Lowering of a whole module: imports, types, functions, actors, globals and the entry point."""
 
 from __future__ import annotations
 
@@ -141,7 +141,7 @@ def _constants(module: ModuleContext) -> Statements:
 
 
 def _without_unused(module: ModuleContext, body: Statements) -> Statements:
-    """The statements without the private functions that only stand in loops."""
+    """Remove the private functions that are unused after inlining."""
     unused = module.inlined.intersection(module.private_functions())
     if not unused:
         return body
@@ -155,8 +155,10 @@ def _without_unused(module: ModuleContext, body: Statements) -> Statements:
 
 
 def _imports(module: ModuleContext, body: Statements) -> Statements:
-    """The imports of a module, without what `body` has written out in place of calls. All modules
-    of the project stay: they may have impls."""
+    """Return the module's import statements, without runtime imports that inlining left unused.
+
+    Imports of project modules are always kept, because they may register impls.
+    """
     used = {n.id for statement in body for n in walk(statement) if isinstance(n, ast.Name)}
     return [
         module.python.import_from(source, name, alias)
@@ -166,7 +168,7 @@ def _imports(module: ModuleContext, body: Statements) -> Statements:
 
 
 def _cycles(module: ModuleContext) -> list[Cycle]:
-    """The functions and actors that call one another in tail position."""
+    """Return the module's groups of mutually tail-recursive functions and actors."""
     typed, names = module.typed, module.own.names
     bodies: dict[FunctionRef | ActorRef, list[tree.Block]] = {}
     called: dict[FunctionRef | ActorRef, str] = {}
@@ -193,7 +195,7 @@ def _cycles(module: ModuleContext) -> list[Cycle]:
 
 
 def _join(module: ModuleContext, cycle: Cycle, body: Statements) -> None:
-    """Make one loop of the functions of a cycle, which stand in `body`."""
+    """Merge the functions of a cycle into one loop, modifying `body` in place."""
     places = {s.name: at for at, s in enumerate(body) if isinstance(s, ast.FunctionDef)}
     own = sorted(places[name] for name in cycle.members.values())
     f = Lowerer(module, Locals(module.names, None), None, False)
@@ -204,10 +206,11 @@ def _join(module: ModuleContext, cycle: Cycle, body: Statements) -> None:
 
 
 def _portable(module: ModuleContext, body: Statements) -> tuple[tuple[int | str, ...], ...]:
-    """Where the functions begin that other processes of the operating system may run, for the
-    runtime, which has nothing but their code: the lines of all functions at the top level that do,
-    and the negative ones of functions inside others, with the names of their parameters. Where
-    another function begins that looks the same, neither is among them."""
+    """Return keys that let the runtime recognize portable functions from their code objects.
+
+    A key is the function's first line followed by its parameter names. The line is negated for a
+    nested function. A key is omitted if a non-portable function has the same key.
+    """
     known = {id(node) for node in module.portable}
     if not known:
         return ()
@@ -216,7 +219,8 @@ def _portable(module: ModuleContext, body: Statements) -> tuple[tuple[int | str,
     while stack:
         node, sign = stack.pop()
         if isinstance(node, ast.FunctionDef | ast.Lambda):
-            # What starts the program is at the first line, and no value.
+            # Skip the generated entry points. They are placed on line 1 and are never used as
+            # values.
             if not getattr(node, "name", "").startswith("__mesh_"):
                 parameters = [arg.arg for arg in (*node.args.args, *node.args.kwonlyargs)]
                 place: tuple[int | str, ...] = (sign * node.lineno, *parameters)
@@ -226,7 +230,7 @@ def _portable(module: ModuleContext, body: Statements) -> tuple[tuple[int | str,
     return tuple(place for place, travels in places.items() if travels)
 
 
-# Library functions whose calls become something else.
+# Standard library functions whose calls are lowered specially, so they need no import.
 _LOWERED = (
     *("Node.spawn", "Node.spawn_link", "Node.call", "Node.call_within"),
     "Process.spawn_link",
@@ -234,8 +238,7 @@ _LOWERED = (
 
 
 def _claim_imports(module: ModuleContext) -> None:
-    """Import everything that the module refers to before any local is named, so that no
-    local hides an import."""
+    """Allocate names for all imports up front, so that no local can shadow an import."""
     f = Lowerer(module, Locals(module.names, None), None, False)
     typed = module.typed
     passed = [ref for refs in typed.dictionaries.values() for ref in refs if ref is not None]
@@ -273,7 +276,10 @@ def _claim_imports(module: ModuleContext) -> None:
 
 
 def _claim_passed(f: Lowerer, ref: PartialRef) -> None:
-    """Import what `target` of it uses; the dictionary parameters in it are those of a function."""
+    """Import the functions that a partial application refers to.
+
+    Dictionary parameters are skipped, because they are locals of the enclosing function.
+    """
     target(f, ref.function)
     for passed in ref.passed:
         if isinstance(passed, PartialRef):
@@ -283,7 +289,7 @@ def _claim_passed(f: Lowerer, ref: PartialRef) -> None:
 
 
 def _initialiser(module: ModuleContext) -> Statements:
-    """Top-level lets get their values after all imports and before `main`."""
+    """Return `__mesh_init__`, which evaluates top-level `let`s after imports, before `main`."""
     typed, py = module.typed, module.python
     f = Lowerer(module, Locals(module.names, None), None, False)
     out: Statements = []
@@ -302,7 +308,7 @@ def _initialiser(module: ModuleContext) -> Statements:
     body: Statements = [*([py.global_(sorted(set(names)))] if names else []), *out]
     made: Statements = [py.function("__mesh_init__", py.arguments([]), body)]
     if renamed:
-        # For the panic of a `let` that is read too early.
+        # The panic for reading a `let` before its initialization needs the Mesh name.
         keys: list[ast.expr | None] = [py.constant(own) for own in renamed]
         values: list[ast.expr] = [py.constant(name) for name in renamed.values()]
         made.append(py.assign("__mesh_lets__", ast.Dict(keys, values, **py.place)))
@@ -310,7 +316,7 @@ def _initialiser(module: ModuleContext) -> Statements:
 
 
 def _registration(module: ModuleContext) -> list[ast.stmt]:
-    """Tell the runtime what other nodes may start here."""
+    """Return code that registers the actors and functions that other nodes may start."""
     typed, py = module.typed, module.python
     f = Lowerer(module, Locals(module.names, None), None, False)
     wanted: dict[ActorRef | FunctionRef, tuple[str, str]] = {}
@@ -343,7 +349,7 @@ def _registration(module: ModuleContext) -> list[ast.stmt]:
 
 
 def _declared_works(module: ModuleContext) -> list[ast.stmt]:
-    """Tell the runtime what other nodes may give this one to do."""
+    """Return code that registers the module's `@cluster` functions and clustered HTTP routes."""
     typed, py = module.typed, module.python
     works: dict[str, tuple[int, int]] = {}
     for function_ in typed.functions:
@@ -369,7 +375,7 @@ def _declared_works(module: ModuleContext) -> list[ast.stmt]:
 
 
 def _start(module: ModuleContext) -> list[ast.stmt]:
-    """`__mesh_main__`, what the program's starter calls."""
+    """Return `__mesh_main__`, the entry point that the loader calls."""
     typed, py, effects = module.typed, module.python, module.effects
     f = Lowerer(module, Locals(module.names, None), None, False)
     main = FunctionRef("Main", "main", 0)
@@ -379,8 +385,8 @@ def _start(module: ModuleContext) -> list[ast.stmt]:
     imported_already = {source for source, _ in module.names.imports}
     for other in effects.modules.values():
         if (other.impls or effects.uses_processes) and other.name != typed.name:
-            # Impls hold, and other nodes find functions, whether or not anything names their
-            # module.
+            # Import the module even if it is not referenced, so that its impls and remotely
+            # callable functions are registered.
             name = python_name(other.name)
             if name not in imported_already:
                 body.append(py.import_(name))

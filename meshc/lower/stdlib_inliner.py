@@ -1,9 +1,11 @@
-"""Library functions that say what they give in one expression are written out in emitted code, as a
-programmer would write it: `Map.get_or(m, k, 0)` becomes `m.get(k, 0)`, and
-`String.contains(text, part)` `part in text`.
+"""Inlining of standard library functions whose body is a single expression.
 
-The expression is read from the function itself. Its parameters are replaced by the arguments, which
-are evaluated in their order and once; where that is not to be had, the function is called.
+For example, `Map.get_or(m, k, 0)` becomes `m.get(k, 0)`, and `String.contains(text, part)` becomes
+`part in text`.
+
+The expression is parsed from the function's own source, and the arguments are substituted for its
+parameters. If the substitution would not evaluate the arguments exactly once and in order, the call
+is not inlined.
 """
 
 from __future__ import annotations
@@ -53,15 +55,17 @@ _EXPRESSIONS = (
     *(ast.BinOp, ast.BoolOp, ast.UnaryOp, ast.IfExp, ast.Tuple, ast.List, ast.NamedExpr),
     *(ast.operator, ast.boolop, ast.unaryop, ast.cmpop, ast.expr_context),
 )
-"""What an expression that is written out may consist of."""
+"""The node classes allowed in an inlined expression."""
 
 _COLLECTIONS = frozenset({"List", "Map", "Queue", "Set"})
 
 _OPEN = ("__class__", "_0")
-"""Attributes that emitted code may use although they begin with `_`."""
+"""Attributes that inlined code may use even though they start with `_`."""
 
 _LONGEST = 26
-"""Nodes, without contexts and operators: a longer expression is not easier to read than a call."""
+"""The maximum size of an inlined expression in nodes, excluding contexts and operators. A longer
+expression is harder to read than the call.
+"""
 
 _ORDERS = {type_: FLOAT_COMPARISONS[op] for op, type_ in (
     ("<", ast.Lt), ("<=", ast.LtE), (">", ast.Gt), (">=", ast.GtE)
@@ -71,18 +75,18 @@ _DECIDED: dict[type, Callable[[int, int], bool]] = {ast.Eq: eq, ast.Gt: gt, ast.
 
 
 class _NotInlinable(Exception):
-    """The expression needs what only the function's own module has."""
+    """The expression uses a name that is available only in the function's own module."""
 
 
 class Use(NamedTuple):
-    """A parameter in the expression; `certain` if it is evaluated whatever the others are."""
+    """A use of a parameter. `certain` is true if the use is evaluated unconditionally."""
 
     name: str
     certain: bool
 
 
 class Body(NamedTuple):
-    """The expression that a function returns. `locals` are the names that it binds itself."""
+    """The expression that a function returns. `locals` are the names that it binds with `:=`."""
 
     parameters: tuple[str, ...]
     locals: frozenset[str]
@@ -90,22 +94,24 @@ class Body(NamedTuple):
 
 
 class Variant(NamedTuple):
-    """A value of Option or Result whose constructor is known: the name of that, and the payload."""
+    """An Option or Result with a known constructor: the constructor's name and its payload."""
 
     name: str
     payload: ast.expr | None
 
 
 def has_effects(value: ast.expr | None) -> bool:
-    """Whether a payload has to be computed even if nobody asks for it: a function of the program
-    makes it, as in `Option.map`."""
+    """Return whether a payload must be evaluated even if it is unused.
+
+    This is the case if it may call user code, as in `Option.map`.
+    """
     return value is not None and any(
         isinstance(node, ast.Call) and not isinstance(node.func, Method) for node in walk(value)
     )
 
 
 class KnownVariant(NamedTuple):
-    """An Option or Result that is one variant if the test holds, and the other one otherwise."""
+    """An Option or Result that is the variant `then` if `test` is true, and `orelse` otherwise."""
 
     test: ast.expr
     then: Variant
@@ -118,7 +124,7 @@ Given = dict[str, "ast.expr | Variant"]
 def inline_stdlib_call(
     f: Lowerer, function: LibraryFunction, values: Sequence[ast.expr]
 ) -> ast.expr | None:
-    """The value of calling a library function; None where it has to be called."""
+    """Return the inlined form of a standard library call, or None if it cannot be inlined."""
     body = _body_of(function, values)
     if body is None or not f.module.is_enabled("inline-stdlib"):
         return None
@@ -132,7 +138,7 @@ def inline_stdlib_call(
 
 
 def _marked(f: Lowerer, value: ast.expr | None) -> ast.expr | None:
-    """With the marks of a choice between two variants, and of the payload of a success."""
+    """Tag a choice between two variants as `EITHER`, and a payload read as a field."""
     match value:
         case ast.IfExp(_, then, orelse) if _variant(then) and _variant(orelse):
             return EITHER(**vars(value))
@@ -145,8 +151,10 @@ def _marked(f: Lowerer, value: ast.expr | None) -> ast.expr | None:
 
 
 def as_iterable(f: Lowerer, items: ast.expr) -> ast.expr:
-    """What a loop goes through in place of a list that nobody else gets, `enumerate(xs)`, say, for
-    `List.enumerate(xs)`, or of a range."""
+    """Return an iterable that avoids building a temporary list or range for a loop.
+
+    For example, `List.enumerate(xs)` becomes `enumerate(xs)`.
+    """
     if not f.module.is_enabled("inline-stdlib"):
         return as_python(items)
     if isinstance(items, ast.Call) and is_name(items.func, "Range"):
@@ -180,13 +188,13 @@ def as_iterable(f: Lowerer, items: ast.expr) -> ast.expr:
 
 
 def gone_through_whole(f: Lowerer, items: ast.expr) -> ast.expr:
-    """As `as_iterable`, for a loop that goes on to the end: that may as well begin with a copy."""
+    """Like `as_iterable`, for a loop that never exits early and so may copy the list first."""
     source = as_iterable(f, items)
     match source:
         case ast.Call(ast.Name("enumerate"), [numbered]):
             return replace(source, args=[gone_through_whole(f, numbered)])
         case ast.Call(ast.Name("zip"), [first, second] as lists) if _is_behind(second, first):
-            # Neighbours: neither list is much longer than the loop.
+            # The loop pairs adjacent items, so neither copy is much longer than the loop.
             return replace(source, args=[f.py.operation(each, "to_python", []) for each in lists])
     if source is items and f.type_name(items) == "List":
         return f.py.operation(items, "to_python", [])
@@ -194,7 +202,7 @@ def gone_through_whole(f: Lowerer, items: ast.expr) -> ast.expr:
 
 
 def _is_behind(rest: ast.expr, items: ast.expr) -> bool:
-    """Whether a list is another without so many items as are written out."""
+    """Return whether `rest` is `items` without a constant number of leading items."""
     match rest:
         case ast.Call(Operation(whole, "tail" | "drop"), [] | [ast.Constant()]):
             return is_stable(items) and ast.dump(whole) == ast.dump(items)
@@ -202,13 +210,13 @@ def _is_behind(rest: ast.expr, items: ast.expr) -> bool:
 
 
 def python_list(f: Lowerer, items: ast.expr) -> ast.expr:
-    """A new Python list of the items of a Mesh list, which is not made if that can be helped."""
+    """Return a new Python list of a Mesh list's items, bypassing a temporary Mesh list."""
     own = as_python(items)
     return f.py.operation(items, "to_python", []) if own is items else own
 
 
 def _source(body: Body) -> ast.expr | None:
-    """What a function makes its list of, if it does nothing else."""
+    """Return the source iterable if a function only converts it to a list, otherwise None."""
     match body.expression:
         case ast.Call(
             Operation(_, "adopt"),
@@ -219,8 +227,10 @@ def _source(body: Body) -> ast.expr | None:
 
 
 def opened(value: ast.expr) -> KnownVariant | None:
-    """What a call of a library function gives, for those who take it apart at once: no value of
-    Option or Result need be made then."""
+    """Decompose an inlined call into its test and two variants, or return None.
+
+    A consumer that destructures the result immediately can then skip allocating it.
+    """
     if not isinstance(value, EITHER):
         return None
     then, orelse = _variant(value.body), _variant(value.orelse)
@@ -228,13 +238,13 @@ def opened(value: ast.expr) -> KnownVariant | None:
 
 
 def made(f: Lowerer, variant: Variant) -> ast.expr:
-    """The value itself."""
+    """Return an expression that constructs `variant`."""
     name = f.py.name(f.runtime("meshrt.values", variant.name))
     return name if variant.payload is None else f.py.call(name, [variant.payload])
 
 
 def _variant(value: ast.expr) -> Variant | None:
-    """The variant that an expression makes."""
+    """Return the Option or Result variant that an expression constructs, or None."""
     if is_name(value, "NONE"):
         return Variant("NONE", None)
     if not (isinstance(value, ast.Call) and isinstance(value.func, ast.Name)):
@@ -251,8 +261,7 @@ def _body_of(function: LibraryFunction, values: Sequence[ast.expr]) -> Body | No
 
 
 def _expression(f: Lowerer, body: Body, values: Sequence[ast.expr]) -> ast.expr | None:
-    """The expression of a function with arguments in the place of its parameters; None where it
-    would not mean the same."""
+    """Substitute arguments into a body, or return None if that would change its meaning."""
     given: Given = dict(zip(body.parameters, values, strict=True))
     expression = rewritten(body.expression, lambda node: _not_negative(f, node, given))
     uses = tuple(_uses(expression, set(body.parameters), True))
@@ -278,7 +287,7 @@ def _expression(f: Lowerer, body: Body, values: Sequence[ast.expr]) -> ast.expr 
     if len(firsts) != len(moving):
         return None
     if len(used) != len(moving):
-        # Those that are used again get a name where they are used first.
+        # Bind each argument that is used more than once with `:=` at its first use.
         if not all(use.certain for use in firsts.values()):
             return None
         for name, count in Counter(use.name for use in used).items():
@@ -293,7 +302,7 @@ def _expression(f: Lowerer, body: Body, values: Sequence[ast.expr]) -> ast.expr 
 
 
 def _not_negative(f: Lowerer, node: ast.AST, given: Given) -> ast.expr | None:
-    """What `… if position >= 0 else …` is, where that is known to hold."""
+    """Fold `a if position >= 0 else b` to `a` if interval analysis proves the condition."""
     match node:
         case ast.IfExp(ast.Compare(ast.Name(name), [ast.GtE()], [ast.Constant(0)]), then):
             position = given.get(name)
@@ -303,7 +312,7 @@ def _not_negative(f: Lowerer, node: ast.AST, given: Given) -> ast.expr | None:
 
 
 def _takes_apart(expression: ast.expr, body: Body) -> bool:
-    """Whether an expression depends on the variant of the first parameter."""
+    """Return whether an expression tests the variant of the first parameter."""
     return any(
         isinstance(node, ast.Attribute)
         and node.attr == "__class__"
@@ -313,12 +322,12 @@ def _takes_apart(expression: ast.expr, body: Body) -> bool:
 
 
 def _computes(branch: ast.expr, payload: ast.expr | None) -> bool:
-    """Whether a payload is computed once in a branch, if that matters."""
+    """Return whether a branch evaluates the payload exactly once, or the payload has no effects."""
     return not has_effects(payload) or sum(node is payload for node in walk(branch)) == 1
 
 
 def _placed(f: Lowerer, node: Any, given: Given) -> Any:
-    """The expression at the current place of the Mesh source."""
+    """Copy `node` to the current source position, substituting arguments and folding constants."""
     if isinstance(node, ast.Name):
         argument = given.get(node.id)
         if isinstance(argument, Variant):
@@ -361,20 +370,23 @@ def _placed(f: Lowerer, node: Any, given: Given) -> Any:
             return f.py.constant(max(limits))
     function = fields.get("func")
     if kind is ast.Call and isinstance(function, Operation) and function.attr == "to_python":
-        # A list that has just been made of a Python list.
+        # If the Mesh list has just adopted a Python list, use that list directly.
         items = as_python(function.value)
         if items is not function.value:
             return items
     if isinstance(node, ast.expr):
         fields |= f.py.place
-    # What a comparison of Floats gives is not the opposite of the opposite comparison.
+    # The operands may be Floats, whose ordering comparisons cannot be inverted because of NaN.
     placed: Any = _ORDERS.get(kind, kind)(**fields)
     return f.keyed(placed)
 
 
 def _known(test: ast.AST, given: Given) -> bool | None:
-    """What `option.__class__ is Some` gives, where the variant is known, and an argument that is
-    written out as a condition."""
+    """Evaluate a condition at compile time, or return None.
+
+    This handles constant arguments, comparisons of constant Ints, and tests such as
+    `option.__class__ is Some` on a known variant.
+    """
     if isinstance(test, ast.Name):
         argument = given.get(test.id)
         return bool(argument.value) if isinstance(argument, ast.Constant) else None
@@ -393,8 +405,7 @@ def _known(test: ast.AST, given: Given) -> bool | None:
 
 
 def _number(node: ast.AST, given: Given) -> int | None:
-    """The Int that a part of the function is, if that is written down: a number, or the length of a
-    text."""
+    """Evaluate an Int literal or the length of a string literal, or return None."""
     if isinstance(node, ast.Call) and is_name(node.func, "len"):
         text = given.get(node.args[0].id) if isinstance(node.args[0], ast.Name) else None
         known = isinstance(text, ast.Constant) and isinstance(text.value, str)
@@ -408,7 +419,7 @@ _MODULES = {name: module for module, names in RUNTIME_NAMES.items() for name in 
 
 @cache
 def _body(function: Any) -> Body | None:
-    """The body of a function that does nothing but return an expression of its parameters."""
+    """Parse the body of a function that only returns an expression, or return None."""
     if not isinstance(function, FunctionType) or function.__defaults__:
         return None
     if not function.__globals__.get("__mesh_preemptible__"):
@@ -447,7 +458,7 @@ def _body(function: Any) -> Body | None:
 
 
 def _with_fact(node: ast.AST, collections: frozenset[str]) -> ast.AST | None:
-    """Record that `node` is an operation or the storage of one of `collections`, if it is."""
+    """Tag `node` if it accesses an operation or the storage of a name in `collections`."""
     match node:
         case ast.Attribute(ast.Name(name), attribute) if name in collections:
             return (Storage if attribute in ("items", "start", "stop") else Operation)(**vars(node))
@@ -455,8 +466,10 @@ def _with_fact(node: ast.AST, collections: frozenset[str]) -> ast.AST | None:
 
 
 def _out_of_reach(node: ast.AST, function: FunctionType, known: frozenset[str]) -> ast.AST | None:
-    """A name for what only the function's own module has, if `node` is that. It may stand in a
-    branch that falls away."""
+    """Replace a name that is available only in the function's own module with an invalid name.
+
+    Inlining fails on that name later, unless constant folding removes its branch first.
+    """
     if not isinstance(node, ast.Name) or node.id in known:
         return None
     module = _MODULES.get(node.id)
@@ -480,7 +493,7 @@ def _can_stand_elsewhere(expression: ast.expr) -> bool:
 
 
 def _uses(node: ast.AST, parameters: set[str], certain: bool) -> list[Use]:
-    """The uses of parameters below `node`, in order of evaluation."""
+    """Return the uses of parameters in `node`, in evaluation order."""
     if isinstance(node, ast.Name):
         return [Use(node.id, certain)] if node.id in parameters else []
     parts = parts_of(node)

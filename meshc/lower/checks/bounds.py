@@ -1,10 +1,10 @@
-"""An item of one of Python's lists or tuples by its index, which Mesh checks.
+"""Inline bounds checks for indexing Python lists and tuples.
 
-A call takes as long as the rest of a small step, so the index is checked where it is used. What the
-analysis of ranges knows of it saves that, or a part:
+A function call would cost as much as the rest of a small loop body, so the check is inlined.
+Interval analysis removes all or part of it:
 
     letters[n % 6]                                      the list has six items
-    row[at] if at < len(row) else List_get(row, at)     it is not negative
+    row[at] if at < len(row) else List_get(row, at)     the index is not negative
 """
 
 from __future__ import annotations
@@ -25,13 +25,16 @@ def item_at(
     item: Callable[[ast.expr], ast.expr],
     otherwise: Callable[[ast.expr], ast.expr],
 ) -> ast.expr:
-    """The item at an index: `item` makes it of what stands for an index that is there, `otherwise`
-    says what becomes of another one. Both may be asked for the same index."""
+    """Return a bounds-checked indexing expression.
+
+    `item` builds the access for an index that is in bounds, and `otherwise` builds the fallback for
+    an index that is not. Both may be called with the same index expression.
+    """
     py = f.py
     low, high = f.module.positions.get(index, FULL)
     if isinstance(index, ast.Constant) and isinstance(index.value, int):
         low = high = index.value
-    # What leaves 64 bits is no index either.
+    # An index that overflows is out of bounds, so the bounds check subsumes the overflow check.
     exact = unchecked(index)
     if exact is not index:
         low, high = FULL

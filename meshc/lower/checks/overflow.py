@@ -1,4 +1,4 @@
-"""Overflow checks that can be left out or weakened.
+"""Elimination and weakening of overflow checks.
 
 `meshc.lower.expressions.arithmetic` checks an Int with
 `wide if (wide := …) <= MAX else wrap(wide)`. A caller that wraps the result itself does not need
@@ -18,7 +18,7 @@ from meshc.ranges.intervals import INT_MAX, INT_MIN
 
 @dataclass(slots=True)
 class _Check:
-    """A number that may leave 64 bits, and at which ends."""
+    """A parsed overflow check. `low` and `high` indicate which 64-bit limits it tests."""
 
     name: str
     value: ast.expr
@@ -28,7 +28,7 @@ class _Check:
 
 
 def unchecked(value: ast.expr) -> ast.expr:
-    """The number that a check is about: for who brings what comes of it back into 64 bits."""
+    """Strip the overflow check from `value`, if any. The caller must wrap the final result."""
     check = _check(value)
     return value if check is None else check.value
 
@@ -37,8 +37,10 @@ _MIRRORED = {"<": ">", ">": "<", "<=": ">=", ">=": "<="}
 
 
 def compared(py: AstBuilder, left: ast.expr, op: str, right: ast.expr) -> ast.expr:
-    """Whether two Ints are in an order. Where one may be too large, it is checked only if it is the
-    larger one:
+    """Return the comparison `left op right` of two Ints.
+
+    If an operand can overflow in only one direction, it is checked only when overflow could change
+    the outcome:
 
     (wide := i * i) > n and (wide <= MAX or wrap(wide) > n)
     """
@@ -63,7 +65,7 @@ def compared(py: AstBuilder, left: ast.expr, op: str, right: ast.expr) -> ast.ex
 
 
 def _check(value: ast.expr) -> _Check | None:
-    """The parts of `wide if <wide := … is inside> else wrap(wide)`."""
+    """Parse `wide if <wide := … is in range> else wrap(wide)`, or return None."""
     if not (isinstance(value, ast.IfExp) and isinstance(value.body, ast.Name)):
         return None
     name, test, wrap = value.body.id, value.test, value.orelse

@@ -1,1 +1,1 @@
-"""Classes of types, services and supervisors."""
+"""Lowering of type, service and supervisor definitions."""

@@ -1,19 +1,19 @@
-"""Services: the handlers as functions, and the client functions made from them.
+"""Lowering of services to handler functions and client functions.
 
-def Till_init(start): …
-def Till_on_peek(me, cash): …
-Till = Service("Main.Till")
-Till_peek = Till.call("peek", Till_on_peek, "() -> Int", brief=True)
-def Till_start(start):
-    return Till.start(Till_init(start))
+    def Till_init(start): …
+    def Till_on_peek(me, cash): …
+    Till = Service("Main.Till")
+    Till_peek = Till.call("peek", Till_on_peek, "() -> Int", brief=True)
+    def Till_start(start):
+        return Till.start(Till_init(start))
 
-One with a `receive` has a function for it. That one, and one whose state has objects of Python's,
-begins in its own process:
+A `receive` block becomes an additional function. If a service has such a block, or its state
+contains Python objects, `init` runs in the service's own process:
 
-def Watch_on_message(me, lost, message): …
-Watch = ReceivingService("Main.Watch", Watch_on_message)
-def Watch_start(me, workers):
-    return (yield from begin(Watch, me, Watch_init, workers))
+    def Watch_on_message(me, lost, message): …
+    Watch = ReceivingService("Main.Watch", Watch_on_message)
+    def Watch_start(me, workers):
+        return (yield from begin(Watch, me, Watch_init, workers))
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ from meshc.types.typed import Handler, Service
 
 
 def service(module: ModuleContext, definition: Service) -> Statements:
-    """The statements that define a service."""
+    """Return the statements that define a service."""
     py, names = module.python, module.own.names
     name = definition.definition.name
     before = py.at(definition.definition.span)
@@ -73,7 +73,7 @@ def _handler(module: ModuleContext, service_: str, handler: Handler) -> ast.stmt
 
 
 def _messages(module: ModuleContext, service_: str, node: tree.Messages) -> ast.stmt:
-    """What gives the new state for a message: a generator always."""
+    """Lower a service's `receive` to a generator that maps a state and a message to a new state."""
     py = module.python
     before = py.at(node.span)
     f = Lowerer(module, Locals(module.names, None), node, True)

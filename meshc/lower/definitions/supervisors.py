@@ -1,4 +1,4 @@
-"""Supervisors: the actor that a definition becomes.
+"""Lowering of supervisor definitions to actors.
 
 def Fleet(me):
     yield from supervise(me, "Fleet", "rest_for_one", 4, 30, [Child("radio", …), …])
@@ -12,7 +12,7 @@ from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.pyast.names import Locals
 from meshc.syntax import tree
 
-# What a setting means that is not written.
+# Defaults for omitted settings.
 _STRATEGY = "one_for_one"
 _MAX_RESTARTS = 3
 _MAX_SECONDS = 5
@@ -21,7 +21,7 @@ _SHUTDOWN = 5000
 
 
 def supervisor(module: ModuleContext, node: tree.SupervisorDef) -> ast.stmt:
-    """The actor of a supervisor definition."""
+    """Return the actor function for a supervisor definition."""
     py = module.python
     f = Lowerer(module, Locals(module.names, None), (module.typed.name, node.name), True)
     before = py.at(node.span)

@@ -1,4 +1,4 @@
-"""Structs and sum types as classes with slots."""
+"""Lowering of structs and sum types to classes with `__slots__`."""
 
 from __future__ import annotations
 
@@ -17,7 +17,9 @@ from meshc.types.terms.term import TVar, Type
 from meshc.types.typed import Struct, Sum
 
 _SHAPE_LENGTH = 6
-"""Characters of six bits each: enough against chance, and few, since they go with every value."""
+"""The length of a type's digest in base64 characters. It is long enough to avoid accidental
+collisions, and short because it is sent with every value.
+"""
 
 
 def struct(module: ModuleContext, definition: Struct) -> list[ast.stmt]:
@@ -28,7 +30,7 @@ def struct(module: ModuleContext, definition: Struct) -> list[ast.stmt]:
     facts: Statements = [
         _slots(module, slots),
         py.assign("mesh_type", py.constant(f"{ref.module}.{ref.name}")),
-        # A struct of an inline module or block prints like any other.
+        # Structs from inline modules and blocks print without their qualifier.
         py.assign("mesh_name", py.constant(ref.name.rpartition(".")[2])),
         _derives(module, definition.derives),
     ]
@@ -95,7 +97,7 @@ def _derives(module: ModuleContext, derives: frozenset[str]) -> ast.stmt:
 
 def _payload_shape(module: ModuleContext, info: SumInfo, variant: str) -> Statements:
     payload = info.variants[variant].payload
-    # As wide as the longest, so that they sort in order.
+    # Pad the positions with zeros so that they sort numerically.
     parts = {f"{at:03}": type_ for at, type_ in enumerate(payload)}
     return _shape(module, info.variables, parts)
 
@@ -103,8 +105,11 @@ def _payload_shape(module: ModuleContext, info: SumInfo, variant: str) -> Statem
 def _shape(
     module: ModuleContext, variables: tuple[TVar, ...], parts: Mapping[str, Type]
 ) -> Statements:
-    """What tells other builds whether this one means the same by the type's name: a digest of
-    the types of its parts. Those that are named in them have a digest of their own."""
+    """Return the assignment of `mesh_shape`, a digest of the field types.
+
+    Other builds compare the digest to detect a different type with the same name. Types that the
+    fields mention have their own digests.
+    """
     if not parts:
         return []
     digest = hashlib.sha256(show_parts(variables, parts).encode()).digest()

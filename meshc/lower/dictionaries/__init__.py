@@ -1,1 +1,1 @@
-"""How emitted code refers to functions, and what it tells generic ones of their types."""
+"""Function references, dictionary passing and method dispatch in generated code."""

@@ -1,9 +1,9 @@
-"""What impls leave in a module besides their functions.
+"""Dispatch tables and registration of impls.
 
-For each method that is looked up by class somewhere, the trait's module has a table, and
-every module with an impl of that trait enters its functions into it. Impls of the traits that
-the library itself asks values for (text forms, equality, order, hashing, arithmetic) are made
-known to it.
+Each dynamically dispatched method has a table, keyed by class, in the module that declares its
+trait. Every module that implements the trait adds its functions to that table. Impls of the traits
+that the standard library calls (formatting, equality, ordering, hashing, arithmetic) are also
+registered with the runtime.
 """
 
 from __future__ import annotations
@@ -28,12 +28,13 @@ KNOWN_TO_THE_LIBRARY = frozenset(
         *("Add", "Sub", "Mul", "Div", "Mod", "Neg"),
     }
 )
-# Those of Pid are of processes here, of jobs, on other nodes; some may be defined later.
+# Types whose values may be instances of subclasses. For example, Pid has subclasses for local
+# processes, jobs and remote processes, and some of them are defined later.
 _WITH_SUBCLASSES = [name for name, type_ in LIBRARY_TYPES.items() if type_.has_subclasses]
 
 
 def impls(module: ModuleContext) -> Statements:
-    """The statements that make a module's impls known."""
+    """Return the statements that register a module's impls."""
     f = Lowerer(module, Locals(module.names, None), None, False)
     out: Statements = []
     for impl in module.typed.impls:
@@ -47,16 +48,19 @@ def impls(module: ModuleContext) -> Statements:
 
 
 def _is_ours_to_change(module: ModuleContext, type_: TCon) -> bool:
-    """Whether the library can go by an impl for a type. The classes of its other types serve the
-    runtime too, which would take the program's text or equality for its own; those of Python have
-    theirs."""
+    """Return whether an impl for this type may be registered with the runtime.
+
+    Apart from the built-in sum types, standard library classes are excluded: the runtime uses them
+    too, and would pick up the program's formatting or equality. Python classes keep their own
+    behaviour.
+    """
     if type_.module is None:
         return type_.name in BUILT_IN_SUMS
     return class_of(module, type_) is None
 
 
 def _implement(f: Lowerer, impl: Impl) -> ast.stmt:
-    """Tell the library of an impl of one of its traits."""
+    """Return the statement that registers an impl of a built-in trait with the runtime."""
     py = f.py
     name = impl.target.name
     if impl.target.module is not None:
@@ -73,8 +77,7 @@ def _implement(f: Lowerer, impl: Impl) -> ast.stmt:
 
 
 def _tables(f: Lowerer) -> Statements:
-    """The tables of the module's own traits, with what its own impls put there; entries of
-    its impls in other modules' tables."""
+    """Define the dispatch tables of this module's traits, and add its impls to imported tables."""
     module, py = f.module, f.py
     effects = module.effects
     entries: dict[tuple[str, str], list[tuple[ast.expr, ast.expr]]] = {}
@@ -82,8 +85,8 @@ def _tables(f: Lowerer) -> Statements:
         if effects.traits.get(trait) == module.typed.name:
             entries[trait, method] = []
     for impl in module.typed.impls:
-        # Where two types of one class have impls, the table holds that of the class's own type.
-        # The shared class is the first of a type's classes.
+        # If two types share a class and both have impls, the type that owns the class wins. The
+        # shared class is always first in a type's list of classes.
         skipped = int(_has_impl(f, impl.trait, SHARED_CLASSES.get(impl.target.name, "")))
         for method, ref in impl.methods.items():
             if (impl.trait, method) in effects.dispatched:
@@ -106,8 +109,7 @@ def _tables(f: Lowerer) -> Statements:
 
 
 def _has_impl_with_subclasses(f: Lowerer, trait: str) -> bool:
-    """Whether the program has an impl of a trait for a type whose values may be of classes below
-    its own."""
+    """Return whether a trait is implemented for a type whose values may belong to subclasses."""
     return any(_has_impl(f, trait, name) for name in _WITH_SUBCLASSES) or any(
         impl.trait == trait and class_of(f.module, impl.target) is not None
         for typed in f.module.effects.modules.values()
@@ -116,7 +118,7 @@ def _has_impl_with_subclasses(f: Lowerer, trait: str) -> bool:
 
 
 def _has_impl(f: Lowerer, trait: str, name: str) -> bool:
-    """Whether the program has an impl of a trait for the built-in type of that name."""
+    """Return whether the program implements a trait for the built-in type `name`."""
     return any(
         impl.trait == trait and impl.target.module is None and impl.target.name == name
         for typed in f.module.effects.modules.values()
@@ -125,7 +127,7 @@ def _has_impl(f: Lowerer, trait: str, name: str) -> bool:
 
 
 def library_classes(f: Lowerer, name: str) -> list[ast.expr]:
-    """The Python classes of the values of a type of the library."""
+    """Return the Python classes that represent a standard library type."""
     found: list[ast.expr] = []
     for full in LIBRARY_TYPES[name].classes:
         module, _, cls = full.rpartition(".")
@@ -135,7 +137,7 @@ def library_classes(f: Lowerer, name: str) -> list[ast.expr]:
 
 
 def classes(f: Lowerer, impl: Impl) -> list[ast.expr]:
-    """The Python classes of the values that an impl is for."""
+    """Return the Python classes that represent an impl's target type."""
     type_ = impl.target
     if type_.module is None:
         return library_classes(f, type_.name)
@@ -160,7 +162,7 @@ def classes(f: Lowerer, impl: Impl) -> list[ast.expr]:
 
 
 def claim_tables(f: Lowerer, typed: TypedModule) -> None:
-    """Import the tables that the module's impls enter functions into, and the classes."""
+    """Import the dispatch tables, functions and classes that the module's impls need."""
     for impl in typed.impls:
         for method, ref in impl.methods.items():
             if (impl.trait, method) in f.module.effects.dispatched:

@@ -1,4 +1,4 @@
-"""Methods that several traits or library modules have, looked up by the receiver's class."""
+"""Dynamic dispatch of method names shared by several traits or standard library modules."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from meshc.types.environment.refs import DynamicMethodRef
 
 
 def methods_table(f: Lowerer, ref: DynamicMethodRef) -> ast.expr:
-    """The module-level table of the functions by class."""
+    """Return the module-level table that maps receiver classes to implementations."""
     py, names = f.py, f.module.names
     keys: list[ast.expr | None] = []
     values: list[ast.expr] = []
@@ -23,7 +23,7 @@ def methods_table(f: Lowerer, ref: DynamicMethodRef) -> ast.expr:
     maker = names.import_name("meshrt.values.generic_operators", "MethodTable")
     arguments = [py.constant(ref.name), ast.Dict(keys, values, **py.place)]
     if ref.traits:
-        # The tables of traits stand behind the constants of a module.
+        # Trait tables are defined after the module's constants, so refer to them lazily.
         found = [py.tuple_([table(f, each), method_value(f, each)]) for each in ref.traits]
         arguments.append(py.lambda_(py.arguments([]), py.tuple_(found)))
     if ref.otherwise is not None:

@@ -1,9 +1,10 @@
-"""Dictionary parameters of the functions that are lowered, behind those that the program writes.
+"""Dictionary parameters, which follow the declared parameters of a generic function.
 
-What stands for methods comes first (`meshc.types.dictionaries.passing`). Behind it are decoders,
-then encoders and zeros, which have defaults: `json_value`, which goes by the value's class, and
-None, with which `Map.get` of a missing key is a panic. Callers pass what differs from these. Who
-calls a function without knowing types has no decoder: then it is a panic to use it.
+Method parameters come first (`meshc.types.dictionaries.passing`), then decoders, encoders and zero
+values. The default encoder is `json_value`, which dispatches on the value's class. The default zero
+is None, which causes `Map.get` to panic on a missing key. Callers pass only the arguments that
+differ from the defaults. A caller without type information cannot supply a decoder, and the default
+decoder panics when used.
 """
 
 from __future__ import annotations
@@ -20,11 +21,11 @@ from meshc.types.environment.refs import Dictionary, TypeEvidence
 from meshc.types.terms.term import TCon, TVar, Type
 
 Taken = list[tuple[str, Dictionary]]
-"""The Python names of dictionary parameters."""
+"""Dictionary parameters, each with its Python name."""
 
 
 def take_dictionaries(f: Lowerer, dictionaries: Sequence[Dictionary]) -> Taken:
-    """Name the dictionary parameters of a function that is about to be lowered by `f`."""
+    """Allocate names for a function's dictionary parameters and bring them into scope in `f`."""
     methods, decoders = dict(f.told.methods), dict(f.told.decoders)
     encoders, zeros = dict(f.told.encoders), dict(f.told.zeros)
     taken: Taken = []
@@ -43,7 +44,7 @@ def take_dictionaries(f: Lowerer, dictionaries: Sequence[Dictionary]) -> Taken:
 
 
 def add_dictionaries(f: Lowerer, arguments: ast.arguments, taken: Taken) -> None:
-    """Give a lowered function its dictionary parameters."""
+    """Append the dictionary parameters to the signature of a lowered function."""
     for name, each in taken:
         arguments.args.append(ast.arg(name, None, None, **f.py.place))
         if each.trait == "FromJson":
@@ -57,7 +58,7 @@ def add_dictionaries(f: Lowerer, arguments: ast.arguments, taken: Taken) -> None
 
 
 def of_type(f: Lowerer, passed: TypeEvidence) -> ast.expr:
-    """The decoder, the encoder or the zero of a type."""
+    """Return the decoder, encoder or zero value that `passed` requests."""
     if passed.trait == "FromJson":
         return decoder(f.module, passed.type, f.told.decoders)
     if passed.trait == "ToJson":
@@ -66,14 +67,13 @@ def of_type(f: Lowerer, passed: TypeEvidence) -> ast.expr:
 
 
 def is_default(f: Lowerer, passed: TypeEvidence) -> bool:
-    """Whether the default does for a type."""
+    """Return whether the parameter's default is correct for this type."""
     known = f.told.encoders if passed.trait == "ToJson" else f.told.zeros
     return not decides(passed.type, passed.trait, known.__contains__)
 
 
 def zero(f: Lowerer, type_: Type | None) -> ast.expr | None:
-    """The zero of Int, Float, Bool or Decimal, or the parameter for that of a type parameter; None
-    of any other type."""
+    """Return the zero value of Int, Float, Bool, Decimal or a type parameter, otherwise None."""
     if isinstance(type_, TVar) and type_ in f.told.zeros:
         return f.py.name(f.told.zeros[type_])
     if not isinstance(type_, TCon) or type_.module is not None:

@@ -1,4 +1,4 @@
-"""What a name means when it is used as a value."""
+"""Lowering of resolved names to Python values and calls."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ _BUILT_IN_CONSTANTS = {
 
 
 def reference(f: Lowerer, node: tree.Name | tree.Field) -> ast.expr:
-    """The value of a name. A function that may suspend becomes a `Suspending`."""
+    """Return the value of a name. A function that may suspend is wrapped in `Suspending`."""
     ref = f.ref(node)
     assert ref is not None, f"unresolved name {node.name}"
     local = f.env.get(ref.name) if isinstance(ref, LocalRef) else None
@@ -52,7 +52,8 @@ def reference(f: Lowerer, node: tree.Name | tree.Field) -> ast.expr:
         given = dictionaries_of(f, node)
         value = local.value
         if isinstance(value, ast.Name):
-            # From Python 3.13 on a loop fails where what it goes through stands.
+            # Use a fresh node with the current position. Since Python 3.13, errors in a loop are
+            # reported at the position of its iterable.
             value = f.py.name(value.id)
         if given:
             value = _with_given(f, node, value, given, colour)
@@ -68,7 +69,7 @@ def reference(f: Lowerer, node: tree.Name | tree.Field) -> ast.expr:
         return method_value(f, ref)
     value = target(f, ref)
     given = dictionaries_of(f, node)
-    # An actor takes its process also where it never waits.
+    # An actor takes `me` even if it never suspends.
     colour = suspends(f, ref) or isinstance(ref, ActorRef)
     if given:
         value = _with_given(f, node, value, given, colour)
@@ -76,13 +77,12 @@ def reference(f: Lowerer, node: tree.Name | tree.Field) -> ast.expr:
 
 
 def dictionaries_of(f: Lowerer, node: tree.Expr) -> list[ast.expr]:
-    """What the function that `node` means gets there for its dictionary parameters."""
+    """Return the dictionary arguments for the function that `node` refers to."""
     return _passed_values(f, f.passed(node))
 
 
 def _passed_values(f: Lowerer, passed: Sequence[Passed | None]) -> list[ast.expr]:
-    """What is passed for dictionary parameters, as values; nothing for the last ones where the
-    defaults do."""
+    """Lower dictionary arguments, omitting trailing arguments that equal their defaults."""
     known = [each for each in passed if each is not None]
     while known and isinstance(known[-1], TypeEvidence) and is_default(f, known[-1]):
         known.pop()
@@ -95,7 +95,7 @@ def _passed_values(f: Lowerer, passed: Sequence[Passed | None]) -> list[ast.expr
 def _with_given(
     f: Lowerer, node: tree.Expr, function: ast.expr, given: list[ast.expr], colour: bool
 ) -> ast.expr:
-    """A generic function as a value that passes on what its dictionary parameters get."""
+    """Wrap a generic function in a lambda that supplies the dictionary arguments `given`."""
     type_ = f.type_of(node)
     assert isinstance(type_, TFun)
     count = len(type_.params) + colour
@@ -105,7 +105,7 @@ def _with_given(
 
 
 def method_value(f: Lowerer, ref: TraitRef) -> ast.expr:
-    """A method as a function value that looks its function up at each call."""
+    """Return a function value for a trait method that dispatches on each call."""
     only = only_function(f.module, ref)
     if only is not None:
         value = target(f, only)
@@ -122,7 +122,7 @@ def method_value(f: Lowerer, ref: TraitRef) -> ast.expr:
 
 
 def _applied(f: Lowerer, ref: FunctionRef, dictionaries: list[ast.expr]) -> ast.expr:
-    """A function with dictionary parameters as a Python function that needs only the others."""
+    """Partially apply a function to its dictionary arguments."""
     py = f.py
     colour = suspends(f, ref)
     names = [f.names.claim("process")] if colour else []
@@ -132,12 +132,12 @@ def _applied(f: Lowerer, ref: FunctionRef, dictionaries: list[ast.expr]) -> ast.
 
 
 def suspending(f: Lowerer, value: ast.expr) -> ast.expr:
-    """A generator function as a function value."""
+    """Wrap a generator function so that it can be used as a function value."""
     return f.py.call(f.runtime("meshrt.process", "Suspending"), [value])
 
 
 def suspends(f: Lowerer, ref: Ref | PartialRef) -> bool:
-    """Whether calling what `ref` means gives a generator."""
+    """Return whether calling `ref` returns a generator."""
     effects = f.module.effects
     if isinstance(ref, PartialRef):
         ref = ref.function
@@ -157,9 +157,11 @@ def suspends(f: Lowerer, ref: Ref | PartialRef) -> bool:
 
 
 def only_function(context: ModuleContext, ref: TraitRef) -> FunctionRef | None:
-    """The function that a method means for whatever class: when all impls of its trait share
-    one, such as a default method. None when the class decides, or when the function belongs to
-    a module that this one must not import, because it may be imported by that."""
+    """Devirtualize a method: return the function that all impls share, such as a default method.
+
+    Return None if the target depends on the class, or if importing its module could create an
+    import cycle.
+    """
     effects = context.effects
     implementing = [
         impl
@@ -176,7 +178,7 @@ def only_function(context: ModuleContext, ref: TraitRef) -> FunctionRef | None:
 
 
 def table(f: Lowerer, ref: TraitRef) -> ast.expr:
-    """The functions by class of a method that is looked up when the program runs."""
+    """Return the dispatch table of a trait method."""
     module = f.module
     owner = module.effects.traits[ref.trait]
     return f.py.name(module.definition(owner, ("table", ref.trait, ref.method)))
@@ -188,7 +190,7 @@ def call_function(
     values: list[ast.expr],
     passed: Sequence[Passed | None],
 ) -> ast.expr:
-    """Call a function that is not named, but meant by an operator, say."""
+    """Return an implicit call to a function, such as the implementation of an operator."""
     colour = suspends(f, ref)
     values = values + _passed_values(f, passed)
     return apply(f, target(f, ref), values, colour, takes_me=colour)
@@ -197,7 +199,10 @@ def call_function(
 def apply(
     f: Lowerer, function: ast.expr, values: list[ast.expr], colour: bool, *, takes_me: bool
 ) -> ast.expr:
-    """Call a known function. Plain code reaches one that may suspend through its value."""
+    """Return a call to a known function. `colour` is true if the function may suspend.
+
+    Non-suspending code calls a suspending function through a `Suspending` wrapper.
+    """
     if colour and not f.suspends:
         return f.py.call(suspending(f, function), values)
     if takes_me:
@@ -207,13 +212,13 @@ def apply(
 
 
 def function_value(f: Lowerer, ref: Ref | PartialRef) -> ast.expr:
-    """A global function, or a dictionary parameter, as a value."""
+    """Return a global function or a dictionary parameter as a function value."""
     value = target(f, ref)
     return suspending(f, value) if suspends(f, ref) else value
 
 
 def target(f: Lowerer, ref: Ref | PartialRef) -> ast.expr:
-    """The Python object of a global definition, as it is."""
+    """Return the Python object for a global definition, without a `Suspending` wrapper."""
     module = f.module
     if isinstance(ref, PartialRef):
         passed = _passed_values(f, ref.passed)
@@ -238,14 +243,14 @@ def target(f: Lowerer, ref: Ref | PartialRef) -> ast.expr:
 
 
 def variant_value(f: Lowerer, ref: VariantRef) -> str:
-    """The global of a variant: its class, or its only value when it has no payload."""
+    """Return the global name of a variant's class, or of its singleton if it has no payload."""
     if ref.module is None:
         return f.runtime("meshrt.values", _BUILT_IN_CONSTANTS.get(ref.name, ref.name))
     return f.module.definition(ref.module, ("variant", ref.type_name, ref.name))
 
 
 def struct_class(f: Lowerer, ref: StructRef) -> str:
-    """The global that holds the class of a struct."""
+    """Return the global name of a struct's class."""
     if ref.module is None:
         module = LIBRARY_TYPES[ref.name].classes[0].rpartition(".")[0]
         return f.module.names.import_name(module, ref.name, ref.name)
@@ -253,7 +258,7 @@ def struct_class(f: Lowerer, ref: StructRef) -> str:
 
 
 def library_name(f: Lowerer, function: LibraryFunction) -> str:
-    """The global under which a library function is imported."""
+    """Import a standard library function and return its global name."""
     wanted = mangle(function.name.replace("/", "_"))
     name = function.python_name
     if function.alone is not None and not f.module.effects.uses_processes:
@@ -262,8 +267,11 @@ def library_name(f: Lowerer, function: LibraryFunction) -> str:
 
 
 def global_let(f: Lowerer, ref: GlobalRef) -> ast.expr:
-    """A top-level `let`. Another module's is read from its module object, because it gets
-    its value only after all imports are done."""
+    """Return a reference to a top-level `let`.
+
+    A `let` in another module is read through the module object, because it is initialized only
+    after all imports have finished.
+    """
     module = f.module
     if ref.module == module.typed.name:
         return f.py.name(module.definition(ref.module, ("let", ref.name)))

@@ -1,6 +1,9 @@
-"""Library functions that may give the zero of a type: `Map.get` of a missing key, and the sum
-of nothing. What they give is decided by the static type of their result, which a generic function
-is told by its callers (`meshc.lower.dictionaries.parameters`)."""
+"""Standard library functions that may return the zero value of a type.
+
+These are `Map.get` with a missing key and the sum of an empty collection. The static result type
+determines the zero. A generic function receives it from its callers
+(`meshc.lower.dictionaries.parameters`).
+"""
 
 from __future__ import annotations
 
@@ -18,15 +21,17 @@ from meshc.types.terms.term import TFun, Type
 def by_result_type(
     f: Lowerer, name: str, values: list[ast.expr], type_: Type | None, function: Type | None = None
 ) -> ast.expr | None:
-    """The call of a library function that depends on the static type of its result; None for
-    all others. `function` is the type of the function itself."""
+    """Lower a standard library call that depends on its static result type, or return None.
+
+    `function` is the type of the callee.
+    """
     if name == "Map.get":
         return map_get(f, values, type_, function.result if isinstance(function, TFun) else None)
     return _sum(f, values, type_) if name in GIVING_ZERO else None
 
 
 def by_result_value(f: Lowerer, name: str, node: tree.Expr) -> ast.expr | None:
-    """As `by_result_type`, for the function as a value."""
+    """Apply `by_result_type` to a function that is used as a value."""
     type_ = f.type_of(node)
     if name not in GIVING_ZERO or not isinstance(type_, TFun):
         return None
@@ -40,9 +45,12 @@ def by_result_value(f: Lowerer, name: str, node: tree.Expr) -> ast.expr | None:
 def map_get(
     f: Lowerer, values: list[ast.expr], type_: Type | None, declared: Type | None = None
 ) -> ast.expr:
-    """`Map.get`: a missing key gives zero or false where the value type is Int, Float or
-    Bool, as real programs count on; otherwise it is a panic. Of a map whose values are `declared`
-    as Any it is checked that the value has the type."""
+    """Lower `Map.get`.
+
+    A missing key returns zero or false if the value type is Int, Float or Bool, because existing
+    programs rely on that. Otherwise it panics. If the `declared` value type is Any, the value is
+    checked against `type_` at run time.
+    """
     expected = shape(type_) if declared == ANY else None
     if expected is not None and expected != ("Any",):
         get = f.module.names.import_name(

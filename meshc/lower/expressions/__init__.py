@@ -1,1 +1,1 @@
-"""The emission rules of expressions, one subject a file."""
+"""Lowering rules for expressions, with one module per topic."""

@@ -1,9 +1,9 @@
-"""Arithmetic: of Ints, with checks where a result can leave 64 bits, and of Floats.
+"""Lowering of Int and Float arithmetic, including 64-bit overflow checks.
 
-`+`, `-` and `*` modulo 2^64 may be done on Python's unlimited integers and brought back into
-64 bits at the end, so only the root of a sum of products is checked. `wide` gives the value
-of an expression before that, with its interval; everything else takes it after. The check
-looks at the bounds that the interval can pass, and calls `wrap` when one is passed.
+`+`, `-` and `*` modulo 2^64 can be computed with Python's arbitrary-precision integers and wrapped
+once at the end, so only the root of a sum of products is checked. `wide` returns the unwrapped
+value of an expression with its interval. All other consumers receive the wrapped value. A check
+tests only the limits that the interval can exceed, and calls `wrap` on overflow.
 """
 
 from __future__ import annotations
@@ -32,35 +32,34 @@ from meshc.syntax import tree
 from meshc.types.environment.refs import FunctionRef
 from meshc.types.terms.term import INT, TFun, TVar
 
-CUT = 50  # links of a chain in one Python expression
+CUT = 50  # maximum number of chained operators in one Python expression
 
 ARITHMETIC = frozenset("+-*/%")
 _RING = frozenset("+-*")
-# Numbers of more digits than this take longer than checks would.
+# Beyond this magnitude, big-integer arithmetic is slower than an intermediate check.
 _WIDEST = 2**200
-# Nodes, operators among them.
+# The maximum size of a duplicated expression in AST nodes, including operators.
 _SHORT = 14
 _GENERIC = {"+": "add", "-": "subtract", "*": "multiply", "/": "quotient", "%": "modulo"}
 
 
 def is_open(f: Lowerer, node: tree.Node) -> bool:
-    """Whether the type of a node is a type parameter."""
+    """Return whether the type of a node is a type parameter."""
     return isinstance(f.type_of(node), TVar)
 
 
 def generic(f: Lowerer, name: str, operands: list[ast.expr]) -> ast.expr:
-    """An operation on values of a type that is only known when the program runs."""
+    """Return an operation that dispatches on the run-time type of its operands."""
     return f.py.call(f.runtime("meshrt.values.generic_operators", "generic_" + name), operands)
 
 
 def arithmetic(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
-    """The value of a chain of arithmetic operators."""
+    """Lower a chain of arithmetic operators."""
     return wrapped(f, *wide(f, node, out))
 
 
 def wide(f: Lowerer, node: tree.Expr | ast.expr, out: Statements) -> tuple[ast.expr, Interval]:
-    """The value of an expression, not yet brought back into 64 bits if it is an Int's, and the
-    interval it is in."""
+    """Lower an expression without wrapping an Int result to 64 bits. Also return its interval."""
     if isinstance(node, tree.Unary) and node.op == "-" and _is_int(f, node):
         operand, (low, high) = wide(f, node.operand, out)
         return f.py.negative(operand), (-high, -low)
@@ -90,7 +89,7 @@ def wide(f: Lowerer, node: tree.Expr | ast.expr, out: Statements) -> tuple[ast.e
 
 
 def _is_int(f: Lowerer, node: tree.Unary | tree.Binary) -> bool:
-    """Whether a node is arithmetic of Ints, not of a user's type that gives Ints."""
+    """Return whether a node is built-in Int arithmetic, as opposed to an overloaded operator."""
     return f.type_name(node) == "Int" and not isinstance(f.ref(node), FunctionRef)
 
 
@@ -138,8 +137,11 @@ def _float(f: Lowerer, link: tree.Binary, left: ast.expr, right: ast.expr) -> as
 def _division(
     f: Lowerer, link: tree.Binary, left: ast.expr, right: ast.expr, a: Interval, b: Interval
 ) -> ast.expr:
-    """Division truncates, and the remainder has the sign of the dividend; Python's operators
-    do the same where nothing is negative, or nothing remains."""
+    """Lower Int `/` or `%`, whose operands lie in the intervals `a` and `b`.
+
+    Division truncates, and the remainder has the sign of the dividend. Python's operators agree
+    with this when no operand is negative or the division is exact.
+    """
     py = f.py
     floor = "//" if link.op == "/" else "%"
     helper = "divide" if link.op == "/" else "remainder"
@@ -149,15 +151,15 @@ def _division(
         if link in f.module.ranges.exact:
             return py.binary(wrapped(f, left, a), floor, right)
         if fits(a) and is_stable(left) and is_stable(right):
-            # Truncation is floor of the absolute value, with the sign put back.
+            # To truncate, floor-divide the absolute value and restore the sign.
             negative = py.negative(py.binary(py.negative(left), floor, right))
             is_positive = py.compare(left, ">=", py.constant(0))
             return py.choose(is_positive, py.binary(left, floor, right), negative)
     if b[1] > 0 and _is_short(right) and f.module.is_enabled("typed-operations"):
-        # Most are positive, though nobody knows of these.
+        # The signs are unknown, but most operands are positive, so emit a fast path.
         checks = [] if b[0] > 0 else [py.compare(right, ">", py.constant(0))]
         if isinstance(left, Quotient):
-            # One check does for both.
+            # Reuse the guard of the inner division for both operations.
             usual, other = left.body, left.orelse
             checks.insert(0, left.test)
         elif fits(a) and (is_stable(left) or (a[0] >= 0 and _is_short(left))):
@@ -176,7 +178,7 @@ def _division(
 
 
 def _is_short(value: ast.expr) -> bool:
-    """Whether a number may as well be written twice."""
+    """Return whether an expression is small and safe enough to duplicate."""
     return is_stable(value) or (
         is_unnoticed(value)
         and not contains([value], (ast.IfExp, ast.NamedExpr))
@@ -185,7 +187,7 @@ def _is_short(value: ast.expr) -> bool:
 
 
 def is_zero_remainder(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr | None:
-    """`a % b == 0` or `!= 0`, where signs do not matter; None for another comparison."""
+    """Lower `a % b == 0` or `a % b != 0`, where signs do not matter. Otherwise return None."""
     left, right = node.left, node.right
     if not (isinstance(right, tree.Int) and right.value == 0):
         return None
@@ -201,14 +203,14 @@ def is_zero_remainder(f: Lowerer, node: tree.Binary, out: Statements) -> ast.exp
         dividend = f.saved(dividend, out)
         out.extend(more)
     if low != high or low & (low - 1):
-        # A power of two divides what `wrap` adds.
+        # Wrapping adds a multiple of 2^64, so it can be skipped only for a power-of-two divisor.
         dividend = wrapped(f, dividend, interval)
     rest = f.py.binary(dividend, "%", divisor)
     return f.py.compare(rest, node.op, f.py.constant(0))
 
 
 def wrapped(f: Lowerer, value: ast.expr, interval: Interval) -> ast.expr:
-    """`value` brought back into 64 bits where its interval says that it may leave them."""
+    """Wrap `value` to 64 bits if its interval shows that it may overflow."""
     if fits(interval):
         return value
     name = f.temporary("wide")
@@ -217,7 +219,7 @@ def wrapped(f: Lowerer, value: ast.expr, interval: Interval) -> ast.expr:
 
 
 def _within(f: Lowerer, value: ast.expr, interval: Interval, low: int) -> ast.expr:
-    """Whether a value is at least `low` and within 64 bits, as far as that is not known."""
+    """Return a test for `low <= value <= INT_MAX`, omitting a bound that `interval` proves."""
     if interval[0] >= low:
         return f.py.compare(value, "<=", f.py.constant(INT_MAX))
     if interval[1] <= INT_MAX:
@@ -231,7 +233,7 @@ def _wrap(f: Lowerer, value: ast.expr) -> ast.expr:
 
 @value_rule(tree.Unary)
 def unary(f: Lowerer, node: tree.Unary, out: Statements) -> ast.expr:
-    """`-` and `not`."""
+    """Lower unary `-` and `not`."""
     ref = f.ref(node)
     if node.op != "not" and _is_int(f, node):
         return wrapped(f, *wide(f, node, out))
@@ -246,8 +248,10 @@ def unary(f: Lowerer, node: tree.Unary, out: Statements) -> ast.expr:
 
 
 def of_numbers(f: Lowerer, callee: tree.Expr, name: str, values: list[ast.expr]) -> ast.expr | None:
-    """`Math.min`, `max`, `abs` and `List.sum` of Ints, and `abs` of a Float; None for all other
-    calls."""
+    """Inline `Math.min`, `Math.max`, `Math.abs` and `List.sum` on Ints, and `Math.abs` on a Float.
+
+    Return None for any other call.
+    """
     if name not in _OF_INTS:
         return None
     if name == "Math.abs" and f.type_name(values[0]) == "Float":
@@ -260,10 +264,10 @@ def of_numbers(f: Lowerer, callee: tree.Expr, name: str, values: list[ast.expr])
     if name == "List.sum":
         items = gone_through_whole(f, values[0])
         if isinstance(items, ast.ListComp):
-            # A sum can be brought back into 64 bits at its end.
+            # The total is wrapped at the end, so the terms need no overflow checks.
             items = ast.ListComp(unchecked(items.elt), items.generators, **f.py.place)
         return wrapped(f, f.py.call("sum", [items]), (-_WIDEST, _WIDEST))
-    # A call of Python's `min` takes three times as long.
+    # A conditional expression is three times as fast as calling Python's `min`.
     (a, first), (b, second) = (f.named(value, "number") for value in values)
     return f.py.choose(f.py.compare(a, _OF_INTS[name], b), first, second)
 

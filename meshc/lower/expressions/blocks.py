@@ -1,4 +1,4 @@
-"""Blocks: `let`, `return`, nested functions and the expressions between them."""
+"""Lowering of blocks: `let`, `return`, nested functions and expression statements."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from meshc.syntax import tree
 
 
 def block(f: Lowerer, node: tree.Block, dest: Destination, out: Statements) -> None:
-    """Lower the statements of a block; the last one's value goes to `dest`."""
+    """Lower the statements of a block and deliver the value of the last statement to `dest`."""
     if dest is RETURN and node in f.module.typed.endings:
         _statements(f, node, RETURN if f.void and f.tail is None else DISCARD, out)
         if not (out and isinstance(out[-1], ast.Return | ast.Raise | ast.Continue)):
@@ -32,7 +32,7 @@ def block(f: Lowerer, node: tree.Block, dest: Destination, out: Statements) -> N
 
 
 def _success(f: Lowerer, end: tree.Block | tree.Return) -> ast.expr:
-    """`Ok(())` or `Some(())`, for an end that is `()` but counts as that."""
+    """Return the `Ok(())` or `Some(())` that a `()` result is implicitly converted to."""
     variant = f.runtime("meshrt.values", f.module.typed.endings[end])
     return f.py.call(variant, [f.py.constant(None)])
 
@@ -75,7 +75,7 @@ BLOCK_RULE.append(block)
 
 
 def _functions_at(statements: tuple[tree.Statement, ...], at: int) -> list[tree.FunctionDef]:
-    """The functions that stand one after another from a place on."""
+    """Return the run of consecutive function definitions that starts at index `at`."""
     found: list[tree.FunctionDef] = []
     for statement in statements[at:]:
         if not isinstance(statement, tree.FunctionDef):
@@ -88,13 +88,13 @@ def let(f: Lowerer, node: tree.Let, dest: Destination, out: Statements) -> None:
     """Bind the names of a `let` in the current scope."""
     pattern = node.pattern
     if isinstance(pattern, tree.PName) and f.ref(pattern) is None:
-        # The new name is not in scope in its own value: claim it now, declare it after.
+        # The name is not in scope in its own initializer, so reserve it now and bind it afterwards.
         local = f.names.claim(pattern.name)
         generic = f.module.typed.generic_lets.get(pattern)
         if isinstance(node.value, tree.Call | tree.Pipe) and generic is None:
             value = f.value(node.value, out)
             if isinstance(value, ast.Name) and value.id in f.names.used and dest is DISCARD:
-                # The variable of a loop, which has ended.
+                # The result is the variable of an inlined loop that has finished, so alias it.
                 f.env[pattern.name] = Local(value)
                 return
             out.append(f.py.assign(local, value))
@@ -122,7 +122,7 @@ def let(f: Lowerer, node: tree.Let, dest: Destination, out: Statements) -> None:
 
 
 def _generic(f: Lowerer, node: tree.Expr, bound: tree.PName, out: Statements) -> ast.expr:
-    """A function that a `let` binds, with dictionary parameters."""
+    """Lower a let-bound generic function that takes dictionary parameters."""
     if isinstance(node, tree.Closure):
         return closure(f, node, out, bound)
     assert isinstance(node, tree.Name | tree.Field)

@@ -1,4 +1,4 @@
-"""Calls, pipes, and the process forms `spawn`, `send`, `link` and `self()`."""
+"""Lowering of calls, pipes, and the process forms `spawn`, `send`, `link` and `self()`."""
 
 from __future__ import annotations
 
@@ -123,7 +123,7 @@ def pipe_into(f: Lowerer, node: tree.Pipe, dest: Destination, out: Statements) -
 def _deliver(
     f: Lowerer, callee: tree.Expr, value: ast.expr, dest: Destination, out: Statements
 ) -> None:
-    """Deliver what a call gives. An actor that ends by calling another one goes on as that."""
+    """Deliver the result of a call. An actor's tail call to another actor is always returned."""
     if dest is RETURN and isinstance(f.ref(callee), ActorRef):
         out.append(f.py.return_(value))
     else:
@@ -133,8 +133,10 @@ def _deliver(
 def _piped(
     f: Lowerer, node: tree.Pipe, left: ast.expr, out: Statements
 ) -> tuple[tree.Expr, Operands, tuple[tree.FieldInit, ...]]:
-    """The callee and arguments of a stage, with the piped value in its place. That value is
-    evaluated before the callee and all written arguments."""
+    """Desugar a pipe stage to a callee, arguments and keywords, inserting the piped value.
+
+    The piped value is evaluated before the callee and the explicit arguments.
+    """
     right = node.right
     callee = right.callee if isinstance(right, tree.Call) else right
     args: Operands = list(right.args) if isinstance(right, tree.Call) else []
@@ -151,7 +153,7 @@ def _piped(
     return callee, args, right.keywords if isinstance(right, tree.Call) else ()
 
 
-# Operands whose evaluation does nothing that could be noticed.
+# Operands whose evaluation has no side effects.
 _AT_REST = (tree.Name, tree.Int, tree.Float, tree.String, tree.Bool, tree.Atom, tree.Closure)
 
 
@@ -163,7 +165,7 @@ def _is_jump(f: Lowerer, callee: tree.Expr) -> bool:
 
 
 def _with_receiver(f: Lowerer, callee: tree.Expr, args: Operands) -> Operands:
-    """The arguments of a method call, its receiver among them."""
+    """Return the arguments of a call, with the receiver first if it is a method call."""
     if isinstance(f.ref(callee), MethodRef):
         assert isinstance(callee, tree.Field)
         return [callee.object, *args]
@@ -183,7 +185,7 @@ def _jump(
     ref = f.ref(callee)
     method = ref.target if isinstance(ref, MethodRef) else ref
     if isinstance(method, TraitRef) and only_function(f.module, method) is None:
-        # A default method that some impl replaces: the jump is for those that inherit it.
+        # Some impl overrides this default method, so jump only if the receiver inherits it.
         f.save(values, out)
         assert isinstance(f.tail.ref, FunctionRef)
         found = f.py.subscript(table(f, method), f.py.attribute(values[0], "__class__"))
@@ -197,7 +199,7 @@ def _jump(
 
 
 def _move(f: Lowerer, values: list[ast.expr], out: Statements) -> None:
-    """Give the parameters new values and start over."""
+    """Assign the new arguments to the parameters and jump to the start of the function."""
     assert f.tail is not None
     out.extend(assign_in_parallel(f, f.tail.params, values, observed=f.tail.observed))
     out.append(f.py.continue_())
@@ -206,7 +208,7 @@ def _move(f: Lowerer, values: list[ast.expr], out: Statements) -> None:
 # ---------------------------------------------------------------- ordinary calls
 
 
-# They run a closure as a test, or as a part of one.
+# Functions that run a closure as a test or as part of a test.
 _ATTEMPTS = ("Test.run", "Test.attempt")
 
 
@@ -296,7 +298,7 @@ def _invoke(
 def _inlined(
     f: Lowerer, ref: LibraryRef, values: list[ast.expr], type_: Type | None
 ) -> ast.expr | None:
-    """Return the inlined form of a standard library call with the result `type_`, if it has one."""
+    """Return the inlined form of a standard library call with result type `type_`, or None."""
     if ref.function.name == "Map.get_or":
         return _or_default(f, *values)
     if ref.function.name == "List.get":
@@ -308,7 +310,7 @@ def _inlined(
 def _item_of_literal(
     f: Lowerer, get: ast.expr, items: ast.expr, index: ast.expr
 ) -> ast.expr | None:
-    """`List.get` of a list that is written out, if that is the case: no list is made."""
+    """Lower `List.get` on a list literal without allocating the list, or return None."""
     literal = as_python(items)
     if not (isinstance(literal, ast.List) and literal.elts):
         return None
@@ -318,7 +320,7 @@ def _item_of_literal(
     if (low < 0 or high >= size) and not all(
         isinstance(item, ast.Constant) for item in literal.elts
     ):
-        # They would be made twice.
+        # The fallback path would duplicate the item expressions.
         return None
     return item_at(
         f,
@@ -330,7 +332,7 @@ def _item_of_literal(
 
 
 def _or_default(f: Lowerer, table: ast.expr, key: ast.expr, default: ast.expr) -> ast.expr:
-    """`Map.get_or`. A new value is made only if the key is absent, unless that can be noticed."""
+    """Lower `Map.get_or`. A default that only allocates is evaluated only if the key is absent."""
     if not (isinstance(default, ast.Call) and is_only_made(f, default)):
         return f.keyed(f.py.operation(table, "get", [key, default]))
     absent = f.py.name(f.runtime("meshrt.values", "ABSENT"))
@@ -342,7 +344,7 @@ def _or_default(f: Lowerer, table: ast.expr, key: ast.expr, default: ast.expr) -
 def _limited_call(
     f: Lowerer, ref: ClientRef, args: Operands, limit: tree.Expr, out: Statements
 ) -> ast.expr:
-    """Call a service with a time limit."""
+    """Lower a service call that has an explicit timeout."""
     *values, ms = f.values([*args, limit], out)
     if is_endless(limit):
         ms = f.py.constant(None)
@@ -351,7 +353,7 @@ def _limited_call(
 
 
 def _dispatch(f: Lowerer, ref: TraitRef, values: list[ast.expr], out: Statements) -> ast.expr:
-    """Call a method on a value of a type that only the running program knows."""
+    """Lower a method call that dispatches on the run-time class of the receiver."""
     colour = suspends(f, ref)
     only = only_function(f.module, ref)
     if only is not None:
@@ -368,8 +370,10 @@ def _call_value(
     out: Statements,
     given: Sequence[ast.expr] = (),
 ) -> ast.expr:
-    """Call a function value, which may turn out to be a `Suspending`; `given` are what its
-    dictionary parameters get."""
+    """Lower an indirect call, whose callee may be a `Suspending`.
+
+    `given` holds the dictionary arguments.
+    """
     py = f.py
     if not f.suspends or len(values) not in f.module.effects.value_arities:
         return py.call(function, [*values, *given])
@@ -400,7 +404,7 @@ def send(f: Lowerer, node: tree.Send, out: Statements) -> ast.expr:
     if node in f.module.typed.open_sends:
         checked = f.py.call(f.runtime("meshrt.process.core.sendable", "sendable"), [message])
         if isinstance(message, ast.Name):
-            # What has no parts saves the call.
+            # Scalars are always sendable, so skip the call for them.
             leaves = f.py.name(f.runtime("meshrt.values.structural", "LEAVES"))
             is_leaf = ast.Compare(
                 f.py.attribute(message, "__class__"), [ast.In()], [leaves], **f.py.place
@@ -444,7 +448,7 @@ def _start(f: Lowerer, node: tree.Spawn, out: Statements, *, link: bool) -> ast.
 def _clustered_route(
     f: Lowerer, node: tree.Call, route: ClusteredRoute, out: Statements
 ) -> ast.expr:
-    """`HTTP.clustered(count, handler)`: the handler with its name on other nodes."""
+    """Lower `HTTP.clustered(count, handler)`, adding the name by which peers find the handler."""
     py, ref = f.py, f.ref(node.callee)
     assert isinstance(ref, LibraryRef)
     handler = f.value(node.args[-1], out)
@@ -453,8 +457,11 @@ def _clustered_route(
 
 
 def _remote_start(f: Lowerer, node: tree.Call, remote: RemoteStart, out: Statements) -> ast.expr:
-    """`Node.spawn(node, target, args…)` and its like: by name, with the local function for the
-    case that the node is this one."""
+    """Lower `Node.spawn(node, target, args…)` and related calls.
+
+    The target is passed by name. A spawn also passes the local function, in case the node is the
+    local node.
+    """
     py = f.py
     first = 2 if remote.manner == "call_within" else 1
     values = f.values([*node.args[:first], *node.args[first + 1 :]], out)

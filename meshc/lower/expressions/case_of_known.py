@@ -1,11 +1,14 @@
-"""`case` of an Option or Result that a library function gives by one expression:
+"""Case-of-known-constructor optimization for inlined standard library calls.
+
+When an inlined call produces an Option or Result, a `case` on it needs no allocation:
 
     case Map.find(known, key) do
       Some(count) -> …
       None -> …
     end
 
-is `if (count := known.get(key, ABSENT)) is not ABSENT`, without the Option."""
+becomes `if (count := known.get(key, ABSENT)) is not ABSENT`.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +26,7 @@ from meshc.types.environment.refs import VariantRef
 def opened_case(
     f: Lowerer, node: tree.Case, subject: ast.expr, dest: Destination, out: Statements
 ) -> bool:
-    """Lower a `case` in this way, if that is possible."""
+    """Try to lower a `case` without allocating its subject, and return whether that succeeded."""
     found = opened(subject)
     if found is None:
         return False
@@ -44,8 +47,10 @@ def opened_case(
 
 
 def _arms(f: Lowerer, node: tree.Case, variant: Variant) -> list[tree.Arm]:
-    """The arms for a variant, of which all but the last have guards; none if they depend on the
-    payload."""
+    """Return the arms that can match a variant. All but the last have guards.
+
+    Return an empty list if the choice of arm requires matching on the payload.
+    """
     arms: list[tree.Arm] = []
     for arm in node.arms:
         pattern = arm.pattern
@@ -62,19 +67,19 @@ def _arms(f: Lowerer, node: tree.Case, variant: Variant) -> list[tree.Arm]:
         arms.append(arm)
         if arm.guard is None:
             return arms
-        # Each arm would compute it anew.
+        # Each arm would recompute the payload.
         if not (variant.payload is None or isinstance(variant.payload, ast.Name)):
             return []
     return []
 
 
 def _is_simple(f: Lowerer, pattern: tree.Pattern) -> bool:
-    """Whether a pattern is a name for whatever there is, or `_`."""
+    """Return whether a pattern is a variable or `_`."""
     return not isinstance(pattern, tree.PTuple) and binds_only(f, pattern, [])
 
 
 def _unpacked(f: Lowerer, names: Names, value: ast.expr) -> Statements:
-    """New locals for the parts of a value: one after the other if these are there one by one."""
+    """Destructure a value into new locals. A tuple display is assigned element by element."""
     if (
         isinstance(value, ast.Tuple)
         and not isinstance(names, str)
@@ -86,7 +91,7 @@ def _unpacked(f: Lowerer, names: Names, value: ast.expr) -> Statements:
 
 
 def _body(f: Lowerer, arms: list[tree.Arm], variant: Variant, dest: Destination) -> Statements:
-    """The body of the first arm whose guard holds, with its names bound to the payload."""
+    """Lower the arms to a chain of guard tests, binding each arm's variables to the payload."""
     arm, *others = arms
     out: Statements = []
     saved = f.env

@@ -1,4 +1,4 @@
-"""`if`, `case`, loops, `break`, `continue`, `?`."""
+"""Lowering of control flow: `if`, `case`, loops, `break`, `continue` and `?`."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def if_(f: Lowerer, node: tree.If, dest: Destination, out: Statements) -> None:
         if dest is not DISCARD:
             f.finish_unit(dest, orelse)
     if dest is RETURN and then and isinstance(then[-1], ast.Return | ast.Continue) and orelse:
-        # What follows a branch that has left needs no `else`.
+        # The first branch never falls through, so no `else` is needed.
         out.append(f.py.if_(condition, then))
         out.extend(orelse)
     else:
@@ -93,7 +93,7 @@ def if_value(f: Lowerer, node: tree.If, out: Statements) -> ast.expr:
 
 
 def _only(block: tree.Block | None) -> tree.Expr | None:
-    """The expression that is all of a block."""
+    """Return the only statement of a block if it is an expression, otherwise None."""
     if block is None or len(block.statements) != 1:
         return None
     statement = block.statements[0]
@@ -125,7 +125,7 @@ _PLAIN = frozenset(
 
 
 def is_plain(node: tree.Node, limit: int = 24) -> bool:
-    """Whether a small expression is sure to need no statements of its own, or nearly."""
+    """Return whether an expression is small and very likely to lower without statements."""
     stack, left = [node], limit
     while stack:
         at = stack.pop()
@@ -147,7 +147,7 @@ def case(f: Lowerer, node: tree.Case, dest: Destination, out: Statements) -> Non
     if opened_case(f, node, subject, dest, out):
         return
     if isinstance(subject, ast.Tuple):
-        # Its parts are looked at one by one; the tuple itself need not be made.
+        # Match the elements individually, so that the tuple need not be allocated.
         parts = list(subject.elts)
         f.save(parts, out)
         subject = f.py.tuple_(parts)
@@ -234,8 +234,11 @@ def for_(f: Lowerer, node: tree.For, dest: Destination, out: Statements) -> None
 
 
 def _targets(f: Lowerer, pattern: tree.Pattern, body: Statements) -> Sequence[Names]:
-    """The names that a loop gives to the parts of an item: those of the pattern where Python can
-    take it apart itself. Otherwise `body` begins with that."""
+    """Return the targets of a `for` loop over `pattern`.
+
+    A simple tuple pattern uses Python's unpacking. For any other pattern, the destructuring code is
+    appended to `body`.
+    """
     if isinstance(pattern, tree.PTuple) and len(pattern.items) > 1 and binds_only(f, pattern, []):
         return [declared(f, part, "unused") for part in pattern.items]
     name = f.temporary("item")
@@ -244,7 +247,7 @@ def _targets(f: Lowerer, pattern: tree.Pattern, body: Statements) -> Sequence[Na
 
 
 def _iterable(f: Lowerer, node: tree.For, out: Statements) -> ast.expr:
-    """The Python iterable of a loop."""
+    """Return the Python iterable for a `for` loop."""
     source = node.iterable
     if isinstance(source, tree.Binary) and source.op == "..":
         start, stop = f.values([source.left, source.right], out)
@@ -264,7 +267,7 @@ def _iterable(f: Lowerer, node: tree.For, out: Statements) -> ast.expr:
 def _comprehension(
     f: Lowerer, acc: str, targets: Sequence[Names], iterable: ast.expr, body: Statements
 ) -> ast.expr | None:
-    """The loop as a list comprehension, when all that it does is to append one value."""
+    """Convert a loop that only appends one value to a list comprehension, or return None."""
     if len(body) != 1 or contains_walrus(iterable):
         return None
     conditions: list[ast.expr] = []
@@ -321,7 +324,7 @@ def try_(f: Lowerer, node: tree.Try, out: Statements) -> ast.expr:
 
 
 def _opened_try(f: Lowerer, node: tree.Try, taken: KnownVariant, out: Statements) -> ast.expr:
-    """`?` behind a library function whose result need not be made."""
+    """Lower `?` on an inlined standard library call without allocating the successful result."""
     failed, failure, success = taken
     if failure.name in ("Some", "Ok"):
         failed, failure, success = f.py.negated(failed), success, failure
@@ -338,7 +341,7 @@ def _leave(
     error: ast.expr | None,
     out: Statements,
 ) -> None:
-    """Leave the function with `early`, whose payload is `error`, if the test holds."""
+    """Emit a return of `early`, whose payload is `error`, under the condition `failed`."""
     py = f.py
     conversion = f.module.typed.conversions.get(node)
     if conversion is not None:

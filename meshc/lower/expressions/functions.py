@@ -1,8 +1,8 @@
-"""Functions, actors and closures as Python functions.
+"""Lowering of functions, actors and closures to Python functions.
 
-Self tail calls become loops with assignments to the parameters (`meshc.lower.loops.tail_calls`).
-In such a function, and in Python loops, locals are bound again and again, while a Mesh closure
-keeps the value it saw: there closures take what they capture as keyword-only defaults.
+Self tail calls become loops that reassign the parameters (`meshc.lower.loops.tail_calls`). Such
+functions and Python loops rebind their locals, but a Mesh closure captures by value. Closures in
+these contexts therefore receive their captured variables as keyword-only defaults.
 """
 
 from __future__ import annotations
@@ -58,7 +58,7 @@ def is_binding(f: Lowerer, pattern: tree.Pattern) -> bool:
 
 
 def function(module: ModuleContext, definition: Function) -> ast.stmt:
-    """A top-level function with all its clauses."""
+    """Lower a top-level function with all its clauses."""
     unit = (module.typed.name, definition.name, definition.arity)
     suspends = unit in module.effects.suspending
     f = Lowerer(module, Locals(module.names, None), unit, suspends)
@@ -69,7 +69,7 @@ def function(module: ModuleContext, definition: Function) -> ast.stmt:
     before = f.py.at(definition.clauses[0].span)
     title = f"{definition.clauses[0].name}/{definition.arity}"
     if unit == ("Main", "main", 0) and definition.clauses[0].result is None:
-        # Nobody uses what it gives, but it must not end with an `Err` unseen.
+        # The result of `main` is unused, but an `Err` must still be reported.
         f.void = any(_ends_in_branches(clause) for clause in clauses)
     own = take_dictionaries(f, definition.dictionaries)
     result = _define(f, name, clauses, ref, title)
@@ -80,13 +80,13 @@ def function(module: ModuleContext, definition: Function) -> ast.stmt:
 
 
 def _note(module: ModuleContext, unit: Unit, result: ast.AST) -> None:
-    """Remember that this became of a unit, if it travels."""
+    """Record the generated function for a unit if the unit is portable."""
     if unit in module.effects.portable:
         module.portable.append(result)
 
 
 def _ends_in_branches(clause: tree.Clause) -> bool:
-    """Whether there are several values that a clause may give, which need not agree in `main`."""
+    """Return whether a clause ends in a branching construct. In `main`, branch types may differ."""
     last = clause.body.statements[-1:]
     return any(isinstance(statement, tree.If | tree.Case | tree.Receive) for statement in last)
 
@@ -94,7 +94,7 @@ def _ends_in_branches(clause: tree.Clause) -> bool:
 def clauses_as(
     module: ModuleContext, name: str, clauses: Sequence[tree.Clause], unit: Unit, title: str
 ) -> ast.FunctionDef:
-    """Clauses that are no function of the program, under a global name."""
+    """Lower auxiliary clauses, such as a service's `init`, to a global function."""
     f = Lowerer(module, Locals(module.names, None), unit, unit in module.effects.suspending)
     return _define(f, name, clauses, None, title)
 
@@ -102,15 +102,14 @@ def clauses_as(
 def process_function(
     module: ModuleContext, name: str, clause: tree.Clause, unit: Unit
 ) -> ast.FunctionDef:
-    """A clause as a function that takes the running process first, whether it may suspend or
-    not."""
+    """Lower a clause to a function that always takes the current process as its first parameter."""
     f = Lowerer(module, Locals(module.names, None), unit, unit in module.effects.suspending)
     f.has_me = True
     return _define(f, name, [clause], None, name)
 
 
 def actor(module: ModuleContext, definition: Actor) -> ast.stmt:
-    """An actor: `me` comes first, whether it suspends or not."""
+    """Lower an actor. Its first parameter is always `me`, even if it never suspends."""
     node = definition.definition
     unit = (module.typed.name, node.name)
     suspends = unit in module.effects.suspending
@@ -133,7 +132,10 @@ def actor(module: ModuleContext, definition: Actor) -> ast.stmt:
 
 
 def _follows_terminating(f: Lowerer, ref: ActorRef) -> bool:
-    """Whether an actor with a `terminate` clause, which belongs to that one, may go on as `ref`."""
+    """Return whether an actor with a `terminate` clause tail-calls `ref`.
+
+    In that case `ref` must clear the clause, which applies only to the calling actor.
+    """
     return any(
         module.refs.get(callee) == ref
         for module in f.module.effects.modules.values()
@@ -147,8 +149,7 @@ def _follows_terminating(f: Lowerer, ref: ActorRef) -> bool:
 
 
 def nested_functions(f: Lowerer, definitions: Sequence[Function], out: Statements) -> None:
-    """Named functions that stand one after another in a block: local closures that can call
-    themselves, and one another."""
+    """Lower consecutive named functions in a block to closures, which may be mutually recursive."""
     locals_ = []
     for definition in definitions:
         value = f.py.name(f.names.claim(definition.name))
@@ -167,8 +168,8 @@ def nested_functions(f: Lowerer, definitions: Sequence[Function], out: Statement
     if not f.rebinds:
         out += made
         return
-    # A function names itself, so it cannot take itself as a default: a maker holds what it
-    # captures. Functions that call later ones have one maker together.
+    # A recursive function cannot take itself as a default, so a factory function holds its captured
+    # variables. Functions with forward references share one factory.
     names = [function.name for function in made]
     ahead = any(loaded_names(function) & set(names[at + 1 :]) for at, function in enumerate(made))
     for together in [made] if ahead else [[function] for function in made]:
@@ -176,7 +177,7 @@ def nested_functions(f: Lowerer, definitions: Sequence[Function], out: Statement
 
 
 def _cycles(definitions: Sequence[Function]) -> list[list[Function]]:
-    """Those that call one another in tail position."""
+    """Return the groups of mutually tail-recursive functions."""
     by_name: dict[str, int] = {}
     for number, definition in enumerate(definitions):
         keys = (definition.name, *local_keys(definition.name, definition.arity))
@@ -190,7 +191,7 @@ def _cycles(definitions: Sequence[Function]) -> list[list[Function]]:
 
 
 def _join(f: Lowerer, places: Sequence[int], made: list[ast.FunctionDef]) -> None:
-    """Make one loop of the functions that stand at some places."""
+    """Merge the functions at the indices `places` of `made` into one loop."""
     name = f.names.claim(cycle_name([made[at].name for at in places]))
     *entries, loop = joined(_child(f, None, False), name, [made[at] for at in places])
     for at, entry in zip(places, entries, strict=True):
@@ -215,7 +216,7 @@ def _nested_function(
 
 
 def _make(f: Lowerer, functions: list[ast.FunctionDef], out: Statements) -> None:
-    """Define functions that keep the values of what they capture, whatever is bound later."""
+    """Define functions inside a factory, so that they capture variables by value."""
     names = [function.name for function in functions]
     captured = sorted({n for made in functions for n in _captured(f, made)} - set(names))
     if not captured:
@@ -238,8 +239,10 @@ def _closure_value(f: Lowerer, node: tree.Closure, out: Statements) -> ast.expr:
 def closure(
     f: Lowerer, node: tree.Closure, out: Statements, bound: tree.PName | None = None
 ) -> ast.expr:
-    """A closure as a function value: a lambda where one expression says it all. `bound` is the
-    name that a `let` binds it to, if it has dictionary parameters."""
+    """Lower a closure to a function value, using a lambda if the body is a single expression.
+
+    If the closure has dictionary parameters, `bound` is the name that a `let` binds it to.
+    """
     suspends = node in f.module.effects.suspending
     if not suspends:
         short = _lambda(f, _child(f, node, suspends), node, bound)
@@ -268,8 +271,7 @@ def _take_bound(child: Lowerer, bound: tree.PName | None) -> Taken:
 
 
 def alias(f: Lowerer, bound: tree.PName, node: tree.Name | tree.Field) -> ast.expr:
-    """What `let name = function` binds: the function behind dictionary parameters of the name's
-    own."""
+    """Lower a generic `let name = function` to a lambda that takes dictionary parameters."""
     let = f.module.typed.generic_lets[bound]
     type_ = let.scheme.type
     assert isinstance(type_, TFun)
@@ -320,7 +322,7 @@ def _child(f: Lowerer, unit: Unit | None, suspends: bool) -> Lowerer:
 
 
 def _captured(f: Lowerer, function: ast.AST) -> set[str]:
-    """The locals of the enclosing Python function that `function` uses."""
+    """Return the locals of the enclosing Python function that `function` reads."""
     return loaded_names(function) & f.names.used
 
 
@@ -333,7 +335,7 @@ def _defaults(f: Lowerer, captured: set[str]) -> tuple[list[ast.arg], list[ast.e
 
 
 def _name_params(f: Lowerer, clauses: Sequence[tree.Clause]) -> list[str]:
-    """Claim a Python name for every parameter and bind those that all clauses name alike."""
+    """Allocate a Python name for every parameter. For a single clause, also bind its variables."""
     names = []
     for i, first in enumerate(clauses[0].params):
         patterns = [clause.params[i].pattern for clause in clauses]
@@ -353,7 +355,7 @@ def _define(
     title: str,
     terminate: tree.Block | None = None,
 ) -> ast.FunctionDef:
-    """The Python function for some clauses, in the scope of `f`."""
+    """Lower clauses to a Python function, using the scope of `f`."""
     py = f.py
     params = _name_params(f, clauses)
     if ref is not None:
@@ -405,13 +407,13 @@ def _tail(
     *,
     observed: bool,
 ) -> Tail | None:
-    """What is needed to make a loop of a function; None if it does not go on as itself."""
+    """Return the state for turning a function into a loop, or None if it has no self tail calls."""
 
     def jumps(behind: Callable[[tree.Binary], bool] | None) -> int:
         return sum(is_same(f, t, ref) for c in clauses for t in tail_callees(c.body, behind))
 
     plain = jumps(None)
-    # Who is a part of a cycle goes on as another, who knows nothing of what has been collected.
+    # A member of a tail-call cycle may jump to another member, which would lose the accumulator.
     is_alone = not f.rebinds and not isinstance(ref, ActorRef)
     has_front = is_alone and jumps(partial(is_cons_step, f)) > plain
     has_front = has_front and not any(is_abandoned(clause.body) for clause in clauses)
@@ -438,7 +440,7 @@ def _clauses(
 
 
 def is_same(f: Lowerer, callee: tree.Expr, ref: FunctionRef | ActorRef | tree.FunctionDef) -> bool:
-    """Whether a callee means the function that `ref` identifies."""
+    """Return whether a callee refers to the function `ref`."""
     found = f.ref(callee)
     if isinstance(found, MethodRef):
         found = found.target
@@ -453,8 +455,7 @@ def is_same(f: Lowerer, callee: tree.Expr, ref: FunctionRef | ActorRef | tree.Fu
 
 
 def _inherits(f: Lowerer, method: TraitRef, default: FunctionRef) -> bool:
-    """Whether a method that is looked up by class may turn out to be a default method, the
-    one that is being lowered."""
+    """Return whether a dynamic dispatch may resolve to the default method `default`."""
     return any(
         impl.trait == method.trait
         and impl.methods.get(method.method) == default
@@ -465,7 +466,7 @@ def _inherits(f: Lowerer, method: TraitRef, default: FunctionRef) -> bool:
 
 
 def _terminate(f: Lowerer, block: tree.Block) -> ast.stmt:
-    """The clean-up of an actor: a closure over its parameters' current values."""
+    """Lower an actor's `terminate` clause to a closure that sees the current parameter values."""
     child = _child(f, None, False)
     child.has_me = True
     body: Statements = []

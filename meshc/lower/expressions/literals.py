@@ -1,4 +1,4 @@
-"""Literals, collections, names, fields and struct values."""
+"""Lowering of literals, collections, names, field accesses and struct values."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def atom(f: Lowerer, node: tree.Atom, out: Statements) -> ast.expr:
 
 @value_rule(tree.Regex)
 def regex(f: Lowerer, node: tree.Regex, out: Statements) -> ast.expr:
-    """A module-level constant, one for all literals that are alike."""
+    """Lower a regex literal to a module-level constant that identical literals share."""
     arguments = [f.py.constant(node.pattern)]
     if node.flags:
         arguments.append(f.py.constant("".join(sorted(set(node.flags)))))
@@ -60,14 +60,16 @@ def interpolation(f: Lowerer, node: tree.Interpolation, out: Statements) -> ast.
 
 
 def _is_foreign(f: Lowerer, node: tree.Expr) -> bool:
-    """Whether the value of an expression is an object of a Python class."""
+    """Return whether an expression evaluates to an instance of a foreign Python class."""
     type_ = f.type_of(node)
     return isinstance(type_, TCon) and class_of(f.module, type_) is not None
 
 
 def text(f: Lowerer, value: ast.expr, kind: str | None) -> ast.expr:
-    """Return the string form of `value` for an f-string. `kind` is the name of its type, or
-    `Python` for any Python object."""
+    """Return the string form of `value` for an f-string.
+
+    `kind` is the name of its type, or `Python` for any Python object.
+    """
     py = f.py
     if kind == "Python":
         return py.call(f.runtime("meshrt.values.python_objects", "object_text"), [value])
@@ -103,7 +105,7 @@ def map_(f: Lowerer, node: tree.Map, out: Statements) -> ast.expr:
 
 
 def map_of(f: Lowerer, pairs: list[tuple[ast.expr, ast.expr]]) -> ast.expr:
-    """A Map of lowered keys and values."""
+    """Return an expression that builds a Map from lowered keys and values."""
     py = f.py
     cls = py.name(f.runtime("meshrt.values.collections.map", "Map"))
     if not pairs:
@@ -165,8 +167,11 @@ def _made(
     kept: dict[str, ast.expr],
     out: Statements,
 ) -> ast.expr:
-    """The struct of the values, which belong to the fields as written, and for other fields of
-    what they are `kept` as. The values are computed in the order in which they are written."""
+    """Return a call to a struct's constructor.
+
+    `values` belong to the fields named in `written` and are evaluated in that order. The remaining
+    fields come from `kept`.
+    """
     places = [ref.fields.index(name) for name in written]
     if places != sorted(places):
         f.save(values, out)

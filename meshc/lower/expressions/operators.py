@@ -1,8 +1,8 @@
-"""Operators.
+"""Lowering of binary operators.
 
-Chains of one kind of operator are folded from the left in a loop, not by recursion: they
-may be thousands of links long. Python's parser and compiler nest where a chain does, so a
-long chain is cut by temporaries.
+An operator chain may have thousands of operands, so it is folded from the left with a loop instead
+of recursion. Python's parser and compiler recurse on such chains, so long chains are split with
+temporaries.
 """
 
 from __future__ import annotations
@@ -49,7 +49,7 @@ _PYTHON_ORDER = {name for name in _PYTHON_EQUAL if "Ord" in LIBRARY_TYPES[name].
     "Ordering"
 }
 
-# The functions of `meshrt.values.generic_operators` for operands of a type that is a parameter.
+# The functions in `meshrt.values.generic_operators` that compare values of a type parameter.
 _GENERIC_COMPARISON = {"!=": "not_equal", "<=": "at_most", ">=": "at_least"}
 
 
@@ -106,8 +106,7 @@ def binary_into(f: Lowerer, node: tree.Binary, dest: Destination, out: Statement
 
 
 def _ends_in_jump(f: Lowerer, node: tree.Expr) -> bool:
-    """Whether a function goes on as itself, or another one of its cycle, in tail position of
-    `node`."""
+    """Return whether `node` has a tail call to the current function or to a member of a cycle."""
     if f.in_python_loop:
         return False
     behind = partial(is_cons_step, f) if f.tail and f.tail.front else None
@@ -149,7 +148,7 @@ def _concatenation(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
 
 
 def _joined_lists(f: Lowerer, left: ast.expr, right: ast.expr) -> ast.expr:
-    """Return `left ++ right`, without a Mesh list for an operand that is made on the spot."""
+    """Return `left ++ right`, without allocating a Mesh list for a freshly built operand."""
     if f.module.is_enabled("typed-operations"):
         if as_python(left) is not left and as_python(right) is not right:
             return f.adopted(f.py.binary(as_python(left), "+", as_python(right)))
@@ -168,7 +167,7 @@ def _text(value: ast.expr) -> str | ast.expr:
 
 
 def _is_only_value(f: Lowerer, node: tree.Expr) -> bool:
-    """Whether it is a variant without payload, which nothing else is equal to."""
+    """Return whether `node` is a variant without a payload that can be compared by identity."""
     ref = f.ref(node)
     return isinstance(ref, VariantRef) and not ref.arity and not f.module.has_impl("Eq")
 
@@ -222,14 +221,14 @@ def _native(
 
 
 def _has_plain_payloads(f: Lowerer, outcome: ast.expr) -> bool:
-    """Whether nobody can notice when an Option or Result is compared."""
+    """Return whether comparing an Option or Result is free of side effects."""
     type_ = f.type_of(outcome)
     modules = f.module.effects.modules
     return isinstance(type_, TCon) and all(is_plain_key(part, modules) for part in type_.args)
 
 
 def _equal_outcomes(f: Lowerer, op: str, left: ast.expr, right: ast.expr) -> ast.expr:
-    """Whether two Options or Results are equal. `Some(x)` is not made only to be compared."""
+    """Compare two Options or Results for equality, without allocating a `Some(x)` operand."""
     py = f.py
     match right:
         case ast.Call(ast.Name("Some"), [part]) if is_plain_type(f.type_of(part)) and is_unnoticed(
@@ -237,7 +236,7 @@ def _equal_outcomes(f: Lowerer, op: str, left: ast.expr, right: ast.expr) -> ast
         ):
             either = opened(left)
             payload: ast.expr | None
-            # Other tests need not give a Bool.
+            # Only a comparison is guaranteed to produce a Bool.
             if either is None or not isinstance(either.test, ast.Compare):
                 first, left = f.named(left, "option")
                 test, payload = py.class_is(first, "Some"), py.field(left, "_0", SOME)
@@ -259,7 +258,7 @@ def _user_comparison(
     right: ast.expr,
     out: Statements,
 ) -> ast.expr:
-    """A comparison by the program's own `eq` or `lt`, whose operands have one type."""
+    """Lower a comparison of two values of one type that has a user-defined `eq` or `lt`."""
     op = node.op
     pair = [left, right]
     if op in (">", "<="):
@@ -283,7 +282,7 @@ def _logic(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
         more: Statements = []
         value = f.value(operand, more)
         if more:
-            # A later operand needs statements, which must not run unless it is reached.
+            # This operand needs statements, which must not run if the operator short-circuits.
             name = f.temporary("value")
             out.append(
                 f.py.assign(name, _joined(f, op, done) if done else f.py.constant(op == "and"))

@@ -1,8 +1,9 @@
-"""Names for parameters that are patterns: emitted code should read as if written by hand.
+"""Readable Python names for parameters that are patterns.
 
-In order: the name that a clause gives the parameter, the name behind `as`, and what the
-patterns say of the value: its struct or sum type (`Purse { … }` is a `purse`), `elements` for a
-list, `pair` for two values, the kind of a literal. What no clause looks at is `unused`.
+In order of preference, the name is a variable that a clause binds, the name after `as`, or a
+description derived from the patterns. The description is the struct or sum type (`Purse { … }`
+becomes `purse`), `elements` for a list, `pair` for a 2-tuple, or the kind of a literal. A parameter
+that every clause ignores is named `unused`.
 """
 
 from __future__ import annotations
@@ -18,8 +19,7 @@ _OF_LITERALS = {bool: "flag", int: "number", float: "number", str: "text", type(
 
 
 def parameter_name(f: Lowerer, patterns: Sequence[tree.Pattern], at: int) -> str:
-    """A name for parameter `at` (from 0) of a function, whose clauses have these patterns
-    there."""
+    """Choose a name for parameter `at` (zero-based), given its pattern in each clause."""
     names = [p.name for p in patterns if isinstance(p, tree.PName) and f.ref(p) is None]
     names += [p.name for p in patterns if isinstance(p, tree.PAs)]
     names += [name for p in patterns if (name := _described(f, p)) is not None]
@@ -29,7 +29,7 @@ def parameter_name(f: Lowerer, patterns: Sequence[tree.Pattern], at: int) -> str
 
 
 def _described(f: Lowerer, pattern: tree.Pattern) -> str | None:
-    """What a pattern says of the values that it matches."""
+    """Return a name that describes the values that a pattern matches, or None."""
     if isinstance(pattern, tree.POr):
         return _described(f, pattern.alternatives[0])
     if isinstance(pattern, tree.PCons | tree.PList):
@@ -49,5 +49,5 @@ def _described(f: Lowerer, pattern: tree.Pattern) -> str | None:
 
 
 def _lower_case(name: str) -> str:
-    """`UserInfo` as `user_info`; of a name with dots the last part."""
+    """Convert the last component of a dotted name to snake case: `UserInfo` becomes `user_info`."""
     return re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "_", name.rpartition(".")[2]).lower()

@@ -1,4 +1,4 @@
-"""`receive`: the mailbox operations inline, as docs/internals/overview.md shows them."""
+"""Lowering of `receive` to inline mailbox operations. See docs/internals/overview.md."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from meshc.syntax import tree
 def receive(f: Lowerer, node: tree.Receive, dest: Destination, out: Statements) -> None:
     first = node.arms[0] if node.arms else None
     name = first.pattern.name if first and isinstance(first.pattern, tree.PName) else ""
-    # So that debuggers know it by the program's name.
+    # Use the source name if possible, so that debuggers show it.
     message = f.temporary(name if len(node.arms) == 1 and name[:1].islower() else "message")
     subject = f.py.name(message)
     if first and first.guard is None and node.timeout is None:
@@ -42,8 +42,10 @@ def take(
     out: Statements,
     otherwise: Statements,
 ) -> None:
-    """Run the first arm that the message in `message` matches; `otherwise`, which leaves the
-    function, if there is none."""
+    """Emit code that runs the first arm matching the local `message`.
+
+    If no arm matches, the code runs `otherwise`, which must exit the function.
+    """
     if not arms:
         out += otherwise
         return
@@ -56,7 +58,7 @@ def take(
             return
     arm = f.temporary("arm")
     tests, bodies = _tests(f, arms, message, arm, dest)
-    # Where an arm is chosen the loop is left, so it never goes round.
+    # This loop never repeats. It exists only so that a matching arm can `break`.
     out.append(f.py.forever([*tests, *otherwise]))
     out.extend(run_chosen(f, arm, bodies, []))
 
@@ -74,7 +76,7 @@ def _waiting(f: Lowerer) -> ast.stmt:
 
 
 def _spend(f: Lowerer) -> ast.stmt:
-    """Take one message off the budget; when that is used up, all others go on first."""
+    """Charge one message to the process's budget, or yield to the scheduler if it is exhausted."""
     py = f.py
     spend = ast.AugAssign(
         ast.Attribute(py.name("me"), "budget", ast.Store(), **py.place),
@@ -86,7 +88,7 @@ def _spend(f: Lowerer) -> ast.stmt:
 
 
 def _take_any(f: Lowerer, message: str, out: Statements) -> None:
-    """The oldest message, whatever it is."""
+    """Emit code that takes the oldest message unconditionally, waiting if the mailbox is empty."""
     py = f.py
     queued: Statements = [
         _spend(f),
@@ -103,8 +105,11 @@ def _select(
     dest: Destination,
     out: Statements,
 ) -> None:
-    """Take one message after the other, from the oldest on, and wait for new ones, until one
-    matches; then put those before it back."""
+    """Emit a selective receive.
+
+    The code scans the mailbox from the oldest message and waits for new messages until one matches.
+    It then puts the skipped messages back.
+    """
     py = f.py
     passed, queued, arm = f.temporary("passed"), f.temporary("queued"), f.temporary("arm")
     wait: Statements = [py.assign(message, py.yield_()), py.assign(queued, py.constant(False))]
@@ -145,12 +150,12 @@ def _select(
 
 
 class _OfMessage(Tree):
-    """The tree of a message's patterns."""
+    """A decision tree emitter for the patterns of a `receive`."""
 
     is_open = True
 
     def guard_value(self, guard: tree.Expr, out: Statements) -> ast.expr:
-        """A guard that fails does not match: a message need not be of its type."""
+        """Lower a guard. A panic counts as false, since the message may have another type."""
         py = self.f.py
         inner: Statements = []
         test = self.f.value(guard, inner)
@@ -161,8 +166,7 @@ class _OfMessage(Tree):
 
 
 class _Selection(_OfMessage):
-    """One that sets `arm` to the number of the arm that it chooses, binds its names, and leaves the
-    loop."""
+    """An emitter whose leaves bind variables, store the arm number in `arm` and exit the loop."""
 
     arm = ""
 
@@ -174,14 +178,17 @@ class _Selection(_OfMessage):
 
 
 class _Handling(_OfMessage, Choice):
-    """One that runs the arm which it chooses."""
+    """An emitter whose leaves run the chosen arm directly."""
 
 
 def _tests(
     f: Lowerer, patterns: Sequence[tree.Arm], message: str, arm: str, dest: Destination
 ) -> tuple[Statements, list[Statements]]:
-    """The tests of a message, which leave the loop with the number of an arm in `arm` or go
-    through, and the bodies of the arms."""
+    """Return the pattern tests for a message and the bodies of the arms.
+
+    On a match, the tests store the arm number in `arm` and exit the loop. Otherwise they fall
+    through.
+    """
     subject = f.py.name(message)
     arms = [Arm(a.guard, a.body) for a in patterns]
     decision = decided(f, [[a.pattern] for a in patterns], arms, is_open=True)

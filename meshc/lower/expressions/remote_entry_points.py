@@ -1,4 +1,4 @@
-"""Actors and functions as other nodes start them: under which name, and by which callable."""
+"""Names and entry points of the actors and functions that other nodes can start."""
 
 from __future__ import annotations
 
@@ -10,13 +10,16 @@ from meshc.types.environment.refs import ActorRef, FunctionRef
 
 
 def wire_name(ref: ActorRef | FunctionRef) -> str:
-    """The name under which a node asks for it: functions of the entry module by their bare
-    name, so that programs with different entry files can find each other's."""
+    """Return the name that other nodes use for a function or actor.
+
+    Names from the entry module are unqualified, so that programs with different entry files can
+    call each other.
+    """
     return ref.name if ref.module == "Main" else f"{ref.module}.{ref.name}"
 
 
 def entry_of(f: Lowerer, ref: ActorRef | FunctionRef) -> ast.expr:
-    """The Python callable that starts it as a process: it takes `me` first."""
+    """Return the Python callable that runs `ref` as a process. Its first parameter is `me`."""
     function = target(f, ref)
     if isinstance(ref, ActorRef) or suspends(f, ref):
         return function

@@ -1,5 +1,4 @@
-"""Library functions that take all kinds of values, called with those that Python deals with by
-itself."""
+"""Specialization of generic standard library calls for types that Python handles natively."""
 
 from __future__ import annotations
 
@@ -13,7 +12,7 @@ from meshc.lower.pyast.rewriting import as_python, only_item
 from meshc.lower.stdlib_inliner import gone_through_whole, python_list
 from meshc.types.terms.term import TCon, Type
 
-# Where the code points begin that are no characters.
+# The first surrogate code point. All lower code points are valid characters.
 _SURROGATES = 0xD800
 
 _STRING_METHODS = {
@@ -24,9 +23,10 @@ _STRING_METHODS = {
 
 
 def simpler_call(f: Lowerer, name: str, values: list[ast.expr]) -> ast.expr | None:
-    """What stands for a call of the library function `name`; None if nothing does."""
+    """Return a specialized form of a call to the standard library function `name`, or None."""
     py = f.py
-    # The runtime cuts long work into pieces, between which other processes go on.
+    # The runtime splits long operations into chunks so that other processes can run. Python's
+    # built-ins do not, so some of them are used only in programs without processes.
     is_alone = not f.module.effects.uses_processes
     match name, values:
         case "compare", [a, b] if is_plain_type(f.type_of(a), ordered=True):
@@ -74,8 +74,7 @@ def _item(f: Lowerer, items: ast.expr) -> Type | None:
 
 
 def _is_split(items: ast.expr) -> bool:
-    """Whether a Python list is that of the pieces of a text between separators, which has one at
-    least."""
+    """Return whether a Python list is the result of splitting a string, and therefore not empty."""
     match items:
         case ast.Call(Method(_, "split") | ast.Name("split_at")):
             return True

@@ -1,5 +1,6 @@
-"""Functions that are Python code: `@python("…") fn …`.
+"""Lowering of foreign functions: `@python("…") fn …`.
 
-`names` finds what the names in their texts mean, `conversions` how values of a type cross, `calls`
-puts the functions together.
+names         resolves the Python names in a declaration
+conversions   converts values between Mesh and Python
+calls         assembles the function body
 """

@@ -1,5 +1,4 @@
-"""The functions of declarations: arguments converted, Python code called, and what it gives
-checked.
+"""Foreign function bodies: convert the arguments, call the Python code and check the result.
 
     @python("statistics.fmean", :here) fn mean(values :: List<Float>) -> Float
 
@@ -13,8 +12,8 @@ becomes
         except BaseException as failure:
             raise panic_of(failure, 'mean')
 
-Where others go on meanwhile, the call and the check stand in a function of their own, `call`, which
-the runtime makes elsewhere: `in_thread(me, site, call)`.
+If the call must not block other processes, the call and the check move into a nested function,
+`call`, which the runtime offloads: `in_thread(me, site, call)`.
 """
 
 from __future__ import annotations
@@ -33,13 +32,13 @@ from meshc.types.terms.term import UNIT, TCon, TFun, Type
 
 @into_rule(tree.PythonCode)
 def python_code(f: Lowerer, node: tree.PythonCode, dest: Destination, out: Statements) -> None:
-    """The body of a function that is Python code."""
-    assert dest is RETURN, "it is all that stands in the body"
+    """Lower the body of a foreign function."""
+    assert dest is RETURN, "Python code must be the whole function body"
     _Call(f, node).lower(out)
 
 
 class _Call:
-    """One function while it is made."""
+    """The state for lowering one foreign function."""
 
     def __init__(self, f: Lowerer, node: tree.PythonCode) -> None:
         self.f = f
@@ -60,7 +59,7 @@ class _Call:
             self.result, self.error = self.result.args
 
     def lower(self, out: Statements) -> None:
-        """Add the statements of the body."""
+        """Append the statements of the function body to `out`."""
         expression = self.expression(out)
         attempt: Statements = []
         if "with" in self.node.options:
@@ -70,21 +69,23 @@ class _Call:
         else:
             self.checked(expression, attempt)
         failure = self.f.names.claim("failure")
-        # Where the process waits, the runtime tells exceptions of Python code from the end of the
-        # process.
+        # When the call suspends, the runtime distinguishes Python exceptions from process
+        # termination, which must not be caught here.
         caught = "Exception" if self.is_apart else "BaseException"
         out.append(self.f.py.attempt(attempt, caught, failure, [self.on_failure(failure)]))
 
     def runtime(self, module: str, name: str) -> str:
-        """The name of something in `meshrt.python`."""
+        """Import a name from a module in `meshrt.python` and return its global name."""
         return runtime(self.f, f"meshrt.python.{module}", name)
 
-    # ------------------------------------------------------------------ what is called
+    # ------------------------------------------------------------------ the call
 
     def expression(self, out: Statements) -> ast.expr:
-        """The text with what Python gets in place of parameters, and packages in place of their
-        names. Arguments are converted first where another thread would read what Mesh has, or read
-        it twice."""
+        """Return the declaration's Python expression with its parameters and packages substituted.
+
+        An argument is converted in advance if the expression uses it twice, or if another thread
+        would otherwise read the Mesh value.
+        """
         expression = expression_of(self.node)
         uses = [part.id for part in walk(expression) if isinstance(part, ast.Name)]
         given: dict[str, str] = {}
@@ -100,10 +101,10 @@ class _Call:
             given[name] = text
         return put(self.f, _Names(self.f, given).visit(expression))
 
-    # ------------------------------------------------------------------ what comes of it
+    # ------------------------------------------------------------------ the result
 
     def checked(self, expression: ast.expr, out: Statements) -> None:
-        """Return what the function gives for the value of an expression, checked and converted."""
+        """Emit code that checks, converts and returns the value of `expression`."""
         f, py = self.f, self.f.py
         if self.result == UNIT:
             out.append(py.expression(expression))
@@ -124,7 +125,7 @@ class _Call:
         return self.f.runtime("meshrt.values", "Ok")
 
     def elsewhere(self, expression: ast.expr, out: Statements, attempt: Statements) -> None:
-        """Let the runtime make the call while others go on, and return what comes of it."""
+        """Emit code that runs the call in a thread, Trio or asyncio and returns its result."""
         f, py = self.f, self.f.py
         call = f.names.claim("call")
         body: Statements = []
@@ -142,7 +143,7 @@ class _Call:
         attempt.append(py.return_(py.yield_from(py.call(entry, arguments))))
 
     def managed(self, expression: ast.expr) -> ast.stmt:
-        """Return what the last parameter, a function, gives for what a context manager gives."""
+        """Lower a `:with` declaration: call the last parameter with the context manager's value."""
         f, py = self.f, self.f.py
         assert self.node.parameters is not None
         body, type_ = self.node.parameters[-1], self.signature.params[-1]
@@ -165,7 +166,7 @@ class _Call:
         return py.return_(result)
 
     def site(self) -> ast.expr:
-        """What the runtime remembers of the calls of this function."""
+        """Return the module-level `CallSite` in which the runtime tracks calls to this function."""
         keeps = holds_object(self.f.module, self.result)
         made = placed(self.f, f"{self.runtime('thread', 'CallSite')}({keeps})")
         key = f"calls from {self.node.span.start}"
@@ -174,7 +175,7 @@ class _Call:
     # ------------------------------------------------------------------ failures
 
     def on_failure(self, failure: str) -> ast.stmt:
-        """What becomes of an exception: a panic, or the error of the result."""
+        """Return the statement that converts a Python exception to a panic or an `Err`."""
         if self.error is None:
             panic = f"{self.runtime('exception_mapping', 'panic_of')}({failure}, {self.function!r})"
             return self.f.py.raise_(placed(self.f, panic))
@@ -185,7 +186,10 @@ class _Call:
         return self.f.py.return_(placed(self.f, text))
 
     def caught(self, error: Type) -> str:
-        """The class of the exceptions that become errors as they are; nothing if their texts do."""
+        """Return the source of the extra `error_of` argument: the exception class to return as is.
+
+        Return an empty string if exceptions are converted to strings.
+        """
         assert isinstance(error, TCon)
         if error.module is None:
             return ", Exception" if error.name == "Python" else ""
@@ -195,7 +199,7 @@ class _Call:
 
 
 class _Names(ast.NodeTransformer):
-    """Puts the arguments and Python's packages into the text of a declaration."""
+    """A transformer that substitutes arguments and packages in a declaration's expression."""
 
     def __init__(self, f: Lowerer, given: dict[str, str]) -> None:
         self.f = f

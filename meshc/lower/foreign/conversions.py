@@ -1,7 +1,7 @@
-"""How values cross between Mesh and Python, as texts of Python.
+"""Marshalling between Mesh and Python values, generated as Python source.
 
-The declared types decide it here, so what is emitted is the conversion itself; the running program
-looks at nothing but what Python gives back.
+The declared types select the conversions at compile time. At run time, only the values that come
+from Python are checked.
 """
 
 from __future__ import annotations
@@ -28,17 +28,19 @@ from meshc.types.terms.term import (
 
 _CONVERT = "meshrt.python.convert"
 
-# The class of values that are the same on both sides.
+# The Python classes of the types that need no conversion.
 _CLASSES = {"Int": "int", "Float": "float", "String": "str", "Bool": "bool", "Bytes": "bytes"}
 
-# Types whose values are never compared by code of the program, so that a map's dict holds them as
-# they are.
+# Key types that user code never compares, so a map's dict stores them unwrapped.
 _PLAIN = frozenset({*_CLASSES, "Atom"})
 
 
 class Conversions:
-    """Conversions for one emitted function. `function` is its name in failures. `is_apart`: the
-    Python code runs in a thread of its own, and so does what iterators give."""
+    """A generator of conversion code for one foreign function.
+
+    `function` is the name shown in error messages. If `is_apart` is true, the Python code and the
+    iterators that it returns run in a separate thread.
+    """
 
     def __init__(self, f: Lowerer, function: str, *, is_apart: bool) -> None:
         self.f = f
@@ -46,13 +48,13 @@ class Conversions:
         self.is_apart = is_apart
 
     def runtime(self, name: str, module: str = _CONVERT) -> str:
-        """The name of something in the runtime."""
+        """Import a name from the runtime and return its global name."""
         return runtime(self.f, module, name)
 
     # ------------------------------------------------------------------ from Mesh to Python
 
     def to_python(self, type_: Type, value: str) -> str:
-        """The Python value for a Mesh value, given as a text without effects."""
+        """Return source that converts a Mesh value to Python. `value` must be a pure expression."""
         type_ = prune(type_)
         if isinstance(type_, TTuple):
             parts = [self.to_python(t, f"{value}[{at}]") for at, t in enumerate(type_.items)]
@@ -67,7 +69,7 @@ class Conversions:
                 some = self.to_python(type_.args[0], f"{value}._0")
                 return f"(None if {value} is {self.f.runtime('meshrt.values', 'NONE')} else {some})"
             case "List":
-                # `value.to_python()`, without the call.
+                # This is `value.to_python()`, inlined.
                 items = f"{value}.items[{value}.start:{value}.stop]"
                 item = self.f.names.claim("item")
                 converted = self.to_python(type_.args[0], item)
@@ -163,13 +165,13 @@ class Conversions:
     # ------------------------------------------------------------------ from Python to Mesh
 
     def from_python(self, type_: Type, value: str) -> str:
-        """The Mesh value for the Python value of a variable, checked."""
+        """Return source that checks the Python variable `value` and converts it to Mesh."""
         type_ = prune(type_)
         if isinstance(type_, TVar):
             return value
         if isinstance(type_, TTuple):
             return self._tuple(type_, value) if type_.items else "None"
-        assert isinstance(type_, TCon), "declarations of functions are refused"
+        assert isinstance(type_, TCon), "the type checker rejects function results"
         if type_.module is not None:
             return self._own(type_, value)
         match type_.name:
@@ -203,7 +205,7 @@ class Conversions:
         return f"{self.runtime(f'to_{type_.name.lower()}')}({value})"
 
     def _items(self, type_: TCon, value: str) -> str:
-        """A new Python list of the items of a list or set."""
+        """Return source that builds a new Python list of the converted items of a list or set."""
         item = prune(type_.args[0])
         if (
             isinstance(item, TCon)
@@ -236,29 +238,29 @@ class Conversions:
         name = self.f.names.claim("item")
         converted = self.from_python(type_.args[0], name)
         if converted != name:
-            # An item of the wrong type is a panic of the function too.
+            # An item of the wrong type is also reported as a panic in this function.
             checked = self.runtime("pulled", "meshrt.python.exception_mapping")
             items = f"{checked}(({converted} for {name} in {items}), {self.function!r})"
         return f"{made}({items})"
 
     def _tuple(self, type_: TTuple, value: str) -> str:
-        """By a function of the module, which has a name for each part."""
+        """Convert a tuple through a module-level helper that takes one parameter per component."""
         inner = self._of_module()
         names = [inner.f.names.claim(f"part{at + 1}") for at in range(len(type_.items))]
         parts = [inner.from_python(t, name) for t, name in zip(type_.items, names, strict=True)]
         made = placed(self.f, f"lambda {', '.join(names)}: ({', '.join(parts)},)")
-        # An iterator knows the function that gave it.
+        # Iterators report errors under the function's name, so their helpers cannot be shared.
         full = repr(type_)
         key = f"from Python {self.function if 'Iter' in full else ''} {full}"
         reader = ast.unparse(module_constant(self.f, key, "tuple_from_python", made))
         return f"{reader}(*{self.runtime('to_tuple')}({value}, {len(type_.items)}))"
 
     def _of_module(self) -> Conversions:
-        """Conversions for a function at the top level."""
+        """Return a `Conversions` for generating a module-level helper."""
         f = Lowerer(self.f.module, Locals(self.f.module.names, None), None, False)
         return self.__class__(f, self.function, is_apart=self.is_apart)
 
-    # ------------------------------------------------------------------ the program's own types
+    # ------------------------------------------------------------------ user-defined types
 
     def _own(self, type_: TCon, value: str) -> str:
         module = self.f.module
@@ -272,20 +274,20 @@ class Conversions:
             fields = dict(zip(info.variables, type_.args, strict=True))
             types = [substitute(t, fields) for t in info.fields.values()]
             variables = set(free_variables(types))
-            # Iterators stay with the call that gave them.
+            # Exclude structs that contain iterators, which are tied to the call that returned them.
             crossing = Marshalling(variables, is_async=True, given=variables)
             if types and crossing.first(types, to_python=False) is None:
                 return f"{self._struct_reader(type_, info, types)}({value})"
         return f"{self.runtime('to_own')}({value}, {f'{type_.module}.{type_.name}'!r})"
 
     def _struct_reader(self, type_: TCon, info: StructInfo, types: list[Type]) -> str:
-        """The function of the module that makes a struct of what Python gives."""
+        """Return the name of the module-level helper that converts a Python value to a struct."""
         module = self.f.module
         key = f"from Python {type_!r}"
         if key in module.constants:
             return module.constants[key][0]
         name = _printed(info.name)
-        # Known before its parts are: a struct may hold others of its type.
+        # Register the name before converting the fields, because the struct may be recursive.
         own = module_constant(self.f, key, f"{name}_from_python", self.f.py.constant(None))
         alias = ast.unparse(own)
         assert info.module is not None
@@ -304,26 +306,29 @@ class Conversions:
 
 
 def bound(name: str, value: str, function: str) -> str:
-    """A function that knows `value` by a name. The value may be an item of a comprehension, whose
-    own name stands for the last one when the function is called."""
+    """Return source for `function` with `name` bound to the current result of `value`.
+
+    This avoids late binding: `value` may be a comprehension variable, which would refer to the last
+    item by the time the function is called.
+    """
     return f"(lambda {name}: {function})({value})"
 
 
 def declaration_of(module: ModuleContext, type_: TCon) -> TypeInfo:
-    """The declaration of a type of the program."""
+    """Return the declaration of a user-defined type."""
     assert type_.module is not None
     return module.effects.modules[type_.module].interface.types[type_.name]
 
 
 def class_of(module: ModuleContext, type_: TCon) -> str | None:
-    """The name of the Python class that a type stands for, if it does."""
+    """Return the name of the Python class that a foreign type represents, or None."""
     info = declaration_of(module, type_) if type_.module is not None else None
     is_foreign = isinstance(info, SumInfo) and info.python is not None
     return info.python.text.strip() if is_foreign else None  # type: ignore[union-attr]
 
 
 def holds_object(module: ModuleContext, type_: Type) -> bool:
-    """Whether values of a type are, or may hold, objects of Python's."""
+    """Return whether values of a type may be or contain Python objects."""
     seen: set[Type] = set()
     stack = [type_]
     while stack:
@@ -344,5 +349,5 @@ def holds_object(module: ModuleContext, type_: Type) -> bool:
 
 
 def _printed(name: str) -> str:
-    """The name of a type without that of an inline module."""
+    """Return the name of a type without its inline module qualifier."""
     return name.rpartition(".")[2]

@@ -1,6 +1,6 @@
-"""The names that emitted code has for Python's packages and for functions of the runtime.
+"""Names for Python packages and runtime functions in generated foreign calls.
 
-Texts of Python are put together from these names and parsed (`placed`).
+Conversion code is assembled as Python source from these names and then parsed.
 """
 
 from __future__ import annotations
@@ -14,12 +14,12 @@ from meshc.lower.pyast.walking import walk
 
 
 def placed(f: Lowerer, text: str) -> ast.expr:
-    """The expression of a text, at the current place."""
+    """Parse a Python expression and give it the current source position."""
     return put(f, ast.parse(text, mode="eval").body)
 
 
 def put(f: Lowerer, expression: ast.expr) -> ast.expr:
-    """An expression from elsewhere, moved to the current place."""
+    """Set every node of an expression to the current source position, in place."""
     for node in walk(expression):
         if isinstance(node, ast.expr | ast.arg | ast.keyword):
             node.lineno, node.col_offset = f.py.place["lineno"], f.py.place["col_offset"]
@@ -28,7 +28,7 @@ def put(f: Lowerer, expression: ast.expr) -> ast.expr:
 
 
 def runtime(f: Lowerer, module: str, name: str) -> str:
-    """The global under which a name of the runtime is imported; no local of the function has it."""
+    """Import a name from the runtime under a global name that no local shadows, and return it."""
     names = f.module.names
     found = names.imports.get((module, name))
     if found is not None:
@@ -41,9 +41,11 @@ def runtime(f: Lowerer, module: str, name: str) -> str:
 
 
 def meaning(f: Lowerer, dotted: str) -> str:
-    """What a dotted name of Python means, as a text: a built-in name, or something of a package,
-    which is imported when the module is loaded. The last part is looked up at each use, as Python
-    does it."""
+    """Return source that evaluates a dotted Python name.
+
+    The name is a built-in or belongs to a package, which is imported when the module is loaded. As
+    in Python, the last component is looked up on each use.
+    """
     if hasattr(builtins, dotted.partition(".")[0]):
         return dotted
     before, _, last = dotted.rpartition(".")

@@ -1,6 +1,9 @@
-"""Which functions a loop can do with each element without a call of a function value: closures that
-are written out or in a variable, functions of the library of one expression, and the program's own.
-Short ones of these stand in the loop with their bodies."""
+"""Inlining of the per-element callbacks of combinators.
+
+A loop can apply closure literals, closures in variables, one-expression standard library functions
+and user-defined functions directly. The bodies of closure literals and short functions are inlined
+into the loop.
+"""
 
 from __future__ import annotations
 
@@ -18,25 +21,29 @@ from meshc.syntax import tree
 from meshc.syntax.walk import children, descendants
 from meshc.types.environment.refs import FunctionRef, LibraryRef, LocalRef, TraitRef
 
-# So many closures and loops may be one inside another in what stands in a loop, and so many named
-# functions.
+# Limits on the nesting depth of closures and loops, and of named functions, in an inlined body.
 _DEEPEST = 5
 _MOST_NAMED = 2
 
-# Nodes of the tree in a short function.
+# The maximum size of an inlined function, in syntax tree nodes.
 _SHORT = 80
 
 
 class InlinedCallback(NamedTuple):
-    """What is done with each element: the patterns of the parameters, and the body that they are
-    for, or what makes the value of arguments."""
+    """A callback that a loop applies to each element.
+
+    Attributes:
+        patterns: The parameter patterns.
+        does: The body to inline, or a function that builds the result from the arguments.
+        named: Whether the body belongs to a named function.
+    """
 
     patterns: list[tree.Pattern]
     does: tree.Block | Callable[[list[ast.expr]], ast.expr]
     named: bool = False
 
     def inline(self, f: Lowerer, name: str) -> Statements:
-        """The body where it stands now, giving its value to `name`."""
+        """Lower the body in the current scope, assigning its value to `name`."""
         assert isinstance(self.does, tree.Block)
         if not self.named:
             return f.block_statements(self.does, Assign(name))
@@ -47,7 +54,7 @@ class InlinedCallback(NamedTuple):
 
 
 def each(f: Lowerer, function: tree.Expr | ast.expr, count: int) -> InlinedCallback | None:
-    """What a loop does with each element, if it need not call a function value for that."""
+    """Return the inlinable form of a callback with `count` parameters, or None."""
     if isinstance(function, tree.Closure):
         if function in f.module.effects.suspending or len(function.clauses) != 1:
             return None
@@ -83,14 +90,16 @@ def each(f: Lowerer, function: tree.Expr | ast.expr, count: int) -> InlinedCallb
 
 
 def _by_class(f: Lowerer, method: TraitRef, values: list[ast.expr]) -> ast.expr:
-    """A call of a method that depends on the class of the first value, which is a variable."""
+    """Return a call that dispatches on the class of its first argument, a variable."""
     cls = f.py.attribute(values[0], "__class__")
     return f.py.call(f.py.subscript(table(f, method), cls), values)
 
 
 def _short(f: Lowerer, ref: FunctionRef) -> tree.Clause | None:
-    """The clause of a short function of this module, whose body may as well stand in the loop: what
-    it makes of an accumulator has one owner there."""
+    """Return the clause of a short, non-recursive function of this module, or None.
+
+    Inlining such a function lets ownership analysis see that an accumulator has a unique owner.
+    """
     typed = f.module.typed
     if ref.module != typed.name or len(f.module.inlining_stack) == _MOST_NAMED:
         return None
@@ -105,7 +114,7 @@ def _short(f: Lowerer, ref: FunctionRef) -> tree.Clause | None:
 
 
 def _written(f: Lowerer, clause: tree.Clause, count: int) -> InlinedCallback | None:
-    """The clause of a function as the body of a loop, if it can be that."""
+    """Return a clause as an inlinable callback, or None if it cannot be a loop body."""
     if clause.guard is not None or len(clause.params) != count:
         return None
     patterns = [param.pattern for param in clause.params]
@@ -118,7 +127,7 @@ def _written(f: Lowerer, clause: tree.Clause, count: int) -> InlinedCallback | N
 
 
 def _leaves_early(body: tree.Block) -> bool:
-    """Whether something in the body returns from the closure that it is the body of."""
+    """Return whether a closure's body contains an early exit (`return` or `?`)."""
     stack: list[tree.Node] = [body]
     while stack:
         at = stack.pop()
@@ -130,7 +139,7 @@ def _leaves_early(body: tree.Block) -> bool:
 
 
 def _depth(clause: tree.Clause) -> int:
-    """How many closures and loops are one inside another."""
+    """Return the maximum nesting depth of closures and loops in a clause."""
     deepest = 0
     stack: list[tuple[tree.Node, int]] = [(clause, 1)]
     while stack:
@@ -143,8 +152,7 @@ def _depth(clause: tree.Clause) -> int:
 
 
 class Scope:
-    """The scope of a closure's body inside a loop. `names` are the Python names of its
-    parameters."""
+    """The scope of an inlined callback. `names` are the Python names of its parameters."""
 
     def __init__(self, f: Lowerer, function: InlinedCallback) -> None:
         self._f = f
@@ -155,7 +163,7 @@ class Scope:
         self.names = [declared(f, pattern, "item") for pattern in function.patterns]
 
     def body(self, name: str) -> Statements:
-        """What gives `name` the value of the function."""
+        """Return statements that assign the callback's result to `name`."""
         f, does = self._f, self._function.does
         if isinstance(does, tree.Block):
             return self._function.inline(f, name)
@@ -166,14 +174,14 @@ class Scope:
 
 
 def again(f: Lowerer, names: Names) -> ast.expr:
-    """The value that has been taken apart into `names`."""
+    """Rebuild the value that was destructured into `names`."""
     if isinstance(names, str):
         return f.py.name(names)
     return f.py.tuple_([again(f, part) for part in names])
 
 
 def only_value(body: Statements, name: str) -> ast.expr | None:
-    """The value of a body that does nothing but assign `name`."""
+    """Return the assigned value if `body` is a single assignment to `name`, otherwise None."""
     if len(body) == 1 and isinstance(body[0], ast.Assign):
         (target,) = body[0].targets
         if is_name(target, name):

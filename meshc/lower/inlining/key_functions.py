@@ -1,4 +1,4 @@
-"""Library functions that first ask a function for the key of each element get the keys from a loop:
+"""Inlining of key functions for `sort_by`, `group_by`, `min_by` and `max_by`.
 
     people.sort_by(fn one -> one.age end)
 
@@ -7,8 +7,8 @@ becomes
     items = people.to_python()
     List.adopt(by_plain_keys(items, [one.age for one in items]))
 
-That saves a call for each element, and the types tell whether C code can compare the keys, which
-the library would have to find out each time.
+This saves a call per element. The static types also show whether Python can compare the keys
+natively, which the runtime would otherwise have to determine on each call.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ from meshc.types.terms.term import TFun, Type, prune
 WITH_KEYS = frozenset({"List.group_by", "List.max_by", "List.min_by", "List.sort_by"})
 
 Mapper = Callable[[ast.expr, InlinedCallback], ast.expr]
-"""Gives the Python list of what a function makes of the items of another."""
+"""A function that lowers mapping a callback over a Python list to a new Python list."""
 
 
 def with_keys(
@@ -39,7 +39,7 @@ def with_keys(
     mapped: Mapper,
     out: Statements,
 ) -> ast.expr | None:
-    """One of `WITH_KEYS`, whose result has that type; None where it has to be called."""
+    """Inline a call to a function in `WITH_KEYS` with result type `type_`, or return None."""
     function = each(f, args[1], 1)
     if function is None:
         return None

@@ -41,7 +41,7 @@ _PARAMETERS = {
 }
 
 _ITERABLE = ("Iter", "List", "Range")
-"""Types that Python's `for` goes through as the functions of `Iter` do."""
+"""Types that Python's `for` iterates over in the same way as the functions of `Iter`."""
 
 _PARTS = {"Map.keys": "keys", "Map.values": "values", "Map.to_list": "pairs"}
 """The operations of a map that return Python lists, by the function that wraps them."""
@@ -50,8 +50,10 @@ _PARTS = {"Map.keys": "keys", "Map.values": "values", "Map.to_list": "pairs"}
 def inline_call(
     f: Lowerer, name: str, args: Sequence[tree.Expr | ast.expr], type_: Type | None, out: Statements
 ) -> ast.expr | None:
-    """The value, of that type, of calling the library function `name`; None where it has to be
-    called."""
+    """Inline a call to the standard library function `name` with result type `type_`.
+
+    Return None if the call cannot be inlined.
+    """
     if name in CHAINED and len(args) == 2:
         return chained(f, name, args, type_, out)
     if name in WITH_KEYS and len(args) == 2:
@@ -114,8 +116,10 @@ def _source(f: Lowerer, items: ast.expr, out: Statements) -> ast.expr:
 def _rounds(
     f: Lowerer, items: ast.expr, function: InlinedCallback, hint: str, out: Statements
 ) -> tuple[ast.expr, Scope, str, Statements]:
-    """Return a loop's iterable, its scope, a variable, and the statements that assign the
-    callback's result to that variable."""
+    """Lower the parts of a loop that applies a callback to each item.
+
+    Return the iterable, the callback's scope, a result variable, and the statements that assign it.
+    """
     source = _source(f, items, out)
     scope = Scope(f, function)
     name = f.temporary(hint)
@@ -170,7 +174,7 @@ def _unzip(f: Lowerer, pairs: ast.expr, out: Statements) -> ast.expr:
 
 
 def _mapped(f: Lowerer, out: Statements, items: ast.expr, function: InlinedCallback) -> ast.expr:
-    """The Python list of what a function makes of the items of another."""
+    """Return an expression that maps a callback over the Python list `items`."""
     return as_python(_map(f, f.adopted(items), function, out, flat=False))
 
 
@@ -211,7 +215,7 @@ def _partition(f: Lowerer, items: ast.expr, function: InlinedCallback, out: Stat
 def _filter_entries(
     f: Lowerer, args: Sequence[tree.Expr | ast.expr], out: Statements
 ) -> ast.expr | None:
-    """`Map.filter`: the map of the pairs for which a function of key and value holds."""
+    """Inline `Map.filter`, whose predicate takes a key and a value, or return None."""
     function = each(f, args[1], 2)
     if function is None:
         return None
@@ -253,8 +257,7 @@ def _reduce(
 
 
 def _assigning(f: Lowerer, body: Statements, whole: str, parts: Sequence[str]) -> Statements:
-    """Return `body` with assignments to the loop's variables `parts` in place of those to
-    `whole`."""
+    """Rewrite the assignments to `whole` in `body` as assignments to the loop variables `parts`."""
     out: Statements = []
     for statement in body:
         before = f.py.beside(statement)
@@ -287,8 +290,10 @@ def _collect(
     *,
     flat: bool = False,
 ) -> ast.expr:
-    """The list of `item`, appended after each run of `body`, where the condition holds; `flat` if
-    it is several."""
+    """Emit a loop that runs `body` and appends `item` if `condition` holds, and return the list.
+
+    If `flat` is true, `item` is a collection whose elements are appended.
+    """
     py = f.py
     items = f.temporary("items")
     last = assigned(body[-1]) if body and condition is None else None

@@ -1,4 +1,4 @@
-"""Functions of `Map` that make a value of the one that is there, without a call of a closure:
+"""Inlining of `Map.update` and `Map.merge_with`, which compute a new value from an existing value.
 
     totals.merge_with(more, fn a, b -> a + b end)
 
@@ -23,7 +23,7 @@ Operands = Sequence[tree.Expr | ast.expr]
 
 
 def updated(f: Lowerer, args: Operands, out: Statements) -> ast.expr | None:
-    """`Map.update`; None where it has to be called."""
+    """Inline `Map.update`, or return None if that is not possible."""
     function = _of_names(f, args[-1], 1)
     if function is None:
         return None
@@ -36,7 +36,7 @@ def updated(f: Lowerer, args: Operands, out: Statements) -> ast.expr | None:
 
 
 def merged_with(f: Lowerer, args: Operands, out: Statements) -> ast.expr | None:
-    """`Map.merge_with`; None where it has to be called."""
+    """Inline `Map.merge_with`, or return None if that is not possible."""
     function = _of_names(f, args[-1], 2)
     if function is None:
         return None
@@ -57,7 +57,7 @@ def merged_with(f: Lowerer, args: Operands, out: Statements) -> ast.expr | None:
 
 
 def _of_names(f: Lowerer, function: tree.Expr | ast.expr, count: int) -> InlinedCallback | None:
-    """What can stand in the place of a function that does not take its arguments apart."""
+    """Return the inlinable form of a callback that does not destructure its arguments, or None."""
     found = each(f, function, count)
     if found is None or not all(isinstance(p, tree.PName | tree.PWildcard) for p in found.patterns):
         return None
@@ -67,8 +67,10 @@ def _of_names(f: Lowerer, function: tree.Expr | ast.expr, count: int) -> Inlined
 def _next_value(
     f: Lowerer, scope: Scope, table: ast.expr, key: ast.expr, initial: ast.expr, out: Statements
 ) -> ast.expr:
-    """What the function of a scope, which is left, makes of the value under a key; `initial` if
-    there is none."""
+    """Return the callback applied to the value for `key`, or `initial` if the key is absent.
+
+    This also exits `scope`.
+    """
     before = scope.names[0]
     assert isinstance(before, str)
     value = f.temporary("value")

@@ -1,5 +1,4 @@
-"""Values that are put together on the spot: nobody can notice when that is done, or whether it
-is."""
+"""Detection of pure constructions, which may be delayed or skipped without observable effect."""
 
 from __future__ import annotations
 
@@ -15,7 +14,7 @@ from meshc.types.terms.term import TCon
 
 
 def is_struct_literal(f: Lowerer, value: ast.expr) -> bool:
-    """Whether a value is a call of the class of a struct of the program's."""
+    """Return whether a value is a call to the constructor of a user-defined struct."""
     type_ = f.type_of(value)
     if not (isinstance(type_, TCon) and type_.module in f.module.effects.modules):
         return False
@@ -27,7 +26,7 @@ def is_struct_literal(f: Lowerer, value: ast.expr) -> bool:
 
 
 def is_only_made(f: Lowerer, value: ast.expr) -> bool:
-    """Whether a value is such."""
+    """Return whether evaluating a value has no effect other than allocation."""
     match as_python(value):
         case ast.Call(ast.Name("Map" | "Set"), []):
             return True
@@ -41,7 +40,7 @@ def is_only_made(f: Lowerer, value: ast.expr) -> bool:
 
 
 def _only_makes(f: Lowerer, name: str) -> bool:
-    """Whether a global is a function of this module that gives a value which is written out."""
+    """Return whether `name` is a nullary function of this module that returns a literal."""
     for function in f.module.typed.functions:
         if not function.arity and f.module.own.names["fn", function.name, 0] == name:
             clause = function.clauses[0].clause

@@ -1,5 +1,4 @@
-"""Library functions that look for something, or go on with what was found, without a call of a
-closure:
+"""Inlining of search functions, and of `map` and `and_then` on Option and Result.
 
 xs.find(fn x -> x > 2 end).map(fn x -> x * 2 end)       found = NONE
                                                         for x in xs:
@@ -31,8 +30,10 @@ _NOTHING = Variant("NONE", None)
 
 
 def distinct_kind(module: ModuleContext, type_: Type | None) -> str | None:
-    """`Option` or `Result`, for such a type whose payload cannot be taken for one of its
-    failures."""
+    """Return "Option" or "Result" if the bare payload can represent a success of this type.
+
+    That requires a payload that cannot be confused with a failure. Otherwise return None.
+    """
     match None if type_ is None else prune(type_):
         case TCon(name="Option" | "Result" as kind, module=None, args=[first, *_]):
             payload = prune(first)
@@ -46,7 +47,7 @@ def distinct_kind(module: ModuleContext, type_: Type | None) -> str | None:
 
 
 def distinct(f: Lowerer, value: ast.expr, type_: Type | None) -> ast.expr:
-    """A value with the mark `DISTINCT`, if it makes a success of such a type."""
+    """Tag the `Some` and `Ok` constructors in `value` as `DISTINCT` if `type_` allows it."""
     match value:
         case ast.IfExp(_, then, orelse):
             return replace(value, body=distinct(f, then, type_), orelse=distinct(f, orelse, type_))
@@ -63,8 +64,7 @@ def search(
     type_: Type | None,
     out: Statements,
 ) -> ast.expr:
-    """`any`, `all`, `find` or `find_index`: a loop that ends at the first element that decides
-    it."""
+    """Inline `any`, `all`, `find` or `find_index` as a loop that exits once the result is known."""
     py = f.py
     items = as_iterable(f, items)
     scope = Scope(f, function)
@@ -91,8 +91,7 @@ def search(
 def leading(
     f: Lowerer, method: str, items: ast.expr, function: InlinedCallback, out: Statements
 ) -> ast.expr:
-    """`take_while` or `drop_while`: a loop that counts, and the `method` of the list for so
-    many."""
+    """Inline `take_while` or `drop_while` by counting the prefix and calling `method`."""
     py = f.py
     items = f.saved(items, out, "items")
     scope = Scope(f, function)
@@ -109,7 +108,7 @@ def leading(
 def first_found(
     f: Lowerer, items: ast.expr, function: InlinedCallback, out: Statements
 ) -> ast.expr:
-    """`find_map`: a loop that ends when the function gives something."""
+    """Inline `find_map` as a loop that exits at the first `Some`."""
     py = f.py
     items = as_iterable(f, items)
     scope = Scope(f, function)
@@ -125,7 +124,7 @@ def first_found(
 def extreme(
     f: Lowerer, which: str, operand: tree.Expr | ast.expr, type_: Type | None, out: Statements
 ) -> ast.expr:
-    """`min` or `max` of a list."""
+    """Inline `List.min` or `List.max`."""
     py = f.py
     first, named = f.named(python_list(f, f.value(operand, out)), "items")
     if isinstance(type_, TCon) and type_.args and is_plain_type(type_.args[0], ordered=True):
@@ -142,7 +141,7 @@ def extreme(
 def chained(
     f: Lowerer, name: str, args: Sequence[tree.Expr | ast.expr], type_: Type | None, out: Statements
 ) -> ast.expr | None:
-    """One of `CHAINED`; None where it has to be called."""
+    """Inline a call to a function in `CHAINED`, or return None if that is not possible."""
     function = each(f, args[1], 1)
     if function is None:
         return None

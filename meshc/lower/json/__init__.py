@@ -1,1 +1,1 @@
-"""Functions that write and read the JSON of static types."""
+"""Type-directed generation of JSON encoders and decoders."""

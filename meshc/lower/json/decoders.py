@@ -1,8 +1,8 @@
-"""Python that makes values of JSON documents and rows, from static types.
+"""Type-directed generation of decoders for JSON documents and SQL rows.
 
-A type that derives Json gets a function `Type_from_json(tree)`, which takes a decoder for
-each type parameter; one that derives Row a function `Type_from_row(row)`. The names are
-global, beside the classes, so that other modules can import them.
+A type that derives Json gets a function `Type_from_json(tree)`, which also takes a decoder for each
+type parameter. A type that derives Row gets `Type_from_row(row)`. Both are module-level functions,
+so that other modules can import them.
 """
 
 from __future__ import annotations
@@ -24,7 +24,8 @@ _LEAVES = {
     "String": "json_to_string",
     "Json": "json_to_json",
 }
-# A member of this class is decoded inline, which saves two calls. `bytes` is a numeral.
+# Members of these classes are decoded inline, which saves two calls. The parser represents a
+# floating-point numeral as `bytes`.
 _CLASSES = {"Bool": "bool", "Float": "bytes", "Int": "int", "String": "str"}
 _COMPOSITE = {"List": "json_to_list", "Option": "json_to_option", "Map": "json_to_map"}
 
@@ -39,7 +40,7 @@ def _runtime(module: ModuleContext, name: str) -> ast.expr:
 def _decoded(
     module: ModuleContext, type_: TCon, value: ast.expr, params: _Parameters, depth: int
 ) -> ast.expr:
-    """What a document becomes, for a type whose decoder is not a mere name."""
+    """Return an expression that decodes `value` as a generic or composite type."""
     py = module.python
     if type_.module is not None:
         decoders = [decoder(module, arg, params, depth + 1) for arg in type_.args]
@@ -51,7 +52,7 @@ def _decoded(
 def decoder(
     module: ModuleContext, type_: Type, params: _Parameters = _NO_PARAMETERS, depth: int = 1
 ) -> ast.expr:
-    """A function from a document to a value of a type."""
+    """Return a function that decodes a parsed JSON document as `type_`."""
     py = module.python
     if isinstance(type_, TVar):
         return py.name(params[type_])
@@ -77,7 +78,7 @@ def _function(module: ModuleContext, owner: str, kind: str, name: str) -> ast.ex
 
 
 def derived_functions(module: ModuleContext) -> list[ast.stmt]:
-    """The decoders of the types that a module defines."""
+    """Return the derived decoders of the types that a module defines."""
     py = module.python
     out: list[ast.stmt] = []
     interface = module.typed.interface
@@ -169,7 +170,7 @@ def _from_row(module: ModuleContext, info: StructInfo) -> ast.stmt:
 
 
 def static_call(f: Lowerer, ref: StaticRef, type_: Type | None, values: list[ast.expr]) -> ast.expr:
-    """A call of a generated function, whose type there is `type_`."""
+    """Lower a call to a derived static function, whose type at the call site is `type_`."""
     py, module = f.py, f.module
     if ref.constant is not None:
         if isinstance(ref.constant, str):
@@ -187,7 +188,7 @@ def static_call(f: Lowerer, ref: StaticRef, type_: Type | None, values: list[ast
 
 
 def static_value(f: Lowerer, ref: StaticRef, type_: Type | None) -> ast.expr:
-    """A generated function as a value."""
+    """Return a derived static function as a function value."""
     names = [] if ref.constant is not None else ["row" if ref.name == "from_row" else "text"]
     arguments = [f.py.name(name) for name in names]
     return f.py.lambda_(f.py.arguments(names), static_call(f, ref, type_, arguments))

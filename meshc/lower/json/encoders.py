@@ -1,13 +1,13 @@
-"""Python that writes JSON, made from static types.
+"""Type-directed generation of JSON encoders.
 
-A value becomes a part of one f-string, whose texts are as long as its type allows; what
-repeats is a comprehension. A struct, and each variant of a sum type, gets a method
-`mesh_to_json` that holds its f-string; for a generic type it takes an encoder for each type
-parameter, which by default goes by the value's class. So does every value whose type is a
-parameter of the function around it.
+A value is encoded as part of a single f-string, with as much constant text as its type allows.
+Collections use comprehensions. Each struct and each variant gets a method `mesh_to_json` that
+contains its f-string. For a generic type, the method takes an encoder for each type parameter. The
+default encoder dispatches on the value's class, and is also used for values of a type parameter
+that has no encoder in scope.
 
-The expressions made here use their value more than once, so it has to be a name, an
-attribute of one, or a constant (`is_stable`).
+The generated expressions may evaluate their value more than once, so it must be a name, an
+attribute of a name, or a constant (`is_stable`).
 """
 
 from __future__ import annotations
@@ -30,14 +30,14 @@ ENCODING = frozenset(
     for module in ("Json", "JSON")
     for name in ("encode", "encode_map", "encode_list")
 )
-"""The library functions that stand for an encoder of their argument's type."""
+"""The standard library functions that are replaced by an encoder for their argument's type."""
 
 Parameters = Mapping[TVar, str]
 """Type parameters in scope, with the Python names of their encoders."""
 
 _LEAVES = {"String": "json_string", "Float": "json_float"}
 _AS_THEY_ARE = frozenset({"Int", "Decimal", "Json"})
-"""Types whose Python text is JSON."""
+"""Types whose `str()` is valid JSON."""
 _NO_PARAMETERS: Parameters = {}
 
 
@@ -52,8 +52,10 @@ def part(
     params: Parameters = _NO_PARAMETERS,
     depth: int = 1,
 ) -> ast.expr:
-    """The JSON of a value inside an f-string: a string, or a number as it is. `depth` tells
-    loop variables of nested comprehensions apart."""
+    """Return an f-string part that encodes `value`. It evaluates to a string or a number.
+
+    `depth` keeps the variables of nested comprehensions distinct.
+    """
     py = module.python
     if isinstance(type_, TTuple):
         return py.constant("null")
@@ -103,7 +105,7 @@ def text(
     params: Parameters = _NO_PARAMETERS,
     depth: int = 1,
 ) -> ast.expr:
-    """The JSON of a value as a string."""
+    """Return an expression that encodes `value` as a JSON string."""
     made = part(module, type_, value, params, depth)
     if isinstance(type_, TCon) and type_.module is None and type_.name in ("Int", "Decimal"):
         return module.python.call("str", [made])
@@ -116,7 +118,7 @@ def encoder(
     params: Parameters = _NO_PARAMETERS,
     depth: int = 1,
 ) -> ast.expr:
-    """A function that writes values of a type."""
+    """Return a function that encodes values of `type_`."""
     py = module.python
     if isinstance(type_, TVar):
         return py.name(params[type_]) if type_ in params else _runtime(module, "json_value")
@@ -131,7 +133,7 @@ def encoder(
 def _arguments(
     module: ModuleContext, type_: TCon, params: Parameters, depth: int
 ) -> list[ast.expr]:
-    """The encoders for the arguments of a generic type; none where the defaults do."""
+    """Return the encoders for a type's arguments, or an empty list if the defaults suffice."""
     if all(isinstance(arg, TVar) and arg not in params for arg in type_.args):
         return []
     return [encoder(module, arg, params, depth + 1) for arg in type_.args]
@@ -156,8 +158,11 @@ def json_literal(f: Lowerer, node: tree.Json, out: Statements) -> ast.expr:
 
 
 def _needs_name(type_: Type | None, value: ast.expr) -> bool:
-    """Whether the JSON of a value mentions the value more than once, or not at all, or where
-    Python's grammar has no walrus: in what a comprehension goes through."""
+    """Return whether a value must be spilled to a temporary before it is encoded.
+
+    This is the case if the encoder evaluates it twice or not at all, or would put a `:=` in the
+    iterable of a comprehension, which Python forbids.
+    """
     if isinstance(type_, TCon) and type_.name in ("List", "Map"):
         return contains_walrus(value)
     return isinstance(type_, TTuple) or (isinstance(type_, TCon) and type_.name == "Option")
@@ -166,7 +171,7 @@ def _needs_name(type_: Type | None, value: ast.expr) -> bool:
 def encoding_call(
     f: Lowerer, callee: tree.Expr, values: list[ast.expr], out: Statements
 ) -> ast.expr:
-    """A call of one of the functions in ENCODING."""
+    """Lower a call to a function in `ENCODING`."""
     function = f.type_of(callee)
     type_ = function.params[0] if isinstance(function, TFun) else None
     value = f.saved(values[0], out) if _needs_name(type_, values[0]) else values[0]
@@ -174,7 +179,7 @@ def encoding_call(
 
 
 def encoding_function(f: Lowerer, callee: tree.Expr) -> ast.expr:
-    """One of the functions in ENCODING as a value."""
+    """Lower a function in `ENCODING` that is used as a value."""
     function = f.type_of(callee)
     type_ = function.params[0] if isinstance(function, TFun) else None
     return encoder(f.module, type_, f.told.encoders)
@@ -184,7 +189,7 @@ def encoding_function(f: Lowerer, callee: tree.Expr) -> ast.expr:
 
 
 def struct_encoder(module: ModuleContext, definition: Struct) -> list[ast.stmt]:
-    """The method of a struct that derives Json."""
+    """Return the `mesh_to_json` method of a struct, if it derives Json."""
     info = declaration(module, definition.ref.name)
     if "Json" not in definition.derives or not isinstance(info, StructInfo):
         return []
@@ -201,7 +206,7 @@ def struct_encoder(module: ModuleContext, definition: Struct) -> list[ast.stmt]:
 
 
 def variant_encoder(module: ModuleContext, definition: Sum, name: str) -> list[ast.stmt]:
-    """The method of a variant whose type derives Json."""
+    """Return the `mesh_to_json` method of a variant, if its type derives Json."""
     info = declaration(module, definition.definition.name)
     if "Json" not in definition.derives or not isinstance(info, SumInfo):
         return []
@@ -225,7 +230,7 @@ def declaration(module: ModuleContext, name: str) -> StructInfo | SumInfo | None
 def encoder_parameters(
     variables: Sequence[TVar], names: Sequence[str], prefix: str
 ) -> dict[TVar, str]:
-    """A Python name for the encoder (or decoder) of each type parameter."""
+    """Return a Python parameter name for the encoder or decoder of each type parameter."""
     return {variable: f"{prefix}_{name}" for variable, name in zip(variables, names, strict=True)}
 
 
@@ -252,7 +257,7 @@ def _text_of(module: ModuleContext, pieces: list[str | ast.expr]) -> ast.expr:
 
 
 def _joined(pieces: list[str | ast.expr]) -> list[str | ast.expr]:
-    """The pieces with constant texts put together."""
+    """Merge adjacent constants in a list of f-string parts."""
     joined: list[str | ast.expr] = []
     for piece in pieces:
         if isinstance(piece, ast.Constant) and not isinstance(piece.value, str | bool):

@@ -1,4 +1,4 @@
-"""Tail calls as loops. Programs rely on this for their stack, so it is not an optimization.
+"""Tail call elimination. Programs rely on it for bounded stack use, so it is always enabled.
 
 tail_calls            self calls
 mutual_recursion      functions that call each other

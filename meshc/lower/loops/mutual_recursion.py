@@ -1,12 +1,11 @@
-"""Functions that call one another in tail position, in a cycle, become one loop.
+"""Elimination of mutual tail calls: merge a cycle of functions into one loop.
 
-Each is lowered as if it stood alone. Here the bodies of a cycle's functions become the branches of
-one Python function, and what they return by calling each other becomes assignments to parameters
-and the next turn of the loop:
+Each function is first lowered on its own. The bodies then become branches of a single Python
+function, and each tail call between them becomes parameter assignments and a jump to the next
+iteration:
 
     def even(n):
         return even_or_odd("even", n)
-
     def even_or_odd(turn, n):
         while True:
             if turn == "even":
@@ -16,7 +15,8 @@ and the next turn of the loop:
                 turn = "odd"
             …
 
-So it is with actors that go on as one another. Parameters of one name are one parameter.
+Actors that tail-call each other are merged in the same way. Parameters with the same name share a
+variable.
 """
 
 from __future__ import annotations
@@ -43,8 +43,10 @@ T = TypeVar("T")
 def cycles(
     bodies: Mapping[T, Iterable[tree.Block]], means: Callable[[tree.Expr], T | None]
 ) -> list[list[T]]:
-    """The groups of functions that call one another in tail position. `means` says which one a
-    callee is."""
+    """Return the groups of mutually tail-recursive functions.
+
+    `means` resolves a callee to a key of `bodies`, or to None.
+    """
     keys = list(bodies)
     numbers = {key: number for number, key in enumerate(keys)}
     graph: list[list[int]] = []
@@ -56,12 +58,12 @@ def cycles(
 
 
 def cycle_name(names: Sequence[str]) -> str:
-    """What the loop of some functions is called."""
+    """Return the name of the merged loop for the given functions."""
     return "_or_".join(names) if len(names) < 4 else f"{names[0]}_and_others"
 
 
 def joined(f: Lowerer, name: str, functions: Sequence[ast.FunctionDef]) -> list[ast.FunctionDef]:
-    """The functions of a cycle as entries of one loop, called `name`, which comes last."""
+    """Merge a cycle into a loop called `name`. Return the entry stubs, followed by the loop."""
     py = f.py
     before = py.beside(functions[0])
     functions = _apart(f, functions)
@@ -90,8 +92,7 @@ def joined(f: Lowerer, name: str, functions: Sequence[ast.FunctionDef]) -> list[
 
 
 def _apart(f: Lowerer, functions: Sequence[ast.FunctionDef]) -> list[ast.FunctionDef]:
-    """The functions with other names for those locals that mean something global, or of the
-    function around, in another one of them."""
+    """Rename the locals that would capture a free variable of another function in the cycle."""
     bound = [_bound_names(made) for made in functions]
     f.names.used.update(*bound)
     outer = set().union(*(loaded_names(m) - own for m, own in zip(functions, bound, strict=True)))
@@ -125,7 +126,10 @@ def _bound_names(function: ast.FunctionDef) -> set[str]:
 
 @dataclass(slots=True)
 class _Entrance:
-    """How the loop called `loop` is begun: with `params`, of which `at` says at which branch."""
+    """A builder of calls into the merged loop.
+
+    `loop` is its name and `params` are its parameters. The parameter `at` selects the first branch.
+    """
 
     py: AstBuilder
     loop: str
@@ -134,7 +138,7 @@ class _Entrance:
     functions: Mapping[str, ast.FunctionDef]
 
     def begun(self, made: ast.FunctionDef, values: Sequence[ast.expr]) -> ast.expr:
-        """What calls the loop in place of a function with these arguments."""
+        """Return the call to the loop that replaces calling `made` with `values`."""
         given = {arg.arg: value for arg, value in zip(made.args.args, values, strict=True)}
         given[self.at] = self.py.constant(made.name)
         last = max(map(self.params.index, given))
@@ -142,7 +146,7 @@ class _Entrance:
         return self.py.call(self.loop, [given.get(name, none) for name in self.params[: last + 1]])
 
     def entry(self, made: ast.FunctionDef) -> ast.FunctionDef:
-        """The function that others call."""
+        """Return the stub that replaces `made` for outside callers."""
         before = self.py.beside(made)
         call = self.begun(made, [self.py.name(arg.arg) for arg in made.args.args])
         entry = self.py.function(made.name, made.args, [self.py.return_(call)])
@@ -151,8 +155,10 @@ class _Entrance:
         return entry
 
     def direct(self, node: ast.AST) -> ast.AST | None:
-        """Inside the loop, a call of one of its functions that is not in tail position begins the
-        loop outright, where that leaves the arguments in order."""
+        """Rewrite a non-tail call within the cycle to call the loop directly, bypassing the stub.
+
+        The call is left unchanged if this would reorder its arguments.
+        """
         if not isinstance(node, ast.Call) or not isinstance(node.func, ast.Name) or node.keywords:
             return None
         made = self.functions.get(node.func.id)
@@ -168,7 +174,7 @@ class _Entrance:
 
 
 class _Loop:
-    """Turns the bodies of functions into branches of their loop."""
+    """A converter from function bodies to branches of the merged loop."""
 
     def __init__(self, py: AstBuilder, at: str, functions: Mapping[str, ast.FunctionDef]) -> None:
         self.py = py
@@ -176,13 +182,16 @@ class _Loop:
         self.functions = functions
 
     def branch(self, made: ast.FunctionDef) -> Statements:
-        """The body of a function, each path of which ends by returning or by `continue`."""
+        """Return the branch for a function. Every path ends in `return` or `continue`."""
         body, _ = self._onward(made.body, made.name, self.py.continue_())
         return body if leaves(body) else [*body, self.py.return_(None)]
 
     def _onward(self, statements: Statements, own: str, leave: ast.stmt) -> tuple[Statements, bool]:
-        """The statements, with jumps for calls of other functions of the cycle, and whether there
-        are any. `leave` ends the innermost loop around the statements, or begins the next turn."""
+        """Replace tail calls to other members of the cycle with jumps.
+
+        Return the new statements and whether any call was replaced. `leave` is the `break` that
+        exits the innermost inner loop, or the `continue` of the merged loop.
+        """
         py = self.py
         out: Statements = []
         found = False
@@ -216,7 +225,7 @@ class _Loop:
         return out, found
 
     def _target(self, statement: ast.stmt) -> tuple[ast.FunctionDef, list[ast.expr]] | None:
-        """The function of the cycle that a statement returns a call of, and the arguments."""
+        """Return the callee and arguments of a tail call within the cycle, or None."""
         if not isinstance(statement, ast.Return):
             return None
         value = statement.value
@@ -228,7 +237,7 @@ class _Loop:
         return None if function is None or value.keywords else (function, value.args)
 
     def _moves(self, function: ast.FunctionDef, values: list[ast.expr]) -> Statements:
-        """Give the parameters of `function` their values."""
+        """Return statements that assign `values` to the parameters of `function`."""
         params = [arg.arg for arg in function.args.args]
         missing = len(params) - len(values)
         given = [*values, *(function.args.defaults[-missing:] if missing else [])]

@@ -1,4 +1,4 @@
-"""Parallel assignment: gives the variables of a loop their next values.
+"""Parallel assignment of the next values of loop variables.
 
 The values are assigned one by one if there is an order in which no value reads a variable that has
 already changed. CPython then appends to a string in place, which it does only for statements of
@@ -46,7 +46,7 @@ def assign_in_parallel(
 
 
 def _is_movable(value: ast.expr) -> bool:
-    """Return whether a value can neither fail nor have an effect, so that it may change places."""
+    """Return whether a value can be reordered, because it can neither fail nor have an effect."""
 
     def operands(node: ast.AST) -> ast.expr | None:
         # An operation with natively hashable keys cannot fail, so only its operands matter.

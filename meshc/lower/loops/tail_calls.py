@@ -1,4 +1,4 @@
-"""Self calls in tail position (`meshc.syntax.tail_calls`) become loops.
+"""Elimination of self tail calls, as identified by `meshc.syntax.tail_calls`.
 
 Lowering turns each such call into assignments and a `continue`. This module wraps the function's
 body in the loop and makes it readable: it drops each `continue` that only reaches the end of the
@@ -16,7 +16,7 @@ from meshc.lower.pyast.rewriting import assigned, exits, is_name, jumps, leaves,
 
 
 def as_loop(py: AstBuilder, body: Statements) -> Statements:
-    """Return the loop that repeats `body`, each path of which continues or leaves the function."""
+    """Wrap `body` in a loop. Every path through `body` must continue or exit the function."""
     body = augmented(py, drop_redundant_continues(py, body))
     before = py.beside(body[0]) if body else py.place
     loop = TailLoop(**vars(py.forever(body)))
@@ -30,8 +30,10 @@ def as_loop(py: AstBuilder, body: Statements) -> Statements:
 def drop_redundant_continues(
     py: AstBuilder, body: Statements, *, is_elif: bool = False
 ) -> Statements:
-    """The statements without any `continue` that only comes to the loop's end: whatever runs off
-    the end of the result goes on with the loop. `is_elif`: they are what an `else` has."""
+    """Remove each `continue` that is equivalent to falling off the end of the loop body.
+
+    `is_elif` indicates that the statements are the body of an `else`.
+    """
     out: Statements = []
     for at, statement in enumerate(body):
         if isinstance(statement, ast.Continue):
@@ -57,14 +59,14 @@ def drop_redundant_continues(
 
 
 def _goes_on(branch: Statements) -> bool:
-    """Whether a branch never runs off its end, and some path through it continues the loop."""
+    """Return whether a branch never falls through and has a path that continues the loop."""
     return leaves(branch) and jumps(branch)
 
 
 def _branches(
     py: AstBuilder, test: ast.expr, then: Statements, orelse: Statements, is_elif: bool
 ) -> Statements:
-    """Return an `if` with two branches, or an early exit that the second branch follows."""
+    """Return an `if` with two branches, or an early exit followed by the second branch."""
     goes_on = len(orelse) == 1 and isinstance(orelse[0], ast.If)
     if exits(then) and not exits(orelse) and not is_elif and not goes_on:
         return [py.if_(test, then), *orelse]
@@ -75,7 +77,7 @@ def _branches(
 
 
 def augmented(py: AstBuilder, body: Statements) -> Statements:
-    """The statements with `n += 1` for `n = n + 1`."""
+    """Rewrite assignments such as `n = n + 1` to `n += 1`."""
     out: Statements = []
     for statement in body:
         pair = assigned(statement)

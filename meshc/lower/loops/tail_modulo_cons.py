@@ -1,12 +1,13 @@
-"""A function that puts something before what it gives itself is a loop too (tail recursion modulo
-cons: Friedman and Wise, 1975):
+"""Tail recursion modulo cons (Friedman and Wise, 1975).
+
+A function that prepends to the result of its own recursive call also becomes a loop:
 
     fn doubled([]) = []                                 front = []
     fn doubled((x :: rest)) = x * 2 :: doubled(rest)    for x in elements:
                                                             front.append(x * 2)
                                                         return List.adopt(front)
 
-So it takes no stack, however long the list is.
+It therefore runs in constant stack space for lists of any length.
 """
 
 from __future__ import annotations
@@ -24,8 +25,10 @@ _MAKING = ("List.map", "List.filter", "List.filter_map", "List.flat_map", "Range
 
 
 def is_cons_step(f: Lowerer, node: tree.Binary) -> bool:
-    """Whether an operation puts an element before a list, or a list that has just been made: to
-    copy any other may take longer than `++` does."""
+    """Return whether an operation prepends an element or a freshly built list to a list.
+
+    Other lists are excluded, because copying them may be slower than `++`.
+    """
     if node.op != "<>" or f.type_name(node) != "List":
         return node.op == "::"
     if isinstance(node.left, tree.Call):
@@ -36,8 +39,7 @@ def is_cons_step(f: Lowerer, node: tree.Binary) -> bool:
 
 
 def is_abandoned(body: tree.Block) -> bool:
-    """Whether a `return` stands in an operand, so that what was to be put before the result may be
-    dropped."""
+    """Return whether an operand contains a `return`, which would discard the pending prefix."""
     left: list[tuple[tree.Node, bool]] = [(body, False)]
     while left:
         node, is_operand = left.pop()
@@ -50,7 +52,7 @@ def is_abandoned(body: tree.Block) -> bool:
 
 
 def add_front(f: Lowerer, node: tree.Binary, front: str, out: Statements) -> None:
-    """Add the left operand of such an operation to what has been collected."""
+    """Emit code that adds the left operand of a cons step to the accumulator `front`."""
     value = f.value(node.left, out)
     item = value if node.op == "::" else only_item(value)
     change = ("extend", gone_through_whole(f, value)) if item is None else ("append", item)
@@ -58,8 +60,7 @@ def add_front(f: Lowerer, node: tree.Binary, front: str, out: Statements) -> Non
 
 
 def prepend_collected(f: Lowerer, front: str, body: Statements) -> Statements:
-    """The statements of such a function, with what has been collected before whatever they
-    return."""
+    """Rewrite every `return` in `body` to prepend the accumulator `front` to its value."""
     py = f.py
 
     def rule(node: ast.AST) -> ast.AST | None:

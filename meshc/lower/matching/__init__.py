@@ -1,1 +1,1 @@
-"""Patterns as tests on values."""
+"""Compilation of pattern matching to Python conditions and bindings."""

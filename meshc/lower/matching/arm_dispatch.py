@@ -1,19 +1,19 @@
-"""Bodies of which one is run, by its number in a local."""
+"""Dispatch to a match arm by an arm number stored in a local."""
 
 from __future__ import annotations
 
 from meshc.lower.core import Lowerer, Statements
 
-# Each `elif` nests one level deeper for Python's compiler, which gives up at about 1,000.
+# Each `elif` adds a nesting level, and Python's compiler fails at a depth of about 1,000.
 LONGEST_CHAIN = 150
-# From so many tests of one place on, a dict or halving is faster than a chain.
+# With at least this many cases, a dict lookup or binary search is faster than an `elif` chain.
 MANY = 9
 
 
 def chain(
     f: Lowerer, name: str, bodies: list[tuple[int, Statements]], orelse: Statements
 ) -> Statements:
-    """Run the body whose number is in `name`, `orelse` for none of them."""
+    """Return an `elif` chain that runs the body whose number is in `name`, or else `orelse`."""
     for number, body in reversed(bodies):
         test = f.py.compare(f.py.name(name), "==", f.py.constant(number))
         orelse = [f.py.if_(test, body, orelse)]
@@ -21,8 +21,10 @@ def chain(
 
 
 def binary_dispatch(f: Lowerer, name: str, bodies: list[tuple[int, Statements]]) -> Statements:
-    """Run the body whose number is in `name`, where one of them is, by halving. The numbers
-    ascend."""
+    """Return a binary search that runs the body whose number is in `name`.
+
+    `bodies` must be sorted by number and must include the number in `name`.
+    """
     if len(bodies) < MANY:
         return chain(f, name, bodies[:-1], bodies[-1][1])
     half = len(bodies) // 2
@@ -35,8 +37,10 @@ def binary_dispatch(f: Lowerer, name: str, bodies: list[tuple[int, Statements]])
 
 
 def run_chosen(f: Lowerer, arm: str, bodies: list[Statements], otherwise: Statements) -> Statements:
-    """Run the body whose number (from 1) is in `arm`, `otherwise` for no number (empty: one
-    has been chosen for sure)."""
+    """Return code that runs the body whose one-based number is in `arm`, or `otherwise` for zero.
+
+    Pass an empty `otherwise` if an arm is always chosen.
+    """
     chosen = binary_dispatch(f, arm, list(enumerate(bodies, 1))) if bodies else []
     if not otherwise:
         return chosen

@@ -1,4 +1,4 @@
-"""Parts of a value and tests for constructors, as Python expressions."""
+"""Python expressions that access the parts of a value and test for its constructor."""
 
 from __future__ import annotations
 
@@ -13,12 +13,15 @@ from meshc.types.environment.refs import StructRef, VariantRef
 from meshc.types.matching.decision_tree import Place
 from meshc.types.matching.normalized_patterns import LITERALS, Head
 
-# Up to so many literals `in` looks through a tuple, beyond it into a set.
+# `in` uses a tuple for up to this many literals, and a set for more.
 _FEW = 4
 
 
 def part(f: Lowerer, place: Place, known: Mapping[Place, ast.expr]) -> ast.expr:
-    """The part of a value at `place`; `known` are expressions for the value and some parts."""
+    """Return an expression for the part of the subject at the access path `place`.
+
+    `known` holds expressions for the subject and for the parts that are already in locals.
+    """
     at = len(place)
     while place[:at] not in known:
         at -= 1
@@ -49,7 +52,7 @@ def _step(f: Lowerer, value: ast.expr, kind: str, of: object) -> ast.expr:
 
 
 def has_class(head: Head) -> bool:
-    """Whether a value is known to be built by `head` by its class alone."""
+    """Return whether a class check is enough to test for the constructor `head`."""
     of = head.of
     return isinstance(of, StructRef) or (isinstance(of, VariantRef) and of.arity > 0)
 
@@ -57,8 +60,11 @@ def has_class(head: Head) -> bool:
 def test_for(
     f: Lowerer, head: Head, value: ast.expr, *, is_open: bool, cls: ast.expr | None = None
 ) -> ast.expr:
-    """Whether `value` is built by `head`. It is of the head's type, unless `is_open`. `cls` is a
-    local that holds the class of the value, if there is one."""
+    """Return a test for whether `value` has the constructor `head`.
+
+    The value is assumed to have the constructor's type unless `is_open` is true. `cls` is an
+    optional local that caches the value's class.
+    """
     py = f.py
     of = head.of
     if has_class(head):
@@ -110,7 +116,7 @@ def test_for_any(
     is_open: bool,
     cls: ast.expr | None = None,
 ) -> ast.expr:
-    """Whether `value`, of the class `cls`, is built by one of `heads`."""
+    """Return a test for whether `value` has any of the constructors `heads`. See `test_for`."""
     py = f.py
     if len(heads) > 1 and heads[0].kind in LITERALS:
         items = [py.constant(head.of) for head in heads]
@@ -122,8 +128,7 @@ def test_for_any(
 def constants_table(
     f: Lowerer, groups: Sequence[Sequence[Head]], results: Sequence[object]
 ) -> ast.expr:
-    """A module-level dict from literals, atoms or variants' tags to the result for their
-    group."""
+    """Return a module-level dict from literals, atoms or variant tags to their results."""
     py = f.py
     keys: list[ast.expr | None] = []
     values: list[ast.expr] = []

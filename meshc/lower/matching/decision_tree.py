@@ -1,15 +1,15 @@
-"""Emits the decision tree of a choice: `case`, clauses of functions and closures, `receive`.
+"""Code generation for the decision trees of `case`, function clauses and `receive`.
 
-The tree (`meshc.types.matching.decision_tree`) says what is tested in which order; here it becomes
-`if … elif … else`. A part of the value that is looked at more than once gets a local, named
-after the name that a pattern gives it. Tests that lead to the same place are joined: one
-after the other by `and`, beside each other by `or` or `in`. A place with many literals goes
-through a dict from literal to number, and many variants by their tags; numbers are then
-found by halving.
+The tree (`meshc.types.matching.decision_tree`) fixes the order of the tests, and this module turns
+it into `if … elif … else`. A part of the subject that is read more than once is stored in a local,
+named after the pattern variable that binds it. Tests with the same outcome are merged: consecutive
+tests with `and`, alternatives with `or` or `in`. A switch over many literals maps them to numbers
+with a dict, and a switch over many variants uses their tags. A binary search on the number then
+finds the branch.
 
-The body of a row stands where the tree chooses the row. If the tree does so in several
-places the body stands there again when it is tiny; otherwise the tree only sets `arm` to
-the number of the row, and the bodies follow.
+An arm's body is emitted at the leaf that selects it. If several leaves select the same arm, a tiny
+body is duplicated. Otherwise the leaves only store the arm's number in `arm`, and the bodies follow
+the tree.
 """
 
 from __future__ import annotations
@@ -38,15 +38,18 @@ _COPIES = 4
 
 @dataclass(slots=True)
 class Arm:
-    """What a row of the tree stands for."""
+    """The guard and body that belong to a row of patterns."""
 
     guard: tree.Expr | None
     body: tree.Block
 
 
 class Row:
-    """An arm while the tree is emitted. `places` are those that each name is bound to; with
-    more than one use it has `locals` of its own, which the tree assigns."""
+    """The state of an arm during code generation.
+
+    `places` holds the access paths that each variable is bound to. If several leaves select the
+    arm, its variables get dedicated `locals`, which each leaf assigns.
+    """
 
     def __init__(self, index: int, arm: Arm) -> None:
         self.index = index
@@ -61,7 +64,7 @@ class Row:
 
     @cached_property
     def reads(self) -> Counter[str]:
-        """In how many places the arm reads each name; one in a loop or function counts as many."""
+        """The arm's read count for each name. A read in a loop or function counts twice."""
         reads: Counter[str] = Counter()
         stack: list[tuple[tree.Node, int]] = [(self.arm.body, 1)]
         if self.arm.guard is not None:
@@ -77,8 +80,11 @@ class Row:
 
 
 class Tree:
-    """Emits one tree. `subject` is the value that is matched: a name, a constant, or a tuple of
-    such. `is_open`: it may be of any type."""
+    """An emitter for one decision tree.
+
+    `subject` is the matched value: a name, a constant, or a tuple of these. If `is_open` is true,
+    the subject may have any type.
+    """
 
     is_open = False
 
@@ -94,10 +100,10 @@ class Tree:
         self._looked_at: Counter[Place] = Counter()
         self._survey()
 
-    # -- what there is
+    # -- analysis
 
     def _survey(self) -> None:
-        """Count the uses of rows and places, in the tree as it will be emitted."""
+        """Count the uses of each row and access path in the tree as it will be emitted."""
         pending: list[Node] = [self.root]
         while pending:
             node = pending.pop()
@@ -120,7 +126,7 @@ class Tree:
                     pending.append(branching.default)
 
     def is_deep(self) -> bool:
-        """Whether the tests would nest deeper than Python's compiler bears."""
+        """Return whether the tests would exceed the nesting limit of Python's compiler."""
         depths: dict[int, int] = {}
         stack: list[tuple[Node, bool]] = [(self.root, False)]
         while stack:
@@ -141,7 +147,7 @@ class Tree:
         return depths[id(self.root)] > LONGEST_CHAIN
 
     def claim_locals(self, row: Row) -> None:
-        """Give the names of a row that is chosen in several places locals of its own."""
+        """Allocate dedicated locals for the variables of a row that several leaves select."""
         for name, places in row.places.items():
             (first, *others) = places
             value = part(self.f, first, self._known)
@@ -154,7 +160,7 @@ class Tree:
     # -- emitting
 
     def emit(self, node: Node) -> Statements:
-        """The statements for a subtree."""
+        """Return the statements for a subtree."""
         saved = self._known
         self._known = dict(saved)
         out: Statements = []
@@ -172,11 +178,11 @@ class Tree:
         return out
 
     def chosen(self, row: Row, env: dict[str, Local], out: Statements) -> None:
-        """What happens when a row is chosen, whose names are bound as in `env`."""
+        """Emit the code for a leaf that selects `row`, whose variables are bound in `env`."""
         raise NotImplementedError
 
     def guard_value(self, guard: tree.Expr, out: Statements) -> ast.expr:
-        """The condition of a guard, in the current environment."""
+        """Lower a guard in the current environment."""
         return self.f.value(guard, out)
 
     def _bind(self, row: Row, bindings: Bindings, out: Statements) -> dict[str, Local]:
@@ -200,7 +206,7 @@ class Tree:
         f = self.f
         row = self.rows[node.row]
         assert row.arm.guard is not None
-        # The rest of a list has to be made, which can wait until the guard has held.
+        # Binding the tail of a list allocates, so defer it until the guard has succeeded.
         asked = {part.name for part in descendants(row.arm.guard) if isinstance(part, tree.Name)}
         later = tuple(
             (name, place)
@@ -266,7 +272,7 @@ class Tree:
         out.extend(orelse)
 
     def _class(self, branching: Branching, place: Place, out: Statements) -> ast.expr | None:
-        """A local for the class of the value at `place`, where it is asked for repeatedly."""
+        """Cache the class of the value at `place` in a local if it is tested more than once."""
         heads = [
             h for branch in branching.branches for at, hs in branch.tests if at == place for h in hs
         ]
@@ -281,12 +287,12 @@ class Tree:
         return part(self.f, place, self._known)
 
     def _has_parts(self, place: Place) -> bool:
-        """Whether parts of the place are looked at, so that it is worth a local."""
+        """Return whether any part of the value at `place` is read, which justifies a local."""
         size = len(place)
         return any(len(p) > size and p[:size] == place for p in self._looked_at)
 
     def _keep(self, place: Place, out: Statements) -> None:
-        """Put a part of the value into a local."""
+        """Store the value at `place` in a local."""
         value = self._at(place)
         if isinstance(value, ast.Name | ast.Constant | ast.Tuple):
             return
@@ -295,7 +301,7 @@ class Tree:
         self._known[place] = self.f.py.name(local)
 
     def _by_number(self, node: Switch, branching: Branching, out: Statements) -> None:
-        """Find the case by a number: of the literal in a dict, or of the variant's tag."""
+        """Emit a switch that dispatches on a variant's tag or on a literal's number in a dict."""
         f = self.f
         groups = [branch.tests[0][1] for branch in branching.branches]
         value = self._at(node.place)
@@ -330,7 +336,7 @@ class Tree:
         constants = [_constant_of(body) for body in bodies]
         has_default = branching.default is not None
         if has_default and all(constant is not None for constant in constants):
-            # Nothing but a table: its values are those of the choice.
+            # Every branch is a constant, so the table can hold the results directly.
             table = constants_table(f, groups, [c.value for c in constants if c is not None])
             out.append(py.assign(name, py.method(table, "get", [value])))
             then = [_with_value(bodies[0][0], py.name(name))]
@@ -348,7 +354,7 @@ class Tree:
 
 
 def _constant_of(body: Statements) -> ast.Constant | None:
-    """The constant that is returned or assigned, where a body does nothing else."""
+    """Return the constant if `body` does nothing but return or assign it, otherwise None."""
     if len(body) == 1 and isinstance(body[0], ast.Return | ast.Assign):
         value = body[0].value
         if isinstance(value, ast.Constant) and value.value is not None:
@@ -357,7 +363,7 @@ def _constant_of(body: Statements) -> ast.Constant | None:
 
 
 def _with_value(statement: ast.stmt, value: ast.expr) -> ast.stmt:
-    """A `return` or assignment like `statement`, of another value."""
+    """Return a copy of a `return` or assignment with a different value."""
     assert isinstance(statement, ast.Return | ast.Assign)
     place: Any = {"lineno": statement.lineno, "col_offset": statement.col_offset}
     if isinstance(statement, ast.Return):
@@ -366,7 +372,7 @@ def _with_value(statement: ast.stmt, value: ast.expr) -> ast.stmt:
 
 
 class Choice(Tree):
-    """A tree whose rows have bodies that put a value into a destination."""
+    """A decision tree emitter whose arms deliver a value to a destination."""
 
     dest: Destination
     _arm: str = ""
@@ -429,7 +435,10 @@ class Choice(Tree):
 
 @dataclass(slots=True)
 class Branch:
-    """All `tests` (of a place for any of some constructors) come out well: go on with `then`."""
+    """A branch that continues with `then` if all `tests` succeed.
+
+    Each test checks the value at an access path against a list of alternative constructors.
+    """
 
     tests: list[tuple[Place, list[Head]]]
     then: Node
@@ -437,9 +446,11 @@ class Branch:
 
 @dataclass(slots=True)
 class Branching:
-    """A switch as it is emitted. `by_number` says how the branch is found: by the variant's
-    `tag`, or by the number that a table has for the `literal` (or the tag); empty: by one test
-    after the other."""
+    """A switch, arranged for code generation.
+
+    `by_number` selects the dispatch method: "tag" uses the variant's tag, "literal" looks up the
+    literal or tag in a table, and "" tests the branches in order.
+    """
 
     branches: list[Branch]
     default: Node | None
@@ -447,8 +458,11 @@ class Branching:
 
 
 def arranged(node: Switch) -> Branching:
-    """Cases with the same outcome become one branch, those with the outcome of the default
-    need no test, and where the cases are all that there are the last needs none."""
+    """Arrange the cases of a switch into branches.
+
+    Cases with the same outcome are merged, and cases that behave like the default are dropped. In
+    an exhaustive switch, the last case needs no test.
+    """
     groups: dict[int, tuple[list[Head], Node]] = {}
     for head, case in node.cases:
         if case is not node.default:
@@ -482,9 +496,10 @@ def _tag(head: Head) -> int:
 
 
 def is_tiny(body: Statements) -> bool:
-    """Whether a body may as well be repeated as be shared."""
+    """Return whether a body is small enough to duplicate instead of sharing."""
     if body and isinstance(body[-1], ast.Continue):
-        # A loop without jumps can go through lists, and change them, at less cost.
+        # Allow more here, because loops with simple control flow are easier to optimize for list
+        # traversal and updates.
         body, most = body[:-1], 30
     else:
         most = 9 if len(body) == 1 else 0

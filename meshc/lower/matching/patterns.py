@@ -1,10 +1,10 @@
-"""Patterns as Python conditions and bindings.
+"""Compilation of a single pattern to Python conditions and bindings.
 
-A pattern against a subject (an expression that may be repeated) becomes a list of
-conditions and a list of bindings, name and expression. In `case` and in clauses the checker
-has made sure of the subject's type, so a tuple needs no test. A message may be of any type
-(a pid without a type accepts everything, and system messages arrive beside the program's
-own), so patterns of `receive` are *open*: every shape is tested.
+Matching a pattern against a subject, which must be safe to evaluate repeatedly, produces a list of
+conditions and a list of (name, expression) bindings. In `case` and in function clauses the type
+checker guarantees the subject's type, so a tuple needs no test. A message may have any type,
+because an untyped pid accepts anything and system messages share the mailbox. The patterns of
+`receive` are therefore *open*: every constructor is tested.
 """
 
 from __future__ import annotations
@@ -21,13 +21,15 @@ from meshc.syntax.walk import children
 from meshc.types.environment.refs import StructRef, VariantRef
 
 Way = dict[tree.POr, tree.Pattern]
-"""Or-patterns of which one alternative is meant."""
+"""A choice of one alternative for each of some or-patterns."""
 
 
 @dataclass(slots=True)
 class Match:
-    """What must hold for a pattern to match, and what it then binds. `way` says of which
-    or-patterns only one alternative counts."""
+    """The conditions under which a pattern matches, and the bindings that it creates.
+
+    `way` restricts some or-patterns to a single alternative.
+    """
 
     conditions: list[ast.expr] = field(default_factory=list)
     bindings: list[tuple[str, ast.expr]] = field(default_factory=list)
@@ -44,8 +46,11 @@ def match(
 
 
 def ways(f: Lowerer, pattern: tree.Pattern) -> list[Way]:
-    """All ways in which a pattern may bind its names, in order. A guard that fails for one of
-    them may hold for the next: `Rect(w, h) | Rect(h, w) when w > h`."""
+    """Return all the ways in which a pattern can bind its variables, in order.
+
+    A guard that fails for one alternative may succeed for the next: `Rect(w, h) | Rect(h, w) when w
+    > h`.
+    """
     if isinstance(pattern, tree.POr) and _binds(f, pattern):
         return [{pattern: p, **way} for p in pattern.alternatives for way in ways(f, p)]
     found: list[Way] = [{}]

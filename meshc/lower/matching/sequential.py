@@ -1,10 +1,9 @@
-"""A choice between branches with patterns and guards, tried one by one: for those whose
-decision tree would be too large, and for the bodies of `receive`.
+"""Sequential pattern matching, the fallback when a decision tree would be too large.
 
-Where every guard is a plain expression (nearly always) the branches become one
-`if … elif … else`; a guard's names stand for the parts of the subject. A guard that needs
-statements makes it two steps: find the number of the branch, then run its body. So does a
-great number of branches.
+If every guard lowers to a single expression, as is nearly always the case, the branches become one
+`if … elif … else`. The variables in a guard are aliases for parts of the subject. If a guard needs
+statements, or there are very many branches, matching takes two steps: find the number of the
+branch, then run its body. `receive` also uses the two-step form.
 """
 
 from __future__ import annotations
@@ -33,7 +32,7 @@ def branches(
     out: Statements,
     failure: Statements,
 ) -> None:
-    """Run the body of the first branch that matches; `failure` when none does."""
+    """Emit code that runs the first matching branch, or `failure` if no branch matches."""
     tests, needs_statements = _tests(f, choices)
     if needs_statements or len(choices) > LONGEST_CHAIN:
         _in_two_steps(f, choices, dest, out, failure)
@@ -52,7 +51,7 @@ def branches(
 
 
 def _tests(f: Lowerer, choices: Sequence[Branch]) -> tuple[list[list[ast.expr]], bool]:
-    """The conditions of every branch with its guard, and whether a guard needs more."""
+    """Return the conditions and guard of every branch, and whether any guard needs statements."""
     tests: list[list[ast.expr]] = []
     for choice in choices:
         conditions = list(choice.match.conditions)
@@ -89,8 +88,7 @@ def _body(f: Lowerer, choice: Branch, dest: Destination) -> Statements:
 
 
 def take_apart(f: Lowerer, pattern: tree.Pattern, value: ast.expr, out: Statements) -> None:
-    """Bind what `pattern` binds of `value`, a name or constant, or panic where it does not
-    match."""
+    """Destructure `value`, which must be a name or constant, and panic if it does not match."""
     found = match(f, pattern, value, open_=False)
     if found.conditions:
         text = f.py.constant("non-exhaustive match")
@@ -100,7 +98,7 @@ def take_apart(f: Lowerer, pattern: tree.Pattern, value: ast.expr, out: Statemen
 
 
 def bind_all(f: Lowerer, match: Match, out: Statements) -> None:
-    """Bind the names of a pattern. A name for the subject itself needs no local of its own."""
+    """Bind the variables of a pattern, reusing existing locals where possible."""
     for name, value in match.bindings:
         if isinstance(value, ast.Name):
             f.env[name] = Local(value)
@@ -116,11 +114,12 @@ def select(
     *,
     failing_is_false: bool = False,
 ) -> Statements:
-    """Statements that try the branches in order and, at the first that matches, set `arm`
-    to its number (from 1) and run `chosen` (which must leave the loop they stand in).
+    """Return statements that try the branches in order.
 
-    With `failing_is_false` a guard that fails does not match: a message need not be of the
-    type that the guard expects."""
+    At the first match, they store its one-based number in `arm` and run `chosen`, which must exit
+    the enclosing loop. If `failing_is_false` is true, a guard that panics counts as false, because
+    a message may not have the type that the guard expects.
+    """
     py = f.py
     out: Statements = []
     for number, choice in enumerate(choices, 1):

@@ -1,5 +1,8 @@
-"""Choices between patterns: their decision trees, or the rows one by one where a tree would
-be too large or nest too deeply for Python's compiler."""
+"""Selection of the pattern matching strategy.
+
+A decision tree is preferred. Rows are tried sequentially if the tree would be too large or would
+nest too deeply for Python's compiler.
+"""
 
 from __future__ import annotations
 
@@ -27,8 +30,10 @@ def choose(
     out: Statements,
     failure: Statements,
 ) -> None:
-    """Run the body of the first arm whose row of patterns matches and whose guard holds,
-    `failure` when there is none. Several columns match the items of `subject`, a tuple."""
+    """Emit code that runs the first arm whose patterns and guard match, or else `failure`.
+
+    If the rows have several columns, `subject` is a tuple with one item per column.
+    """
     decision = decided(f, rows, arms, is_open=False)
     if decision is not None:
         choice = Choice(f, subject, arms, decision.tree, failure)
@@ -46,7 +51,7 @@ def choose(
 def decided(
     f: Lowerer, rows: Sequence[Sequence[tree.Pattern]], arms: Sequence[Arm], *, is_open: bool
 ) -> Decision | None:
-    """The decision tree of some rows; None when it would be much larger than they are."""
+    """Return the decision tree for `rows`, or None if it would be much larger than the patterns."""
     modules = f.module.effects.modules
     shapes = Shapes(f.refs, lambda name: modules[name].interface, is_open=is_open)
     columns = [[shapes.shape(pattern) for pattern in row] for row in rows]
@@ -69,8 +74,11 @@ def _size(pattern: tree.Pattern) -> int:
 def written_out(
     f: Lowerer, row: Sequence[tree.Pattern], subject: ast.expr, arm: Arm, *, is_open: bool
 ) -> list[Branch]:
-    """An arm for the choice one by one: a branch for each way to bind its names, if there is a
-    guard that may hold for any of them."""
+    """Expand an arm into branches for sequential matching.
+
+    A guarded arm gets one branch for each way of binding its variables, since the guard may succeed
+    for any of them.
+    """
     values = subject.elts if len(row) > 1 and isinstance(subject, ast.Tuple) else [subject]
     pairs = list(zip(row, values, strict=True))
     found: list[Way] = [{}]
@@ -85,5 +93,5 @@ def written_out(
 
 
 def _whole(parts: Sequence[Match]) -> Match:
-    """A match of several columns."""
+    """Combine the matches of several columns."""
     return Match([c for p in parts for c in p.conditions], [b for p in parts for b in p.bindings])

@@ -1,5 +1,7 @@
-"""Patterns that Python takes apart itself, because they consist of names and tuples of such:
-`let (count, rest) = …` is `count, rest = …`."""
+"""Irrefutable tuple patterns, lowered to Python's own unpacking.
+
+`let (count, rest) = …` becomes `count, rest = …`.
+"""
 
 from __future__ import annotations
 
@@ -9,7 +11,7 @@ from meshc.syntax import tree
 
 
 def can_unpack(f: Lowerer, pattern: tree.Pattern) -> bool:
-    """Whether Python can bind what a pattern binds, which is no name for the whole value."""
+    """Return whether a pattern is a tuple that Python's unpacking can destructure."""
     names: list[str] = []
     return (
         isinstance(pattern, tree.PTuple)
@@ -19,8 +21,10 @@ def can_unpack(f: Lowerer, pattern: tree.Pattern) -> bool:
 
 
 def binds_only(f: Lowerer, pattern: tree.Pattern, names: list[str]) -> bool:
-    """Whether a pattern is of names and tuples alone, so that it always matches; `names` gets what
-    it binds."""
+    """Return whether a pattern consists only of variables, wildcards and tuples.
+
+    Such a pattern always matches. Its variables are appended to `names`.
+    """
     if isinstance(pattern, tree.PTuple):
         return all(binds_only(f, part, names) for part in pattern.items)
     if isinstance(pattern, tree.PName):
@@ -30,7 +34,7 @@ def binds_only(f: Lowerer, pattern: tree.Pattern, names: list[str]) -> bool:
 
 
 def declared(f: Lowerer, pattern: tree.Pattern, unused: str = "_") -> Names:
-    """New locals for what such a pattern binds."""
+    """Declare new locals for an irrefutable pattern and return them as unpacking targets."""
     if isinstance(pattern, tree.PTuple):
         return [declared(f, part, unused) for part in pattern.items]
     return f.declare(pattern.name) if isinstance(pattern, tree.PName) else f.temporary(unused)

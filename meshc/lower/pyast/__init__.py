@@ -1,1 +1,1 @@
-"""Python syntax trees: nodes with positions, names, and changes of what has been made."""
+"""Utilities for building, querying and rewriting Python ASTs, and for allocating names."""

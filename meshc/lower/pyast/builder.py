@@ -1,6 +1,6 @@
-"""Makes Python `ast` nodes that carry positions of the Mesh source.
+"""A builder of Python AST nodes that carry Mesh source positions.
 
-Nodes are immutable once made, so one node may stand in several places of the result.
+Nodes are treated as immutable, so the same node may appear several times in a tree.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from meshc.source import Source
 from meshc.syntax.tree import Span
 
 Names: TypeAlias = "str | Sequence[Names]"
-"""What a value is bound to: a name, or those of its parts if there are several."""
+"""An assignment target: a name, or a nested sequence of names to unpack into."""
 
 LOAD = ast.Load()
 STORE = ast.Store()
@@ -41,8 +41,8 @@ COMPARISONS: dict[str, type[ast.cmpop]] = {
     "is": ast.Is,
     "is not": ast.IsNot,
 }
-# The opposite of such a comparison is not its negation, because of NaN, so it must not be taken
-# for one of `_OPPOSITES`; by the name of its class it is an ordinary operator for `ast.unparse`.
+# Because of NaN, `not a < b` differs from `a >= b`. Float orderings therefore use subclasses, which
+# `_OPPOSITES` does not contain. They keep the base class's name so that `ast.unparse` accepts them.
 FLOAT_COMPARISONS: dict[str, type[ast.cmpop]] = {
     op: type(kind.__name__, (kind,), {}) if op in ("<", "<=", ">", ">=") else kind
     for op, kind in COMPARISONS.items()
@@ -72,7 +72,7 @@ ARITHMETIC: dict[str, type[ast.operator]] = {
 
 
 class AstBuilder:
-    """A maker of nodes at a current place, which `at` moves."""
+    """A factory for AST nodes. New nodes get the current source position, which `at` sets."""
 
     def __init__(self, source: Source) -> None:
         self.source = source
@@ -80,7 +80,7 @@ class AstBuilder:
         self._places: dict[int, dict[str, Any]] = {}
 
     def at(self, span: Span) -> dict[str, Any]:
-        """Move to the start of `span`; gives the place before, for `back`."""
+        """Move to the start of `span`. Return the previous position, to be passed to `back`."""
         before = self.place
         place = self._places.get(span.start)
         if place is None:
@@ -91,7 +91,7 @@ class AstBuilder:
         return before
 
     def beside(self, node: ast.stmt | ast.expr) -> dict[str, Any]:
-        """Move to where `node` is; gives the place before, for `back`."""
+        """Move to the position of `node`. Return the previous position, to be passed to `back`."""
         before = self.place
         self.place = {"lineno": node.lineno, "col_offset": node.col_offset}
         return before
@@ -116,7 +116,7 @@ class AstBuilder:
         return field_of(owner)(value, slot, ctx, **self.place)
 
     def rest(self, items: ast.expr, gone: int) -> ast.expr:
-        """A list without its first items, which a pattern has found there."""
+        """Return a list without its first `gone` items, which a pattern has shown to exist."""
         name, args = ("tail", []) if gone == 1 else ("drop", [self.constant(gone)])
         return self.call(Operation(items, name, LOAD, **self.place), args)
 
@@ -151,24 +151,27 @@ class AstBuilder:
         return Storage(collection, name, LOAD, **self.place)
 
     def change(self, container: ast.expr, method: str, args: list[ast.expr]) -> ast.stmt:
-        """Change a container of Python's."""
+        """Return a statement that calls a mutating method of a Python container."""
         return self.expression(self.call(Changing(container, method, LOAD, **self.place), args))
 
     def compare(self, left: ast.expr, op: str, right: ast.expr) -> ast.expr:
         return ast.Compare(left, [COMPARISONS[op]()], [right], **self.place)
 
     def compare_floats(self, left: ast.expr, op: str, right: ast.expr) -> ast.expr:
-        """A comparison of numbers that may be NaN."""
+        """Return a comparison of numbers that may be NaN."""
         return ast.Compare(left, [FLOAT_COMPARISONS[op]()], [right], **self.place)
 
     def fits(self, value: ast.expr) -> ast.expr:
-        """Whether an Int is within 64 bits, and not the least there, which `wrap` leaves as it is.
-        Two comparisons with the bounds take longer."""
+        """Return a test for whether an Int fits in 64 bits.
+
+        This is faster than comparing with both bounds. It is false for the minimum Int, which is
+        harmless because `wrap` returns that value unchanged.
+        """
         bits = self.call(self.attribute(value, "bit_length"), [])
         return self.compare(bits, "<", self.constant(64))
 
     def fits_positive(self, value: ast.expr) -> ast.expr:
-        """Whether an Int is within 64 bits, and not negative."""
+        """Return a test for whether an Int fits in 64 bits and is not negative."""
         high = ast.BinOp(value, ast.RShift(), self.constant(63), **self.place)
         return self.compare(high, "==", self.constant(0))
 
@@ -185,7 +188,7 @@ class AstBuilder:
         return ast.UnaryOp(ast.Not(), operand, **self.place)
 
     def negated(self, condition: ast.expr) -> ast.expr:
-        """`not condition`, said as simply as can be."""
+        """Return `not condition`, simplified where possible."""
         if isinstance(condition, ast.UnaryOp) and isinstance(condition.op, ast.Not):
             return condition.operand
         if isinstance(condition, ast.Compare) and len(condition.ops) == 1:
@@ -196,11 +199,11 @@ class AstBuilder:
         return self.not_(condition)
 
     def all_of(self, conditions: list[ast.expr]) -> ast.expr:
-        """`a and b and c`; True when there are none."""
+        """Return `a and b and c`, or `True` for an empty list."""
         return self._bool(ast.And(), conditions, True)
 
     def any_of(self, conditions: list[ast.expr]) -> ast.expr:
-        """`a or b or c`; False when there are none."""
+        """Return `a or b or c`, or `False` for an empty list."""
         return self._bool(ast.Or(), conditions, False)
 
     def _bool(self, op: ast.boolop, conditions: list[ast.expr], empty: bool) -> ast.expr:
@@ -229,7 +232,7 @@ class AstBuilder:
         return ast.List(items, LOAD, **self.place)
 
     def dict_(self) -> ast.expr:
-        """An empty dict."""
+        """Return an empty dict display."""
         return ast.Dict([], [], **self.place)
 
     def subscript(self, value: ast.expr, index: ast.expr) -> ast.expr:
@@ -245,7 +248,7 @@ class AstBuilder:
         return self.compare(self.attribute(value, "__class__"), "is", self.name(cls))
 
     def formatted(self, parts: list[str | ast.expr]) -> ast.expr:
-        """An f-string of texts and already textual (or int) values."""
+        """Return an f-string built from literal text and expressions of type `str` or `int`."""
         values: list[ast.expr] = []
         for part in parts:
             if isinstance(part, str):
@@ -265,7 +268,7 @@ class AstBuilder:
         return ast.Assign([ast.Name(name, STORE, **self.place)], value, **self.place)
 
     def assign_many(self, names: list[str], values: list[ast.expr]) -> ast.stmt:
-        """All values are computed before any name is bound."""
+        """Return a parallel assignment, which evaluates all values before binding any name."""
         if len(names) == 1:
             return self.assign(names[0], values[0])
         targets: list[ast.expr] = [ast.Name(n, STORE, **self.place) for n in names]
@@ -276,7 +279,7 @@ class AstBuilder:
         )
 
     def unpack(self, names: Names, value: ast.expr) -> ast.stmt:
-        """Bind the items of a tuple; a single name gets the value itself."""
+        """Return an unpacking assignment. A single name is bound to the whole value."""
         return ast.Assign([self._target(names)], value, **self.place)
 
     def assign_attribute(self, value: ast.expr, name: str, new: ast.expr) -> ast.stmt:
@@ -292,15 +295,14 @@ class AstBuilder:
         return ast.Return(value, **self.place)
 
     def guarded(self, attempt: ast.stmt, otherwise: ast.stmt) -> ast.stmt:
-        """Run `attempt`, and `otherwise` if it fails."""
+        """Return a `try` statement that runs `otherwise` if `attempt` raises an `Exception`."""
         handler = ast.ExceptHandler(self.name("Exception"), None, [otherwise], **self.place)
         return ast.Try([attempt], [handler], [], [], **self.place)
 
     def attempt(
         self, body: list[ast.stmt], caught: str, failure: str, on_failure: list[ast.stmt]
     ) -> ast.stmt:
-        """`body`; if it raises a `caught`, `on_failure`, where the exception is called
-        `failure`."""
+        """Return `try: body` with the handler `except caught as failure: on_failure`."""
         handler = ast.ExceptHandler(self.name(caught), failure, on_failure, **self.place)
         return ast.Try(body, [handler], [], [], **self.place)
 
@@ -310,17 +312,18 @@ class AstBuilder:
         return ast.If(condition, then or [self.pass_()], orelse or [], **self.place)
 
     def either(self, condition: ast.expr, then: list[ast.stmt], orelse: list[ast.stmt]) -> ast.stmt:
-        """`if` with two branches, of which one may be empty."""
+        """Return an `if` with two branches, negating the condition if the first branch is empty."""
         if not then and orelse:
             return self.if_(self.negated(condition), orelse)
         return self.if_(condition, then, orelse)
 
     def forever(self, body: list[ast.stmt]) -> ast.stmt:
-        """`while True`, the only form of `while` there is here.
+        """Return `while True`, the only form of `while` in generated code.
 
-        CPython 3.11 specialises a function when it has been called or has jumped back a few times,
-        and the jump back of `while condition` does not count. So a loop in a function's first
-        call would go through to its end slowly, and copy a text each time it appends to it."""
+        CPython 3.11 specializes a function after a few calls or backward jumps, but the backward
+        jump of `while condition` does not count. Such a loop would stay unspecialized throughout a
+        function's first call, and would copy a string on every append.
+        """
         return ast.While(self.constant(True), body or [self.pass_()], [], **self.place)
 
     def for_(self, names: Names, iterable: ast.expr, body: list[ast.stmt]) -> ast.stmt:
@@ -334,7 +337,7 @@ class AstBuilder:
         iterable: ast.expr,
         conditions: list[ast.expr],
     ) -> ast.expr:
-        """A list of `item`."""
+        """Return the list comprehension `[item for names in iterable if conditions]`."""
         loop = ast.comprehension(self._target(names), iterable, conditions, 0)
         return ast.ListComp(item, [loop], **self.place)
 
@@ -361,10 +364,12 @@ class AstBuilder:
         return self.changed(name, ARITHMETIC[op](), value)
 
     def changed(self, name: str, op: ast.operator, value: ast.expr) -> ast.stmt:
-        """`name += value`.
+        """Return an augmented assignment such as `name += value`.
 
-        A text grows in place if the instruction behind the addition only stores it. CPython 3.13
-        joins that instruction with the next one of its line, so the name has a line of its own."""
+        CPython appends to a string in place only if a simple store follows the addition. CPython
+        3.13 fuses that store with the next instruction on the same line, so the target gets a
+        different line number.
+        """
         place = self.place
         joins = sys.version_info >= (3, 13)
         if joins and isinstance(op, ast.Add) and not isinstance(value, ast.Constant):
@@ -378,7 +383,7 @@ class AstBuilder:
     def arguments(
         self, names: list[str], keyword_defaults: list[tuple[str, ast.expr]] | None = None
     ) -> ast.arguments:
-        """Positional parameters, and keyword-only ones with defaults."""
+        """Return a parameter list with positional parameters and keyword-only defaults."""
         keyword_defaults = keyword_defaults or []
         return ast.arguments(
             posonlyargs=[],
@@ -404,7 +409,7 @@ class AstBuilder:
         return node  # type: ignore[no-any-return]
 
     def async_function(self, name: str, body: list[ast.stmt]) -> ast.stmt:
-        """An async function without parameters."""
+        """Return an async function without parameters."""
         made = self.function(name, self.arguments([]), body)
         parts = {field: getattr(made, field) for field in made._fields if hasattr(made, field)}
         return ast.AsyncFunctionDef(**parts, **self.place)

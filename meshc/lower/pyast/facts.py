@@ -24,8 +24,7 @@ class _Fact:
 
 
 class Field(_Fact, ast.Attribute):
-    """A field of a struct, or a part of a variant's payload. `owner` is its constructor, if
-    known."""
+    """A struct field or a variant's payload field. `owner` is its constructor, if known."""
 
     owner: ClassVar[Owner | None]
 
@@ -37,7 +36,7 @@ def field_of(owner: Owner | None) -> type[Field]:
 
 
 class Method(_Fact, ast.Attribute):
-    """A method of a Python object, such as a string. It never runs a function of the program."""
+    """A method of a Python object, such as a string. It never calls user code."""
 
 
 class Changing(Method):
@@ -69,7 +68,7 @@ class KeyNotIn(_Fact, ast.NotIn):
 
 
 class Entry(_Fact, ast.Subscript):
-    """The value of a map for a key."""
+    """A map lookup by key."""
 
 
 class KeyedEntry(Entry):
@@ -89,5 +88,7 @@ class Quotient(_Fact, ast.IfExp):
 
 
 class TailLoop(_Fact, ast.While):
-    """The loop of a function's self tail calls. It has no `break`, and the function's parameters
-    keep their types from one iteration to the next."""
+    """The loop that implements a function's self tail calls.
+
+    It has no `break`, and the function's parameters keep their types across iterations.
+    """

@@ -1,6 +1,7 @@
-"""The Python names of a module's definitions: what it emits and what importers import.
+"""Allocation of Python names for a module's top-level definitions.
 
-Both sides compute them from the typed module alone, so they agree without talking.
+The names depend only on the typed module, so a module and its importers compute the same names
+independently.
 """
 
 from __future__ import annotations
@@ -15,13 +16,18 @@ from meshc.syntax.walk import children
 from meshc.types.typed import Service, Struct, Sum, TypedModule
 
 Key = tuple[str, ...] | tuple[str, str, int]
-"""`("fn", name, arity)`, `("actor", name)`, `("struct", name)`, `("variant", sum, name)`,
-`("class", sum, name)` (of a variant without payload), `("let", name)`; `("from_json", name)`
-and `("from_row", name)` of a type that derives Json or Row; for impls and interfaces `("fn",
-name, arity)` with the name of the reference, and `("table", trait, method)`, the functions by
-class of a method that is looked up when the program runs; `("supervisor", name)`, `("service",
-name)`, `("init", service)`, `("messages", service)`, `("handler", service, client)`, `("client",
-service, name)`."""
+"""The key of a top-level definition.
+
+    ("fn", name, arity)            a function, or a method under its qualified name
+    ("actor", name), ("struct", name), ("let", name), ("supervisor", name)
+    ("variant", sum, name)         a variant's class, or its singleton if it has no payload
+    ("class", sum, name)           the class of a variant without a payload
+    ("from_json", name)            the decoder of a type that derives Json
+    ("from_row", name)             the decoder of a type that derives Row
+    ("table", trait, method)       a dispatch table
+    ("service", name), ("init", service), ("messages", service)
+    ("handler", service, client), ("client", service, name)
+"""
 
 RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
     "meshrt.values": (
@@ -93,7 +99,7 @@ RUNTIME_NAMES: dict[str, tuple[str, ...]] = {
         "node_call", "node_call_within", "node_spawn", "node_spawn_link",
     ),
 }  # fmt: skip
-"""Every name of the runtime that emitted code may use."""
+"""The runtime names that are reserved for generated code, by module."""
 
 
 @dataclass(slots=True)
@@ -103,7 +109,7 @@ class Exports:
 
 
 def plan(module: TypedModule) -> Exports:
-    """Give every definition of a module its Python name."""
+    """Assign a Python name to every definition in a module."""
     names = Globals()
     for source, group in RUNTIME_NAMES.items():
         names.reserve(source, group)
@@ -180,7 +186,7 @@ def _plan_service(service: Service, names: Globals, out: dict[Key, str]) -> None
 
 
 def bound_names(pattern: tree.Pattern) -> list[str]:
-    """The names a top-level `let` pattern binds, in order."""
+    """Return the names that a top-level `let` pattern binds, in order."""
     found: list[str] = []
     stack: list[tree.Node] = [pattern]
     while stack:

@@ -1,9 +1,9 @@
 """Live-variable analysis of generated Python statements.
 
-A variable is live at a point if some path from there reads it before assigning it. Code that
-deletes or moves an assignment asks this module whether that is allowed. The analysis is the usual
-backward data-flow problem, solved on the structure of the statements (Aho, Lam, Sethi and Ullman,
-"Compilers", section 9.2.5). It may report a dead variable as live, but never the reverse.
+A variable is live at a point if some path from there reads it before assigning it. Passes must
+consult this analysis before deleting or moving an assignment. It is the usual backward data-flow
+problem, solved on the structure of the statements (Aho, Lam, Sethi and Ullman, "Compilers", section
+9.2.5). It may report a dead variable as live, but never the reverse.
 
 Closures count as reading their variables where they are created. That is exact, because a closure
 in a loop copies what it captures. The `terminate` clause of an actor is the exception, and callers

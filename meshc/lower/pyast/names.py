@@ -1,8 +1,7 @@
-"""Python names for Mesh names: one namespace of globals a module, one of locals a function.
+"""Name allocation: one namespace of globals per module, and one of locals per function.
 
-Every binding gets a name of its own inside its Python function, so that Mesh's block
-scopes survive being flattened: a `let x` that shadows another `x` becomes `x_2`. Locals
-never take the name of a global of the module.
+Every binding gets a unique name within its Python function, which preserves Mesh's block scoping: a
+`let x` that shadows another `x` becomes `x_2`. Locals never shadow the module's globals.
 """
 
 from __future__ import annotations
@@ -13,26 +12,31 @@ from collections.abc import Iterable
 
 _KEYWORDS = frozenset(keyword.kwlist)
 
-# `me` is the running process; the others are set by every emitted module.
+# `me` is the current process. `mesh` and `__mesh__` are used by generated modules.
 RESERVED = _KEYWORDS | frozenset(dir(builtins)) | {"me", "mesh", "__mesh__"}
 
 
 def mangle(name: str) -> str:
-    """A Mesh identifier as a Python one. Names that Python reserves, or whose built-in
-    meaning emitted code needs, get a trailing underscore."""
+    """Convert a Mesh identifier to a Python identifier.
+
+    Python keywords, built-ins and other reserved names get a trailing underscore.
+    """
     if name in RESERVED:
         return name + "_"
     if name.startswith("__"):
-        # Two leading underscores are private to classes in Python, and mark our own names.
+        # Python mangles names with two leading underscores in classes, and the compiler uses them
+        # too.
         return "u" + name
     # Definitions of inline modules have dots in their names.
     return _identifier(name.replace(".", "_"))
 
 
 def slot_name(field: str) -> str:
-    """The attribute that holds a struct field. It is no keyword, nothing that Python treats
-    as private to a class, and none of the `mesh_` facts of the class itself; different
-    fields have different ones."""
+    """Return the attribute name for a struct field.
+
+    The result is never a keyword, a class-private name or a `mesh_` class attribute. Distinct
+    fields get distinct names.
+    """
     plain = field.rstrip("_")
     if plain in _KEYWORDS or plain.startswith("mesh_"):
         return field + "_"
@@ -48,8 +52,10 @@ def _identifier(name: str) -> str:
 
 
 class Globals:
-    """The module-level names of one emitted module, and its imports. `counts` holds how
-    often each wanted name has been given, so that the search for a free one starts there."""
+    """The global names and imports of one generated module.
+
+    `counts` holds the last numeric suffix used for each base name, where the next search starts.
+    """
 
     def __init__(self) -> None:
         self.used: set[str] = set()
@@ -58,7 +64,7 @@ class Globals:
         self.reserved: set[tuple[str, str]] = set()
 
     def claim(self, wanted: str) -> str:
-        """A new global name, `wanted` if it is free."""
+        """Allocate a new global name, adding a numeric suffix to `wanted` if necessary."""
         n = self.counts.get(wanted, 1)
         name = wanted if n == 1 else f"{wanted}_{n}"
         while name in self.used:
@@ -69,7 +75,7 @@ class Globals:
         return name
 
     def import_name(self, module: str, name: str, wanted: str | None = None) -> str:
-        """The global under which `name` of a Python module is imported."""
+        """Import `name` from a Python module and return its global name."""
         key = (module, name)
         if key in self.reserved:
             return self.import_reserved(module, name)
@@ -79,18 +85,18 @@ class Globals:
         return found
 
     def import_reserved(self, module: str, name: str) -> str:
-        """As `import_name`, for a name that was kept free for just this."""
+        """Import a reserved name, which never needs an alias."""
         self.imports[(module, name)] = name
         return name
 
     def reserve(self, module: str, names: Iterable[str]) -> None:
-        """Keep names free for what they mean in a Python module."""
+        """Reserve global names for imports from a Python module."""
         self.used.update(names)
         self.reserved.update((module, name) for name in names)
 
 
 class Locals:
-    """The local names of one Python function; `parent` is the enclosing one."""
+    """The local names of one Python function. `parent` belongs to the enclosing function."""
 
     def __init__(self, module: Globals, parent: Locals | None) -> None:
         self.module = module
@@ -99,7 +105,7 @@ class Locals:
         self.counts: dict[str, int] = {}
 
     def is_taken(self, name: str) -> bool:
-        """Whether the name means something in this function."""
+        """Return whether a name is in use in this function, an enclosing function or the module."""
         at: Locals | None = self
         while at is not None:
             if name in at.used:
@@ -108,7 +114,7 @@ class Locals:
         return name in self.module.used
 
     def claim(self, wanted: str) -> str:
-        """A new local name for a Mesh name."""
+        """Allocate a new local name for a Mesh name."""
         wanted = mangle(wanted)
         if wanted == "_":
             wanted = "_ignored"

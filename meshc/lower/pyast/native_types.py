@@ -1,4 +1,7 @@
-"""Types whose values Python hashes and compares as Mesh does, without code of the program."""
+"""Native types: types that Python hashes and compares correctly without calling user code.
+
+Function names in this module call such types *plain*.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +15,10 @@ _ORDERED = frozenset({"Bool", "Int", "String"})
 
 
 def is_plain_type(type_: Type | None, *, ordered: bool = False) -> bool:
-    """Whether C code does that for a type; `ordered`: also for `<`."""
+    """Return whether Python's built-in hash and equality are correct for a type.
+
+    If `ordered` is true, `<` must also be correct.
+    """
     if isinstance(type_, TTuple):
         return bool(type_.items) and all(is_plain_type(t, ordered=ordered) for t in type_.items)
     if not isinstance(type_, TCon) or type_.module is not None:
@@ -21,13 +27,12 @@ def is_plain_type(type_: Type | None, *, ordered: bool = False) -> bool:
 
 
 def has_plain_fields(info: StructInfo) -> bool:
-    """Whether a struct is compared as a tuple that C code compares, unless the program says
-    otherwise."""
+    """Return whether a struct's derived comparison can treat it as a tuple of native values."""
     return bool(info.fields) and all(map(is_plain_type, info.fields.values()))
 
 
 def is_plain_sum(info: SumInfo, modules: Mapping[str, TypedModule]) -> bool:
-    """Whether the values of a sum type are equal to themselves alone, and hashed so."""
+    """Return whether the values of a sum type can be compared and hashed by identity."""
     return (
         info.python is None
         and "Eq" in info.derives
@@ -41,9 +46,11 @@ def is_plain_sum(info: SumInfo, modules: Mapping[str, TypedModule]) -> bool:
 
 
 def is_plain_key(type_: Type | None, modules: Mapping[str, TypedModule]) -> bool:
-    """Whether values of a type are themselves the keys of a table's dict
-    (`meshrt.values.collections.persistent_dict`). No impl that comes later, in the REPL, can take
-    the place of what is derived."""
+    """Return whether values of a type can be used directly as the dict keys of a map or set.
+
+    See `meshrt.values.collections.persistent_dict`. The result cannot change later, because the
+    REPL does not let an impl replace a derived trait.
+    """
     if isinstance(type_, TTuple):
         return bool(type_.items) and all(is_plain_key(item, modules) for item in type_.items)
     if not isinstance(type_, TCon) or type_.module is None or type_.module not in modules:
@@ -57,7 +64,7 @@ def is_plain_key(type_: Type | None, modules: Mapping[str, TypedModule]) -> bool
 
 
 def has_python_equality(type_: Type | None, modules: Mapping[str, TypedModule]) -> bool:
-    """Whether Python's `==` is right for a type, also where its collections are Python's own."""
+    """Return whether Python's `==` is correct for a type, even if its collections are unboxed."""
     match type_:
         case TTuple(items) if items:
             return all(has_python_equality(item, modules) for item in items)

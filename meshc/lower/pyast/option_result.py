@@ -1,4 +1,4 @@
-"""Options and Results in emitted code: `Some` and `Ok` are successes, `NONE` and `Err` failures."""
+"""Option and Result in generated code. `Some` and `Ok` are successes, `NONE` and `Err` failures."""
 
 from __future__ import annotations
 
@@ -12,15 +12,16 @@ OK = VariantRef(None, "Result", "Ok", 0, 1)
 ERR = VariantRef(None, "Result", "Err", 1, 1)
 
 EITHER: type[ast.IfExp] = type("IfExp", (ast.IfExp,), {})
-"""What a library function gives that makes one variant or the other. Who takes it apart need not
-make it."""
+"""The node class of an inlined call that constructs one of two variants. A consumer that
+destructures it immediately can skip the allocation.
+"""
 
 DISTINCT: type[ast.Name] = type("Name", (ast.Name,), {})
-"""`Some` or `Ok`, called with what cannot be taken for a failure of the same type."""
+"""The node class of a `Some` or `Ok` whose payload cannot be confused with a failure."""
 
 
 def succeeds(value: ast.expr) -> bool | None:
-    """Whether a value that is written out is a success; None for any other value."""
+    """Return whether a constructor expression is a success, or None for any other expression."""
     match value:
         case ast.Call(ast.Name("Some" | "Ok")):
             return True
@@ -30,8 +31,10 @@ def succeeds(value: ast.expr) -> bool | None:
 
 
 def tested(test: ast.AST) -> tuple[ast.expr, bool] | None:
-    """The Option or Result whose variant a condition asks for, and whether it holds for a
-    success."""
+    """Parse a test for the variant of an Option or Result, or return None.
+
+    Return the tested value and whether the test is true for a success.
+    """
     match test:
         case ast.Compare(left, [ast.Is() | ast.IsNot() as op], [ast.Name(name)]):
             holds = isinstance(op, ast.Is)

@@ -1,10 +1,10 @@
-"""The Mesh names of compiled functions, for the crash reports and for operators.
+"""Mesh names of compiled functions, for crash reports and diagnostic tools.
 
-A code object's `co_qualname` says what the function is called in Mesh, where that differs from
-its name in Python: `Till.Peek` for the handler `Till_on_peek`, `Box.show` for the method
-`Box_show`. Nested functions keep what `compile()` gives them. The loop of several functions
-(`meshc.lower.loops.mutual_recursion`) has the names of all, each with its first line:
-`even:1 odd:5`.
+If a function's Mesh name differs from its Python name, it is stored in the code object's
+`co_qualname`: `Till.Peek` for the handler `Till_on_peek`, and `Box.show` for the method `Box_show`.
+Nested functions keep the name that `compile()` assigns. A merged loop
+(`meshc.lower.loops.mutual_recursion`) lists all its functions with their first lines: `even:1
+odd:5`.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from meshc.types.typed import TypedModule
 
 
 def with_qualnames(code: CodeType, module: TypedModule) -> CodeType:
-    """The code of a module, its functions called as in Mesh."""
+    """Return a copy of a module's code in which functions have their Mesh names."""
     titles = _titles(module)
     functions = [constant for constant in code.co_consts if isinstance(constant, CodeType)]
     own = set(plan(module).names.values())

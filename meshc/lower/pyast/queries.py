@@ -1,5 +1,7 @@
-"""What can be said of emitted expressions: whether they may be evaluated later, twice, or not at
-all, and what they read and bind."""
+"""Queries on generated expressions: purity, and the names that they read and bind.
+
+The purity tests decide whether an expression may be delayed, duplicated or dropped.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +14,7 @@ from meshrt.values.collections.list import FEW
 
 
 def contains_yield(node: ast.AST) -> bool:
-    """Whether evaluating `node` would suspend (functions inside it do not count)."""
+    """Return whether evaluating `node` may suspend, ignoring nested functions."""
     stack = [node]
     while stack:
         at = stack.pop()
@@ -25,20 +27,22 @@ def contains_yield(node: ast.AST) -> bool:
 
 
 def contains_walrus(node: ast.AST) -> bool:
-    """Whether evaluating `node` binds a name: such an expression cannot move into a
-    comprehension or a lambda, where the name would live elsewhere."""
+    """Return whether `node` contains `:=`.
+
+    Moving such an expression into a comprehension or lambda could change the scope of the name.
+    """
     return any(isinstance(n, ast.NamedExpr) for n in walk(node))
 
 
 def is_stable(value: ast.expr) -> bool:
-    """Whether evaluating `value` later, or twice, gives the same without side effects."""
+    """Return whether `value` can be evaluated later or repeatedly with no difference."""
     if isinstance(value, ast.Constant | ast.Name):
         return True
     return isinstance(value, ast.Attribute) and is_stable(value.value)
 
 
 def all_names(node: ast.AST) -> set[str]:
-    """The names of variables, parameters and functions in a piece of code."""
+    """Return the names of all variables, parameters and functions in `node`."""
     return {getattr(n, _NAMED[type(n)]) for n in walk(node) if type(n) in _NAMED}
 
 
@@ -46,8 +50,10 @@ _NAMED: dict[type, str] = {ast.Name: "id", ast.arg: "arg", ast.FunctionDef: "nam
 
 
 def loaded_names(node: ast.AST) -> set[str]:
-    """The names that a piece of code reads, without those that lambdas and comprehensions in it
-    bind for themselves, and the parameters of methods."""
+    """Return the names that `node` reads.
+
+    Names bound by its lambdas and comprehensions, and the parameters of its methods, are excluded.
+    """
     found: set[str] = set()
     stack: list[tuple[ast.AST, frozenset[str]]] = [(node, frozenset())]
     while stack:
@@ -85,7 +91,7 @@ _COMPREHENSIONS = (ast.ListComp, ast.SetComp, ast.GeneratorExp, ast.DictComp)
 
 
 def is_pure(value: ast.expr) -> bool:
-    """Whether evaluating a value, now or later, can neither fail nor be noticed."""
+    """Return whether evaluating a value, now or later, can neither fail nor have a side effect."""
     stack: list[ast.AST] = [value]
     while stack:
         node = stack.pop()
@@ -99,8 +105,11 @@ def is_pure(value: ast.expr) -> bool:
 
 
 def _operands(node: ast.AST) -> Iterable[ast.AST]:
-    """What is below a node, without what cannot fail with an Int: a shift or a division by a
-    positive constant, and the count of its bits."""
+    """Return the children of a node that a purity check must visit.
+
+    Int operations that cannot fail are skipped: `bit_length`, and shifts and divisions by a
+    positive constant.
+    """
     if isinstance(node, ast.BinOp) and isinstance(node.op, ast.RShift | ast.FloorDiv | ast.Mod):
         return [node.left] if is_positive(node.right) else [node.op]
     if isinstance(node, ast.Compare) and (number := measured(node.left)) is not None:
@@ -109,7 +118,7 @@ def _operands(node: ast.AST) -> Iterable[ast.AST]:
 
 
 def measured(value: ast.AST) -> ast.expr | None:
-    """The Int whose bits a value counts (`AstBuilder.fits`)."""
+    """Return `n` if `value` is the call `n.bit_length()` from `AstBuilder.fits`, otherwise None."""
     match value:
         case ast.Call(ast.Attribute(number, "bit_length") as method) if (
             type(method) is ast.Attribute
@@ -119,17 +128,17 @@ def measured(value: ast.AST) -> ast.expr | None:
 
 
 def is_positive(node: ast.expr) -> bool:
-    """Whether it is an Int above 0 that is written out."""
+    """Return whether a node is a positive Int literal."""
     return isinstance(node, ast.Constant) and isinstance(node.value, int) and node.value > 0
 
 
 def is_few(count: ast.expr) -> bool:
-    """Whether so many items are copied in about the time of a call."""
+    """Return whether `count` is a constant number of items that is as cheap to copy as a call."""
     return isinstance(count, ast.Constant) and isinstance(count.value, int) and count.value <= FEW
 
 
 def _called(call: ast.Call) -> str | None:
-    """The name of the function that a call calls, if it cannot fail with Ints; `len` is one."""
+    """Return the callee's name if it is `len` or an Int helper that cannot fail."""
     name = call.func.id if isinstance(call.func, ast.Name) else None
     if name in ("divide", "remainder"):
         return name if is_positive(call.args[1]) else None
@@ -137,8 +146,11 @@ def _called(call: ast.Call) -> str | None:
 
 
 def is_unnoticed(value: ast.expr) -> bool:
-    """Whether nobody can notice when a value is computed, or whether it is: besides what is quiet,
-    methods of the runtime's values that only look at them."""
+    """Return whether a value can be delayed or dropped without any observable difference.
+
+    In addition to what `is_pure` accepts, this allows attribute reads, unary operators, tuple and
+    list displays, `len`, and non-mutating methods of runtime values.
+    """
     stack: list[ast.AST] = [value]
     while stack:
         node = stack.pop()
@@ -173,7 +185,7 @@ _QUIET = (
     ast.BoolOp,
     ast.boolop,
     ast.Compare,
-    # Not `in`: the program's own `hash` and `eq` may look for a key.
+    # `in` is excluded, because a key lookup may call a user-defined `hash` or `eq`.
     *(ast.Eq, ast.NotEq, ast.Lt, ast.LtE, ast.Gt, ast.GtE, ast.Is, ast.IsNot),
     ast.expr_context,
 )

@@ -1,7 +1,7 @@
-"""Looking at and changing emitted Python statements.
+"""Inspection and rewriting of generated Python statements.
 
-Nodes are immutable once made (`meshc.lower.pyast.builder`), so a change makes new nodes on the way
-down to it and shares the others.
+Nodes are treated as immutable (`meshc.lower.pyast.builder`), so a rewrite copies the path to each
+changed node and shares the rest of the tree.
 """
 
 from __future__ import annotations
@@ -23,8 +23,10 @@ _LOOPS = (ast.For, ast.While)
 
 
 def rewritten(node: N, rule: Callable[[ast.AST], ast.AST | None]) -> N:
-    """`node` with every part replaced for which `rule` gives another; it is asked from the
-    outside in."""
+    """Rewrite `node` top-down.
+
+    `rule` returns a replacement for a node, or None to descend into its children.
+    """
 
     def changed(part: ast.AST) -> ast.AST:
         return rule(part) or (with_parts(part, changed) if FIELDS[part.__class__] else part)
@@ -33,7 +35,7 @@ def rewritten(node: N, rule: Callable[[ast.AST], ast.AST | None]) -> N:
 
 
 def with_parts(node: N, change: Callable[[ast.AST], ast.AST]) -> N:
-    """`node` with what `change` makes of each of the nodes right below it."""
+    """Return `node` with `change` applied to each direct child."""
     changes: dict[str, object] = {}
     for name in FIELDS[node.__class__]:
         value = getattr(node, name, None)
@@ -49,7 +51,7 @@ def with_parts(node: N, change: Callable[[ast.AST], ast.AST]) -> N:
 
 
 def replace(node: N, **fields: object) -> N:
-    """A node like this one, but for some fields."""
+    """Return a copy of `node` with some fields replaced."""
     return type(node)(**{**vars(node), **fields})
 
 
@@ -83,7 +85,7 @@ def is_empty_list(value: ast.expr) -> bool:
 
 
 def occurrences(nodes: ast.AST | Iterable[ast.AST], names: Iterable[str]) -> int:
-    """How often some names are read or bound, functions inside counted."""
+    """Count the reads and bindings of `names`, including those in nested functions."""
     wanted = set(names)
     stack = [nodes] if isinstance(nodes, ast.AST) else list(nodes)
     count = 0
@@ -98,7 +100,7 @@ def occurrences(nodes: ast.AST | Iterable[ast.AST], names: Iterable[str]) -> int
 
 
 def stored_names(node: ast.AST) -> set[str]:
-    """The names that a piece of code gives values."""
+    """Return the names that `node` assigns."""
     return {n.id for n in walk(node) if isinstance(n, ast.Name) and isinstance(n.ctx, ast.Store)}
 
 
@@ -107,19 +109,19 @@ def mentions(nodes: ast.AST | Iterable[ast.AST], *names: str) -> bool:
 
 
 def assigned(statement: ast.stmt) -> tuple[str, ast.expr] | None:
-    """The name and value of an assignment to one name."""
+    """Return the name and value of a simple assignment, or None for any other statement."""
     if isinstance(statement, ast.Assign) and isinstance(statement.targets[0], ast.Name):
         return statement.targets[0].id, statement.value
     return None
 
 
 def contains(nodes: Iterable[ast.AST], kinds: tuple[type[ast.AST], ...]) -> bool:
-    """Whether there is a node of some kinds anywhere."""
+    """Return whether the trees contain a node of any of the given classes."""
     return any(isinstance(n, kinds) for node in nodes for n in walk(node))
 
 
 def jumps(statements: Statements) -> bool:
-    """Whether there is a `continue` or `break` of the loop that the statements stand in."""
+    """Return whether the statements contain a `continue` or `break` of the enclosing loop."""
     stack: list[ast.AST] = list(statements)
     while stack:
         node = stack.pop()
@@ -135,7 +137,7 @@ def _may_jump(node: ast.AST) -> bool:
 
 
 def exits(statements: Statements) -> bool:
-    """Whether every path through the statements leaves the function."""
+    """Return whether every path through the statements exits the function."""
     if not statements:
         return False
     last = statements[-1]
@@ -145,8 +147,11 @@ def exits(statements: Statements) -> bool:
 
 
 def parted(body: Statements) -> tuple[Statements, Statements]:
-    """What may go on with the loop whose round, or a branch of it, `body` is; and what leaves the
-    function behind that."""
+    """Split a loop body, or a branch of it, into two parts.
+
+    The first part may continue the loop. The second is a possibly empty suffix that always exits
+    the function.
+    """
     at = len(body)
     while at and not jumps(body[at - 1 : at]):
         at -= 1
@@ -158,7 +163,7 @@ def parted(body: Statements) -> tuple[Statements, Statements]:
 
 
 def leaves(statements: Statements) -> bool:
-    """Whether nothing after `statements` is ever reached."""
+    """Return whether control never falls through the end of `statements`."""
     if not statements:
         return False
     last = statements[-1]
@@ -170,8 +175,7 @@ def leaves(statements: Statements) -> bool:
 
 
 def as_generator(py: AstBuilder, body: Statements) -> Statements:
-    """The body of a function that is a generator by contract, even where it happens never to
-    wait."""
+    """Add an unreachable `yield` if a body would not otherwise compile to a generator."""
     if any(map(contains_yield, body)):
         return body
     return [*body, py.if_(py.constant(False), [py.expression(py.yield_())])]

@@ -1,5 +1,8 @@
-"""Going through emitted nodes, which is most of what lowering does. The functions of `ast` take
-three times as long: they look into every field, and stop at `Load` and `Store`."""
+"""Fast traversal of Python ASTs, which dominates the cost of lowering.
+
+The equivalents in `ast` take three times as long, because they inspect every field and also visit
+`Load` and `Store`.
+"""
 
 from __future__ import annotations
 
@@ -15,18 +18,18 @@ class _Fields(dict[type[ast.AST], tuple[str, ...]]):
 
 
 FIELDS = _Fields({ast.Constant: ()})
-"""By class: the fields in which there may be nodes."""
+"""The fields of each node class that may contain child nodes."""
 
 
 def parts_of(node: ast.AST) -> list[ast.AST]:
-    """The nodes right below a node, in order."""
+    """Return the direct children of a node, in order."""
     found: list[ast.AST] = []
     _add_parts(node, found)
     return found
 
 
 def walk(node: ast.AST) -> list[ast.AST]:
-    """A node and all below it, the outer ones first."""
+    """Return a node and all its descendants, in breadth-first order."""
     found = [node]
     for each in found:
         if FIELDS[each.__class__]:
