@@ -97,7 +97,7 @@ def analyse(modules: list[TypedModule]) -> Effects:
             effects.value_arities.add(_library_arity(ref))
     _colour(program, effects)
     effects.brief = _brief_handlers(program, modules, effects.suspending)
-    if program.shares_work:
+    if program.uses_jobs:
         effects.portable = _portable(program, modules)
     return effects
 
@@ -112,9 +112,11 @@ def bound_to_processes(modules: list[TypedModule], effects: Effects) -> set[Unit
     users = _users(program)
     bound: set[Unit] = set()
     own = [unit for unit, facts in program.facts.items() if facts.processes]
-    _spread([*own, *effects.suspending], users, bound)
-    if not bound.isdisjoint(_answers(modules)):
-        _spread([unit for unit, facts in program.facts.items() if facts.open], users, bound)
+    _propagate([*own, *effects.suspending], users, bound)
+    if not bound.isdisjoint(_stdlib_callbacks(modules)):
+        _propagate(
+            [unit for unit, facts in program.facts.items() if facts.may_call_impls], users, bound
+        )
     while True:
         # An indirect call may reach any function value of the same arity.
         arities = {arity for unit, arity in program.values.items() if unit in bound}
@@ -125,7 +127,7 @@ def bound_to_processes(modules: list[TypedModule], effects: Effects) -> set[Unit
         ]
         if not callers:
             return bound
-        _spread(callers, users, bound)
+        _propagate(callers, users, bound)
 
 
 def _collect(modules: list[TypedModule]) -> ProgramFacts:
@@ -150,7 +152,7 @@ def _colour(program: ProgramFacts, effects: Effects) -> None:
                 continue
             if (
                 facts.suspends
-                or (facts.suspends_among_others and effects.uses_processes)
+                or (facts.suspends_with_processes and effects.uses_processes)
                 or not facts.calls.isdisjoint(suspending)
                 or not facts.value_calls.isdisjoint(effects.value_arities)
             ):
@@ -167,11 +169,11 @@ def _brief_handlers(
 ) -> set[tree.Handler]:
     """Return the service handlers that are guaranteed to finish quickly."""
     known: dict[Unit, bool] = {}
-    answers = _answers(modules)
-    if not all(_is_brief(unit, program, suspending, known, 0) for unit in answers):
+    callbacks = _stdlib_callbacks(modules)
+    if not all(_is_brief(unit, program, suspending, known, 0) for unit in callbacks):
         # Some impl is slow, so any unit that may reach an impl through the standard library is too.
         for facts in program.facts.values():
-            facts.lengthy |= facts.open
+            facts.is_slow |= facts.may_call_impls
         known.clear()
     return {h for h in program.handlers if _is_brief(h, program, suspending, known, 0)}
 
@@ -182,12 +184,14 @@ def _portable(program: ProgramFacts, modules: list[TypedModule]) -> set[Unit]:
     A unit is not portable if it calls or references a unit that is not.
     """
     users = _users(program)
-    staying: set[Unit] = set()
-    _spread([unit for unit, facts in program.facts.items() if facts.stays], users, staying)
-    if not staying.isdisjoint(_answers(modules)):
+    local: set[Unit] = set()
+    _propagate([unit for unit, facts in program.facts.items() if facts.is_local], users, local)
+    if not local.isdisjoint(_stdlib_callbacks(modules)):
         # Some impl is not portable, and these units may reach it through the standard library.
-        _spread([unit for unit, facts in program.facts.items() if facts.open], users, staying)
-    return program.facts.keys() - staying
+        _propagate(
+            [unit for unit, facts in program.facts.items() if facts.may_call_impls], users, local
+        )
+    return program.facts.keys() - local
 
 
 def _users(program: ProgramFacts) -> dict[Unit, list[Unit]]:
@@ -199,7 +203,7 @@ def _users(program: ProgramFacts) -> dict[Unit, list[Unit]]:
     return users
 
 
-def _spread(found: list[Unit], users: dict[Unit, list[Unit]], to: set[Unit]) -> None:
+def _propagate(found: list[Unit], users: dict[Unit, list[Unit]], to: set[Unit]) -> None:
     """Add the units in `found` and all their transitive users to `to`. Empties `found`."""
     while found:
         unit = found.pop()
@@ -208,22 +212,22 @@ def _spread(found: list[Unit], users: dict[Unit, list[Unit]], to: set[Unit]) -> 
             found += users.get(unit, ())
 
 
-def _answers(modules: list[TypedModule]) -> list[Unit]:
+def _stdlib_callbacks(modules: list[TypedModule]) -> list[Unit]:
     """Return the user-defined methods that the standard library may call back."""
     return [
         (ref.module, ref.name, ref.arity)
         for module in modules
         for impl in module.impls
-        if impl.trait in _ANSWERED
+        if impl.trait in _CALLBACK_TRAITS
         for ref in impl.methods.values()
     ]
 
 
 # Traits whose impls the standard library calls.
-_ANSWERED = BUILT_IN | {"Iterable", "Iterator"}
+_CALLBACK_TRAITS = BUILT_IN | {"Iterable", "Iterator"}
 
 # The maximum call depth of a brief unit.
-_CHAIN = 50
+_MAX_CALL_DEPTH = 50
 
 
 def _is_brief(
@@ -236,7 +240,7 @@ def _is_brief(
     # Assume the worst while visiting the unit, so that recursive functions are not brief.
     known[unit] = False
     facts = program.facts.get(unit)
-    if facts is None or facts.lengthy or unit in suspending or depth > _CHAIN:
+    if facts is None or facts.is_slow or unit in suspending or depth > _MAX_CALL_DEPTH:
         return False
     brief = all(_is_brief(called, program, suspending, known, depth + 1) for called in facts.calls)
     known[unit] = brief

@@ -57,23 +57,23 @@ class Facts:
 
     Attributes:
         suspends: The unit may suspend in any program.
-        suspends_among_others: The unit may suspend if the program uses processes.
+        suspends_with_processes: The unit may suspend if the program uses processes.
         processes: The unit uses process operations, so it must run in a process.
-        lengthy: The unit may run for a long time, or must run in its own process.
-        open: The unit formats, compares or otherwise passes values to the standard library, which
-            may call a user-defined impl.
-        stays: The unit would behave differently in another OS process.
+        is_slow: The unit may run for a long time, or must run in its own process.
+        may_call_impls: The unit formats, compares or otherwise passes values to the standard
+            library, which may call a user-defined impl.
+        is_local: The unit would behave differently in another OS process.
         calls: The units that it calls directly.
         values: The units that it references as values.
         value_calls: The argument counts of its indirect calls.
     """
 
     suspends: bool = False
-    suspends_among_others: bool = False
+    suspends_with_processes: bool = False
     processes: bool = False
-    lengthy: bool = False
-    open: bool = False
-    stays: bool = False
+    is_slow: bool = False
+    may_call_impls: bool = False
+    is_local: bool = False
     calls: set[Unit] = field(default_factory=set)
     values: set[Unit] = field(default_factory=set)
     value_calls: set[int] = field(default_factory=set)
@@ -86,7 +86,7 @@ class ProgramFacts:
     Attributes:
         values: The arity of each unit that is used as a value.
         library_values: The suspending standard library functions that are used as values.
-        shares_work: Whether the program uses `Job`.
+        uses_jobs: Whether the program uses `Job`.
         dispatched: The (trait, method) pairs that are dispatched dynamically by class.
     """
 
@@ -95,7 +95,7 @@ class ProgramFacts:
     library_values: list[LibraryRef] = field(default_factory=list)
     handlers: list[tree.Handler] = field(default_factory=list)
     uses_processes: bool = False
-    shares_work: bool = False
+    uses_jobs: bool = False
     dispatched: set[tuple[str, str]] = field(default_factory=set)
 
     def dispatch(self, ref: TraitRef) -> Unit:
@@ -143,7 +143,7 @@ class Collector:
                 self.visit_all(children(definition.clause), facts, {})
         for impl in module.impls:
             for passed in impl.passed.values():
-                self.are_values(passed, Facts())
+                self.add_values(passed, Facts())
         for actor in module.actors:
             facts = self.facts((module.name, actor.definition.name))
             self.visit(actor.definition.body, facts, {})
@@ -200,12 +200,12 @@ class Collector:
             at = stack.pop()
             kind = type(at)
             if kind is tree.Closure:
-                facts.lengthy = True
+                facts.is_slow = True
                 facts.values.add(at)  # type: ignore[arg-type]
                 self.closure(at, local)  # type: ignore[arg-type]
                 continue
             if kind is tree.FunctionDef:
-                facts.lengthy = True
+                facts.is_slow = True
                 self.nested_function(at, local)  # type: ignore[arg-type]
                 continue
             if kind is tree.Block:
@@ -217,17 +217,17 @@ class Collector:
                 self.pipe(at, facts, local, stack)  # type: ignore[arg-type]
                 continue
             elif kind is tree.Receive:
-                facts.suspends = facts.stays = True
+                facts.suspends = facts.is_local = True
                 self.needs_processes(facts)
             elif kind is tree.Spawn:
                 self.spawn(at, facts, stack)  # type: ignore[arg-type]
                 continue
             elif kind in _PROCESS_NODES:
                 self.needs_processes(facts)
-                facts.stays = True
-                facts.lengthy |= kind is tree.Link
+                facts.is_local = True
+                facts.is_slow |= kind is tree.Link
             elif kind in _LOOPS:
-                facts.lengthy = True
+                facts.is_slow = True
             elif kind is tree.PythonCode:
                 self.python_code(at, facts)  # type: ignore[arg-type]
             elif kind is tree.Name or kind is tree.Field:
@@ -239,13 +239,13 @@ class Collector:
                         meant = shown.function
                         facts.calls.add((meant.module, meant.name, meant.arity))
                     elif not isinstance(part, str):
-                        facts.open |= self.is_open(part)
+                        facts.may_call_impls |= self.may_call_impl(part)
             elif kind is tree.Binary or kind is tree.Unary or kind is tree.Try:
                 ref = self.module.refs.get(at) or self.module.conversions.get(at)  # type: ignore[call-overload]
                 if isinstance(ref, FunctionRef):
                     facts.calls.add((ref.module, ref.name, ref.arity))
                 elif kind is not tree.Try:
-                    facts.open |= any(map(self.is_open, children(at)))
+                    facts.may_call_impls |= any(map(self.may_call_impl, children(at)))
             stack.extend(children(at))
 
     def python_code(self, code: tree.PythonCode, facts: Facts) -> None:
@@ -254,14 +254,14 @@ class Collector:
         In a program with processes, the call runs in a thread unless the declaration has the option
         `:here`, `:trio` or `:asyncio`.
         """
-        facts.lengthy = facts.stays = True
+        facts.is_slow = facts.is_local = True
         if "trio" in code.options or "asyncio" in code.options:
             facts.suspends = True
             self.needs_processes(facts)
         else:
-            facts.suspends_among_others |= "here" not in code.options
+            facts.suspends_with_processes |= "here" not in code.options
 
-    def is_open(self, node: tree.Node) -> bool:
+    def may_call_impl(self, node: tree.Node) -> bool:
         """Return whether an operation on the value of `node` may call a user-defined impl."""
         type_ = self.module.types.get(node)
         type_ = None if type_ is None else prune(type_)
@@ -273,7 +273,7 @@ class Collector:
 
     def spawn(self, spawn: tree.Spawn, facts: Facts, stack: list[tree.Node]) -> None:
         self.needs_processes(facts)
-        facts.stays = True
+        facts.is_local = True
         # The target runs in another process, so its effects do not count here. Spawning a
         # supervisor suspends until its children have started.
         facts.suspends |= isinstance(self.module.refs.get(spawn.target), SupervisorRef)
@@ -314,7 +314,7 @@ class Collector:
     ) -> None:
         linked = self.module.linked_spawns.get(call)
         if linked is not None:
-            facts.lengthy = True
+            facts.is_slow = True
             self.spawn(linked, facts, stack)
             return
         stack.extend(call.args)
@@ -322,7 +322,7 @@ class Collector:
         count = len(call.args) + bool(call.keywords)
         remote = self.module.remote_starts.get(call)
         if remote is not None:
-            facts.suspends = facts.stays = True
+            facts.suspends = facts.is_local = True
             self.needs_processes(facts)
             return
         self.callee(call.callee, count, facts, local, stack)
@@ -361,64 +361,64 @@ class Collector:
             facts.calls.add((ref.module, ref.name, ref.arity))
         elif isinstance(ref, ActorRef):
             facts.calls.add((ref.module, ref.name))
-            facts.stays = True
+            facts.is_local = True
         elif isinstance(ref, TraitRef):
             facts.calls.add(self.program.dispatch(ref))
         elif isinstance(ref, Dictionary):
-            facts.lengthy = True
+            facts.is_slow = True
             facts.value_calls.add(count)
         elif isinstance(ref, DynamicMethodRef):
             self.look_up(ref, facts)
-            facts.lengthy = True
+            facts.is_slow = True
             if ref.traits:
                 facts.value_calls.add(ref.arity)
         elif isinstance(ref, ClientRef):
             facts.calls.add(ref.unit)
-            facts.stays = True
+            facts.is_local = True
             self.needs_processes(facts)
         elif isinstance(ref, LibraryRef):
             if ref.function.alone is None:
                 facts.suspends |= ref.function.suspends
             else:
-                facts.suspends_among_others = True
-            facts.lengthy |= ref.function.process or ref.function.parks
-            facts.stays |= not is_portable_stdlib_function(ref.function)
-            self.program.shares_work |= ref.function.name.startswith("Job.")
+                facts.suspends_with_processes = True
+            facts.is_slow |= ref.function.process or ref.function.parks
+            facts.is_local |= not is_portable_stdlib_function(ref.function)
+            self.program.uses_jobs |= ref.function.name.startswith("Job.")
             # Be conservative: in a pipe, the argument types are not available here.
-            facts.open = True
+            facts.may_call_impls = True
             if ref.function.process:
                 self.needs_processes(facts)
         elif isinstance(ref, LocalRef):
             self.pass_dictionaries(callee, facts)
             if ref.name in local:
                 facts.calls.add(local[ref.name])
-            facts.lengthy = True
+            facts.is_slow = True
             facts.value_calls.add(count)
         elif ref is None:
-            facts.lengthy = True
+            facts.is_slow = True
             facts.value_calls.add(count)
             stack.append(callee)
         elif not isinstance(ref, VariantRef):
-            facts.lengthy = True
-            facts.stays |= isinstance(ref, SupervisorRef)
+            facts.is_slow = True
+            facts.is_local |= isinstance(ref, SupervisorRef)
 
     def look_up(self, method: DynamicMethodRef, facts: Facts) -> None:
         """Record the targets of a multi-trait method as values held by its dispatch table."""
         for ref in method.traits:
-            self.is_value(self.program.dispatch(ref), ref.arity, facts)
+            self.add_value(self.program.dispatch(ref), ref.arity, facts)
 
     def pass_dictionaries(self, node: tree.Node, facts: Facts) -> None:
         """Record the functions that `node` passes as dictionary arguments as values."""
-        self.are_values(self.module.dictionaries.get(node, ()), facts)
+        self.add_values(self.module.dictionaries.get(node, ()), facts)
 
-    def are_values(self, passed: Iterable[Passed | None], facts: Facts) -> None:
+    def add_values(self, passed: Iterable[Passed | None], facts: Facts) -> None:
         for ref in passed:
             if isinstance(ref, PartialRef):
-                self.are_values([ref.function, *ref.passed], facts)
+                self.add_values([ref.function, *ref.passed], facts)
             elif isinstance(ref, FunctionRef):
-                self.is_value((ref.module, ref.name, ref.arity), ref.arity, facts)
+                self.add_value((ref.module, ref.name, ref.arity), ref.arity, facts)
 
-    def is_value(self, unit: Unit, arity: int, facts: Facts) -> None:
+    def add_value(self, unit: Unit, arity: int, facts: Facts) -> None:
         self.program.values[unit] = arity
         facts.values.add(unit)
 
@@ -428,28 +428,28 @@ class Collector:
         program = self.program
         self.pass_dictionaries(node, facts)
         if isinstance(ref, FunctionRef):
-            self.is_value((ref.module, ref.name, ref.arity), ref.arity, facts)
-            facts.lengthy = True
+            self.add_value((ref.module, ref.name, ref.arity), ref.arity, facts)
+            facts.is_slow = True
         elif isinstance(ref, ClientRef):
             program.values[ref.unit] = ref.arity
             self.needs_processes(facts)
-            facts.lengthy = facts.stays = True
+            facts.is_slow = facts.is_local = True
         elif isinstance(ref, ActorRef):
             program.values[(ref.module, ref.name)] = ref.arity
-            facts.stays = True
+            facts.is_local = True
         elif isinstance(ref, TraitRef):
-            self.is_value(program.dispatch(ref), ref.arity, facts)
+            self.add_value(program.dispatch(ref), ref.arity, facts)
         elif isinstance(ref, DynamicMethodRef):
             self.look_up(ref, facts)
-            facts.lengthy = True
+            facts.is_slow = True
         elif isinstance(ref, LibraryRef):
             if ref.function.process:
                 self.needs_processes(facts)
-            program.shares_work |= ref.function.name.startswith("Job.")
-            facts.stays |= not is_portable_stdlib_function(ref.function)
-            facts.lengthy |= not ref.function.value
+            program.uses_jobs |= ref.function.name.startswith("Job.")
+            facts.is_local |= not is_portable_stdlib_function(ref.function)
+            facts.is_slow |= not ref.function.value
             if ref.function.suspends:
                 program.library_values.append(ref)
         elif isinstance(ref, LocalRef) and ref.name in local:
             first = local[ref.name]
-            self.is_value(first, len(first.clause.params), facts)
+            self.add_value(first, len(first.clause.params), facts)

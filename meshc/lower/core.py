@@ -124,7 +124,7 @@ class ModuleContext:
     """The Mesh types of lowered expressions."""
     positions: dict[ast.expr, Interval] = field(default_factory=dict)
     """The intervals of index expressions."""
-    plain_makers: set[ast.expr] = field(default_factory=set)
+    native_constructors: set[ast.expr] = field(default_factory=set)
     """The callee nodes of calls that create a map or set with native keys."""
     inlining_stack: list[tree.Block] = field(default_factory=list)
     """The bodies of the named functions that are currently being inlined into loops."""
@@ -278,7 +278,7 @@ class Lowerer:
         # Statements in tail position whose value is replaced by `()`.
         self.discarded: set[tree.Node] = set()
         self.ending: Ending | None = None
-        self.told = DictionaryScope({}, {}, {}, {})
+        self.dictionary_scope = DictionaryScope({}, {}, {}, {})
 
     # -- expressions
 
@@ -427,25 +427,25 @@ class Lowerer:
             return self.module.value_types.get(node)
         return self.types.get(node)
 
-    def is_keyed(self, table: tree.Node | ast.expr) -> bool:
+    def has_native_keys(self, table: tree.Node | ast.expr) -> bool:
         """Return whether a node is a map or set with native keys."""
         return self.module.has_plain_keys(self.type_of(table))
 
     def keyed(self, value: ast.expr) -> ast.expr:
         """Tag a method call, subscript or `in` test if it operates on a table with native keys."""
         match value:
-            case ast.Call(Operation(table) as method) if self.is_keyed(table):
+            case ast.Call(Operation(table) as method) if self.has_native_keys(table):
                 return replace(value, func=KeyedOperation(**vars(method)))
-            case ast.Compare(_, [ast.In()], [table]) if self.is_keyed(table):
+            case ast.Compare(_, [ast.In()], [table]) if self.has_native_keys(table):
                 return replace(value, ops=[KeyIn()])
-            case ast.Subscript(table) if self.is_keyed(table):
+            case ast.Subscript(table) if self.has_native_keys(table):
                 return KeyedEntry(**vars(value))
         return value
 
-    def noted(self, value: ast.expr, node: tree.Node) -> ast.expr:
-        """Return `value`, recording it in `plain_makers` if it creates a table with native keys."""
-        if isinstance(value, ast.Call) and self.is_keyed(node):
-            self.module.plain_makers.add(value.func)
+    def record_constructor(self, value: ast.expr, node: tree.Node) -> ast.expr:
+        """Return `value`, and record its callee if it creates a table with native keys."""
+        if isinstance(value, ast.Call) and self.has_native_keys(node):
+            self.module.native_constructors.add(value.func)
         return value
 
     def passed(self, node: tree.Node) -> Sequence[Passed | None]:

@@ -22,7 +22,7 @@ from meshc.lower.dictionaries.dispatch_tables import claim_tables, impls
 from meshc.lower.dictionaries.dynamic_dispatch import methods_table
 from meshc.lower.dictionaries.references import (
     library_name,
-    only_function,
+    sole_implementation,
     struct_class,
     suspends,
     table,
@@ -32,7 +32,7 @@ from meshc.lower.expressions.blocks import let
 from meshc.lower.expressions.functions import actor, function
 from meshc.lower.expressions.remote_entry_points import entry_of, wire_name
 from meshc.lower.json.decoders import derived_functions
-from meshc.lower.loops.mutual_recursion import cycle_name, cycles, joined
+from meshc.lower.loops.mutual_recursion import cycle_name, cycles, merge_cycle
 from meshc.lower.pyast.builder import AstBuilder
 from meshc.lower.pyast.global_names import bound_names, plan
 from meshc.lower.pyast.names import Locals
@@ -113,9 +113,9 @@ def lower(
     python.place = {"lineno": 1, "col_offset": 0}
     body += impls(module)
     if typed.globals:
-        body += _initialiser(module)
+        body += _initializer(module)
     if effects.uses_processes:
-        body += _registration(module) + _declared_works(module)
+        body += _registration(module) + _cluster_declarations(module)
     if typed.name == "Main":
         body += _start(module)
     body = _without_unused(module, body)
@@ -199,7 +199,7 @@ def _join(module: ModuleContext, cycle: Cycle, body: Statements) -> None:
     places = {s.name: at for at, s in enumerate(body) if isinstance(s, ast.FunctionDef)}
     own = sorted(places[name] for name in cycle.members.values())
     f = Lowerer(module, Locals(module.names, None), None, False)
-    *entries, loop = joined(f, cycle.name, [body[at] for at in own])  # type: ignore[misc]
+    *entries, loop = merge_cycle(f, cycle.name, [body[at] for at in own])  # type: ignore[misc]
     for at, entry in zip(own, entries, strict=True):
         body[at] = entry
     body.insert(own[-1] + 1, loop)
@@ -227,7 +227,7 @@ def _portable(module: ModuleContext, body: Statements) -> tuple[tuple[int | str,
                 places[place] = places.get(place, True) and id(node) in known
             sign = -1
         stack += [(child, sign) for child in parts_of(node)]
-    return tuple(place for place, travels in places.items() if travels)
+    return tuple(place for place, is_portable in places.items() if is_portable)
 
 
 # Standard library functions whose calls are lowered specially, so they need no import.
@@ -256,7 +256,7 @@ def _claim_imports(module: ModuleContext) -> None:
         elif isinstance(ref, DynamicMethodRef):
             methods_table(f, ref)
         elif isinstance(ref, TraitRef):
-            only = only_function(module, ref)
+            only = sole_implementation(module, ref)
             if only is None:
                 table(f, ref)
             else:
@@ -288,7 +288,7 @@ def _claim_passed(f: Lowerer, ref: PartialRef) -> None:
             target(f, passed)
 
 
-def _initialiser(module: ModuleContext) -> Statements:
+def _initializer(module: ModuleContext) -> Statements:
     """Return `__mesh_init__`, which evaluates top-level `let`s after imports, before `main`."""
     typed, py = module.typed, module.python
     f = Lowerer(module, Locals(module.names, None), None, False)
@@ -331,8 +331,8 @@ def _registration(module: ModuleContext) -> list[ast.stmt]:
     }
     for function_ in typed.functions:
         called = FunctionRef(typed.name, function_.name, function_.arity)
-        told = any(each.method for each in function_.dictionaries)
-        if (function_.public or called in started) and not told:
+        needs_dictionaries = any(each.method for each in function_.dictionaries)
+        if (function_.public or called in started) and not needs_dictionaries:
             scheme = function_.scheme
             wanted[called] = (show_signature(scheme), show_result(scheme))
     if not wanted:
@@ -348,7 +348,7 @@ def _registration(module: ModuleContext) -> list[ast.stmt]:
     return [py.expression(py.call(register, [py.constant(typed.name), table]))]
 
 
-def _declared_works(module: ModuleContext) -> list[ast.stmt]:
+def _cluster_declarations(module: ModuleContext) -> list[ast.stmt]:
     """Return code that registers the module's `@cluster` functions and clustered HTTP routes."""
     typed, py = module.typed, module.python
     works: dict[str, tuple[int, int]] = {}
@@ -358,11 +358,11 @@ def _declared_works(module: ModuleContext) -> list[ast.stmt]:
             ref = FunctionRef(typed.name, function_.name, function_.arity)
             works[wire_name(ref)] = (ref.arity, count)
     routes = sorted({wire_name(route.handler) for route in typed.clustered_routes.values()})
-    asks = any(
+    uses_continuity = any(
         isinstance(ref, LibraryRef) and ref.function.name.startswith("Continuity.")
         for ref in typed.refs.values()
     )
-    if not (works or routes or asks):
+    if not (works or routes or uses_continuity):
         return []
     table = ast.Dict(
         [py.constant(name) for name in works],

@@ -24,7 +24,7 @@ from meshc.lower.pyast.builder import FLOAT_COMPARISONS
 from meshc.lower.pyast.facts import Method, Operation, Storage
 from meshc.lower.pyast.global_names import RUNTIME_NAMES
 from meshc.lower.pyast.option_result import EITHER, OK, SOME
-from meshc.lower.pyast.queries import is_pure, is_stable, is_unnoticed
+from meshc.lower.pyast.queries import is_pure, is_stable, is_unobservable
 from meshc.lower.pyast.rewriting import as_python, is_name, replace, rewritten
 from meshc.lower.pyast.walking import parts_of, walk
 from meshc.ranges.intervals import FULL
@@ -59,10 +59,10 @@ _EXPRESSIONS = (
 
 _COLLECTIONS = frozenset({"List", "Map", "Queue", "Set"})
 
-_OPEN = ("__class__", "_0")
+_ALLOWED_PRIVATE = ("__class__", "_0")
 """Attributes that inlined code may use even though they start with `_`."""
 
-_LONGEST = 26
+_MAX_NODES = 26
 """The maximum size of an inlined expression in nodes, excluding contexts and operators. A longer
 expression is harder to read than the call.
 """
@@ -71,7 +71,7 @@ _ORDERS = {type_: FLOAT_COMPARISONS[op] for op, type_ in (
     ("<", ast.Lt), ("<=", ast.LtE), (">", ast.Gt), (">=", ast.GtE)
 )}  # fmt: skip
 
-_DECIDED: dict[type, Callable[[int, int], bool]] = {ast.Eq: eq, ast.Gt: gt, ast.Lt: lt}
+_FOLDABLE_COMPARISONS: dict[type, Callable[[int, int], bool]] = {ast.Eq: eq, ast.Gt: gt, ast.Lt: lt}
 
 
 class _NotInlinable(Exception):
@@ -118,7 +118,7 @@ class KnownVariant(NamedTuple):
     orelse: Variant
 
 
-Given = dict[str, "ast.expr | Variant"]
+Substitution = dict[str, "ast.expr | Variant"]
 
 
 def inline_stdlib_call(
@@ -187,13 +187,13 @@ def as_iterable(f: Lowerer, items: ast.expr) -> ast.expr:
     return made
 
 
-def gone_through_whole(f: Lowerer, items: ast.expr) -> ast.expr:
+def as_eager_iterable(f: Lowerer, items: ast.expr) -> ast.expr:
     """Like `as_iterable`, for a loop that never exits early and so may copy the list first."""
     source = as_iterable(f, items)
     match source:
         case ast.Call(ast.Name("enumerate"), [numbered]):
-            return replace(source, args=[gone_through_whole(f, numbered)])
-        case ast.Call(ast.Name("zip"), [first, second] as lists) if _is_behind(second, first):
+            return replace(source, args=[as_eager_iterable(f, numbered)])
+        case ast.Call(ast.Name("zip"), [first, second] as lists) if _is_suffix(second, first):
             # The loop pairs adjacent items, so neither copy is much longer than the loop.
             return replace(source, args=[f.py.operation(each, "to_python", []) for each in lists])
     if source is items and f.type_name(items) == "List":
@@ -201,7 +201,7 @@ def gone_through_whole(f: Lowerer, items: ast.expr) -> ast.expr:
     return source
 
 
-def _is_behind(rest: ast.expr, items: ast.expr) -> bool:
+def _is_suffix(rest: ast.expr, items: ast.expr) -> bool:
     """Return whether `rest` is `items` without a constant number of leading items."""
     match rest:
         case ast.Call(Operation(whole, "tail" | "drop"), [] | [ast.Constant()]):
@@ -226,7 +226,7 @@ def _source(body: Body) -> ast.expr | None:
     return None
 
 
-def opened(value: ast.expr) -> KnownVariant | None:
+def known_variant(value: ast.expr) -> KnownVariant | None:
     """Decompose an inlined call into its test and two variants, or return None.
 
     A consumer that destructures the result immediately can then skip allocating it.
@@ -237,7 +237,7 @@ def opened(value: ast.expr) -> KnownVariant | None:
     return None if then is None or orelse is None else KnownVariant(value.test, then, orelse)
 
 
-def made(f: Lowerer, variant: Variant) -> ast.expr:
+def construct_variant(f: Lowerer, variant: Variant) -> ast.expr:
     """Return an expression that constructs `variant`."""
     name = f.py.name(f.runtime("meshrt.values", variant.name))
     return name if variant.payload is None else f.py.call(name, [variant.payload])
@@ -262,24 +262,25 @@ def _body_of(function: LibraryFunction, values: Sequence[ast.expr]) -> Body | No
 
 def _expression(f: Lowerer, body: Body, values: Sequence[ast.expr]) -> ast.expr | None:
     """Substitute arguments into a body, or return None if that would change its meaning."""
-    given: Given = dict(zip(body.parameters, values, strict=True))
+    given: Substitution = dict(zip(body.parameters, values, strict=True))
     expression = rewritten(body.expression, lambda node: _not_negative(f, node, given))
     uses = tuple(_uses(expression, set(body.parameters), True))
     while (
-        isinstance(expression, ast.IfExp) and (holds := _known(expression.test, given)) is not None
+        isinstance(expression, ast.IfExp)
+        and (holds := _fold_condition(expression.test, given)) is not None
     ):
         expression = expression.body if holds else expression.orelse
         uses = tuple(_uses(expression, set(body.parameters), True))
     for own in body.locals:
         given[own] = f.py.name(f.temporary(own))
-    first = opened(values[0]) if values and _takes_apart(expression, body) else None
-    if first is not None and all(map(is_unnoticed, values[1:])):
+    first = known_variant(values[0]) if values and _tests_variant(expression, body) else None
+    if first is not None and all(map(is_unobservable, values[1:])):
         branches = [
-            _placed(f, expression, {**given, body.parameters[0]: variant})
+            _substitute(f, expression, {**given, body.parameters[0]: variant})
             for variant in (first.then, first.orelse)
         ]
         payloads = [first.then.payload, first.orelse.payload]
-        if all(map(_computes, branches, payloads)):
+        if all(map(_evaluates_once, branches, payloads)):
             return f.py.choose(first.test, *branches)
     moving = {name: v for name, v in zip(body.parameters, values, strict=True) if not is_stable(v)}
     used = [use for use in uses if use.name in moving]
@@ -298,10 +299,10 @@ def _expression(f: Lowerer, body: Body, values: Sequence[ast.expr]) -> ast.expr 
         return None
     if [use.name for use in used] != list(moving) and not all(map(is_pure, moving.values())):
         return None
-    return _placed(f, expression, given)  # type: ignore[no-any-return]
+    return _substitute(f, expression, given)  # type: ignore[no-any-return]
 
 
-def _not_negative(f: Lowerer, node: ast.AST, given: Given) -> ast.expr | None:
+def _not_negative(f: Lowerer, node: ast.AST, given: Substitution) -> ast.expr | None:
     """Fold `a if position >= 0 else b` to `a` if interval analysis proves the condition."""
     match node:
         case ast.IfExp(ast.Compare(ast.Name(name), [ast.GtE()], [ast.Constant(0)]), then):
@@ -311,7 +312,7 @@ def _not_negative(f: Lowerer, node: ast.AST, given: Given) -> ast.expr | None:
     return None
 
 
-def _takes_apart(expression: ast.expr, body: Body) -> bool:
+def _tests_variant(expression: ast.expr, body: Body) -> bool:
     """Return whether an expression tests the variant of the first parameter."""
     return any(
         isinstance(node, ast.Attribute)
@@ -321,17 +322,17 @@ def _takes_apart(expression: ast.expr, body: Body) -> bool:
     )
 
 
-def _computes(branch: ast.expr, payload: ast.expr | None) -> bool:
+def _evaluates_once(branch: ast.expr, payload: ast.expr | None) -> bool:
     """Return whether a branch evaluates the payload exactly once, or the payload has no effects."""
     return not has_effects(payload) or sum(node is payload for node in walk(branch)) == 1
 
 
-def _placed(f: Lowerer, node: Any, given: Given) -> Any:
+def _substitute(f: Lowerer, node: Any, given: Substitution) -> Any:
     """Copy `node` to the current source position, substituting arguments and folding constants."""
     if isinstance(node, ast.Name):
         argument = given.get(node.id)
         if isinstance(argument, Variant):
-            return made(f, argument)
+            return construct_variant(f, argument)
         if argument is not None:
             if isinstance(argument, ast.NamedExpr):
                 given[node.id] = f.py.name(argument.target.id)
@@ -342,14 +343,14 @@ def _placed(f: Lowerer, node: Any, given: Given) -> Any:
             raise _NotInlinable
         return f.py.name(f.runtime(_MODULES[node.id], node.id))
     if isinstance(node, ast.NamedExpr):
-        return f.py.walrus(given[node.target.id].id, _placed(f, node.value, given))  # type: ignore[union-attr]
+        return f.py.walrus(given[node.target.id].id, _substitute(f, node.value, given))  # type: ignore[union-attr]
     if isinstance(node, ast.Attribute) and isinstance(node.value, ast.Name):
         owner = given.get(node.value.id)
         if isinstance(owner, Variant) and node.attr == "_0":
             return owner.payload
-    if isinstance(node, ast.IfExp) and (known := _known(node.test, given)) is not None:
-        return _placed(f, node.body if known else node.orelse, given)
-    if (known := _known(node, given)) is not None:
+    if isinstance(node, ast.IfExp) and (known := _fold_condition(node.test, given)) is not None:
+        return _substitute(f, node.body if known else node.orelse, given)
+    if (known := _fold_condition(node, given)) is not None:
         return f.py.constant(known)
     if (number := _number(node, given)) is not None:
         return f.py.constant(number)
@@ -359,9 +360,9 @@ def _placed(f: Lowerer, node: Any, given: Given) -> Any:
     fields: dict[str, Any] = {}
     for name, value in ast.iter_fields(node):
         if isinstance(value, list):
-            fields[name] = [_placed(f, item, given) for item in value]
+            fields[name] = [_substitute(f, item, given) for item in value]
         elif isinstance(value, ast.AST):
-            fields[name] = _placed(f, value, given)
+            fields[name] = _substitute(f, value, given)
         else:
             fields[name] = value
     if kind is ast.Call and is_name(fields["func"], "max"):
@@ -381,7 +382,7 @@ def _placed(f: Lowerer, node: Any, given: Given) -> Any:
     return f.keyed(placed)
 
 
-def _known(test: ast.AST, given: Given) -> bool | None:
+def _fold_condition(test: ast.AST, given: Substitution) -> bool | None:
     """Evaluate a condition at compile time, or return None.
 
     This handles constant arguments, comparisons of constant Ints, and tests such as
@@ -390,11 +391,15 @@ def _known(test: ast.AST, given: Given) -> bool | None:
     if isinstance(test, ast.Name):
         argument = given.get(test.id)
         return bool(argument.value) if isinstance(argument, ast.Constant) else None
-    if isinstance(test, ast.Compare) and len(test.ops) == 1 and type(test.ops[0]) in _DECIDED:
+    if (
+        isinstance(test, ast.Compare)
+        and len(test.ops) == 1
+        and type(test.ops[0]) in _FOLDABLE_COMPARISONS
+    ):
         left, right = _number(test.left, given), _number(test.comparators[0], given)
         if left is None or right is None:
             return None
-        return _DECIDED[type(test.ops[0])](left, right)
+        return _FOLDABLE_COMPARISONS[type(test.ops[0])](left, right)
     if not (isinstance(test, ast.Compare) and isinstance(test.left, ast.Attribute)):
         return None
     owner, cls = test.left.value, test.comparators[0]
@@ -404,7 +409,7 @@ def _known(test: ast.AST, given: Given) -> bool | None:
     return is_name(cls, value.name) == isinstance(test.ops[0], ast.Is)
 
 
-def _number(node: ast.AST, given: Given) -> int | None:
+def _number(node: ast.AST, given: Substitution) -> int | None:
     """Evaluate an Int literal or the length of a string literal, or return None."""
     if isinstance(node, ast.Call) and is_name(node.func, "len"):
         text = given.get(node.args[0].id) if isinstance(node.args[0], ast.Name) else None
@@ -444,7 +449,7 @@ def _body(function: Any) -> Body | None:
     bound = frozenset(
         node.target.id for node in walk(expression) if isinstance(node, ast.NamedExpr)
     )
-    if not _can_stand_elsewhere(expression):
+    if not _is_inlinable(expression):
         return None
     collections = _COLLECTIONS.union(
         arg.arg
@@ -453,7 +458,7 @@ def _body(function: Any) -> Body | None:
     )
     expression = rewritten(expression, lambda node: _with_fact(node, collections))
     known = _BUILTINS.union(parameters, bound)
-    expression = rewritten(expression, lambda node: _out_of_reach(node, function, known))
+    expression = rewritten(expression, lambda node: _mask_unavailable(node, function, known))
     return Body(parameters, bound, expression)
 
 
@@ -465,7 +470,9 @@ def _with_fact(node: ast.AST, collections: frozenset[str]) -> ast.AST | None:
     return None
 
 
-def _out_of_reach(node: ast.AST, function: FunctionType, known: frozenset[str]) -> ast.AST | None:
+def _mask_unavailable(
+    node: ast.AST, function: FunctionType, known: frozenset[str]
+) -> ast.AST | None:
     """Replace a name that is available only in the function's own module with an invalid name.
 
     Inlining fails on that name later, unless constant folding removes its branch first.
@@ -480,14 +487,18 @@ def _out_of_reach(node: ast.AST, function: FunctionType, known: frozenset[str]) 
     return ast.Name("", ast.Load())
 
 
-def _can_stand_elsewhere(expression: ast.expr) -> bool:
+def _is_inlinable(expression: ast.expr) -> bool:
     nodes = walk(expression)
     if not all(isinstance(node, _EXPRESSIONS) for node in nodes):
         return False
-    if sum(isinstance(node, ast.expr) for node in nodes) > _LONGEST:
+    if sum(isinstance(node, ast.expr) for node in nodes) > _MAX_NODES:
         return False
     for node in nodes:
-        if isinstance(node, ast.Attribute) and node.attr[0] == "_" and node.attr not in _OPEN:
+        if (
+            isinstance(node, ast.Attribute)
+            and node.attr[0] == "_"
+            and node.attr not in _ALLOWED_PRIVATE
+        ):
             return False
     return True
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.pyast.queries import contains_walrus, is_unnoticed
+from meshc.lower.pyast.queries import contains_walrus, is_unobservable
 from meshc.lower.pyast.rewriting import contains
 
 
@@ -20,7 +20,7 @@ def dict_update(f: Lowerer, operation: str, entries: ast.expr, args: list[ast.ex
     # Python evaluates the assigned value before the key, and a call there may update fields in
     # place.
     out: Statements = []
-    is_fixed = is_unnoticed(key) and not contains([key], (ast.Attribute, ast.Call, ast.UnaryOp))
+    is_fixed = is_unobservable(key) and not contains([key], (ast.Attribute, ast.Call, ast.UnaryOp))
     if contains_walrus(key) or not (is_fixed or isinstance(args[1], ast.Name | ast.Constant)):
         key = f.saved(key, out, "key")
     return [*out, py.assign_item(entries, key, args[1])]

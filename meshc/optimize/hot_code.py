@@ -22,7 +22,7 @@ def repeated_functions(body: Statements) -> set[str]:
     }
     found = {name for name in functions if name in named[name]}
     for function in functions.values():
-        for part in rounds(function):
+        for part in repeated_parts(function):
             found |= loaded_names(part) & functions.keys()
     waiting = list(found)
     for name in waiting:
@@ -31,7 +31,7 @@ def repeated_functions(body: Statements) -> set[str]:
     return found
 
 
-def rounds(whole: ast.AST) -> Iterator[ast.AST]:
+def repeated_parts(whole: ast.AST) -> Iterator[ast.AST]:
     """Yield the subtrees of `whole` that may run many times per execution of `whole`."""
     left = [whole]
     while left:

@@ -20,7 +20,7 @@ from collections import Counter
 from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.pyast.builder import AstBuilder
 from meshc.lower.pyast.facts import Changing, Method
-from meshc.lower.pyast.queries import contains_walrus, is_unnoticed
+from meshc.lower.pyast.queries import contains_walrus, is_unobservable
 from meshc.lower.pyast.rewriting import (
     assigned,
     contains,
@@ -30,13 +30,13 @@ from meshc.lower.pyast.rewriting import (
     stored_names,
 )
 from meshc.lower.pyast.walking import parts_of, walk
-from meshc.optimize.hot_code import repeated_functions, rounds
+from meshc.optimize.hot_code import repeated_functions, repeated_parts
 
 ARE_CALLED = sys.version_info < (3, 12)
 """Whether this Python version compiles comprehensions to functions."""
 
 # The maximum nesting depth of loops.
-_DEEPEST = 6
+_MAX_LOOP_DEPTH = 6
 
 _COMPREHENSIONS = (ast.ListComp, ast.DictComp)
 _HEADS: dict[type[ast.stmt], str] = {
@@ -60,7 +60,7 @@ def inline_comprehensions(module: ModuleContext, body: Statements) -> None:
         if any(isinstance(n, _COMPREHENSIONS) for n in nodes) and not any(
             map(_outlives_failures, nodes)
         ):
-            writer = _Writer(module.reopened(function), nodes)
+            writer = _Rewriter(module.reopened(function), nodes)
             function.body = writer.block(function.body, 0, is_repeated=name in repeated)
 
 
@@ -77,7 +77,7 @@ def _as_loops(py: AstBuilder, loops: list[ast.comprehension], body: Statements) 
     return body[0]
 
 
-class _Writer:
+class _Rewriter:
     """A rewriter for one function. `nodes` lists all nodes of the function."""
 
     def __init__(self, f: Lowerer, nodes: list[ast.AST]) -> None:
@@ -106,10 +106,10 @@ class _Writer:
         py, head = self._py, _HEADS.get(type(node))
         while head is not None and (value := getattr(node, head)) is not None:
             path = _path_to_first(value, [])
-            if not path or not self._pays(path[-1], depth, is_repeated=is_repeated):
+            if not path or not self._should_inline(path[-1], depth, is_repeated=is_repeated):
                 break
             made: ast.ListComp | ast.DictComp = path[-1]  # type: ignore[assignment]
-            whole = _taker(path) or made
+            whole = _consumer(path) or made
             name, start, step = self._builder(made, whole, node if whole is value else None)
             out += [] if start is None else [py.assign(name, start)]
             out += self.block([_as_loops(py, made.generators, step)], depth, is_repeated=True)
@@ -118,12 +118,12 @@ class _Writer:
             node = replace(node, **{head: _with_part(value, whole, py.name(name))})
         out.append(node)
 
-    def _pays(self, made: ast.expr, depth: int, *, is_repeated: bool) -> bool:
+    def _should_inline(self, made: ast.expr, depth: int, *, is_repeated: bool) -> bool:
         """Return whether inlining a comprehension is both valid and profitable."""
         assert isinstance(made, _COMPREHENSIONS)
-        if depth + len(made.generators) > _DEEPEST:
+        if depth + len(made.generators) > _MAX_LOOP_DEPTH:
             return False
-        if not is_repeated and not contains(rounds(made), _COMPREHENSIONS):
+        if not is_repeated and not contains(repeated_parts(made), _COMPREHENSIONS):
             return False
         # Its variables become locals of the function, so they must not be used anywhere else.
         own = Counter(node.id for node in walk(made) if isinstance(node, ast.Name))
@@ -148,7 +148,7 @@ class _Writer:
             name, key = variable("table"), made.key
             steps: Statements = []
             # An assignment evaluates the value before the key, unlike a comprehension.
-            if contains_walrus(key) or not (is_unnoticed(key) or is_unnoticed(made.value)):
+            if contains_walrus(key) or not (is_unobservable(key) or is_unobservable(made.value)):
                 key = self._f.saved(key, steps, "key")
             return name, py.dict_(), [*steps, py.assign_item(py.name(name), key, made.value)]
         match whole:
@@ -203,14 +203,14 @@ def _path_to_first(value: ast.AST, earlier: list[ast.AST]) -> list[ast.expr]:
     return []
 
 
-def _taker(path: list[ast.expr]) -> ast.expr | None:
+def _consumer(path: list[ast.expr]) -> ast.expr | None:
     """Return the call that can be fused with the comprehension at the end of `path`, or None.
 
     Such a call only counts the items, sums them or adds them to another collection.
     """
     match path:
         case [*_, ast.Call(ast.Name("len"), [_]) as call, ast.ListComp(item)]:
-            return call if is_unnoticed(item) else None
+            return call if is_unobservable(item) else None
         case [
             *_,
             ast.Call(ast.Name("sum") | Method(ast.Name("dict"), "fromkeys"), [_]) as call,

@@ -28,21 +28,21 @@ def inline_sends(module: ModuleContext, body: Statements) -> None:
     if module.effects.uses_processes:
         for function in body:
             if isinstance(function, ast.FunctionDef) and contains([function], (Sending,)):
-                function.body = _block(module.reopened(function), function.body, is_flood=False)
+                function.body = _block(module.reopened(function), function.body, in_busy_loop=False)
 
 
-def _block(f: Lowerer, body: Statements, *, is_flood: bool) -> Statements:
+def _block(f: Lowerer, body: Statements, *, in_busy_loop: bool) -> Statements:
     out: Statements = []
     for node in body:
         match node:
             case ast.If() | ast.For() | ast.While():
-                inside = is_flood if isinstance(node, ast.If) else not contains_yield(node)
+                inside = in_busy_loop if isinstance(node, ast.If) else not contains_yield(node)
                 blocks = {
-                    name: _block(f, getattr(node, name), is_flood=inside)
+                    name: _block(f, getattr(node, name), in_busy_loop=inside)
                     for name in ("body", "orelse")
                 }
                 out.append(replace(node, **blocks))
-            case ast.Expr(ast.Call(Sending(ast.Name() as pid), [message])) if is_flood:
+            case ast.Expr(ast.Call(Sending(ast.Name() as pid), [message])) if in_busy_loop:
                 before = f.py.beside(node)
                 _send(f, pid, f.saved(message, out, "message"), out)
                 f.py.back(before)
@@ -54,6 +54,8 @@ def _block(f: Lowerer, body: Statements, *, is_flood: bool) -> Statements:
 def _send(f: Lowerer, pid: ast.expr, message: ast.expr, out: Statements) -> None:
     py = f.py
     mailbox = py.attribute(pid, "mailbox")
-    is_behind = py.all_of([mailbox, py.name(f.runtime("meshrt.process.core.process", "FAST_SEND"))])
+    has_backlog = py.all_of(
+        [mailbox, py.name(f.runtime("meshrt.process.core.process", "FAST_SEND"))]
+    )
     sent = py.expression(py.method(pid, "send", [message]))
-    out.append(py.if_(is_behind, [py.change(mailbox, "append", [message])], [sent]))
+    out.append(py.if_(has_backlog, [py.change(mailbox, "append", [message])], [sent]))

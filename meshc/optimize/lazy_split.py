@@ -32,7 +32,7 @@ def make_splits_lazy(module: ModuleContext, body: Statements) -> None:
         if not isinstance(function, ast.FunctionDef):
             continue
         nodes = walk(function)
-        if not any(map(_cuts, nodes)):
+        if not any(map(_is_eager_split, nodes)):
             continue
         mentions = Counter(node.id for node in nodes if isinstance(node, ast.Name))
         once = {name for name, count in mentions.items() if count == 2} - module.names.used
@@ -48,13 +48,13 @@ def make_splits_lazy(module: ModuleContext, body: Statements) -> None:
 
 def _in_variables(module: ModuleContext, block: Statements, once: set[str]) -> None:
     """Rewrite splits stored in a variable that only one loop in the same block uses."""
-    gone_through = {name for statement in block if (name := _source(statement)) in once}
-    if gone_through:
+    iterated = {name for statement in block if (name := _source(statement)) in once}
+    if iterated:
         # A variable that is live on entry is read before it is assigned, so perhaps more than once.
-        gone_through -= live_before(block)
+        iterated -= live_before(block)
     for at, statement in enumerate(block):
         pair = assigned(statement)
-        if pair is not None and pair[0] in gone_through:
+        if pair is not None and pair[0] in iterated:
             block[at] = replace(statement, value=_lazy(module, pair[1]) or pair[1])
 
 
@@ -78,7 +78,7 @@ def _source(statement: ast.stmt) -> str | None:
                 return None
 
 
-def _cuts(node: ast.AST) -> bool:
+def _is_eager_split(node: ast.AST) -> bool:
     """Return whether a node is a call that eagerly splits a potentially long string."""
     match node:
         case ast.Call(Method(text, "split"), [ast.Constant(str(separator))]) | ast.Call(
@@ -109,8 +109,10 @@ def _lazy(module: ModuleContext, items: ast.expr) -> ast.expr | None:
             lazy := _lazy(module, inner)
         ):
             return call("each_behind", [lazy, count])
-        case ast.Call(Method(text), [separator]) | ast.Call(_, [text, separator]) if _cuts(items):
+        case ast.Call(Method(text), [separator]) | ast.Call(_, [text, separator]) if (
+            _is_eager_split(items)
+        ):
             return call("each_piece", [text, separator])
-        case ast.Call(ast.Name(name), [text]) if _cuts(items):
+        case ast.Call(ast.Name(name), [text]) if _is_eager_split(items):
             return call(_LAZY[name], [text])
     return None

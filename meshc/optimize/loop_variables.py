@@ -38,9 +38,9 @@ from meshc.lower.pyast.rewriting import (
     exits,
     is_name,
     mentions,
-    parted,
     replace,
     rewritten,
+    split_exit,
     stored_names,
 )
 from meshc.lower.pyast.walking import walk
@@ -110,7 +110,7 @@ def _choose(
     f: Lowerer, name: str, body: Statements, classes: Mapping[str, Constructor]
 ) -> _Representation | None:
     """Return the representation that the first update of a variable suggests."""
-    for statement in parted(body)[0]:
+    for statement in split_exit(body)[0]:
         for node in walk(statement):
             match node:
                 case ast.Assign([target], ast.Call(callee)) if is_name(target, name):
@@ -159,7 +159,7 @@ class _Representation:
 
     def block(self, body: Statements) -> Statements:
         """Translate a part of the loop's body. Raises `_Escapes`."""
-        staying, leaving = parted(body)
+        staying, leaving = split_exit(body)
         out: Statements = []
         for node in staying:
             before = self.py.beside(node)

@@ -52,7 +52,7 @@ PASSES = (
 ALL_PASSES: frozenset[str] = frozenset(each.name for each in PASSES)
 
 # CPython allows 20 nested blocks in a function, and a generator takes one of them.
-_MOST_BLOCKS = 19
+_MAX_BLOCKS = 19
 _NESTING_PASSES = frozenset({"inline-callbacks", "inline-comprehensions"})
 
 
@@ -80,7 +80,7 @@ def generate(
     enabled = frozenset(each.name for each in passes)
     runs = [each.run for each in passes if each.run is not None]
     module = lower(typed, effects, enabled, runs, measured=measured)
-    if enabled & _NESTING_PASSES and _nesting(module) > _MOST_BLOCKS:
+    if enabled & _NESTING_PASSES and _nesting(module) > _MAX_BLOCKS:
         return generate(typed, effects, _NESTING_PASSES.union(disabled), measured=measured)
     store_through_aliases(module.body)
     return module

@@ -25,7 +25,7 @@ from collections.abc import Mapping
 from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.inlining.search_combinators import distinct_kind
 from meshc.lower.pyast.facts import Field
-from meshc.lower.pyast.option_result import DISTINCT, ERR, OK, succeeds, tested
+from meshc.lower.pyast.option_result import DISTINCT, ERR, OK, succeeds, variant_test
 from meshc.lower.pyast.queries import loaded_names
 from meshc.lower.pyast.rewriting import N, is_name, replace, with_parts
 from meshc.lower.pyast.walking import walk
@@ -46,13 +46,13 @@ def unwrap_results(module: ModuleContext, body: Statements) -> None:
     for node in body if bare else ():
         for name in _used_otherwise(node):
             bare.pop(name, None)
-    bare = {name: bare[name] for name in _taken_apart(functions, bare)} if bare else {}
+    bare = {name: bare[name] for name in _destructured(functions, bare)} if bare else {}
     for function in functions:
         if function.name in bare or any(
             isinstance(node, ast.Name) and (node.id in bare or isinstance(node, DISTINCT))
             for node in walk(function)
         ):
-            writer = _Writer(module.reopened(function), bare, function)
+            writer = _Rewriter(module.reopened(function), bare, function)
             function.body = writer.block(function.body)
 
 
@@ -111,7 +111,7 @@ def _holders(function: ast.FunctionDef, bare: Kinds) -> dict[str, set[str]]:
                 others[name] += 1
             case ast.Lambda() | ast.FunctionDef() if node is not function:
                 others.update(loaded_names(node))
-            case ast.Compare() if question := tested(node):
+            case ast.Compare() if question := variant_test(node):
                 asked.add(_variable(question[0]))
     return {
         name: called
@@ -144,7 +144,7 @@ def _variable(value: ast.expr) -> str:
     return named.id if isinstance(named, ast.Name) else ""
 
 
-def _taken_apart(functions: list[ast.FunctionDef], bare: Kinds) -> set[str]:
+def _destructured(functions: list[ast.FunctionDef], bare: Kinds) -> set[str]:
     """Return the functions whose results are destructured, directly or after being returned."""
     by_name = {function.name: function for function in functions}
     waiting = [n for each in functions for called in _holders(each, bare).values() for n in called]
@@ -171,7 +171,7 @@ def _shortened(value: ast.expr) -> ast.expr:
     return value
 
 
-class _Writer:
+class _Rewriter:
     """A rewriter for one function."""
 
     def __init__(self, f: Lowerer, bare: Kinds, function: ast.FunctionDef) -> None:
@@ -194,14 +194,14 @@ class _Writer:
                 case ast.Return(ast.expr() as value) if self._own:
                     out.append(py.return_(self._unwrapped(value)))
                 case ast.If(test, then, orelse):
-                    asked = tested(test)
+                    asked = variant_test(test)
                     then = self.block(then, _variable(asked[0]) if asked and not asked[1] else "")
-                    out.append(py.if_(self._whole(test), then, self.block(orelse)))
+                    out.append(py.if_(self._wrapped(test), then, self.block(orelse)))
                 case ast.For() | ast.While() | ast.Try():
-                    head = self._whole(replace(node, body=[]))
+                    head = self._wrapped(replace(node, body=[]))
                     out.append(replace(head, body=self.block(node.body)))
                 case _:
-                    out.append(self._whole(node))
+                    out.append(self._wrapped(node))
             py.back(before)
         return out
 
@@ -209,21 +209,21 @@ class _Writer:
         """Return "Option" or "Result" if `value` is in bare form, otherwise None."""
         return self._bare.get(_called(value)) or self._holders.get(_variable(value))
 
-    def _as_it_is(self, value: ast.expr) -> ast.expr:
+    def _keep_bare(self, value: ast.expr) -> ast.expr:
         if isinstance(value, ast.NamedExpr):
             return replace(value, value=self._unwrapped(value.value))
         if isinstance(value, ast.YieldFrom):
-            return replace(value, value=self._as_it_is(value.value))
-        return with_parts(value, self._whole)
+            return replace(value, value=self._keep_bare(value.value))
+        return with_parts(value, self._wrapped)
 
     def _unwrapped(self, value: ast.expr) -> ast.expr:
         py = self._f.py
         if self._kind(value):
-            return self._as_it_is(value)
+            return self._keep_bare(value)
         if isinstance(value, ast.IfExp):
             branches = self._unwrapped(value.body), self._unwrapped(value.orelse)
-            return _shortened(py.choose(self._whole(value.test), *branches))
-        value = self._whole(value)
+            return _shortened(py.choose(self._wrapped(value.test), *branches))
+        value = self._wrapped(value)
         known = succeeds(value)
         if known is not None:
             return value.args[0] if known and isinstance(value, ast.Call) else value
@@ -236,7 +236,7 @@ class _Writer:
             return f.py.compare(value, "is", f.py.name(f.runtime("meshrt.values", "NONE")))
         return f.py.class_is(value, f.runtime("meshrt.values", "Err"))
 
-    def _whole(self, node: N) -> N:
+    def _wrapped(self, node: N) -> N:
         """Rewrite a node so that it still evaluates to its original, wrapped value."""
         if isinstance(node, ast.Assign) and _variable(node.targets[0]) in self._holders:
             return replace(node, value=self._unwrapped(node.value))
@@ -247,23 +247,23 @@ class _Writer:
             before = self._f.py.beside(node)
             found = self._use(node)
             self._f.py.back(before)
-        return found or with_parts(node, self._whole)  # type: ignore[return-value]
+        return found or with_parts(node, self._wrapped)  # type: ignore[return-value]
 
     def _use(self, node: ast.expr) -> ast.expr | None:
         """Rewrite a use of a bare value, or return None if `node` is not such a use."""
         py = self._f.py
-        asked = tested(node)
+        asked = variant_test(node)
         if asked is not None and (kind := self._kind(asked[0])):
-            fails = self._fails(self._as_it_is(asked[0]), kind)
+            fails = self._fails(self._keep_bare(asked[0]), kind)
             return py.negated(fails) if asked[1] else fails
         if isinstance(node, ast.Attribute) and node.attr == "_0":
             kind = self._kind(node.value)
             owner = node.owner if isinstance(node, Field) else None
             if kind == "Option" or (kind and owner == OK):
-                return self._as_it_is(node.value)
+                return self._keep_bare(node.value)
             if kind and owner == ERR:
-                return replace(node, value=self._as_it_is(node.value))
+                return replace(node, value=self._keep_bare(node.value))
         if kind := self._kind(node):
             whole = self._f.runtime("meshrt.values.builtin", f"as_{kind.lower()}")
-            return py.call(whole, [self._as_it_is(node)])
+            return py.call(whole, [self._keep_bare(node)])
         return None

@@ -28,8 +28,8 @@ from meshc.ranges.intervals import (
 
 # A remainder with a smaller magnitude needs no symbolic description.
 _BOUNDED = 2**53
-_MOST_SUMS = 6
-_MOST_TERMS = 6
+_MAX_SUMS = 6
+_MAX_TERMS = 6
 
 
 class Term(NamedTuple):
@@ -109,10 +109,12 @@ def join(*values: Value) -> Value:
     high = max(value.high for value in found)
     if all(value.sums is None for value in found):
         return AbstractValue(low, high)
-    return AbstractValue(low, high, _united([s for value in found for s in value.alternatives()]))
+    return AbstractValue(
+        low, high, _merge_sums([s for value in found for s in value.alternatives()])
+    )
 
 
-def _united(sums: list[Sum]) -> tuple[Sum, ...] | None:
+def _merge_sums(sums: list[Sum]) -> tuple[Sum, ...] | None:
     """Merge the alternatives that have the same terms. Return None if too many remain."""
     united: dict[object, Sum] = {}
     for of in sums:
@@ -123,7 +125,7 @@ def _united(sums: list[Sum]) -> tuple[Sum, ...] | None:
         key = tuple(_binding(term) for term in of.terms)
         before = united.get(key)
         united[key] = of if before is None else _hull(before, of)
-    if len(united) > _MOST_SUMS or all(not of.terms for of in united.values()):
+    if len(united) > _MAX_SUMS or all(not of.terms for of in united.values()):
         return None
     return tuple(united.values())
 
@@ -185,14 +187,14 @@ def _sum(left: AbstractValue, right: AbstractValue) -> tuple[Sum, ...] | None:
     sums: list[Sum] = []
     for a in left.alternatives():
         for b in right.alternatives():
-            terms = _together(a.terms, b.terms)
-            if len(terms) > _MOST_TERMS:
+            terms = _add_terms(a.terms, b.terms)
+            if len(terms) > _MAX_TERMS:
                 return None
             sums.append(Sum(terms, a.low + b.low, a.high + b.high))
-    return _united(sums)
+    return _merge_sums(sums)
 
 
-def _together(a: tuple[Term, ...], b: tuple[Term, ...]) -> tuple[Term, ...]:
+def _add_terms(a: tuple[Term, ...], b: tuple[Term, ...]) -> tuple[Term, ...]:
     """Concatenate two lists of terms, cancelling opposite terms for the same value."""
     if not a or not b:
         return a or b
@@ -221,7 +223,7 @@ def _quotient(low: int, high: int, left: AbstractValue, divisor: int) -> Abstrac
             return AbstractValue(low, high)
         constant = min(0, of.low), max(0, of.high)
         sums += [_clipped(Sum((term,), *constant), low, high) for term in of.terms] or [of]
-    return _within(low, high, _united(sums))
+    return _within(low, high, _merge_sums(sums))
 
 
 def _clipped(of: Sum, low: int, high: int) -> Sum:
@@ -239,7 +241,7 @@ def _between_zero(value: AbstractValue) -> tuple[Sum, ...] | None:
     assert value.sums is not None
     if not all(fits(of.interval()) for of in value.sums):
         return None
-    return _united([Sum((), 0, 0), *value.sums])
+    return _merge_sums([Sum((), 0, 0), *value.sums])
 
 
 def refined(value: AbstractValue, interval: Interval) -> AbstractValue:
@@ -266,4 +268,4 @@ def contents(value: AbstractValue) -> AbstractValue:
     if value.sums is None:
         return value
     sums = [Sum(tuple(t._replace(site=None) for t in of.terms), *of[1:]) for of in value.sums]
-    return AbstractValue(value.low, value.high, _united(sums))
+    return AbstractValue(value.low, value.high, _merge_sums(sums))

@@ -35,15 +35,15 @@ from meshc.ranges.domain import AbstractValue, Sum, Value, of_unknown
 from meshc.ranges.intervals import EMPTY, FULL, Interval, fits, meet, widened
 from meshc.types.declarations.call_graph import strongly_connected_components
 
-EVENTS = 2**52
-ELEMENTS = 2**40
+MAX_STEPS = 2**52
+MAX_ELEMENTS = 2**40
 # How many times an interval may grow before it is widened, before closed forms are no longer tried,
 # and before it is set to the full range.
-_PATIENCE = 3
-_CLOSINGS = 8
-_LIMIT = 30
+_WIDENING_DELAY = 3
+_CLOSED_FORM_LIMIT = 8
+_GROWTH_LIMIT = 30
 # A group with more unknowns than this is widened straight to the full range.
-_LARGE = 20
+_LARGE_GROUP = 20
 
 Unit = Hashable
 """The identity of a unit of code."""
@@ -66,7 +66,7 @@ class Unknowns:
         self._contributions: list[dict[Unit, list[AbstractValue]]] = []
         self._readers: list[dict[Unit, None]] = []
         # Unknowns that have grown too often. They now grow only by widening or by a closed form.
-        self._late: dict[int, None] = {}
+        self._widening: dict[int, None] = {}
         self._bounds_of: dict[int, Interval | None] = {}
         self._group_of: list[int] | None = None
         self._members: list[list[int]] = []
@@ -114,11 +114,11 @@ class Unknowns:
             if interval is None:
                 self._change(unknown, (low, high))
             elif low < interval[0] or high > interval[1]:
-                if self._growth[unknown] < _PATIENCE:
+                if self._growth[unknown] < _WIDENING_DELAY:
                     self._growth[unknown] += 1
                     self._change(unknown, (min(low, interval[0]), max(high, interval[1])))
                 else:
-                    self._late[unknown] = None
+                    self._widening[unknown] = None
 
     def _change(self, unknown: int, interval: Interval) -> None:
         self.intervals[unknown] = interval
@@ -128,26 +128,26 @@ class Unknowns:
 
     def widen(self) -> None:
         """Widen the unknowns that have grown too often, using a closed form where there is one."""
-        for unknown in list(self._late):
+        for unknown in list(self._widening):
             candidate = self._candidate(unknown)
             interval = self.intervals[unknown]
             assert candidate is not None and interval is not None
-            low, high = _around(candidate, interval)
+            low, high = _hull(candidate, interval)
             if (low, high) == interval:
                 continue
             self._growth[unknown] += 1
             growth = self._growth[unknown]
             closed = self._closed(unknown)
-            if closed is not None and fits(closed) and growth < _CLOSINGS:
-                self._raise(unknown, closed)
-            elif growth > _LIMIT or len(self._others(unknown)) > _LARGE:
-                self._raise(unknown, FULL)
+            if closed is not None and fits(closed) and growth < _CLOSED_FORM_LIMIT:
+                self._extend_group(unknown, closed)
+            elif growth > _GROWTH_LIMIT or len(self._others(unknown)) > _LARGE_GROUP:
+                self._extend_group(unknown, FULL)
             else:
                 wide = widened(interval, (low, high))
                 assert wide is not None
                 self._change(unknown, wide)
 
-    def _raise(self, unknown: int, bounds: Interval) -> None:
+    def _extend_group(self, unknown: int, bounds: Interval) -> None:
         """Extend all non-empty unknowns in the group of `unknown` to cover `bounds`.
 
         This saves the iterations that would propagate the bounds around the group.
@@ -155,7 +155,7 @@ class Unknowns:
         for other in self._others(unknown):
             interval = self.intervals[other]
             if interval is not None:
-                grown = _around(interval, bounds)
+                grown = _hull(interval, bounds)
                 if grown != interval:
                     self._change(other, grown)
 
@@ -204,7 +204,9 @@ class Unknowns:
     def _forget_bounds(self, group: int) -> None:
         # During narrowing, stale bounds are still sound, so avoid recomputing those of a large
         # group after every change.
-        if group in self._bounds_of and not (self.narrowing and len(self._members[group]) > _LARGE):
+        if group in self._bounds_of and not (
+            self.narrowing and len(self._members[group]) > _LARGE_GROUP
+        ):
             del self._bounds_of[group]
 
     def _bounds(self, group: int) -> Interval | None:
@@ -217,10 +219,10 @@ class Unknowns:
                     for of in value.alternatives():
                         inner = [t for t in of.terms if self._group_of[t.unknown] == group]
                         if not inner:
-                            entry = _around(entry, _entry(value, of))
+                            entry = _hull(entry, _entry(value, of))
                             continue
                         outer = tuple(t for t in of.terms if self._group_of[t.unknown] != group)
-                        steps = _around(steps, Sum(outer, of.low, of.high).interval())
+                        steps = _hull(steps, Sum(outer, of.low, of.high).interval())
                         is_negative = is_negative or any(t.sign < 0 for t in inner)
                         is_path = is_path and len(inner) == 1
                         sites = {id(t.site) for t in inner if self._is_part(t.unknown, t.site)}
@@ -232,10 +234,10 @@ class Unknowns:
         if is_path:
             alone = len(self._members[group]) == 1
             is_one = alone and self._is_reduction[self._members[group][0]]
-            events = ELEMENTS if is_one else EVENTS
+            events = MAX_ELEMENTS if is_one else MAX_STEPS
             return entry[0] + events * steps[0], entry[1] + events * steps[1]
-        low, high = _around((0, 0), _around(entry, steps))
-        return EVENTS * low, EVENTS * high
+        low, high = _hull((0, 0), _hull(entry, steps))
+        return MAX_STEPS * low, MAX_STEPS * high
 
     def _is_part(self, unknown: int, site: object) -> bool:
         return self._is_linear[unknown] and site is not None
@@ -273,7 +275,7 @@ def _entry(value: AbstractValue, of: Sum) -> Interval:
     return meet(interval, value.interval) or value.interval
 
 
-def _around(a: Interval, b: Interval) -> Interval:
+def _hull(a: Interval, b: Interval) -> Interval:
     return min(a[0], b[0]), max(a[1], b[1])
 
 

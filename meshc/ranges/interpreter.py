@@ -21,9 +21,16 @@ from meshc.ranges.domain import (
     number,
     refined,
 )
-from meshc.ranges.equations import ELEMENTS, EVENTS
+from meshc.ranges.equations import MAX_ELEMENTS, MAX_STEPS
 from meshc.ranges.intervals import FULL, SIZE, Interval, compared
-from meshc.ranges.stdlib_summaries import INDEXED, PARTS, RESULTS, SOURCES, TAKES, or_zero
+from meshc.ranges.stdlib_summaries import (
+    CALLBACKS,
+    INDEXED,
+    RESULTS,
+    SOURCES,
+    TRANSFER_FUNCTIONS,
+    or_zero,
+)
 from meshc.ranges.trip_counts import full_lists
 from meshc.syntax import tree
 from meshc.syntax.walk import children
@@ -268,7 +275,7 @@ class Interpreter:
         is_list = isinstance(type_, TCon) and type_.name == "List" and type_.module is None
         if not is_list or node in self.refs:
             return ANYTHING
-        self.is_position(node.index, env)
+        self.assume_index(node.index, env)
         return contents(of)
 
     def _field(self, node: tree.Field, env: Env) -> Value:
@@ -408,7 +415,7 @@ class Interpreter:
         of = self.value(source, env)
         if of is None:
             return None
-        of = self.items_of(source, of, ELEMENTS if node in self._full_lists else EVENTS)
+        of = self.items_of(source, of, MAX_ELEMENTS if node in self._full_lists else MAX_STEPS)
         inside = dict(env)
         result: Value = None
         for name in node.names:
@@ -556,11 +563,11 @@ class Interpreter:
 
     # -- calls and closures
 
-    def items_of(self, source: tree.Node, value: AbstractValue, most: int) -> AbstractValue:
-        """Return the abstract item of `value`, for a loop of at most `most` iterations."""
+    def items_of(self, source: tree.Node, value: AbstractValue, max_trips: int) -> AbstractValue:
+        """Return the abstract item of `value`, for a loop of at most `max_trips` iterations."""
         if isinstance(source, tree.Binary) and source.op == ".." and source not in self.refs:
             low, high = self.interval_of(source.left), self.interval_of(source.right)
-            first, last = low[0], min(high[1] - 1, low[1] + most)
+            first, last = low[0], min(high[1] - 1, low[1] + max_trips)
             return AbstractValue(first, last) if first <= last else NOTHING
         return contents(value)
 
@@ -591,7 +598,7 @@ class Interpreter:
         return ANYTHING
 
     def _library(self, node: tree.Node, name: str, args: list[tree.Expr], env: Env) -> Value:
-        if name in TAKES and len(args) == TAKES[name].arity:
+        if name in CALLBACKS and len(args) == CALLBACKS[name].arity:
             closure = args[-1]
             if (
                 isinstance(closure, tree.Closure)
@@ -605,11 +612,11 @@ class Interpreter:
             return RESULTS[name]
         is_range = name == "Range.to_list" or (name == "List.collect" and _is_span(args[0]))
         if is_range and values[0] is not None:
-            return self.items_of(args[0], values[0], ELEMENTS)
+            return self.items_of(args[0], values[0], MAX_ELEMENTS)
         if name in INDEXED:
-            self.is_position(args[1], env)
-        if name in PARTS:
-            return PARTS[name](
+            self.assume_index(args[1], env)
+        if name in TRANSFER_FUNCTIONS:
+            return TRANSFER_FUNCTIONS[name](
                 [
                     value if self.may_hold_ints(arg) else NOTHING
                     for arg, value in zip(args, values, strict=True)
@@ -638,11 +645,11 @@ class Interpreter:
         values = [self.value(arg, env) for arg in args]
         if None in values:
             return None
-        takes = TAKES[name]
+        takes = CALLBACKS[name]
         # `map` stores one result per item, so memory bounds its trip count.
-        most = ELEMENTS if name.rpartition(".")[2] == "map" else EVENTS
-        items = self.items_of(args[0], values[0], most) if values[0] is not None else ANYTHING
-        if takes.gives == "accumulator":
+        max_trips = MAX_ELEMENTS if name.rpartition(".")[2] == "map" else MAX_STEPS
+        items = self.items_of(args[0], values[0], max_trips) if values[0] is not None else ANYTHING
+        if takes.returns == "accumulator":
             start = contents(values[1]) if values[1] is not None else ANYTHING
             step = self.solver.accumulator(node, start, function)
             if step is not None:
@@ -651,12 +658,12 @@ class Interpreter:
                 )
             return self.solver.accumulator(node, None, node)
         result = self._applied(node, function, [items] * takes.items, env)
-        if takes.gives == "items":
+        if takes.returns == "items":
             return items
         results = join(NOTHING, None if result is None else contents(result))
-        if takes.gives == "results":
+        if takes.returns == "results":
             return results
-        if takes.gives == "both":
+        if takes.returns == "both":
             return join(items, results)
         return ANYTHING
 
@@ -673,7 +680,7 @@ class Interpreter:
         result = self.solver.passed(key, node, values)
         return None if result is None else contents(result)
 
-    def is_position(self, node: tree.Expr, env: Env) -> None:
+    def assume_index(self, node: tree.Expr, env: Env) -> None:
         """Assume that `node` is a valid list index, since the lookup did not panic."""
         if isinstance(node, tree.Name):
             known = env.get(node.name, ANYTHING)
@@ -789,8 +796,8 @@ def _application(
 def applied_function(node: tree.Call | tree.Pipe, refs: dict[tree.Node, Ref]) -> tree.Expr | None:
     """Return the callback argument if `node` calls a known higher-order function, or else None."""
     ref, args = _application(node, refs)
-    if isinstance(ref, LibraryRef) and ref.function.name in TAKES:
-        return args[-1] if len(args) == TAKES[ref.function.name].arity else None
+    if isinstance(ref, LibraryRef) and ref.function.name in CALLBACKS:
+        return args[-1] if len(args) == CALLBACKS[ref.function.name].arity else None
     return None
 
 

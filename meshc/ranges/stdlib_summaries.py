@@ -132,7 +132,7 @@ def _modulo(values: list[AbstractValue]) -> Value:
     return AbstractValue(min(by.low + 1, 0), max(by.high - 1, 0))
 
 
-PARTS: dict[str, Callable[[list[AbstractValue]], Value]] = {
+TRANSFER_FUNCTIONS: dict[str, Callable[[list[AbstractValue]], Value]] = {
     "Int.modulo": _modulo,
     "List.enumerate": _with_sizes,
     "List.frequencies": _with_sizes,
@@ -149,16 +149,16 @@ class CallbackSummary(NamedTuple):
     Attributes:
         arity: The number of arguments.
         items: The number of items of the first argument that each callback invocation receives.
-        gives: The contents of the result: "items", the callback's "results", "both", an
+        returns: The contents of the result: "items", the callback's "results", "both", an
             "accumulator" that starts as the second argument, or "" for anything.
     """
 
     arity: int
     items: int
-    gives: str
+    returns: str
 
 
-TAKES: dict[str, CallbackSummary] = {
+CALLBACKS: dict[str, CallbackSummary] = {
     **dict.fromkeys(
         ("List.map", "map", "List.flat_map", "List.filter_map", "List.find_map"),
         CallbackSummary(2, 1, "results"),

@@ -11,7 +11,7 @@ import ast
 from dataclasses import dataclass
 
 from meshc.lower.pyast.builder import AstBuilder
-from meshc.lower.pyast.queries import is_stable, measured
+from meshc.lower.pyast.queries import bit_length_operand, is_stable
 from meshc.lower.pyast.rewriting import is_name
 from meshc.ranges.intervals import INT_MAX, INT_MIN
 
@@ -36,7 +36,7 @@ def unchecked(value: ast.expr) -> ast.expr:
 _MIRRORED = {"<": ">", ">": "<", "<=": ">=", ">=": "<="}
 
 
-def compared(py: AstBuilder, left: ast.expr, op: str, right: ast.expr) -> ast.expr:
+def compare_ints(py: AstBuilder, left: ast.expr, op: str, right: ast.expr) -> ast.expr:
     """Return the comparison `left op right` of two Ints.
 
     If an operand can overflow in only one direction, it is checked only when overflow could change
@@ -76,7 +76,7 @@ def _check(value: ast.expr) -> _Check | None:
         and isinstance(test, ast.Compare)
     ):
         return None
-    number = measured(test.left) or test.left
+    number = bit_length_operand(test.left) or test.left
     both = number is not test.left
     if not isinstance(number, ast.NamedExpr) or number.target.id != name:
         return None

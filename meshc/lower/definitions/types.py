@@ -16,7 +16,7 @@ from meshc.types.terms.print import show_parts
 from meshc.types.terms.term import TVar, Type
 from meshc.types.typed import Struct, Sum
 
-_SHAPE_LENGTH = 6
+_DIGEST_LENGTH = 6
 """The length of a type's digest in base64 characters. It is long enough to avoid accidental
 collisions, and short because it is sent with every value.
 """
@@ -113,7 +113,7 @@ def _shape(
     if not parts:
         return []
     digest = hashlib.sha256(show_parts(variables, parts).encode()).digest()
-    text = base64.urlsafe_b64encode(digest)[:_SHAPE_LENGTH].decode()
+    text = base64.urlsafe_b64encode(digest)[:_DIGEST_LENGTH].decode()
     return [module.python.assign("mesh_shape", module.python.constant(text))]
 
 

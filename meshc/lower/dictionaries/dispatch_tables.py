@@ -13,7 +13,7 @@ import ast
 from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.dictionaries.references import suspending, suspends, table, target
 from meshc.lower.foreign.conversions import class_of
-from meshc.lower.foreign.names import meaning, placed
+from meshc.lower.foreign.names import parse_expression, resolve_dotted
 from meshc.lower.pyast.names import Locals
 from meshc.types.dictionaries.passing import SHARED_CLASSES
 from meshc.types.environment.declarations import BUILT_IN_SUMS
@@ -22,7 +22,7 @@ from meshc.types.terms.term import TCon
 from meshc.types.typed import Impl, TypedModule
 from meshrt.library_types import LIBRARY_TYPES
 
-KNOWN_TO_THE_LIBRARY = frozenset(
+STDLIB_TRAITS = frozenset(
     {
         *("Display", "Debug", "Eq", "Ord", "Hash", "Iterable", "Iterator"),
         *("Add", "Sub", "Mul", "Div", "Mod", "Neg"),
@@ -38,8 +38,8 @@ def impls(module: ModuleContext) -> Statements:
     f = Lowerer(module, Locals(module.names, None), None, False)
     out: Statements = []
     for impl in module.typed.impls:
-        known = impl.trait in KNOWN_TO_THE_LIBRARY and impl.methods
-        if known and _is_ours_to_change(module, impl.target):
+        known = impl.trait in STDLIB_TRAITS and impl.methods
+        if known and _can_register_impl(module, impl.target):
             before = f.py.at(impl.definition.span)
             out.append(_implement(f, impl))
             f.py.back(before)
@@ -47,7 +47,7 @@ def impls(module: ModuleContext) -> Statements:
     return out
 
 
-def _is_ours_to_change(module: ModuleContext, type_: TCon) -> bool:
+def _can_register_impl(module: ModuleContext, type_: TCon) -> bool:
     """Return whether an impl for this type may be registered with the runtime.
 
     Apart from the built-in sum types, standard library classes are excluded: the runtime uses them
@@ -143,7 +143,7 @@ def classes(f: Lowerer, impl: Impl) -> list[ast.expr]:
         return library_classes(f, type_.name)
     python = class_of(f.module, type_)
     if python is not None:
-        return [placed(f, meaning(f, python))]
+        return [parse_expression(f, resolve_dotted(f, python))]
     typed = f.module.effects.modules[type_.module]
     for struct in typed.structs:
         if struct.ref.name == type_.name:

@@ -20,15 +20,15 @@ from meshc.types.dictionaries.type_evidence import decides
 from meshc.types.environment.refs import Dictionary, TypeEvidence
 from meshc.types.terms.term import TCon, TVar, Type
 
-Taken = list[tuple[str, Dictionary]]
+DictionaryParams = list[tuple[str, Dictionary]]
 """Dictionary parameters, each with its Python name."""
 
 
-def take_dictionaries(f: Lowerer, dictionaries: Sequence[Dictionary]) -> Taken:
+def declare_dictionaries(f: Lowerer, dictionaries: Sequence[Dictionary]) -> DictionaryParams:
     """Allocate names for a function's dictionary parameters and bring them into scope in `f`."""
-    methods, decoders = dict(f.told.methods), dict(f.told.decoders)
-    encoders, zeros = dict(f.told.encoders), dict(f.told.zeros)
-    taken: Taken = []
+    methods, decoders = dict(f.dictionary_scope.methods), dict(f.dictionary_scope.decoders)
+    encoders, zeros = dict(f.dictionary_scope.encoders), dict(f.dictionary_scope.zeros)
+    taken: DictionaryParams = []
     for each in dictionaries:
         if each.method:
             name = methods[each] = f.names.claim(each.method)
@@ -39,11 +39,11 @@ def take_dictionaries(f: Lowerer, dictionaries: Sequence[Dictionary]) -> Taken:
         else:
             name = zeros[each.variable] = f.names.claim("zero")
         taken.append((name, each))
-    f.told = DictionaryScope(methods, decoders, encoders, zeros)
+    f.dictionary_scope = DictionaryScope(methods, decoders, encoders, zeros)
     return taken
 
 
-def add_dictionaries(f: Lowerer, arguments: ast.arguments, taken: Taken) -> None:
+def add_dictionaries(f: Lowerer, arguments: ast.arguments, taken: DictionaryParams) -> None:
     """Append the dictionary parameters to the signature of a lowered function."""
     for name, each in taken:
         arguments.args.append(ast.arg(name, None, None, **f.py.place))
@@ -57,25 +57,25 @@ def add_dictionaries(f: Lowerer, arguments: ast.arguments, taken: Taken) -> None
             arguments.defaults.append(f.py.constant(None))
 
 
-def of_type(f: Lowerer, passed: TypeEvidence) -> ast.expr:
+def evidence_value(f: Lowerer, passed: TypeEvidence) -> ast.expr:
     """Return the decoder, encoder or zero value that `passed` requests."""
     if passed.trait == "FromJson":
-        return decoder(f.module, passed.type, f.told.decoders)
+        return decoder(f.module, passed.type, f.dictionary_scope.decoders)
     if passed.trait == "ToJson":
-        return encoder(f.module, passed.type, f.told.encoders)
+        return encoder(f.module, passed.type, f.dictionary_scope.encoders)
     return zero(f, passed.type) or f.py.constant(None)
 
 
 def is_default(f: Lowerer, passed: TypeEvidence) -> bool:
     """Return whether the parameter's default is correct for this type."""
-    known = f.told.encoders if passed.trait == "ToJson" else f.told.zeros
+    known = f.dictionary_scope.encoders if passed.trait == "ToJson" else f.dictionary_scope.zeros
     return not decides(passed.type, passed.trait, known.__contains__)
 
 
 def zero(f: Lowerer, type_: Type | None) -> ast.expr | None:
     """Return the zero value of Int, Float, Bool, Decimal or a type parameter, otherwise None."""
-    if isinstance(type_, TVar) and type_ in f.told.zeros:
-        return f.py.name(f.told.zeros[type_])
+    if isinstance(type_, TVar) and type_ in f.dictionary_scope.zeros:
+        return f.py.name(f.dictionary_scope.zeros[type_])
     if not isinstance(type_, TCon) or type_.module is not None:
         return None
     if type_.name == "Decimal":

@@ -6,7 +6,7 @@ import ast
 from collections.abc import Sequence
 
 from meshc.lower.core import Lowerer, ModuleContext
-from meshc.lower.dictionaries.parameters import is_default, of_type
+from meshc.lower.dictionaries.parameters import evidence_value, is_default
 from meshc.lower.dictionaries.zero_values import by_result_value
 from meshc.lower.json.decoders import static_value
 from meshc.lower.json.encoders import ENCODING, encoding_function
@@ -56,7 +56,7 @@ def reference(f: Lowerer, node: tree.Name | tree.Field) -> ast.expr:
             # reported at the position of its iterable.
             value = f.py.name(value.id)
         if given:
-            value = _with_given(f, node, value, given, colour)
+            value = _with_dictionaries(f, node, value, given, colour)
         return suspending(f, value) if colour else value
     if isinstance(ref, StaticRef):
         return static_value(f, ref, f.type_of(node))
@@ -72,7 +72,7 @@ def reference(f: Lowerer, node: tree.Name | tree.Field) -> ast.expr:
     # An actor takes `me` even if it never suspends.
     colour = suspends(f, ref) or isinstance(ref, ActorRef)
     if given:
-        value = _with_given(f, node, value, given, colour)
+        value = _with_dictionaries(f, node, value, given, colour)
     return suspending(f, value) if colour else value
 
 
@@ -87,12 +87,12 @@ def _passed_values(f: Lowerer, passed: Sequence[Passed | None]) -> list[ast.expr
     while known and isinstance(known[-1], TypeEvidence) and is_default(f, known[-1]):
         known.pop()
     return [
-        of_type(f, each) if isinstance(each, TypeEvidence) else function_value(f, each)
+        evidence_value(f, each) if isinstance(each, TypeEvidence) else function_value(f, each)
         for each in known
     ]
 
 
-def _with_given(
+def _with_dictionaries(
     f: Lowerer, node: tree.Expr, function: ast.expr, given: list[ast.expr], colour: bool
 ) -> ast.expr:
     """Wrap a generic function in a lambda that supplies the dictionary arguments `given`."""
@@ -106,7 +106,7 @@ def _with_given(
 
 def method_value(f: Lowerer, ref: TraitRef) -> ast.expr:
     """Return a function value for a trait method that dispatches on each call."""
-    only = only_function(f.module, ref)
+    only = sole_implementation(f.module, ref)
     if only is not None:
         value = target(f, only)
         return suspending(f, value) if suspends(f, ref) else value
@@ -121,7 +121,7 @@ def method_value(f: Lowerer, ref: TraitRef) -> ast.expr:
     return suspending(f, py.lambda_(py.arguments([me, *names]), call))
 
 
-def _applied(f: Lowerer, ref: FunctionRef, dictionaries: list[ast.expr]) -> ast.expr:
+def _partially_applied(f: Lowerer, ref: FunctionRef, dictionaries: list[ast.expr]) -> ast.expr:
     """Partially apply a function to its dictionary arguments."""
     py = f.py
     colour = suspends(f, ref)
@@ -156,7 +156,7 @@ def suspends(f: Lowerer, ref: Ref | PartialRef) -> bool:
     return False
 
 
-def only_function(context: ModuleContext, ref: TraitRef) -> FunctionRef | None:
+def sole_implementation(context: ModuleContext, ref: TraitRef) -> FunctionRef | None:
     """Devirtualize a method: return the function that all impls share, such as a default method.
 
     Return None if the target depends on the class, or if importing its module could create an
@@ -222,13 +222,13 @@ def target(f: Lowerer, ref: Ref | PartialRef) -> ast.expr:
     module = f.module
     if isinstance(ref, PartialRef):
         passed = _passed_values(f, ref.passed)
-        return _applied(f, ref.function, passed) if passed else target(f, ref.function)
+        return _partially_applied(f, ref.function, passed) if passed else target(f, ref.function)
     if isinstance(ref, FunctionRef):
         return f.py.name(module.definition(ref.module, ("fn", ref.name, ref.arity)))
     if isinstance(ref, ActorRef):
         return f.py.name(module.definition(ref.module, ("actor", ref.name)))
     if isinstance(ref, Dictionary):
-        return f.py.name(f.told.methods[ref])
+        return f.py.name(f.dictionary_scope.methods[ref])
     if isinstance(ref, ClientRef):
         return f.py.name(module.definition(ref.module, ("client", ref.service, ref.name)))
     if isinstance(ref, SupervisorRef):

@@ -14,10 +14,10 @@ from meshc.lower.checks.overflow import unchecked
 from meshc.lower.core import Lowerer, Statements, value_rule
 from meshc.lower.dictionaries.references import call_function
 from meshc.lower.pyast.facts import Quotient
-from meshc.lower.pyast.queries import is_stable, is_unnoticed
+from meshc.lower.pyast.queries import is_stable, is_unobservable
 from meshc.lower.pyast.rewriting import contains
 from meshc.lower.pyast.walking import walk
-from meshc.lower.stdlib_inliner import gone_through_whole
+from meshc.lower.stdlib_inliner import as_eager_iterable
 from meshc.ranges.intervals import (
     FULL,
     INT_MAX,
@@ -32,18 +32,18 @@ from meshc.syntax import tree
 from meshc.types.environment.refs import FunctionRef
 from meshc.types.terms.term import INT, TFun, TVar
 
-CUT = 50  # maximum number of chained operators in one Python expression
+MAX_CHAIN_LENGTH = 50  # maximum number of chained operators in one Python expression
 
 ARITHMETIC = frozenset("+-*/%")
 _RING = frozenset("+-*")
 # Beyond this magnitude, big-integer arithmetic is slower than an intermediate check.
-_WIDEST = 2**200
+_MAX_MAGNITUDE = 2**200
 # The maximum size of a duplicated expression in AST nodes, including operators.
-_SHORT = 14
+_MAX_DUPLICATED_NODES = 14
 _GENERIC = {"+": "add", "-": "subtract", "*": "multiply", "/": "quotient", "%": "modulo"}
 
 
-def is_open(f: Lowerer, node: tree.Node) -> bool:
+def is_generic(f: Lowerer, node: tree.Node) -> bool:
     """Return whether the type of a node is a type parameter."""
     return isinstance(f.type_of(node), TVar)
 
@@ -82,7 +82,7 @@ def wide(f: Lowerer, node: tree.Expr | ast.expr, out: Statements) -> tuple[ast.e
             out.extend(more)
         before = f.py.at(link.op_span)
         result, interval = _link(f, link, result, right, interval, other)
-        if i % CUT == 0:
+        if i % MAX_CHAIN_LENGTH == 0:
             result = f.saved(result, out)
         f.py.back(before)
     return result, interval
@@ -118,7 +118,7 @@ def _link(
     result, interval = f.py.binary(left, link.op, right), combine(link.op, interval, other)
     if fits(interval):
         return result, meet(interval, f.module.ranges.of(link)) or interval
-    if interval[0] < -_WIDEST or interval[1] > _WIDEST:
+    if interval[0] < -_MAX_MAGNITUDE or interval[1] > _MAX_MAGNITUDE:
         return wrapped(f, result, interval), FULL
     return result, interval
 
@@ -180,9 +180,9 @@ def _division(
 def _is_short(value: ast.expr) -> bool:
     """Return whether an expression is small and safe enough to duplicate."""
     return is_stable(value) or (
-        is_unnoticed(value)
+        is_unobservable(value)
         and not contains([value], (ast.IfExp, ast.NamedExpr))
-        and len(walk(value)) <= _SHORT
+        and len(walk(value)) <= _MAX_DUPLICATED_NODES
     )
 
 
@@ -247,7 +247,9 @@ def unary(f: Lowerer, node: tree.Unary, out: Statements) -> ast.expr:
     return generic(f, "negate", [operand])
 
 
-def of_numbers(f: Lowerer, callee: tree.Expr, name: str, values: list[ast.expr]) -> ast.expr | None:
+def inline_numeric_call(
+    f: Lowerer, callee: tree.Expr, name: str, values: list[ast.expr]
+) -> ast.expr | None:
     """Inline `Math.min`, `Math.max`, `Math.abs` and `List.sum` on Ints, and `Math.abs` on a Float.
 
     Return None for any other call.
@@ -262,11 +264,11 @@ def of_numbers(f: Lowerer, callee: tree.Expr, name: str, values: list[ast.expr])
     if name == "Math.abs":
         return wrapped(f, f.py.call("abs", values), (0, -INT_MIN))
     if name == "List.sum":
-        items = gone_through_whole(f, values[0])
+        items = as_eager_iterable(f, values[0])
         if isinstance(items, ast.ListComp):
             # The total is wrapped at the end, so the terms need no overflow checks.
             items = ast.ListComp(unchecked(items.elt), items.generators, **f.py.place)
-        return wrapped(f, f.py.call("sum", [items]), (-_WIDEST, _WIDEST))
+        return wrapped(f, f.py.call("sum", [items]), (-_MAX_MAGNITUDE, _MAX_MAGNITUDE))
     # A conditional expression is three times as fast as calling Python's `min`.
     (a, first), (b, second) = (f.named(value, "number") for value in values)
     return f.py.choose(f.py.compare(a, _OF_INTS[name], b), first, second)

@@ -15,7 +15,7 @@ from meshc.lower.core import (
     Statements,
 )
 from meshc.lower.expressions.functions import alias, closure, nested_functions
-from meshc.lower.matching.sequential import take_apart
+from meshc.lower.matching.sequential import destructure
 from meshc.lower.matching.unpacking import can_unpack, declared
 from meshc.lower.pyast.queries import is_stable
 from meshc.syntax import tree
@@ -107,7 +107,7 @@ def let(f: Lowerer, node: tree.Let, dest: Destination, out: Statements) -> None:
     elif dest is DISCARD and can_unpack(f, pattern):
         value = f.value(node.value, out)
         if isinstance(value, ast.Tuple) and all(map(is_stable, value.elts)):
-            take_apart(f, pattern, value, out)
+            destructure(f, pattern, value, out)
         else:
             out.append(f.py.unpack(declared(f, pattern), value))
     else:
@@ -116,7 +116,7 @@ def let(f: Lowerer, node: tree.Let, dest: Destination, out: Statements) -> None:
             name = f.temporary("value")
             out.append(f.py.assign(name, value))
             value = f.py.name(name)
-        take_apart(f, pattern, value, out)
+        destructure(f, pattern, value, out)
     if dest is not DISCARD:
         f.finish(value, dest, out)
 

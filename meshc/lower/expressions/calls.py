@@ -20,20 +20,20 @@ from meshc.lower.dictionaries.dynamic_dispatch import methods_table
 from meshc.lower.dictionaries.references import (
     apply,
     dictionaries_of,
-    only_function,
+    sole_implementation,
     suspends,
     table,
     target,
 )
 from meshc.lower.dictionaries.zero_values import by_result_type
-from meshc.lower.expressions.arithmetic import of_numbers
-from meshc.lower.expressions.functions import is_same
+from meshc.lower.expressions.arithmetic import inline_numeric_call
+from meshc.lower.expressions.functions import refers_to
 from meshc.lower.expressions.literals import map_of
 from meshc.lower.expressions.remote_entry_points import entry_of, wire_name
 from meshc.lower.expressions.specialized_calls import simpler_call
 from meshc.lower.foreign.names import runtime
 from meshc.lower.inlining.list_combinators import inline_call
-from meshc.lower.inlining.pure_constructors import is_only_made
+from meshc.lower.inlining.pure_constructors import is_pure_construction
 from meshc.lower.inlining.search_combinators import distinct
 from meshc.lower.json.decoders import static_call
 from meshc.lower.json.encoders import ENCODING, encoding_call
@@ -77,7 +77,9 @@ def call(f: Lowerer, node: tree.Call, out: Statements) -> ast.expr:
     route = f.module.typed.clustered_routes.get(node)
     if route is not None:
         return _clustered_route(f, node, route, out)
-    return f.noted(_invoke(f, node, node.callee, list(node.args), node.keywords, out), node)
+    return f.record_constructor(
+        _invoke(f, node, node.callee, list(node.args), node.keywords, out), node
+    )
 
 
 @into_rule(tree.Call)
@@ -99,7 +101,7 @@ def pipe(f: Lowerer, node: tree.Pipe, out: Statements) -> ast.expr:
     for i, stage in enumerate(reversed(stages), 1):
         before = f.py.at(stage.op_span)
         callee, args, keywords = _piped(f, stage, value, out)
-        value = f.noted(_invoke(f, stage, callee, args, keywords, out), stage)
+        value = f.record_constructor(_invoke(f, stage, callee, args, keywords, out), stage)
         if stage is not node and stage in f.module.typed.bodies:
             value = f.py.attribute(value, "body")
         else:
@@ -147,21 +149,21 @@ def _piped(
         earlier.append(callee)
     elif isinstance(ref, MethodRef):
         earlier.append(callee.object)  # type: ignore[union-attr]
-    if not all(isinstance(operand, _AT_REST) for operand in earlier):
+    if not all(isinstance(operand, _PURE_OPERANDS) for operand in earlier):
         left = f.saved(left, out)
     args.insert(place, left)
     return callee, args, right.keywords if isinstance(right, tree.Call) else ()
 
 
 # Operands whose evaluation has no side effects.
-_AT_REST = (tree.Name, tree.Int, tree.Float, tree.String, tree.Bool, tree.Atom, tree.Closure)
+_PURE_OPERANDS = (tree.Name, tree.Int, tree.Float, tree.String, tree.Bool, tree.Atom, tree.Closure)
 
 
 # ---------------------------------------------------------------- self tail calls
 
 
 def _is_jump(f: Lowerer, callee: tree.Expr) -> bool:
-    return f.tail is not None and not f.in_python_loop and is_same(f, callee, f.tail.ref)
+    return f.tail is not None and not f.in_python_loop and refers_to(f, callee, f.tail.ref)
 
 
 def _with_receiver(f: Lowerer, callee: tree.Expr, args: Operands) -> Operands:
@@ -184,7 +186,7 @@ def _jump(
     values = _arguments(f, operands, keywords, out)
     ref = f.ref(callee)
     method = ref.target if isinstance(ref, MethodRef) else ref
-    if isinstance(method, TraitRef) and only_function(f.module, method) is None:
+    if isinstance(method, TraitRef) and sole_implementation(f.module, method) is None:
         # Some impl overrides this default method, so jump only if the receiver inherits it.
         f.save(values, out)
         assert isinstance(f.tail.ref, FunctionRef)
@@ -209,7 +211,7 @@ def _move(f: Lowerer, values: list[ast.expr], out: Statements) -> None:
 
 
 # Functions that run a closure as a test or as part of a test.
-_ATTEMPTS = ("Test.run", "Test.attempt")
+_TEST_RUNNERS = ("Test.run", "Test.attempt")
 
 
 def _arguments(
@@ -255,8 +257,8 @@ def _invoke(
             return looped
     if callee in f.module.typed.time_limits:
         assert isinstance(ref, ClientRef)
-        return _limited_call(f, ref, args, keywords[0].value, out)
-    if isinstance(ref, LibraryRef) and ref.function.name in _ATTEMPTS:
+        return _call_with_timeout(f, ref, args, keywords[0].value, out)
+    if isinstance(ref, LibraryRef) and ref.function.name in _TEST_RUNNERS:
         f.module.discarded_results |= {
             arg: TEST_ENDING for arg in args if isinstance(arg, tree.Closure)
         }
@@ -283,7 +285,7 @@ def _invoke(
         special = by_result_type(f, ref.function.name, values, f.type_of(node), f.type_of(callee))
         if special is None and f.module.is_enabled("typed-operations"):
             name = ref.function.name
-            special = of_numbers(f, callee, name, values) or simpler_call(f, name, values)
+            special = inline_numeric_call(f, callee, name, values) or simpler_call(f, name, values)
         if ref.function.name in ("List.get", "String.slice"):
             f.module.positions.update(zip(values, map(f.module.ranges.of, args), strict=True))
         if special is None and f.module.is_enabled("inline-stdlib"):
@@ -333,7 +335,7 @@ def _item_of_literal(
 
 def _or_default(f: Lowerer, table: ast.expr, key: ast.expr, default: ast.expr) -> ast.expr:
     """Lower `Map.get_or`. A default that only allocates is evaluated only if the key is absent."""
-    if not (isinstance(default, ast.Call) and is_only_made(f, default)):
+    if not (isinstance(default, ast.Call) and is_pure_construction(f, default)):
         return f.keyed(f.py.operation(table, "get", [key, default]))
     absent = f.py.name(f.runtime("meshrt.values", "ABSENT"))
     name = f.temporary("found")
@@ -341,7 +343,7 @@ def _or_default(f: Lowerer, table: ast.expr, key: ast.expr, default: ast.expr) -
     return f.py.choose(f.py.compare(found, "is not", absent), f.py.name(name), default)
 
 
-def _limited_call(
+def _call_with_timeout(
     f: Lowerer, ref: ClientRef, args: Operands, limit: tree.Expr, out: Statements
 ) -> ast.expr:
     """Lower a service call that has an explicit timeout."""
@@ -355,7 +357,7 @@ def _limited_call(
 def _dispatch(f: Lowerer, ref: TraitRef, values: list[ast.expr], out: Statements) -> ast.expr:
     """Lower a method call that dispatches on the run-time class of the receiver."""
     colour = suspends(f, ref)
-    only = only_function(f.module, ref)
+    only = sole_implementation(f.module, ref)
     if only is not None:
         return apply(f, target(f, only), values, colour, takes_me=colour)
     values[0] = f.saved(values[0], out)

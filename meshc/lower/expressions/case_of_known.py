@@ -15,19 +15,19 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.core import RETURN, Destination, Local, Lowerer, Statements
-from meshc.lower.matching.unpacking import binds_only, can_unpack, declared
+from meshc.lower.matching.unpacking import can_unpack, declared, is_irrefutable
 from meshc.lower.pyast.builder import Names
-from meshc.lower.pyast.rewriting import leaves
-from meshc.lower.stdlib_inliner import Variant, has_effects, opened
+from meshc.lower.pyast.rewriting import never_falls_through
+from meshc.lower.stdlib_inliner import Variant, has_effects, known_variant
 from meshc.syntax import tree
 from meshc.types.environment.refs import VariantRef
 
 
-def opened_case(
+def lower_known_case(
     f: Lowerer, node: tree.Case, subject: ast.expr, dest: Destination, out: Statements
 ) -> bool:
     """Try to lower a `case` without allocating its subject, and return whether that succeeded."""
-    found = opened(subject)
+    found = known_variant(subject)
     if found is None:
         return False
     then, orelse = _arms(f, node, found.then), _arms(f, node, found.orelse)
@@ -38,7 +38,7 @@ def opened_case(
     test = found.test
     if node.arms.index(then[0]) > node.arms.index(orelse[0]):
         first, second, test = second, first, f.py.negated(test)
-    if dest is RETURN and leaves(first):
+    if dest is RETURN and never_falls_through(first):
         out.append(f.py.if_(test, first))
         out.extend(second)
     else:
@@ -75,7 +75,7 @@ def _arms(f: Lowerer, node: tree.Case, variant: Variant) -> list[tree.Arm]:
 
 def _is_simple(f: Lowerer, pattern: tree.Pattern) -> bool:
     """Return whether a pattern is a variable or `_`."""
-    return not isinstance(pattern, tree.PTuple) and binds_only(f, pattern, [])
+    return not isinstance(pattern, tree.PTuple) and is_irrefutable(f, pattern, [])
 
 
 def _unpacked(f: Lowerer, names: Names, value: ast.expr) -> Statements:

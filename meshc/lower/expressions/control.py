@@ -16,17 +16,23 @@ from meshc.lower.core import (
     value_rule,
 )
 from meshc.lower.dictionaries.references import call_function, target
-from meshc.lower.expressions.case_of_known import opened_case
+from meshc.lower.expressions.case_of_known import lower_known_case
 from meshc.lower.matching.decision_tree import Arm
-from meshc.lower.matching.sequential import take_apart
+from meshc.lower.matching.sequential import destructure
 from meshc.lower.matching.strategy import choose
-from meshc.lower.matching.unpacking import binds_only, declared
+from meshc.lower.matching.unpacking import declared, is_irrefutable
 from meshc.lower.pyast.builder import Names
 from meshc.lower.pyast.facts import Changing
 from meshc.lower.pyast.option_result import ERR, NONE, OK, SOME
 from meshc.lower.pyast.queries import contains_walrus, contains_yield
 from meshc.lower.pyast.rewriting import assigned
-from meshc.lower.stdlib_inliner import KnownVariant, as_iterable, gone_through_whole, made, opened
+from meshc.lower.stdlib_inliner import (
+    KnownVariant,
+    as_eager_iterable,
+    as_iterable,
+    construct_variant,
+    known_variant,
+)
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import final_statements
 from meshc.syntax.walk import children, descendants
@@ -66,14 +72,14 @@ def _has_value(f: Lowerer, statement: tree.Node) -> bool:
 
 @value_rule(tree.If)
 def if_value(f: Lowerer, node: tree.If, out: Statements) -> ast.expr:
-    then, orelse = _only(node.then), _only(node.orelse)
+    then, orelse = _only_expression(node.then), _only_expression(node.orelse)
     is_measured = node.then.span in f.module.entries
     if (
         not is_measured
         and then is not None
         and orelse is not None
-        and is_plain(then)
-        and is_plain(orelse)
+        and is_simple_expression(then)
+        and is_simple_expression(orelse)
     ):
         condition = f.value(node.condition, out)
         more: Statements = []
@@ -92,7 +98,7 @@ def if_value(f: Lowerer, node: tree.If, out: Statements) -> ast.expr:
     return f.py.name(name)
 
 
-def _only(block: tree.Block | None) -> tree.Expr | None:
+def _only_expression(block: tree.Block | None) -> tree.Expr | None:
     """Return the only statement of a block if it is an expression, otherwise None."""
     if block is None or len(block.statements) != 1:
         return None
@@ -101,7 +107,7 @@ def _only(block: tree.Block | None) -> tree.Expr | None:
 
 
 _EXPRESSIONS = tree.Expr.__args__
-_PLAIN = frozenset(
+_SIMPLE_NODES = frozenset(
     {
         tree.Int,
         tree.Float,
@@ -124,15 +130,17 @@ _PLAIN = frozenset(
 )
 
 
-def is_plain(node: tree.Node, limit: int = 24) -> bool:
+def is_simple_expression(node: tree.Node, limit: int = 24) -> bool:
     """Return whether an expression is small and very likely to lower without statements."""
     stack, left = [node], limit
     while stack:
         at = stack.pop()
         left -= 1
-        if type(at) not in _PLAIN or left == 0:
+        if type(at) not in _SIMPLE_NODES or left == 0:
             return False
-        if isinstance(at, tree.If) and (_only(at.then) is None or _only(at.orelse) is None):
+        if isinstance(at, tree.If) and (
+            _only_expression(at.then) is None or _only_expression(at.orelse) is None
+        ):
             return False
         stack.extend(children(at))
     return True
@@ -144,7 +152,7 @@ def is_plain(node: tree.Node, limit: int = 24) -> bool:
 @into_rule(tree.Case)
 def case(f: Lowerer, node: tree.Case, dest: Destination, out: Statements) -> None:
     subject = f.value(node.subject, out)
-    if opened_case(f, node, subject, dest, out):
+    if lower_known_case(f, node, subject, dest, out):
         return
     if isinstance(subject, ast.Tuple):
         # Match the elements individually, so that the tuple need not be allocated.
@@ -239,10 +247,14 @@ def _targets(f: Lowerer, pattern: tree.Pattern, body: Statements) -> Sequence[Na
     A simple tuple pattern uses Python's unpacking. For any other pattern, the destructuring code is
     appended to `body`.
     """
-    if isinstance(pattern, tree.PTuple) and len(pattern.items) > 1 and binds_only(f, pattern, []):
+    if (
+        isinstance(pattern, tree.PTuple)
+        and len(pattern.items) > 1
+        and is_irrefutable(f, pattern, [])
+    ):
         return [declared(f, part, "unused") for part in pattern.items]
     name = f.temporary("item")
-    take_apart(f, pattern, f.py.name(name), body)
+    destructure(f, pattern, f.py.name(name), body)
     return [name]
 
 
@@ -261,7 +273,7 @@ def _iterable(f: Lowerer, node: tree.For, out: Statements) -> ast.expr:
         cursor_of = f.module.names.import_name("meshrt.values.collections.iter", "cursor_of")
         return f.py.call(cursor_of, [value])
     leaves = any(isinstance(n, tree.Break | tree.Return | tree.Try) for n in descendants(node))
-    return as_iterable(f, value) if leaves else gone_through_whole(f, value)
+    return as_iterable(f, value) if leaves else as_eager_iterable(f, value)
 
 
 def _comprehension(
@@ -309,9 +321,9 @@ def continue_(f: Lowerer, node: tree.Continue, dest: Destination, out: Statement
 def try_(f: Lowerer, node: tree.Try, out: Statements) -> ast.expr:
     py = f.py
     result = f.value(node.operand, out)
-    taken = opened(result)
+    taken = known_variant(result)
     if taken is not None:
-        return _opened_try(f, node, taken, out)
+        return _known_try(f, node, taken, out)
     if not isinstance(result, ast.Name):
         result = _named(f, result, out, "result")
     is_option = f.type_name(node.operand) == "Option"
@@ -319,21 +331,21 @@ def try_(f: Lowerer, node: tree.Try, out: Statements) -> ast.expr:
         failed = py.compare(result, "is", target(f, NONE))
     else:
         failed = py.class_is(result, f.runtime("meshrt.values", "Err"))
-    _leave(f, node, failed, result, py.field(result, "_0", ERR), out)
+    _return_early(f, node, failed, result, py.field(result, "_0", ERR), out)
     return py.field(result, "_0", SOME if is_option else OK)
 
 
-def _opened_try(f: Lowerer, node: tree.Try, taken: KnownVariant, out: Statements) -> ast.expr:
+def _known_try(f: Lowerer, node: tree.Try, taken: KnownVariant, out: Statements) -> ast.expr:
     """Lower `?` on an inlined standard library call without allocating the successful result."""
     failed, failure, success = taken
     if failure.name in ("Some", "Ok"):
         failed, failure, success = f.py.negated(failed), success, failure
-    _leave(f, node, failed, made(f, failure), failure.payload, out)
+    _return_early(f, node, failed, construct_variant(f, failure), failure.payload, out)
     assert success.payload is not None
     return success.payload
 
 
-def _leave(
+def _return_early(
     f: Lowerer,
     node: tree.Try,
     failed: ast.expr,

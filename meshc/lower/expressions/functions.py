@@ -23,13 +23,17 @@ from meshc.lower.core import (
     Tail,
     value_rule,
 )
-from meshc.lower.dictionaries.parameters import Taken, add_dictionaries, take_dictionaries
+from meshc.lower.dictionaries.parameters import (
+    DictionaryParams,
+    add_dictionaries,
+    declare_dictionaries,
+)
 from meshc.lower.dictionaries.references import suspending
-from meshc.lower.expressions.control import is_plain
+from meshc.lower.expressions.control import is_simple_expression
 from meshc.lower.expressions.parameter_names import parameter_name
-from meshc.lower.loops.mutual_recursion import cycle_name, cycles, joined
+from meshc.lower.loops.mutual_recursion import cycle_name, cycles, merge_cycle
 from meshc.lower.loops.tail_calls import as_loop
-from meshc.lower.loops.tail_modulo_cons import is_abandoned, is_cons_step, prepend_collected
+from meshc.lower.loops.tail_modulo_cons import is_cons_step, prepend_collected, returns_in_operand
 from meshc.lower.matching.decision_tree import Arm
 from meshc.lower.matching.strategy import choose
 from meshc.lower.matching.unpacking import can_unpack, declared
@@ -71,15 +75,15 @@ def function(module: ModuleContext, definition: Function) -> ast.stmt:
     if unit == ("Main", "main", 0) and definition.clauses[0].result is None:
         # The result of `main` is unused, but an `Err` must still be reported.
         f.void = any(_ends_in_branches(clause) for clause in clauses)
-    own = take_dictionaries(f, definition.dictionaries)
+    own = declare_dictionaries(f, definition.dictionaries)
     result = _define(f, name, clauses, ref, title)
     add_dictionaries(f, result.args, own)
-    _note(module, unit, result)
+    _record_portable(module, unit, result)
     f.py.back(before)
     return result
 
 
-def _note(module: ModuleContext, unit: Unit, result: ast.AST) -> None:
+def _record_portable(module: ModuleContext, unit: Unit, result: ast.AST) -> None:
     """Record the generated function for a unit if the unit is portable."""
     if unit in module.effects.portable:
         module.portable.append(result)
@@ -121,7 +125,7 @@ def actor(module: ModuleContext, definition: Actor) -> ast.stmt:
     f.rebinds = module.in_cycle(ref)
     before = f.py.at(node.span)
     clause = tree.Clause(node.body.span, node.params, None, node.body)
-    taken = take_dictionaries(f, definition.dictionaries)
+    taken = declare_dictionaries(f, definition.dictionaries)
     result = _define(f, name, [clause], ref, node.name, node.terminate)
     if node.terminate is None and _follows_terminating(f, ref):
         forget = f.py.assign_attribute(f.py.name("me"), "on_terminate", f.py.constant(None))
@@ -173,7 +177,7 @@ def nested_functions(f: Lowerer, definitions: Sequence[Function], out: Statement
     names = [function.name for function in made]
     ahead = any(loaded_names(function) & set(names[at + 1 :]) for at, function in enumerate(made))
     for together in [made] if ahead else [[function] for function in made]:
-        _make(f, together, out)
+        _define_in_factory(f, together, out)
 
 
 def _cycles(definitions: Sequence[Function]) -> list[list[Function]]:
@@ -193,7 +197,7 @@ def _cycles(definitions: Sequence[Function]) -> list[list[Function]]:
 def _join(f: Lowerer, places: Sequence[int], made: list[ast.FunctionDef]) -> None:
     """Merge the functions at the indices `places` of `made` into one loop."""
     name = f.names.claim(cycle_name([made[at].name for at in places]))
-    *entries, loop = joined(_child(f, None, False), name, [made[at] for at in places])
+    *entries, loop = merge_cycle(_child(f, None, False), name, [made[at] for at in places])
     for at, entry in zip(places, entries, strict=True):
         made[at] = entry
     made.append(loop)
@@ -208,14 +212,14 @@ def _nested_function(
     clauses = [d.clause for d in definition.clauses]
     title = f"{definition.name}/{definition.arity}"
     assert isinstance(local.value, ast.Name)
-    own = take_dictionaries(child, definition.dictionaries)
+    own = declare_dictionaries(child, definition.dictionaries)
     function = _define(child, local.value.id, clauses, first, title)
     add_dictionaries(child, function.args, own)
-    _note(f.module, first, function)
+    _record_portable(f.module, first, function)
     return function
 
 
-def _make(f: Lowerer, functions: list[ast.FunctionDef], out: Statements) -> None:
+def _define_in_factory(f: Lowerer, functions: list[ast.FunctionDef], out: Statements) -> None:
     """Define functions inside a factory, so that they capture variables by value."""
     names = [function.name for function in functions]
     captured = sorted({n for made in functions for n in _captured(f, made)} - set(names))
@@ -258,16 +262,16 @@ def closure(
     captured = _captured(f, result)
     if f.rebinds and captured:
         result.args.kwonlyargs, result.args.kw_defaults = _defaults(f, captured)
-    _note(f.module, node, result)
+    _record_portable(f.module, node, result)
     out.append(result)
     value = f.py.name(name)
     return suspending(f, value) if suspends else value
 
 
-def _take_bound(child: Lowerer, bound: tree.PName | None) -> Taken:
+def _take_bound(child: Lowerer, bound: tree.PName | None) -> DictionaryParams:
     if bound is None:
         return []
-    return take_dictionaries(child, child.module.typed.generic_lets[bound].dictionaries)
+    return declare_dictionaries(child, child.module.typed.generic_lets[bound].dictionaries)
 
 
 def alias(f: Lowerer, bound: tree.PName, node: tree.Name | tree.Field) -> ast.expr:
@@ -276,7 +280,7 @@ def alias(f: Lowerer, bound: tree.PName, node: tree.Name | tree.Field) -> ast.ex
     type_ = let.scheme.type
     assert isinstance(type_, TFun)
     child = _child(f, f.unit, f.suspends)
-    own = take_dictionaries(child, let.dictionaries)
+    own = declare_dictionaries(child, let.dictionaries)
     names = [child.names.claim(f"arg{at + 1}") for at in range(len(type_.params))]
     function = child.value(node, [])
     arguments = f.py.arguments(names)
@@ -297,7 +301,7 @@ def _lambda(
     if not all(is_binding(f, p.pattern) for p in clause.params):
         return None
     statements = clause.body.statements
-    if len(statements) != 1 or not is_plain(statements[0]):
+    if len(statements) != 1 or not is_simple_expression(statements[0]):
         return None
     own = _take_bound(child, bound)
     params = _name_params(child, [clause])
@@ -310,14 +314,14 @@ def _lambda(
     captured = _captured(f, result)
     if f.rebinds and captured:
         result.args.kwonlyargs, result.args.kw_defaults = _defaults(f, captured)
-    _note(f.module, node, result)
+    _record_portable(f.module, node, result)
     return result
 
 
 def _child(f: Lowerer, unit: Unit | None, suspends: bool) -> Lowerer:
     child = Lowerer(f.module, Locals(f.module.names, f.names), unit, suspends)
     child.env = dict(f.env)
-    child.told = f.told
+    child.dictionary_scope = f.dictionary_scope
     return child
 
 
@@ -409,14 +413,14 @@ def _tail(
 ) -> Tail | None:
     """Return the state for turning a function into a loop, or None if it has no self tail calls."""
 
-    def jumps(behind: Callable[[tree.Binary], bool] | None) -> int:
-        return sum(is_same(f, t, ref) for c in clauses for t in tail_callees(c.body, behind))
+    def jumps(is_cons: Callable[[tree.Binary], bool] | None) -> int:
+        return sum(refers_to(f, t, ref) for c in clauses for t in tail_callees(c.body, is_cons))
 
     plain = jumps(None)
     # A member of a tail-call cycle may jump to another member, which would lose the accumulator.
     is_alone = not f.rebinds and not isinstance(ref, ActorRef)
     has_front = is_alone and jumps(partial(is_cons_step, f)) > plain
-    has_front = has_front and not any(is_abandoned(clause.body) for clause in clauses)
+    has_front = has_front and not any(returns_in_operand(clause.body) for clause in clauses)
     if not (plain or has_front):
         return None
     front = f.temporary("front") if has_front else None
@@ -439,7 +443,9 @@ def _clauses(
     choose(f, subject, rows, arms, RETURN, out, [failure])
 
 
-def is_same(f: Lowerer, callee: tree.Expr, ref: FunctionRef | ActorRef | tree.FunctionDef) -> bool:
+def refers_to(
+    f: Lowerer, callee: tree.Expr, ref: FunctionRef | ActorRef | tree.FunctionDef
+) -> bool:
     """Return whether a callee refers to the function `ref`."""
     found = f.ref(callee)
     if isinstance(found, MethodRef):

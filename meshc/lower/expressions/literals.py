@@ -98,10 +98,10 @@ def list_(f: Lowerer, node: tree.List, out: Statements) -> ast.expr:
 @value_rule(tree.Map)
 def map_(f: Lowerer, node: tree.Map, out: Statements) -> ast.expr:
     flat = f.values([e for entry in node.entries for e in entry], out)
-    if flat and f.is_keyed(node):
+    if flat and f.has_native_keys(node):
         entries = ast.Dict([*flat[::2]], flat[1::2], **f.py.place)
         return f.py.call(f.runtime("meshrt.values.collections.map", "Map"), [entries])
-    return f.noted(map_of(f, list(zip(flat[::2], flat[1::2], strict=True))), node)
+    return f.record_constructor(map_of(f, list(zip(flat[::2], flat[1::2], strict=True))), node)
 
 
 def map_of(f: Lowerer, pairs: list[tuple[ast.expr, ast.expr]]) -> ast.expr:
@@ -142,7 +142,7 @@ def struct_literal(f: Lowerer, node: tree.StructLiteral, out: Statements) -> ast
     assert isinstance(ref, StructRef)
     values = f.values([init.value for init in node.fields], out)
     written = [init.name for init in node.fields]
-    return _made(f, ref, written, values, {}, out)
+    return _construct(f, ref, written, values, {}, out)
 
 
 @value_rule(tree.StructUpdate)
@@ -156,10 +156,10 @@ def struct_update(f: Lowerer, node: tree.StructUpdate, out: Statements) -> ast.e
         return f.py.call(update, [base], named)
     base = f.saved(base, out, "base")
     kept = {name: f.py.field(base, slot_name(name), ref) for name in ref.fields}
-    return _made(f, ref, written, values, kept, out)
+    return _construct(f, ref, written, values, kept, out)
 
 
-def _made(
+def _construct(
     f: Lowerer,
     ref: StructRef,
     written: list[str],

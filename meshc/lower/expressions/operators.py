@@ -10,7 +10,7 @@ from __future__ import annotations
 import ast
 from functools import partial
 
-from meshc.lower.checks.overflow import compared
+from meshc.lower.checks.overflow import compare_ints
 from meshc.lower.core import (
     RETURN,
     Assign,
@@ -23,19 +23,19 @@ from meshc.lower.core import (
 from meshc.lower.dictionaries.references import call_function
 from meshc.lower.expressions.arithmetic import (
     ARITHMETIC,
-    CUT,
+    MAX_CHAIN_LENGTH,
     arithmetic,
     generic,
-    is_open,
+    is_generic,
     is_zero_remainder,
 )
-from meshc.lower.expressions.functions import is_same
+from meshc.lower.expressions.functions import refers_to
 from meshc.lower.loops.tail_modulo_cons import add_front, is_cons_step
 from meshc.lower.pyast.native_types import has_python_equality, is_plain_key, is_plain_type
 from meshc.lower.pyast.option_result import SOME
-from meshc.lower.pyast.queries import is_pure, is_stable, is_unnoticed
+from meshc.lower.pyast.queries import is_pure, is_stable, is_unobservable
 from meshc.lower.pyast.rewriting import as_python, is_empty_list, only_item
-from meshc.lower.stdlib_inliner import opened, python_list
+from meshc.lower.stdlib_inliner import known_variant, python_list
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import tail_callees
 from meshc.types.environment.refs import FunctionRef, VariantRef
@@ -77,9 +77,9 @@ def binary(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
         return _user_comparison(f, node, ref, left, right, out)
     if op == "..":
         return f.py.call(f.runtime("meshrt.values.collections.range", "Range"), [left, right])
-    if op in _EQUALITY and is_typed and _is_only_value(f, node.right):
+    if op in _EQUALITY and is_typed and _is_singleton(f, node.right):
         return f.py.compare(left, "is" if op == "==" else "is not", right)
-    if op in _GENERIC_COMPARISON and is_open(f, node.left):
+    if op in _GENERIC_COMPARISON and is_generic(f, node.left):
         return generic(f, _GENERIC_COMPARISON[op], [left, right])
     return _comparison(f, op, left, right, f.type_name(node.left), out)
 
@@ -109,9 +109,9 @@ def _ends_in_jump(f: Lowerer, node: tree.Expr) -> bool:
     """Return whether `node` has a tail call to the current function or to a member of a cycle."""
     if f.in_python_loop:
         return False
-    behind = partial(is_cons_step, f) if f.tail and f.tail.front else None
-    for callee in tail_callees(tree.Block(node.span, (node,)), behind):
-        if f.module.in_cycle(f.ref(callee)) or (f.tail and is_same(f, callee, f.tail.ref)):
+    is_cons = partial(is_cons_step, f) if f.tail and f.tail.front else None
+    for callee in tail_callees(tree.Block(node.span, (node,)), is_cons):
+        if f.module.in_cycle(f.ref(callee)) or (f.tail and refers_to(f, callee, f.tail.ref)):
             return True
     return False
 
@@ -129,7 +129,7 @@ def _concatenation(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
     operands.reverse()
     values = f.values(operands, out)
     kind = f.type_name(node)
-    open_ = is_open(f, node)
+    open_ = is_generic(f, node)
     if kind in ("String", "Json") and (len(values) > 2 or isinstance(values[0], ast.JoinedStr)):
         return f.py.formatted([_text(v) for v in values])
     result = values[0]
@@ -140,7 +140,7 @@ def _concatenation(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
             result = generic(f, "concatenate", [result, value])
         else:
             result = f.py.binary(result, "+", value)
-        if i % CUT == 0:
+        if i % MAX_CHAIN_LENGTH == 0:
             rest = values[i + 1 :]
             f.save(rest, out)
             result = f.saved(result, out)
@@ -166,7 +166,7 @@ def _text(value: ast.expr) -> str | ast.expr:
 # ---------------------------------------------------------------- comparison and logic
 
 
-def _is_only_value(f: Lowerer, node: tree.Expr) -> bool:
+def _is_singleton(f: Lowerer, node: tree.Expr) -> bool:
     """Return whether `node` is a variant without a payload that can be compared by identity."""
     ref = f.ref(node)
     return isinstance(ref, VariantRef) and not ref.arity and not f.module.has_impl("Eq")
@@ -213,7 +213,7 @@ def _native(
             return _equal_outcomes(f, op, left, right)
         return None
     if kind == "Int":
-        return compared(py, left, op, right)
+        return compare_ints(py, left, op, right)
     match type_:
         case TCon("List", [item], None) if is_plain_type(item, ordered=True):
             return py.compare(python_list(f, left), op, python_list(f, right))
@@ -231,10 +231,10 @@ def _equal_outcomes(f: Lowerer, op: str, left: ast.expr, right: ast.expr) -> ast
     """Compare two Options or Results for equality, without allocating a `Some(x)` operand."""
     py = f.py
     match right:
-        case ast.Call(ast.Name("Some"), [part]) if is_plain_type(f.type_of(part)) and is_unnoticed(
-            part
-        ):
-            either = opened(left)
+        case ast.Call(ast.Name("Some"), [part]) if is_plain_type(
+            f.type_of(part)
+        ) and is_unobservable(part):
+            either = known_variant(left)
             payload: ast.expr | None
             # Only a comparison is guaranteed to produce a Bool.
             if either is None or not isinstance(either.test, ast.Compare):

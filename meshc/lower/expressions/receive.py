@@ -10,7 +10,7 @@ from meshc.lower.matching.arm_dispatch import run_chosen
 from meshc.lower.matching.decision_tree import Arm, Choice, Row, Tree
 from meshc.lower.matching.patterns import match
 from meshc.lower.matching.sequential import bind_all, select
-from meshc.lower.matching.strategy import decided, written_out
+from meshc.lower.matching.strategy import build_decision_tree, expand_arm
 from meshc.syntax import tree
 
 
@@ -50,7 +50,7 @@ def take(
         out += otherwise
         return
     own = [Arm(a.guard, a.body) for a in arms]
-    decision = decided(f, [[a.pattern] for a in arms], own, is_open=True)
+    decision = build_decision_tree(f, [[a.pattern] for a in arms], own, is_open=True)
     if decision is not None:
         choice = _Handling(f, f.py.name(message), own, decision.tree, otherwise)
         if not choice.is_deep():
@@ -67,7 +67,7 @@ def _me(f: Lowerer, name: str) -> ast.expr:
     return f.py.attribute(f.py.name("me"), name)
 
 
-def _breathe(f: Lowerer) -> ast.stmt:
+def _yield_turn(f: Lowerer) -> ast.stmt:
     return f.py.expression(f.py.yield_(f.py.call(_me(f, "yield_turn"), [])))
 
 
@@ -75,7 +75,7 @@ def _waiting(f: Lowerer) -> ast.stmt:
     return f.py.assign_attribute(f.py.name("me"), "waiting", f.py.constant(True))
 
 
-def _spend(f: Lowerer) -> ast.stmt:
+def _charge_budget(f: Lowerer) -> ast.stmt:
     """Charge one message to the process's budget, or yield to the scheduler if it is exhausted."""
     py = f.py
     spend = ast.AugAssign(
@@ -84,14 +84,14 @@ def _spend(f: Lowerer) -> ast.stmt:
         py.constant(1),
         **py.place,
     )
-    return py.if_(_me(f, "budget"), [spend], [_breathe(f)])
+    return py.if_(_me(f, "budget"), [spend], [_yield_turn(f)])
 
 
 def _take_any(f: Lowerer, message: str, out: Statements) -> None:
     """Emit code that takes the oldest message unconditionally, waiting if the mailbox is empty."""
     py = f.py
     queued: Statements = [
-        _spend(f),
+        _charge_budget(f),
         py.assign(message, py.method(_me(f, "mailbox"), "popleft", [])),
     ]
     wait: Statements = [_waiting(f), py.assign(message, py.yield_())]
@@ -139,7 +139,7 @@ def _select(
         out.append(py.expression(py.call(_me(f, "stop_timer"), [])))
     restore_skipped = py.expression(py.call(_me(f, "restore_skipped"), [py.name(passed)]))
     out.append(py.if_(py.compare(py.name(passed), "is not", none), [restore_skipped]))
-    out.append(py.if_(py.name(queued), [_spend(f)]))
+    out.append(py.if_(py.name(queued), [_charge_budget(f)]))
     after: Statements = []
     if node.after_body is not None:
         after = f.block_statements(node.after_body, dest) or [py.pass_()]
@@ -149,7 +149,7 @@ def _select(
         out.extend(run_chosen(f, arm, bodies, after))
 
 
-class _OfMessage(Tree):
+class _MessageTree(Tree):
     """A decision tree emitter for the patterns of a `receive`."""
 
     is_open = True
@@ -165,7 +165,7 @@ class _OfMessage(Tree):
         return py.name(holds)
 
 
-class _Selection(_OfMessage):
+class _Selection(_MessageTree):
     """An emitter whose leaves bind variables, store the arm number in `arm` and exit the loop."""
 
     arm = ""
@@ -177,7 +177,7 @@ class _Selection(_OfMessage):
         ]
 
 
-class _Handling(_OfMessage, Choice):
+class _Handling(_MessageTree, Choice):
     """An emitter whose leaves run the chosen arm directly."""
 
 
@@ -191,7 +191,7 @@ def _tests(
     """
     subject = f.py.name(message)
     arms = [Arm(a.guard, a.body) for a in patterns]
-    decision = decided(f, [[a.pattern] for a in patterns], arms, is_open=True)
+    decision = build_decision_tree(f, [[a.pattern] for a in patterns], arms, is_open=True)
     if decision is not None:
         selection = _Selection(f, subject, arms, decision.tree, [])
         if not selection.is_deep():
@@ -205,7 +205,7 @@ def _tests(
     choices = [
         branch
         for a, arm in zip(patterns, arms, strict=True)
-        for branch in written_out(f, [a.pattern], subject, arm, is_open=True)
+        for branch in expand_arm(f, [a.pattern], subject, arm, is_open=True)
     ]
     tests = select(f, choices, arm, [f.py.break_()], failing_is_false=True)
     bodies: list[Statements] = []

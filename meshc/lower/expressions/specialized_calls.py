@@ -7,9 +7,9 @@ import ast
 from meshc.lower.core import Lowerer
 from meshc.lower.pyast.facts import Method
 from meshc.lower.pyast.native_types import is_plain_key, is_plain_type
-from meshc.lower.pyast.queries import is_stable, is_unnoticed
+from meshc.lower.pyast.queries import is_stable, is_unobservable
 from meshc.lower.pyast.rewriting import as_python, only_item
-from meshc.lower.stdlib_inliner import gone_through_whole, python_list
+from meshc.lower.stdlib_inliner import as_eager_iterable, python_list
 from meshc.types.terms.term import TCon, Type
 
 # The first surrogate code point. All lower code points are valid characters.
@@ -37,7 +37,7 @@ def simpler_call(f: Lowerer, name: str, values: list[ast.expr]) -> ast.expr | No
             otherwise = py.choose(py.compare(left, ">", right), greater, equal)
             return py.choose(py.compare(a, "<", b), less, otherwise)
         case "List.contains", [items, item] if is_plain_type(f.type_of(item)) and (
-            is_stable(item) or is_stable(items) or is_unnoticed(as_python(items))
+            is_stable(item) or is_stable(items) or is_unobservable(as_python(items))
         ):
             return ast.Compare(item, [ast.In()], [python_list(f, items)], **py.place)
         case "List.frequencies", [items] if is_plain_key(_item(f, items), f.module.effects.modules):
@@ -45,9 +45,9 @@ def simpler_call(f: Lowerer, name: str, values: list[ast.expr]) -> ast.expr | No
             entries = py.call(counted, [python_list(f, items)])
             return py.call(f.runtime("meshrt.values.collections.map", "Map"), [entries])
         case "List.sort/1", [items] if is_alone and is_plain_type(_item(f, items), ordered=True):
-            return f.adopted(py.call("sorted", [gone_through_whole(f, items)]))
+            return f.adopted(py.call("sorted", [as_eager_iterable(f, items)]))
         case "List.uniq", [items] if is_alone and is_plain_type(_item(f, items)):
-            keys = py.method(py.name("dict"), "fromkeys", [gone_through_whole(f, items)])
+            keys = py.method(py.name("dict"), "fromkeys", [as_eager_iterable(f, items)])
             return f.adopted(py.call("list", [keys]))
         case _, [text, *arguments] if is_alone and name in _STRING_METHODS:
             return py.method(text, _STRING_METHODS[name], arguments)

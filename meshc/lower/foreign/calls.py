@@ -23,7 +23,7 @@ import ast
 from meshc.lower.constants import module_constant
 from meshc.lower.core import RETURN, Destination, Lowerer, Statements, into_rule
 from meshc.lower.foreign.conversions import Conversions, class_of, holds_object
-from meshc.lower.foreign.names import meaning, placed, put, runtime
+from meshc.lower.foreign.names import parse_expression, relocate, resolve_dotted, runtime
 from meshc.lower.pyast.walking import walk
 from meshc.syntax import tree
 from meshc.types.foreign.expressions import expression_of
@@ -65,7 +65,7 @@ class _Call:
         if "with" in self.node.options:
             attempt.append(self.managed(expression))
         elif self.is_apart:
-            self.elsewhere(expression, out, attempt)
+            self.offload(expression, out, attempt)
         else:
             self.checked(expression, attempt)
         failure = self.f.names.claim("failure")
@@ -96,10 +96,10 @@ class _Call:
             text = self.conversions.to_python(type_, local)
             if text != local and (self.is_apart or uses.count(name) > 1):
                 converted = self.f.names.claim(name)
-                out.append(self.f.py.assign(converted, placed(self.f, text)))
+                out.append(self.f.py.assign(converted, parse_expression(self.f, text)))
                 text = converted
             given[name] = text
-        return put(self.f, _Names(self.f, given).visit(expression))
+        return relocate(self.f, _Names(self.f, given).visit(expression))
 
     # ------------------------------------------------------------------ the result
 
@@ -119,12 +119,12 @@ class _Call:
             out.append(py.assign(value, expression))
         if self.error is not None:
             converted = f"{self.ok()}({converted})"
-        out.append(py.return_(placed(f, converted)))
+        out.append(py.return_(parse_expression(f, converted)))
 
     def ok(self) -> str:
         return self.f.runtime("meshrt.values", "Ok")
 
-    def elsewhere(self, expression: ast.expr, out: Statements, attempt: Statements) -> None:
+    def offload(self, expression: ast.expr, out: Statements, attempt: Statements) -> None:
         """Emit code that runs the call in a thread, Trio or asyncio and returns its result."""
         f, py = self.f, self.f.py
         call = f.names.claim("call")
@@ -149,7 +149,7 @@ class _Call:
         body, type_ = self.node.parameters[-1], self.signature.params[-1]
         assert isinstance(type_, TFun)
         name = f.names.claim("value")
-        converted = placed(
+        converted = parse_expression(
             f, f"lambda {name}: {self.conversions.from_python(type_.params[0], name)}"
         )
         arguments = [converted, f.env[body].value]
@@ -168,7 +168,7 @@ class _Call:
     def site(self) -> ast.expr:
         """Return the module-level `CallSite` in which the runtime tracks calls to this function."""
         keeps = holds_object(self.f.module, self.result)
-        made = placed(self.f, f"{self.runtime('thread', 'CallSite')}({keeps})")
+        made = parse_expression(self.f, f"{self.runtime('thread', 'CallSite')}({keeps})")
         key = f"calls from {self.node.span.start}"
         return module_constant(self.f, key, f"{self.function}_calls", made)
 
@@ -178,12 +178,12 @@ class _Call:
         """Return the statement that converts a Python exception to a panic or an `Err`."""
         if self.error is None:
             panic = f"{self.runtime('exception_mapping', 'panic_of')}({failure}, {self.function!r})"
-            return self.f.py.raise_(placed(self.f, panic))
+            return self.f.py.raise_(parse_expression(self.f, panic))
         caught = self.caught(self.error)
         text = (
             f"{self.runtime('exception_mapping', 'error_of')}({failure}, {self.function!r}{caught})"
         )
-        return self.f.py.return_(placed(self.f, text))
+        return self.f.py.return_(parse_expression(self.f, text))
 
     def caught(self, error: Type) -> str:
         """Return the source of the extra `error_of` argument: the exception class to return as is.
@@ -195,7 +195,7 @@ class _Call:
             return ", Exception" if error.name == "Python" else ""
         python = class_of(self.f.module, error)
         assert python is not None
-        return f", {meaning(self.f, python)}"
+        return f", {resolve_dotted(self.f, python)}"
 
 
 class _Names(ast.NodeTransformer):
@@ -206,13 +206,13 @@ class _Names(ast.NodeTransformer):
         self.given = given
 
     def visit_Name(self, node: ast.Name) -> ast.expr:
-        return placed(self.f, self.given.get(node.id) or meaning(self.f, node.id))
+        return parse_expression(self.f, self.given.get(node.id) or resolve_dotted(self.f, node.id))
 
     def visit_Attribute(self, node: ast.Attribute) -> ast.expr:
         first: ast.expr = node
         while isinstance(first, ast.Attribute):
             first = first.value
         if isinstance(first, ast.Name) and first.id not in self.given:
-            return placed(self.f, meaning(self.f, ast.unparse(node)))
+            return parse_expression(self.f, resolve_dotted(self.f, ast.unparse(node)))
         self.generic_visit(node)
         return node

@@ -10,7 +10,7 @@ import ast
 
 from meshc.lower.constants import module_constant
 from meshc.lower.core import Lowerer, ModuleContext
-from meshc.lower.foreign.names import meaning, placed, runtime
+from meshc.lower.foreign.names import parse_expression, resolve_dotted, runtime
 from meshc.lower.pyast.names import Locals, slot_name
 from meshc.types.environment.declarations import StructInfo, SumInfo, TypeInfo
 from meshc.types.foreign.marshalling import Marshalling
@@ -248,7 +248,7 @@ class Conversions:
         inner = self._of_module()
         names = [inner.f.names.claim(f"part{at + 1}") for at in range(len(type_.items))]
         parts = [inner.from_python(t, name) for t, name in zip(type_.items, names, strict=True)]
-        made = placed(self.f, f"lambda {', '.join(names)}: ({', '.join(parts)},)")
+        made = parse_expression(self.f, f"lambda {', '.join(names)}: ({', '.join(parts)},)")
         # Iterators report errors under the function's name, so their helpers cannot be shared.
         full = repr(type_)
         key = f"from Python {self.function if 'Iter' in full else ''} {full}"
@@ -268,7 +268,9 @@ class Conversions:
         python = class_of(module, type_)
         if python is not None:
             refused = f"{self.runtime('wrong')}({value}, {_printed(type_.name)!r})"
-            return f"({value} if isinstance({value}, {meaning(self.f, python)}) else {refused})"
+            return (
+                f"({value} if isinstance({value}, {resolve_dotted(self.f, python)}) else {refused})"
+            )
         info = declaration_of(module, type_)
         if isinstance(info, StructInfo):
             fields = dict(zip(info.variables, type_.args, strict=True))
@@ -301,7 +303,7 @@ class Conversions:
             f"{self.runtime('struct_reader')}({name!r}, {tuple(info.fields)!r}, "
             f"lambda: {cls}, lambda {', '.join(names)}: {cls}({', '.join(parts)}){renamed})"
         )
-        module.constants[key] = (alias, placed(self.f, made))
+        module.constants[key] = (alias, parse_expression(self.f, made))
         return alias
 
 

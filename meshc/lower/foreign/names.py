@@ -13,12 +13,12 @@ from meshc.lower.core import Lowerer
 from meshc.lower.pyast.walking import walk
 
 
-def placed(f: Lowerer, text: str) -> ast.expr:
-    """Parse a Python expression and give it the current source position."""
-    return put(f, ast.parse(text, mode="eval").body)
+def parse_expression(f: Lowerer, text: str) -> ast.expr:
+    """Parse a Python expression at the current source position."""
+    return relocate(f, ast.parse(text, mode="eval").body)
 
 
-def put(f: Lowerer, expression: ast.expr) -> ast.expr:
+def relocate(f: Lowerer, expression: ast.expr) -> ast.expr:
     """Set every node of an expression to the current source position, in place."""
     for node in walk(expression):
         if isinstance(node, ast.expr | ast.arg | ast.keyword):
@@ -40,7 +40,7 @@ def runtime(f: Lowerer, module: str, name: str) -> str:
     return names.import_name(module, name, wanted)
 
 
-def meaning(f: Lowerer, dotted: str) -> str:
+def resolve_dotted(f: Lowerer, dotted: str) -> str:
     """Return source that evaluates a dotted Python name.
 
     The name is a built-in or belongs to a package, which is imported when the module is loaded. As
@@ -51,7 +51,7 @@ def meaning(f: Lowerer, dotted: str) -> str:
     before, _, last = dotted.rpartition(".")
     whole = before or dotted
     find = runtime(f, "meshrt.python.name_lookup", "package")
-    made = placed(f, f"{find}({whole!r})")
+    made = parse_expression(f, f"{find}({whole!r})")
     constant = module_constant(f, f"Python {whole}", whole.replace(".", "_"), made)
     found = ast.unparse(constant)
     return f"{found}.{last}" if before else found

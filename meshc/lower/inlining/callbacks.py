@@ -12,8 +12,8 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from meshc.lower.core import Assign, Lowerer, Statements
-from meshc.lower.dictionaries.references import only_function, suspends, table, target
-from meshc.lower.matching.unpacking import binds_only, declared
+from meshc.lower.dictionaries.references import sole_implementation, suspends, table, target
+from meshc.lower.matching.unpacking import declared, is_irrefutable
 from meshc.lower.pyast.builder import Names
 from meshc.lower.pyast.rewriting import is_name
 from meshc.lower.stdlib_inliner import inline_stdlib_call
@@ -22,11 +22,11 @@ from meshc.syntax.walk import children, descendants
 from meshc.types.environment.refs import FunctionRef, LibraryRef, LocalRef, TraitRef
 
 # Limits on the nesting depth of closures and loops, and of named functions, in an inlined body.
-_DEEPEST = 5
-_MOST_NAMED = 2
+_MAX_NESTING = 5
+_MAX_NAMED_DEPTH = 2
 
 # The maximum size of an inlined function, in syntax tree nodes.
-_SHORT = 80
+_MAX_INLINED_NODES = 80
 
 
 class InlinedCallback(NamedTuple):
@@ -53,12 +53,14 @@ class InlinedCallback(NamedTuple):
         return statements
 
 
-def each(f: Lowerer, function: tree.Expr | ast.expr, count: int) -> InlinedCallback | None:
+def inlinable_callback(
+    f: Lowerer, function: tree.Expr | ast.expr, count: int
+) -> InlinedCallback | None:
     """Return the inlinable form of a callback with `count` parameters, or None."""
     if isinstance(function, tree.Closure):
         if function in f.module.effects.suspending or len(function.clauses) != 1:
             return None
-        return _written(f, function.clauses[0], count)
+        return _from_clause(f, function.clauses[0], count)
     if not isinstance(function, tree.Name | tree.Field):
         return None
     ref = f.ref(function)
@@ -71,13 +73,13 @@ def each(f: Lowerer, function: tree.Expr | ast.expr, count: int) -> InlinedCallb
                 lambda values: inline_stdlib_call(f, ref.function, values),  # type: ignore[arg-type, return-value]
             )
     if isinstance(ref, TraitRef) and not suspends(f, ref) and not f.passed(function):
-        only = only_function(f.module, ref)
+        only = sole_implementation(f.module, ref)
         if only is not None:
             return InlinedCallback(patterns, lambda values: f.py.call(target(f, only), values))
         return InlinedCallback(patterns, lambda values: _by_class(f, ref, values))
     if isinstance(ref, FunctionRef) and not suspends(f, ref) and not f.passed(function):
-        clause = _short(f, ref)
-        written = _written(f, clause, count) if clause is not None else None
+        clause = _short_clause(f, ref)
+        written = _from_clause(f, clause, count) if clause is not None else None
         if written is not None:
             f.module.inlined.add(f.module.own.names["fn", ref.name, ref.arity])
             return written._replace(named=True)
@@ -95,13 +97,13 @@ def _by_class(f: Lowerer, method: TraitRef, values: list[ast.expr]) -> ast.expr:
     return f.py.call(f.py.subscript(table(f, method), cls), values)
 
 
-def _short(f: Lowerer, ref: FunctionRef) -> tree.Clause | None:
+def _short_clause(f: Lowerer, ref: FunctionRef) -> tree.Clause | None:
     """Return the clause of a short, non-recursive function of this module, or None.
 
     Inlining such a function lets ownership analysis see that an accumulator has a unique owner.
     """
     typed = f.module.typed
-    if ref.module != typed.name or len(f.module.inlining_stack) == _MOST_NAMED:
+    if ref.module != typed.name or len(f.module.inlining_stack) == _MAX_NAMED_DEPTH:
         return None
     for function in typed.functions:
         if (function.name, function.arity) == (ref.name, ref.arity) and len(function.clauses) == 1:
@@ -109,24 +111,32 @@ def _short(f: Lowerer, ref: FunctionRef) -> tree.Clause | None:
             nodes = list(descendants(clause.body))
             if any(isinstance(node, tree.PythonCode) for node in nodes):
                 return None
-            return clause if len(nodes) <= _SHORT and ref not in map(f.ref, nodes) else None
+            return (
+                clause
+                if len(nodes) <= _MAX_INLINED_NODES and ref not in map(f.ref, nodes)
+                else None
+            )
     return None
 
 
-def _written(f: Lowerer, clause: tree.Clause, count: int) -> InlinedCallback | None:
+def _from_clause(f: Lowerer, clause: tree.Clause, count: int) -> InlinedCallback | None:
     """Return a clause as an inlinable callback, or None if it cannot be a loop body."""
     if clause.guard is not None or len(clause.params) != count:
         return None
     patterns = [param.pattern for param in clause.params]
     names: list[str] = []
-    if not all(binds_only(f, pattern, names) for pattern in patterns):
+    if not all(is_irrefutable(f, pattern, names) for pattern in patterns):
         return None
-    if len(set(names)) != len(names) or _leaves_early(clause.body) or _depth(clause) > _DEEPEST:
+    if (
+        len(set(names)) != len(names)
+        or _returns_early(clause.body)
+        or _depth(clause) > _MAX_NESTING
+    ):
         return None
     return InlinedCallback(patterns, clause.body)
 
 
-def _leaves_early(body: tree.Block) -> bool:
+def _returns_early(body: tree.Block) -> bool:
     """Return whether a closure's body contains an early exit (`return` or `?`)."""
     stack: list[tree.Node] = [body]
     while stack:
@@ -167,17 +177,17 @@ class Scope:
         f, does = self._f, self._function.does
         if isinstance(does, tree.Block):
             return self._function.inline(f, name)
-        return [f.py.assign(name, does([again(f, names) for names in self.names]))]
+        return [f.py.assign(name, does([rebuild(f, names) for names in self.names]))]
 
     def leave(self) -> None:
         self._f.env, self._f.in_python_loop, self._f.rebinds = self._saved
 
 
-def again(f: Lowerer, names: Names) -> ast.expr:
+def rebuild(f: Lowerer, names: Names) -> ast.expr:
     """Rebuild the value that was destructured into `names`."""
     if isinstance(names, str):
         return f.py.name(names)
-    return f.py.tuple_([again(f, part) for part in names])
+    return f.py.tuple_([rebuild(f, part) for part in names])
 
 
 def only_value(body: Statements, name: str) -> ast.expr | None:

@@ -17,11 +17,11 @@ import ast
 from collections.abc import Callable, Sequence
 
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.inlining.callbacks import InlinedCallback, each
+from meshc.lower.inlining.callbacks import InlinedCallback, inlinable_callback
 from meshc.lower.inlining.search_combinators import distinct
 from meshc.lower.pyast.native_types import is_plain_type
 from meshc.lower.pyast.option_result import EITHER
-from meshc.lower.stdlib_inliner import Variant, made, python_list
+from meshc.lower.stdlib_inliner import Variant, construct_variant, python_list
 from meshc.syntax import tree
 from meshc.types.terms.term import TFun, Type, prune
 
@@ -40,7 +40,7 @@ def with_keys(
     out: Statements,
 ) -> ast.expr | None:
     """Inline a call to a function in `WITH_KEYS` with result type `type_`, or return None."""
-    function = each(f, args[1], 1)
+    function = inlinable_callback(f, args[1], 1)
     if function is None:
         return None
     py = f.py
@@ -62,8 +62,10 @@ def with_keys(
         place = py.call(
             f.runtime("meshrt.values.collections.sorting", "place_of"), [py.name(which), keys]
         )
-    found = made(f, Variant("Some", py.subscript(items, place)))
-    return distinct(f, EITHER(items, found, made(f, Variant("NONE", None)), **py.place), type_)
+    found = construct_variant(f, Variant("Some", py.subscript(items, place)))
+    return distinct(
+        f, EITHER(items, found, construct_variant(f, Variant("NONE", None)), **py.place), type_
+    )
 
 
 def _result(f: Lowerer, function: tree.Expr | ast.expr) -> Type | None:

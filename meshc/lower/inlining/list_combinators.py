@@ -12,23 +12,29 @@ from collections.abc import Sequence
 from functools import partial
 
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.inlining.callbacks import InlinedCallback, Scope, again, each, only_value
+from meshc.lower.inlining.callbacks import (
+    InlinedCallback,
+    Scope,
+    inlinable_callback,
+    only_value,
+    rebuild,
+)
 from meshc.lower.inlining.key_functions import WITH_KEYS, with_keys
 from meshc.lower.inlining.map_combinators import merged_with, updated
-from meshc.lower.inlining.pure_constructors import is_only_made
+from meshc.lower.inlining.pure_constructors import is_pure_construction
 from meshc.lower.inlining.search_combinators import (
     CHAINED,
     chained,
-    extreme,
-    first_found,
+    find_map,
     leading,
+    min_or_max,
     search,
 )
 from meshc.lower.loops.parallel_assignment import assign_in_parallel
 from meshc.lower.pyast.option_result import SOME
 from meshc.lower.pyast.queries import contains_walrus
 from meshc.lower.pyast.rewriting import as_python, assigned, is_name, replace
-from meshc.lower.stdlib_inliner import as_iterable, gone_through_whole, opened, python_list
+from meshc.lower.stdlib_inliner import as_eager_iterable, as_iterable, known_variant, python_list
 from meshc.syntax import tree
 from meshc.types.terms.term import Type
 
@@ -61,7 +67,7 @@ def inline_call(
     if name == "Map.map_values" and len(args) == 2:
         return _map_values(f, args, out)
     if name in ("List.min", "List.max"):
-        return extreme(f, name.removeprefix("List."), args[0], type_, out)
+        return min_or_max(f, name.removeprefix("List."), args[0], type_, out)
     if (
         name in ("Range.to_list", "List.collect", "Iter.collect")
         and f.type_name(args[0]) == "Range"
@@ -82,7 +88,7 @@ def inline_call(
         return None
     if name.startswith("Iter.") and f.type_name(args[0]) not in _ITERABLE:
         return None
-    function = each(f, args[-1], count)
+    function = inlinable_callback(f, args[-1], count)
     if function is None:
         return None
     items, *initial = f.values(args[:-1], out)
@@ -98,7 +104,7 @@ def inline_call(
         case "filter_map":
             return _filter_map(f, items, function, out)
         case "find_map":
-            return first_found(f, items, function, out)
+            return find_map(f, items, function, out)
         case "take_while" | "drop_while" as part:
             return leading(f, part.removesuffix("_while"), items, function, out)
         case "any" | "all" | "find" | "find_index" as question:
@@ -108,12 +114,12 @@ def inline_call(
 
 def _source(f: Lowerer, items: ast.expr, out: Statements) -> ast.expr:
     """Return the iterable of a loop over all of `items`."""
-    items = gone_through_whole(f, items)
+    items = as_eager_iterable(f, items)
     # Python allows no walrus in the iterable of a comprehension.
     return f.saved(items, out, "items") if contains_walrus(items) else items
 
 
-def _rounds(
+def _loop_parts(
     f: Lowerer, items: ast.expr, function: InlinedCallback, hint: str, out: Statements
 ) -> tuple[ast.expr, Scope, str, Statements]:
     """Lower the parts of a loop that applies a callback to each item.
@@ -132,9 +138,9 @@ def _filter_map(
     f: Lowerer, items: ast.expr, function: InlinedCallback, out: Statements
 ) -> ast.expr:
     py = f.py
-    source, scope, found, body = _rounds(f, items, function, "found", out)
+    source, scope, found, body = _loop_parts(f, items, function, "found", out)
     value = only_value(body, found)
-    if value is not None and (either := opened(value)):
+    if value is not None and (either := known_variant(value)):
         test, success, other = either
         if success.payload is None:
             test, success = py.negated(test), other
@@ -150,7 +156,7 @@ def _filter_map(
 def _map(
     f: Lowerer, items: ast.expr, function: InlinedCallback, out: Statements, *, flat: bool
 ) -> ast.expr:
-    source, scope, item, body = _rounds(f, items, function, "item", out)
+    source, scope, item, body = _loop_parts(f, items, function, "item", out)
     value = only_value(body, item)
     if value is None or flat:
         return _collect(f, scope, source, body, f.py.name(item), out, flat=flat)
@@ -181,7 +187,7 @@ def _mapped(f: Lowerer, out: Statements, items: ast.expr, function: InlinedCallb
 def _map_values(
     f: Lowerer, args: Sequence[tree.Expr | ast.expr], out: Statements
 ) -> ast.expr | None:
-    function = each(f, args[1], 1)
+    function = inlinable_callback(f, args[1], 1)
     if function is None:
         return None
     table = f.saved(f.value(args[0], out), out, "table")
@@ -190,9 +196,9 @@ def _map_values(
 
 
 def _filter(f: Lowerer, items: ast.expr, function: InlinedCallback, out: Statements) -> ast.expr:
-    source, scope, holds, body = _rounds(f, items, function, "holds", out)
+    source, scope, holds, body = _loop_parts(f, items, function, "holds", out)
     names = scope.names[-1]
-    item = again(f, names)
+    item = rebuild(f, names)
     condition = only_value(body, holds)
     if condition is None:
         return _collect(f, scope, source, body, item, out, f.py.name(holds))
@@ -201,11 +207,11 @@ def _filter(f: Lowerer, items: ast.expr, function: InlinedCallback, out: Stateme
 
 def _partition(f: Lowerer, items: ast.expr, function: InlinedCallback, out: Statements) -> ast.expr:
     py = f.py
-    source, scope, holds, body = _rounds(f, items, function, "holds", out)
+    source, scope, holds, body = _loop_parts(f, items, function, "holds", out)
     test = only_value(body, holds)
     body, test = (body, py.name(holds)) if test is None else ([], test)
     lists = [f.temporary("chosen"), f.temporary("others")]
-    item = again(f, scope.names[-1])
+    item = rebuild(f, scope.names[-1])
     branches = ([py.change(py.name(name), "append", [item])] for name in lists)
     out += [py.assign(name, py.list_([])) for name in lists]
     out.append(py.for_(scope.names[-1], source, [*body, py.if_(test, *branches)]))
@@ -216,7 +222,7 @@ def _filter_entries(
     f: Lowerer, args: Sequence[tree.Expr | ast.expr], out: Statements
 ) -> ast.expr | None:
     """Inline `Map.filter`, whose predicate takes a key and a value, or return None."""
-    function = each(f, args[1], 2)
+    function = inlinable_callback(f, args[1], 2)
     if function is None:
         return None
     pattern = tree.PTuple(function.patterns[0].span, tuple(function.patterns))
@@ -235,8 +241,8 @@ def _filter_entries(
 def _reduce(
     f: Lowerer, items: ast.expr, initial: ast.expr, function: InlinedCallback, out: Statements
 ) -> ast.expr:
-    source = gone_through_whole(f, items)
-    if not is_only_made(f, initial):
+    source = as_eager_iterable(f, items)
+    if not is_pure_construction(f, initial):
         source = f.saved(source, out, "items")
     scope = Scope(f, function)
     accumulated, names = scope.names
@@ -253,7 +259,7 @@ def _reduce(
         body = [*unpacking, *_assigning(f, body, whole, parts)]
         accumulated = parts
     out += [f.py.unpack(accumulated, initial), f.py.for_(names, source, body)]
-    return again(f, accumulated)
+    return rebuild(f, accumulated)
 
 
 def _assigning(f: Lowerer, body: Statements, whole: str, parts: Sequence[str]) -> Statements:
@@ -300,7 +306,7 @@ def _collect(
     if last is not None and is_name(item, last[0]):
         body, item = body[:-1], last[1]
     method = "extend" if flat else "append"
-    append = py.change(py.name(items), method, [gone_through_whole(f, item) if flat else item])
+    append = py.change(py.name(items), method, [as_eager_iterable(f, item) if flat else item])
     if condition is not None:
         append = py.if_(condition, [append])
     body = [*body, append]

@@ -15,8 +15,8 @@ import ast
 from collections.abc import Sequence
 
 from meshc.lower.core import Lowerer, Statements
-from meshc.lower.inlining.callbacks import InlinedCallback, Scope, each, only_value
-from meshc.lower.inlining.pure_constructors import is_only_made
+from meshc.lower.inlining.callbacks import InlinedCallback, Scope, inlinable_callback, only_value
+from meshc.lower.inlining.pure_constructors import is_pure_construction
 from meshc.syntax import tree
 
 Operands = Sequence[tree.Expr | ast.expr]
@@ -29,7 +29,7 @@ def updated(f: Lowerer, args: Operands, out: Statements) -> ast.expr | None:
         return None
     table, key, initial = f.values(args[:-1], out)
     table, key = f.saved(table, out, "table"), f.saved(key, out, "key")
-    if not is_only_made(f, initial):
+    if not is_pure_construction(f, initial):
         initial = f.saved(initial, out)
     value = _next_value(f, Scope(f, function), table, key, initial, out)
     return f.keyed(f.py.operation(table, "put", [key, value]))
@@ -58,7 +58,7 @@ def merged_with(f: Lowerer, args: Operands, out: Statements) -> ast.expr | None:
 
 def _of_names(f: Lowerer, function: tree.Expr | ast.expr, count: int) -> InlinedCallback | None:
     """Return the inlinable form of a callback that does not destructure its arguments, or None."""
-    found = each(f, function, count)
+    found = inlinable_callback(f, function, count)
     if found is None or not all(isinstance(p, tree.PName | tree.PWildcard) for p in found.patterns):
         return None
     return found

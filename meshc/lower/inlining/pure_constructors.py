@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.core import Lowerer
-from meshc.lower.pyast.queries import is_unnoticed
+from meshc.lower.pyast.queries import is_unobservable
 from meshc.lower.pyast.rewriting import as_python
 from meshc.syntax import tree
 from meshc.syntax.walk import children
@@ -25,21 +25,21 @@ def is_struct_literal(f: Lowerer, value: ast.expr) -> bool:
     return False
 
 
-def is_only_made(f: Lowerer, value: ast.expr) -> bool:
+def is_pure_construction(f: Lowerer, value: ast.expr) -> bool:
     """Return whether evaluating a value has no effect other than allocation."""
     match as_python(value):
         case ast.Call(ast.Name("Map" | "Set"), []):
             return True
-        case ast.Call(ast.Name(name), []) if _only_makes(f, name):
+        case ast.Call(ast.Name(name), []) if _returns_literal(f, name):
             return True
         case ast.Call(_, parts) if is_struct_literal(f, value):
-            return all(is_only_made(f, part) for part in parts)
+            return all(is_pure_construction(f, part) for part in parts)
         case ast.List(parts) | ast.Tuple(parts):
-            return all(is_only_made(f, part) for part in parts)
-    return is_unnoticed(value)
+            return all(is_pure_construction(f, part) for part in parts)
+    return is_unobservable(value)
 
 
-def _only_makes(f: Lowerer, name: str) -> bool:
+def _returns_literal(f: Lowerer, name: str) -> bool:
     """Return whether `name` is a nullary function of this module that returns a literal."""
     for function in f.module.typed.functions:
         if not function.arity and f.module.own.names["fn", function.name, 0] == name:

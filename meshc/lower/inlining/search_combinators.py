@@ -16,11 +16,23 @@ from collections.abc import Sequence
 
 from meshc.lower.core import Lowerer, ModuleContext, Statements
 from meshc.lower.foreign.conversions import class_of
-from meshc.lower.inlining.callbacks import InlinedCallback, Scope, again, each, only_value
+from meshc.lower.inlining.callbacks import (
+    InlinedCallback,
+    Scope,
+    inlinable_callback,
+    only_value,
+    rebuild,
+)
 from meshc.lower.pyast.native_types import is_plain_type
 from meshc.lower.pyast.option_result import DISTINCT, EITHER, OK, SOME
 from meshc.lower.pyast.rewriting import replace
-from meshc.lower.stdlib_inliner import Variant, as_iterable, made, opened, python_list
+from meshc.lower.stdlib_inliner import (
+    Variant,
+    as_iterable,
+    construct_variant,
+    known_variant,
+    python_list,
+)
 from meshc.syntax import tree
 from meshc.types.terms.term import TCon, TTuple, Type, prune
 
@@ -58,7 +70,7 @@ def distinct(f: Lowerer, value: ast.expr, type_: Type | None) -> ast.expr:
 
 def search(
     f: Lowerer,
-    question: str,
+    combinator: str,
     items: ast.expr,
     function: InlinedCallback,
     type_: Type | None,
@@ -68,22 +80,22 @@ def search(
     py = f.py
     items = as_iterable(f, items)
     scope = Scope(f, function)
-    holds, found = f.temporary("holds"), f.temporary("every" if question == "all" else "found")
+    holds, found = f.temporary("holds"), f.temporary("every" if combinator == "all" else "found")
     body = scope.body(holds)
     scope.leave()
     test = only_value(body, holds)
     body, test = (body, py.name(holds)) if test is None else ([], test)
     names = wanted = scope.names[0]
-    if question == "find_index":
+    if combinator == "find_index":
         wanted = f.temporary("at")
         names, items = [wanted, names], py.call("enumerate", [items])
-    if question in ("any", "all"):
-        otherwise, answer = py.constant(question == "all"), py.constant(question == "any")
+    if combinator in ("any", "all"):
+        otherwise, result = py.constant(combinator == "all"), py.constant(combinator == "any")
     else:
-        otherwise = made(f, _NOTHING)
-        answer = distinct(f, made(f, Variant("Some", again(f, wanted))), type_)
-    decides = py.negated(test) if question == "all" else test
-    body.append(py.if_(decides, [py.assign(found, answer), py.break_()]))
+        otherwise = construct_variant(f, _NOTHING)
+        result = distinct(f, construct_variant(f, Variant("Some", rebuild(f, wanted))), type_)
+    decides = py.negated(test) if combinator == "all" else test
+    body.append(py.if_(decides, [py.assign(found, result), py.break_()]))
     out += [py.assign(found, otherwise), py.for_(names, items, body)]
     return py.name(found)
 
@@ -105,9 +117,7 @@ def leading(
     return py.operation(items, method, [py.name(count)])
 
 
-def first_found(
-    f: Lowerer, items: ast.expr, function: InlinedCallback, out: Statements
-) -> ast.expr:
+def find_map(f: Lowerer, items: ast.expr, function: InlinedCallback, out: Statements) -> ast.expr:
     """Inline `find_map` as a loop that exits at the first `Some`."""
     py = f.py
     items = as_iterable(f, items)
@@ -115,13 +125,13 @@ def first_found(
     found = f.temporary("found")
     body = scope.body(found)
     scope.leave()
-    nothing = made(f, _NOTHING)
+    nothing = construct_variant(f, _NOTHING)
     body.append(py.if_(py.compare(py.name(found), "is not", nothing), [py.break_()]))
     out += [py.assign(found, nothing), py.for_(scope.names[0], items, body)]
     return py.name(found)
 
 
-def extreme(
+def min_or_max(
     f: Lowerer, which: str, operand: tree.Expr | ast.expr, type_: Type | None, out: Statements
 ) -> ast.expr:
     """Inline `List.min` or `List.max`."""
@@ -134,31 +144,31 @@ def extreme(
             f.runtime("meshrt.values.collections.sorting", "place_of"), [py.name(which), named]
         )
         best = py.subscript(named, place)
-    found = made(f, Variant("Some", best))
-    return distinct(f, EITHER(first, found, made(f, _NOTHING), **f.py.place), type_)
+    found = construct_variant(f, Variant("Some", best))
+    return distinct(f, EITHER(first, found, construct_variant(f, _NOTHING), **f.py.place), type_)
 
 
 def chained(
     f: Lowerer, name: str, args: Sequence[tree.Expr | ast.expr], type_: Type | None, out: Statements
 ) -> ast.expr | None:
     """Inline a call to a function in `CHAINED`, or return None if that is not possible."""
-    function = each(f, args[1], 1)
+    function = inlinable_callback(f, args[1], 1)
     if function is None:
         return None
     py = f.py
     ref = SOME if name.startswith("Option.") else OK
     value = f.value(args[0], out)
-    either = opened(value)
+    either = known_variant(value)
     if either is None:
         value = f.saved(value, out, "outcome")
         test = py.class_is(value, f.runtime("meshrt.values", ref.name))
         payload: ast.expr | None = py.field(value, "_0", ref)
-        failure = value if ref is OK else made(f, _NOTHING)
+        failure = value if ref is OK else construct_variant(f, _NOTHING)
     else:
         test, success, other = either
         if success.name != ref.name:
             test, success, other = py.negated(test), other, success
-        payload, failure = success.payload, made(f, other)
+        payload, failure = success.payload, construct_variant(f, other)
     assert payload is not None
     scope = Scope(f, function)
     result = f.temporary("outcome")
@@ -168,7 +178,10 @@ def chained(
     short = only_value(body, inner)
     if inner != result:
         success = Variant(ref.name, short or py.name(inner))
-        body = [*([] if short else body), py.assign(result, distinct(f, made(f, success), type_))]
+        body = [
+            *([] if short else body),
+            py.assign(result, distinct(f, construct_variant(f, success), type_)),
+        ]
     elif short is not None:
         body = [py.assign(result, distinct(f, short, type_))]
     out.append(

@@ -183,7 +183,7 @@ def static_call(f: Lowerer, ref: StaticRef, type_: Type | None, values: list[ast
         decode = _function(module, ref.module, "from_row", ref.type_name)
         return py.call(module.runtime("meshrt.sql.row_decoding", "decode_row"), [*values, decode])
     assert isinstance(type_, TFun) and isinstance(type_.result, TCon)
-    decode = decoder(module, type_.result.args[0], f.told.decoders)
+    decode = decoder(module, type_.result.args[0], f.dictionary_scope.decoders)
     return py.call(_runtime(module, "decode_json"), [*values, decode])
 
 

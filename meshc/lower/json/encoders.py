@@ -36,7 +36,7 @@ Parameters = Mapping[TVar, str]
 """Type parameters in scope, with the Python names of their encoders."""
 
 _LEAVES = {"String": "json_string", "Float": "json_float"}
-_AS_THEY_ARE = frozenset({"Int", "Decimal", "Json"})
+_VERBATIM_TYPES = frozenset({"Int", "Decimal", "Json"})
 """Types whose `str()` is valid JSON."""
 _NO_PARAMETERS: Parameters = {}
 
@@ -66,7 +66,7 @@ def part(
     if type_.module is not None:
         encoders = _arguments(module, type_, params, depth)
         return py.method(value, "mesh_to_json", encoders)
-    if type_.name in _AS_THEY_ARE:
+    if type_.name in _VERBATIM_TYPES:
         return value
     if type_.name == "Any":
         return py.call(_runtime(module, "json_value"), [value])
@@ -124,7 +124,7 @@ def encoder(
         return py.name(params[type_]) if type_ in params else _runtime(module, "json_value")
     if isinstance(type_, TCon) and type_.module is None and type_.name in _LEAVES:
         return _runtime(module, _LEAVES[type_.name])
-    if isinstance(type_, TCon) and type_.module is None and type_.name in _AS_THEY_ARE:
+    if isinstance(type_, TCon) and type_.module is None and type_.name in _VERBATIM_TYPES:
         return py.name("str")
     value = f"value_{depth}" if depth > 1 else "value"
     return py.lambda_(py.arguments([value]), text(module, type_, py.name(value), params, depth))
@@ -148,16 +148,16 @@ def json_literal(f: Lowerer, node: tree.Json, out: Statements) -> ast.expr:
     last = {field.name: at for at, field in enumerate(node.fields)}
     chosen = [last[name] for name in sorted(last)]
     types = [f.type_of(field.value) for field in node.fields]
-    if chosen != list(range(len(values))) or any(map(_needs_name, types, values)):
+    if chosen != list(range(len(values))) or any(map(_needs_temporary, types, values)):
         f.save(values, out)
     members = [
-        (node.fields[at].name, part(f.module, types[at], values[at], f.told.encoders))
+        (node.fields[at].name, part(f.module, types[at], values[at], f.dictionary_scope.encoders))
         for at in chosen
     ]
     return _text_of(f.module, _object(members))
 
 
-def _needs_name(type_: Type | None, value: ast.expr) -> bool:
+def _needs_temporary(type_: Type | None, value: ast.expr) -> bool:
     """Return whether a value must be spilled to a temporary before it is encoded.
 
     This is the case if the encoder evaluates it twice or not at all, or would put a `:=` in the
@@ -174,15 +174,15 @@ def encoding_call(
     """Lower a call to a function in `ENCODING`."""
     function = f.type_of(callee)
     type_ = function.params[0] if isinstance(function, TFun) else None
-    value = f.saved(values[0], out) if _needs_name(type_, values[0]) else values[0]
-    return text(f.module, type_, value, f.told.encoders)
+    value = f.saved(values[0], out) if _needs_temporary(type_, values[0]) else values[0]
+    return text(f.module, type_, value, f.dictionary_scope.encoders)
 
 
 def encoding_function(f: Lowerer, callee: tree.Expr) -> ast.expr:
     """Lower a function in `ENCODING` that is used as a value."""
     function = f.type_of(callee)
     type_ = function.params[0] if isinstance(function, TFun) else None
-    return encoder(f.module, type_, f.told.encoders)
+    return encoder(f.module, type_, f.dictionary_scope.encoders)
 
 
 # ---------------------------------------------------------------- derived methods

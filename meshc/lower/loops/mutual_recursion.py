@@ -28,10 +28,10 @@ from typing import TypeVar
 
 from meshc.lower.core import Lowerer, Statements
 from meshc.lower.loops.tail_calls import augmented, drop_redundant_continues
-from meshc.lower.matching.arm_dispatch import LONGEST_CHAIN
+from meshc.lower.matching.arm_dispatch import MAX_ELIF_CHAIN
 from meshc.lower.pyast.builder import AstBuilder
 from meshc.lower.pyast.queries import contains_yield, loaded_names
-from meshc.lower.pyast.rewriting import all_rewritten, as_generator, leaves, rewritten
+from meshc.lower.pyast.rewriting import all_rewritten, as_generator, never_falls_through, rewritten
 from meshc.lower.pyast.walking import walk
 from meshc.syntax import tree
 from meshc.syntax.tail_calls import tail_callees
@@ -54,7 +54,7 @@ def cycles(
         called = (means(callee) for body in bodies[key] for callee in tail_callees(body))
         graph.append([numbers[other] for other in called if other in numbers])
     found = [[keys[member] for member in group] for group in strongly_connected_components(graph)]
-    return [group for group in found if 1 < len(group) <= LONGEST_CHAIN]
+    return [group for group in found if 1 < len(group) <= MAX_ELIF_CHAIN]
 
 
 def cycle_name(names: Sequence[str]) -> str:
@@ -62,11 +62,13 @@ def cycle_name(names: Sequence[str]) -> str:
     return "_or_".join(names) if len(names) < 4 else f"{names[0]}_and_others"
 
 
-def joined(f: Lowerer, name: str, functions: Sequence[ast.FunctionDef]) -> list[ast.FunctionDef]:
+def merge_cycle(
+    f: Lowerer, name: str, functions: Sequence[ast.FunctionDef]
+) -> list[ast.FunctionDef]:
     """Merge a cycle into a loop called `name`. Return the entry stubs, followed by the loop."""
     py = f.py
     before = py.beside(functions[0])
-    functions = _apart(f, functions)
+    functions = _rename_captures(f, functions)
     at = f.names.claim("turn")
     params = list(dict.fromkeys(arg.arg for made in functions for arg in made.args.args))
     if params[0] == "me":
@@ -85,13 +87,13 @@ def joined(f: Lowerer, name: str, functions: Sequence[ast.FunctionDef]) -> list[
     body = augmented(py, [py.forever(drop_redundant_continues(py, chain))])
     if any(map(contains_yield, functions[0].body)):
         body = as_generator(py, body)
-    entrance = _Entrance(py, name, [*leading, *params], at, loop.functions)
+    entrance = _LoopEntry(py, name, [*leading, *params], at, loop.functions)
     whole = py.function(name, arguments, all_rewritten(body, entrance.direct))
     py.back(before)
     return [*map(entrance.entry, functions), whole]
 
 
-def _apart(f: Lowerer, functions: Sequence[ast.FunctionDef]) -> list[ast.FunctionDef]:
+def _rename_captures(f: Lowerer, functions: Sequence[ast.FunctionDef]) -> list[ast.FunctionDef]:
     """Rename the locals that would capture a free variable of another function in the cycle."""
     bound = [_bound_names(made) for made in functions]
     f.names.used.update(*bound)
@@ -125,7 +127,7 @@ def _bound_names(function: ast.FunctionDef) -> set[str]:
 
 
 @dataclass(slots=True)
-class _Entrance:
+class _LoopEntry:
     """A builder of calls into the merged loop.
 
     `loop` is its name and `params` are its parameters. The parameter `at` selects the first branch.
@@ -137,7 +139,7 @@ class _Entrance:
     at: str
     functions: Mapping[str, ast.FunctionDef]
 
-    def begun(self, made: ast.FunctionDef, values: Sequence[ast.expr]) -> ast.expr:
+    def loop_call(self, made: ast.FunctionDef, values: Sequence[ast.expr]) -> ast.expr:
         """Return the call to the loop that replaces calling `made` with `values`."""
         given = {arg.arg: value for arg, value in zip(made.args.args, values, strict=True)}
         given[self.at] = self.py.constant(made.name)
@@ -148,7 +150,7 @@ class _Entrance:
     def entry(self, made: ast.FunctionDef) -> ast.FunctionDef:
         """Return the stub that replaces `made` for outside callers."""
         before = self.py.beside(made)
-        call = self.begun(made, [self.py.name(arg.arg) for arg in made.args.args])
+        call = self.loop_call(made, [self.py.name(arg.arg) for arg in made.args.args])
         entry = self.py.function(made.name, made.args, [self.py.return_(call)])
         entry.decorator_list = made.decorator_list
         self.py.back(before)
@@ -168,7 +170,7 @@ class _Entrance:
         if places != sorted(places):
             return None
         before = self.py.beside(node)
-        call = self.begun(made, [rewritten(value, self.direct) for value in node.args])
+        call = self.loop_call(made, [rewritten(value, self.direct) for value in node.args])
         self.py.back(before)
         return call
 
@@ -183,10 +185,12 @@ class _Loop:
 
     def branch(self, made: ast.FunctionDef) -> Statements:
         """Return the branch for a function. Every path ends in `return` or `continue`."""
-        body, _ = self._onward(made.body, made.name, self.py.continue_())
-        return body if leaves(body) else [*body, self.py.return_(None)]
+        body, _ = self._with_jumps(made.body, made.name, self.py.continue_())
+        return body if never_falls_through(body) else [*body, self.py.return_(None)]
 
-    def _onward(self, statements: Statements, own: str, leave: ast.stmt) -> tuple[Statements, bool]:
+    def _with_jumps(
+        self, statements: Statements, own: str, leave: ast.stmt
+    ) -> tuple[Statements, bool]:
         """Replace tail calls to other members of the cycle with jumps.
 
         Return the new statements and whether any call was replaced. `leave` is the `break` that
@@ -204,19 +208,19 @@ class _Loop:
                 py.back(before)
                 return out, True
             if isinstance(statement, ast.If):
-                then, one = self._onward(statement.body, own, leave)
-                orelse, other = self._onward(statement.orelse, own, leave)
+                then, one = self._with_jumps(statement.body, own, leave)
+                orelse, other = self._with_jumps(statement.orelse, own, leave)
                 if one or other:
                     found = True
                     statement = type(statement)(
                         **{**vars(statement), "body": then, "orelse": orelse}
                     )
             elif isinstance(statement, ast.For | ast.While):
-                body, inside = self._onward(statement.body, own, py.break_())
+                body, inside = self._with_jumps(statement.body, own, py.break_())
                 if inside:
                     found = True
                     out.append(type(statement)(**{**vars(statement), "body": body}))
-                    if leaves([statement]):
+                    if never_falls_through([statement]):
                         return [*out, leave], True
                     moved = py.compare(py.name(self.at), "!=", py.constant(own))
                     out.append(py.if_(moved, [leave]))

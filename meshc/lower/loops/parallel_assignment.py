@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from meshc.lower.core import Lowerer, Statements
 from meshc.lower.pyast.facts import KeyedOperation
 from meshc.lower.pyast.liveness import live_before
-from meshc.lower.pyast.queries import is_unnoticed
+from meshc.lower.pyast.queries import is_unobservable
 from meshc.lower.pyast.rewriting import is_name, rewritten
 
 
@@ -54,7 +54,7 @@ def _is_movable(value: ast.expr) -> bool:
             return rewritten(ast.Tuple([node.func.value, *node.args], ast.Load()), operands)
         return None
 
-    return is_unnoticed(rewritten(value, operands))
+    return is_unobservable(rewritten(value, operands))
 
 
 def _appending(f: Lowerer, name: str, value: ast.expr) -> ast.expr:

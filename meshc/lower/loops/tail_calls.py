@@ -12,7 +12,14 @@ import ast
 from meshc.lower.core import Statements
 from meshc.lower.pyast.builder import AstBuilder
 from meshc.lower.pyast.facts import TailLoop
-from meshc.lower.pyast.rewriting import assigned, exits, is_name, jumps, leaves, replace
+from meshc.lower.pyast.rewriting import (
+    assigned,
+    exits,
+    is_name,
+    jumps,
+    never_falls_through,
+    replace,
+)
 
 
 def as_loop(py: AstBuilder, body: Statements) -> Statements:
@@ -41,9 +48,9 @@ def drop_redundant_continues(
         if isinstance(statement, ast.If):
             rest = body[at + 1 :]
             then, orelse = statement.body, statement.orelse
-            if rest and _goes_on(then):
+            if rest and _continues_loop(then):
                 orelse, rest = [*orelse, *rest], []
-            elif rest and _goes_on(orelse):
+            elif rest and _continues_loop(orelse):
                 then, rest = [*then, *rest], []
             if not rest:
                 then = drop_redundant_continues(py, then)
@@ -58,17 +65,17 @@ def drop_redundant_continues(
     return out
 
 
-def _goes_on(branch: Statements) -> bool:
+def _continues_loop(branch: Statements) -> bool:
     """Return whether a branch never falls through and has a path that continues the loop."""
-    return leaves(branch) and jumps(branch)
+    return never_falls_through(branch) and jumps(branch)
 
 
 def _branches(
     py: AstBuilder, test: ast.expr, then: Statements, orelse: Statements, is_elif: bool
 ) -> Statements:
     """Return an `if` with two branches, or an early exit followed by the second branch."""
-    goes_on = len(orelse) == 1 and isinstance(orelse[0], ast.If)
-    if exits(then) and not exits(orelse) and not is_elif and not goes_on:
+    has_elif = len(orelse) == 1 and isinstance(orelse[0], ast.If)
+    if exits(then) and not exits(orelse) and not is_elif and not has_elif:
         return [py.if_(test, then), *orelse]
     return [py.either(test, then, orelse)]
 

@@ -16,12 +16,12 @@ import ast
 
 from meshc.lower.core import Lowerer, Statements
 from meshc.lower.pyast.rewriting import as_python, is_empty_list, is_name, only_item, rewritten
-from meshc.lower.stdlib_inliner import gone_through_whole
+from meshc.lower.stdlib_inliner import as_eager_iterable
 from meshc.syntax import tree
 from meshc.syntax.walk import children
 from meshc.types.environment.refs import LibraryRef, MethodRef
 
-_MAKING = ("List.map", "List.filter", "List.filter_map", "List.flat_map", "Range.map")
+_LIST_BUILDERS = ("List.map", "List.filter", "List.filter_map", "List.flat_map", "Range.map")
 
 
 def is_cons_step(f: Lowerer, node: tree.Binary) -> bool:
@@ -34,11 +34,11 @@ def is_cons_step(f: Lowerer, node: tree.Binary) -> bool:
     if isinstance(node.left, tree.Call):
         ref = f.ref(node.left.callee)
         ref = ref.target if isinstance(ref, MethodRef) else ref
-        return isinstance(ref, LibraryRef) and ref.function.name in _MAKING
+        return isinstance(ref, LibraryRef) and ref.function.name in _LIST_BUILDERS
     return isinstance(node.left, tree.List | tree.For)
 
 
-def is_abandoned(body: tree.Block) -> bool:
+def returns_in_operand(body: tree.Block) -> bool:
     """Return whether an operand contains a `return`, which would discard the pending prefix."""
     left: list[tuple[tree.Node, bool]] = [(body, False)]
     while left:
@@ -55,7 +55,7 @@ def add_front(f: Lowerer, node: tree.Binary, front: str, out: Statements) -> Non
     """Emit code that adds the left operand of a cons step to the accumulator `front`."""
     value = f.value(node.left, out)
     item = value if node.op == "::" else only_item(value)
-    change = ("extend", gone_through_whole(f, value)) if item is None else ("append", item)
+    change = ("extend", as_eager_iterable(f, value)) if item is None else ("append", item)
     out.append(f.py.change(f.py.name(front), change[0], [change[1]]))
 
 

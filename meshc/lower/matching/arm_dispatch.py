@@ -5,9 +5,9 @@ from __future__ import annotations
 from meshc.lower.core import Lowerer, Statements
 
 # Each `elif` adds a nesting level, and Python's compiler fails at a depth of about 1,000.
-LONGEST_CHAIN = 150
+MAX_ELIF_CHAIN = 150
 # With at least this many cases, a dict lookup or binary search is faster than an `elif` chain.
-MANY = 9
+MIN_TABLE_CASES = 9
 
 
 def chain(
@@ -25,7 +25,7 @@ def binary_dispatch(f: Lowerer, name: str, bodies: list[tuple[int, Statements]])
 
     `bodies` must be sorted by number and must include the number in `name`.
     """
-    if len(bodies) < MANY:
+    if len(bodies) < MIN_TABLE_CASES:
         return chain(f, name, bodies[:-1], bodies[-1][1])
     half = len(bodies) // 2
     test = f.py.compare(f.py.name(name), "<", f.py.constant(bodies[half][0]))

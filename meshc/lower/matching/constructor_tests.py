@@ -14,7 +14,7 @@ from meshc.types.matching.decision_tree import Place
 from meshc.types.matching.normalized_patterns import LITERALS, Head
 
 # `in` uses a tuple for up to this many literals, and a set for more.
-_FEW = 4
+_MAX_TUPLE_LITERALS = 4
 
 
 def part(f: Lowerer, place: Place, known: Mapping[Place, ast.expr]) -> ast.expr:
@@ -120,7 +120,7 @@ def test_for_any(
     py = f.py
     if len(heads) > 1 and heads[0].kind in LITERALS:
         items = [py.constant(head.of) for head in heads]
-        place = ast.Set(items, **py.place) if len(items) > _FEW else py.tuple_(items)
+        place = ast.Set(items, **py.place) if len(items) > _MAX_TUPLE_LITERALS else py.tuple_(items)
         return ast.Compare(value, [ast.In()], [place], **py.place)
     return py.any_of([test_for(f, head, value, is_open=is_open, cls=cls) for head in heads])
 

@@ -22,10 +22,15 @@ from functools import cached_property
 from typing import Any
 
 from meshc.lower.core import RETURN, Destination, Local, Lowerer, Statements
-from meshc.lower.matching.arm_dispatch import LONGEST_CHAIN, MANY, binary_dispatch, chain
+from meshc.lower.matching.arm_dispatch import (
+    MAX_ELIF_CHAIN,
+    MIN_TABLE_CASES,
+    binary_dispatch,
+    chain,
+)
 from meshc.lower.matching.constructor_tests import constants_table, has_class, part, test_for_any
 from meshc.lower.pyast.queries import is_stable
-from meshc.lower.pyast.rewriting import leaves
+from meshc.lower.pyast.rewriting import never_falls_through
 from meshc.lower.pyast.walking import walk
 from meshc.syntax import tree
 from meshc.syntax.walk import children, descendants
@@ -33,7 +38,7 @@ from meshc.types.environment.refs import VariantRef
 from meshc.types.matching.decision_tree import Bindings, Fail, Guard, Leaf, Node, Place, Switch
 from meshc.types.matching.normalized_patterns import LITERALS, Head
 
-_COPIES = 4
+_MAX_COPIES = 4
 
 
 @dataclass(slots=True)
@@ -97,7 +102,7 @@ class Tree:
         self.rows = [Row(i, arm) for i, arm in enumerate(arms)]
         self._known: dict[Place, ast.expr] = {(): subject}
         self._hints: dict[Place, str] = {}
-        self._looked_at: Counter[Place] = Counter()
+        self._read_counts: Counter[Place] = Counter()
         self._survey()
 
     # -- analysis
@@ -113,20 +118,20 @@ class Tree:
                 for name, place in node.bindings:
                     row.places.setdefault(name, set()).add(place)
                     self._hints.setdefault(place, name)
-                    self._looked_at[place] += 1
+                    self._read_counts[place] += 1
                 if isinstance(node, Guard):
                     pending.append(node.otherwise)
             elif isinstance(node, Switch):
-                branching = arranged(node)
+                branching = arrange_switch(node)
                 for branch in branching.branches:
-                    self._looked_at.update(place for place, _ in branch.tests)
+                    self._read_counts.update(place for place, _ in branch.tests)
                     pending.append(branch.then)
-                self._looked_at[node.place] -= max(0, len(branching.branches) - 1)
+                self._read_counts[node.place] -= max(0, len(branching.branches) - 1)
                 if branching.default is not None:
                     pending.append(branching.default)
 
     def is_deep(self) -> bool:
-        """Return whether the tests would exceed the nesting limit of Python's compiler."""
+        """Return whether the tests would exceed CPython's nesting limit."""
         depths: dict[int, int] = {}
         stack: list[tuple[Node, bool]] = [(self.root, False)]
         while stack:
@@ -142,9 +147,9 @@ class Tree:
                     stack.append((node, True))
                     stack += [(n, False) for n in below]
                 continue
-            own = min(len(below), MANY) if isinstance(node, Switch) else 1
+            own = min(len(below), MIN_TABLE_CASES) if isinstance(node, Switch) else 1
             depths[id(node)] = own + max((depths[id(n)] for n in below), default=0)
-        return depths[id(self.root)] > LONGEST_CHAIN
+        return depths[id(self.root)] > MAX_ELIF_CHAIN
 
     def claim_locals(self, row: Row) -> None:
         """Allocate dedicated locals for the variables of a row that several leaves select."""
@@ -237,17 +242,17 @@ class Tree:
         *,
         flat: bool,
     ) -> None:
-        if flat and leaves(then):
+        if flat and never_falls_through(then):
             out.append(self.f.py.if_(condition, then))
             out.extend(orelse)
         else:
             out.append(self.f.py.if_(condition, then, orelse))
 
     def _switch(self, node: Switch, out: Statements) -> None:
-        branching = arranged(node)
+        branching = arrange_switch(node)
         place = node.place
-        if len(branching.branches) > 2 or self._looked_at[place] > 1 or self._has_parts(place):
-            self._keep(place, out)
+        if len(branching.branches) > 2 or self._read_counts[place] > 1 or self._has_parts(place):
+            self._store_in_local(place, out)
         if branching.by_number:
             self._by_number(node, branching, out)
             return
@@ -289,9 +294,9 @@ class Tree:
     def _has_parts(self, place: Place) -> bool:
         """Return whether any part of the value at `place` is read, which justifies a local."""
         size = len(place)
-        return any(len(p) > size and p[:size] == place for p in self._looked_at)
+        return any(len(p) > size and p[:size] == place for p in self._read_counts)
 
-    def _keep(self, place: Place, out: Statements) -> None:
+    def _store_in_local(self, place: Place, out: Statements) -> None:
         """Store the value at `place` in a local."""
         value = self._at(place)
         if isinstance(value, ast.Name | ast.Constant | ast.Tuple):
@@ -387,7 +392,7 @@ class Choice(Tree):
                 continue
             self.claim_locals(row)
             row.body = self._lowered(row, row.env)
-            if not (is_tiny(row.body) and row.uses <= _COPIES):
+            if not (is_tiny(row.body) and row.uses <= _MAX_COPIES):
                 numbered.append(row)
                 row.number = len(numbered)
         if len(numbered) > 1 or (numbered and dest is not RETURN):
@@ -403,7 +408,7 @@ class Choice(Tree):
             out.extend(binary_dispatch(f, self._arm, bodies))
             return
         rest = binary_dispatch(f, self._arm, bodies)
-        if len(bodies) < MANY:
+        if len(bodies) < MIN_TABLE_CASES:
             one = f.py.compare(f.py.name(self._arm), "==", f.py.constant(len(bodies)))
             rest = chain(f, self._arm, bodies[:-1], [f.py.if_(one, bodies[-1][1])])
         else:
@@ -420,7 +425,7 @@ class Choice(Tree):
             if self._arm:
                 out.append(self.f.py.assign(self._arm, self.f.py.constant(row.number)))
             return
-        if self._shares and self.dest is RETURN and not leaves(out):
+        if self._shares and self.dest is RETURN and not never_falls_through(out):
             out.append(self.f.py.return_(None))
 
     def _lowered(self, row: Row, env: dict[str, Local]) -> Statements:
@@ -457,7 +462,7 @@ class Branching:
     by_number: str
 
 
-def arranged(node: Switch) -> Branching:
+def arrange_switch(node: Switch) -> Branching:
     """Arrange the cases of a switch into branches.
 
     Cases with the same outcome are merged, and cases that behave like the default are dropped. In
@@ -470,7 +475,7 @@ def arranged(node: Switch) -> Branching:
     branches = [Branch([(node.place, heads)], case) for heads, case in groups.values()]
     default = node.default
     kind = branches[0].tests[0][1][0].kind
-    if len(branches) >= MANY:
+    if len(branches) >= MIN_TABLE_CASES:
         if kind in LITERALS or kind == "atom":
             return Branching(branches, default, "literal")
         if kind == "variant":
@@ -500,9 +505,9 @@ def is_tiny(body: Statements) -> bool:
     if body and isinstance(body[-1], ast.Continue):
         # Allow more here, because loops with simple control flow are easier to optimize for list
         # traversal and updates.
-        body, most = body[:-1], 30
+        body, limit = body[:-1], 30
     else:
-        most = 9 if len(body) == 1 else 0
+        limit = 9 if len(body) == 1 else 0
     if not all(isinstance(part, ast.Return | ast.Assign | ast.Expr) for part in body):
         return False
-    return sum(isinstance(n, ast.expr) for part in body for n in walk(part)) <= most
+    return sum(isinstance(n, ast.expr) for part in body for n in walk(part)) <= limit

@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from meshc.lower.core import Destination, Local, Lowerer, Statements
-from meshc.lower.matching.arm_dispatch import LONGEST_CHAIN, run_chosen
+from meshc.lower.matching.arm_dispatch import MAX_ELIF_CHAIN, run_chosen
 from meshc.lower.matching.patterns import Match, match
 from meshc.syntax import tree
 
@@ -34,7 +34,7 @@ def branches(
 ) -> None:
     """Emit code that runs the first matching branch, or `failure` if no branch matches."""
     tests, needs_statements = _tests(f, choices)
-    if needs_statements or len(choices) > LONGEST_CHAIN:
+    if needs_statements or len(choices) > MAX_ELIF_CHAIN:
         _in_two_steps(f, choices, dest, out, failure)
         return
     chain: list[tuple[ast.expr | None, Statements]] = []
@@ -87,7 +87,7 @@ def _body(f: Lowerer, choice: Branch, dest: Destination) -> Statements:
     return out
 
 
-def take_apart(f: Lowerer, pattern: tree.Pattern, value: ast.expr, out: Statements) -> None:
+def destructure(f: Lowerer, pattern: tree.Pattern, value: ast.expr, out: Statements) -> None:
     """Destructure `value`, which must be a name or constant, and panic if it does not match."""
     found = match(f, pattern, value, open_=False)
     if found.conditions:

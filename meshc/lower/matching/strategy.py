@@ -34,7 +34,7 @@ def choose(
 
     If the rows have several columns, `subject` is a tuple with one item per column.
     """
-    decision = decided(f, rows, arms, is_open=False)
+    decision = build_decision_tree(f, rows, arms, is_open=False)
     if decision is not None:
         choice = Choice(f, subject, arms, decision.tree, failure)
         if not choice.is_deep():
@@ -43,12 +43,12 @@ def choose(
     choices = [
         branch
         for row, arm in zip(rows, arms, strict=True)
-        for branch in written_out(f, row, subject, arm, is_open=False)
+        for branch in expand_arm(f, row, subject, arm, is_open=False)
     ]
     branches(f, choices, dest, out, failure)
 
 
-def decided(
+def build_decision_tree(
     f: Lowerer, rows: Sequence[Sequence[tree.Pattern]], arms: Sequence[Arm], *, is_open: bool
 ) -> Decision | None:
     """Return the decision tree for `rows`, or None if it would be much larger than the patterns."""
@@ -71,7 +71,7 @@ def _size(pattern: tree.Pattern) -> int:
     return size
 
 
-def written_out(
+def expand_arm(
     f: Lowerer, row: Sequence[tree.Pattern], subject: ast.expr, arm: Arm, *, is_open: bool
 ) -> list[Branch]:
     """Expand an arm into branches for sequential matching.
@@ -86,12 +86,14 @@ def written_out(
         found = [dict(ChainMap(*parts)) for parts in product(*(ways(f, p) for p in row))]
     return [
         Branch(
-            _whole([match(f, p, v, open_=is_open, way=way) for p, v in pairs]), arm.guard, arm.body
+            _combine_columns([match(f, p, v, open_=is_open, way=way) for p, v in pairs]),
+            arm.guard,
+            arm.body,
         )
         for way in found
     ]
 
 
-def _whole(parts: Sequence[Match]) -> Match:
+def _combine_columns(parts: Sequence[Match]) -> Match:
     """Combine the matches of several columns."""
     return Match([c for p in parts for c in p.conditions], [b for p in parts for b in p.bindings])

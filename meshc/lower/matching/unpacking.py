@@ -15,18 +15,18 @@ def can_unpack(f: Lowerer, pattern: tree.Pattern) -> bool:
     names: list[str] = []
     return (
         isinstance(pattern, tree.PTuple)
-        and binds_only(f, pattern, names)
+        and is_irrefutable(f, pattern, names)
         and len(names) == len(set(names)) > 0
     )
 
 
-def binds_only(f: Lowerer, pattern: tree.Pattern, names: list[str]) -> bool:
+def is_irrefutable(f: Lowerer, pattern: tree.Pattern, names: list[str]) -> bool:
     """Return whether a pattern consists only of variables, wildcards and tuples.
 
     Such a pattern always matches. Its variables are appended to `names`.
     """
     if isinstance(pattern, tree.PTuple):
-        return all(binds_only(f, part, names) for part in pattern.items)
+        return all(is_irrefutable(f, part, names) for part in pattern.items)
     if isinstance(pattern, tree.PName):
         names.append(pattern.name)
         return f.ref(pattern) is None

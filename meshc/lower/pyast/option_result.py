@@ -30,7 +30,7 @@ def succeeds(value: ast.expr) -> bool | None:
     return None
 
 
-def tested(test: ast.AST) -> tuple[ast.expr, bool] | None:
+def variant_test(test: ast.AST) -> tuple[ast.expr, bool] | None:
     """Parse a test for the variant of an Option or Result, or return None.
 
     Return the tested value and whether the test is true for a success.

@@ -98,7 +98,7 @@ def is_pure(value: ast.expr) -> bool:
         if isinstance(node, ast.Call):
             if _called(node) in (None, "len"):
                 return False
-        elif not isinstance(node, _QUIET):
+        elif not isinstance(node, _PURE_NODES):
             return False
         stack.extend(_operands(node))
     return True
@@ -112,12 +112,12 @@ def _operands(node: ast.AST) -> Iterable[ast.AST]:
     """
     if isinstance(node, ast.BinOp) and isinstance(node.op, ast.RShift | ast.FloorDiv | ast.Mod):
         return [node.left] if is_positive(node.right) else [node.op]
-    if isinstance(node, ast.Compare) and (number := measured(node.left)) is not None:
+    if isinstance(node, ast.Compare) and (number := bit_length_operand(node.left)) is not None:
         return [number]
     return parts_of(node)
 
 
-def measured(value: ast.AST) -> ast.expr | None:
+def bit_length_operand(value: ast.AST) -> ast.expr | None:
     """Return `n` if `value` is the call `n.bit_length()` from `AstBuilder.fits`, otherwise None."""
     match value:
         case ast.Call(ast.Attribute(number, "bit_length") as method) if (
@@ -132,7 +132,7 @@ def is_positive(node: ast.expr) -> bool:
     return isinstance(node, ast.Constant) and isinstance(node.value, int) and node.value > 0
 
 
-def is_few(count: ast.expr) -> bool:
+def is_small_count(count: ast.expr) -> bool:
     """Return whether `count` is a constant number of items that is as cheap to copy as a call."""
     return isinstance(count, ast.Constant) and isinstance(count.value, int) and count.value <= FEW
 
@@ -145,7 +145,7 @@ def _called(call: ast.Call) -> str | None:
     return name if name in ("len", "wrap") else None
 
 
-def is_unnoticed(value: ast.expr) -> bool:
+def is_unobservable(value: ast.expr) -> bool:
     """Return whether a value can be delayed or dropped without any observable difference.
 
     In addition to what `is_pure` accepts, this allows attribute reads, unary operators, tuple and
@@ -162,7 +162,7 @@ def is_unnoticed(value: ast.expr) -> bool:
                     return False
             elif _called(node) is None:
                 return False
-        elif not isinstance(node, _UNNOTICED):
+        elif not isinstance(node, _UNOBSERVABLE_NODES):
             return False
         stack.extend(_operands(node))
     return True
@@ -171,7 +171,7 @@ def is_unnoticed(value: ast.expr) -> bool:
 _PURE_OPERATIONS = frozenset({"append", "prepend", "to_python"})
 _PURE_STRING_METHODS = frozenset({"endswith", "isascii", "isdigit", "lower", "startswith", "upper"})
 
-_QUIET = (
+_PURE_NODES = (
     ast.Name,
     ast.Constant,
     ast.BinOp,
@@ -190,8 +190,8 @@ _QUIET = (
     ast.expr_context,
 )
 
-_UNNOTICED = (
-    *_QUIET,
+_UNOBSERVABLE_NODES = (
+    *_PURE_NODES,
     ast.Attribute,
     ast.UnaryOp,
     ast.unaryop,

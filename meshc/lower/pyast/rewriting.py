@@ -146,7 +146,7 @@ def exits(statements: Statements) -> bool:
     return isinstance(last, ast.Return | ast.Raise) and not jumps(statements)
 
 
-def parted(body: Statements) -> tuple[Statements, Statements]:
+def split_exit(body: Statements) -> tuple[Statements, Statements]:
     """Split a loop body, or a branch of it, into two parts.
 
     The first part may continue the loop. The second is a possibly empty suffix that always exits
@@ -162,13 +162,13 @@ def parted(body: Statements) -> tuple[Statements, Statements]:
     return body[:at], body[at:]
 
 
-def leaves(statements: Statements) -> bool:
+def never_falls_through(statements: Statements) -> bool:
     """Return whether control never falls through the end of `statements`."""
     if not statements:
         return False
     last = statements[-1]
     if isinstance(last, ast.If):
-        return leaves(last.body) and leaves(last.orelse)
+        return never_falls_through(last.body) and never_falls_through(last.orelse)
     if isinstance(last, ast.While) and isinstance(last.test, ast.Constant):
         return not any(isinstance(n, ast.Break) for n in walk(last))
     return isinstance(last, ast.Return | ast.Raise | ast.Continue | ast.Break)

@@ -9,7 +9,7 @@ from itertools import count
 from meshc.optimize.ownership.ops import Branch, Flow, Move, Path, Read, Return, Step
 
 # The analysis time is quadratic in the number of steps in a function.
-_MOST_STEPS = 2000
+_MAX_STEPS = 2000
 
 
 class Unsupported(Exception):
@@ -29,7 +29,7 @@ class Graph:
         self._loops: list[tuple[Step, list[Step]]] = []
 
     def _add(self, step: Step) -> Step:
-        if len(self.flow.steps) > _MOST_STEPS:
+        if len(self.flow.steps) > _MAX_STEPS:
             raise Unsupported
         self._go_to(step)
         self._ends = [step]
@@ -61,11 +61,11 @@ class Graph:
         self._go_to(head)
         self._ends = self._loops.pop()[1]
 
-    def _look(self, path: Path | None, site: ast.AST | None = None) -> None:
+    def _borrow(self, path: Path | None, site: ast.AST | None = None) -> None:
         if path is not None:
             self._add(Read(None, path, site))
 
-    def _take(self, target: str | None, path: Path | None) -> str | None:
+    def _move(self, target: str | None, path: Path | None) -> str | None:
         if path is not None:
             self._add(Move(target, path))
         elif target is not None:

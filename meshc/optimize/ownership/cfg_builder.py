@@ -9,13 +9,13 @@ from itertools import permutations
 from meshc.lower.constructors import Constructor
 from meshc.lower.core import Statements
 from meshc.lower.pyast.facts import Component, Entry, Field, KeyedOperation, Operation, Storage
-from meshc.lower.pyast.option_result import succeeds, tested
-from meshc.lower.pyast.queries import is_few, loaded_names
+from meshc.lower.pyast.option_result import succeeds, variant_test
+from meshc.lower.pyast.queries import is_small_count, loaded_names
 from meshc.lower.pyast.rewriting import stored_names
 from meshc.lower.pyast.walking import parts_of
 from meshc.optimize.ownership.cfg import Graph, Unsupported
 from meshc.optimize.ownership.known_calls import (
-    MAKING_METHODS,
+    CONSTRUCTOR_METHODS,
     MERGES,
     READING_METHODS,
     SEQUENCE_CHANGES,
@@ -63,8 +63,8 @@ class _Builder(Graph):
         stored, plain = variables(function)
         self._known = known
         self._locals = {*parameters, *stored}
-        self._followed = self._locals - plain
-        super().__init__(Flow(parameters, frozenset(self._followed - stored), [], set()))
+        self._tracked = self._locals - plain
+        super().__init__(Flow(parameters, frozenset(self._tracked - stored), [], set()))
         self._add(Step(None))
         self._block(function.body)
         self._leave(None, succeeds=False)
@@ -76,12 +76,12 @@ class _Builder(Graph):
             self._statement(statement)
 
     def _branch(self, test: ast.expr, *ways: Callable[[], object]) -> None:
-        asked = tested(test)
+        asked = variant_test(test)
         path = self._path(test if asked is None else asked[0])
         if asked is not None and path is not None and len(path) == 1:
             starts = self._fork(path[0])[:: 1 if asked[1] else -1]
         else:
-            self._look(path)
+            self._borrow(path)
             starts = (self._ends, self._ends)
         ends: list[Step] = []
         for start, way in zip(starts, ways, strict=True):
@@ -103,20 +103,20 @@ class _Builder(Graph):
             case ast.While(ast.Constant(True), body, []):
                 self._repeat(self._add(Step(None)), [], lambda: self._block(body))
             case ast.For(target, items, body, []):
-                self._go_through(node, target, items, lambda: self._block(body))
+                self._iterate(node, target, items, lambda: self._block(body))
             case ast.Continue():
                 self._go_to(self._loops[-1][0])
             case ast.Break():
                 self._loops[-1][1].extend(self._ends)
                 self._ends = []
             case ast.AugAssign(target, _, value):
-                self._give(value)
+                self._escape(value)
                 self._store(target, None)
             case ast.Raise():
-                self._give_parts(node)
+                self._escape_children(node)
                 self._ends = []
             case ast.Expr() | ast.Delete() | ast.Pass() | ast.Import():
-                self._give_parts(node)
+                self._escape_children(node)
             # An actor's `terminate` clause is unsupported, because it may read the variables at any
             # exit.
             case ast.FunctionDef(name) if name != "terminate":
@@ -125,22 +125,22 @@ class _Builder(Graph):
                 raise Unsupported
 
     def _assign(self, name: str, value: ast.expr) -> None:
-        if name in self._followed:
+        if name in self._tracked:
             self._into(name, value)
         else:
-            self._give(value)
+            self._escape(value)
             self._add(Step(name))
 
     def _store(self, target: ast.expr, value: str | None) -> None:
         """Assign the temporary `value` to `target`."""
         match target:
             case ast.Name(name):
-                self._take(name, (value,) if value and name in self._followed else None)
+                self._move(name, (value,) if value and name in self._tracked else None)
             case ast.Tuple(parts):
                 for at, part in enumerate(parts):
-                    self._store(part, value and self._take(self._temporary(), (value, str(at))))
+                    self._store(part, value and self._move(self._temporary(), (value, str(at))))
             case _:
-                self._give_parts(target)
+                self._escape_children(target)
 
     def _return(self, value: ast.expr) -> None:
         if isinstance(value, ast.IfExp):
@@ -156,7 +156,7 @@ class _Builder(Graph):
         else:
             self._leave(result, succeeds=bool(succeeds(value)))
 
-    def _go_through(
+    def _iterate(
         self, loop: ast.AST, target: ast.expr, items: ast.expr, body: Callable[[], object]
     ) -> None:
         match items:
@@ -164,7 +164,7 @@ class _Builder(Graph):
                 items = numbered
         path = self._path(items)
         if path is not None and (not self._known.loops_only_read or path[0] in stored_names(loop)):
-            self._take(None, path)
+            self._move(None, path)
             path = None
         head = self._add(Step(None) if path is None else Read(None, path))
         self._store(target, None)
@@ -173,40 +173,40 @@ class _Builder(Graph):
     def _comprehension(self, node: ast.ListComp, loops: Sequence[ast.comprehension]) -> None:
         def body() -> None:
             for condition in loops[0].ifs:
-                self._give(condition)
+                self._escape(condition)
                 for end in self._ends:
                     end.after.append(self._loops[-1][0])
             self._comprehension(node, loops[1:])
 
         if loops:
-            self._go_through(node, loops[0].target, loops[0].iter, body)
+            self._iterate(node, loops[0].target, loops[0].iter, body)
         else:
-            self._give(node.elt)
+            self._escape(node.elt)
 
     def _capture(self, function: ast.AST) -> None:
         for name in sorted(loaded_names(function)):
-            self._give(ast.Name(name, ast.Load()))
+            self._escape(ast.Name(name, ast.Load()))
 
     # ------------------------------------------------------------ uses of values
 
-    def _give(self, node: ast.expr) -> None:
+    def _escape(self, node: ast.expr) -> None:
         """Evaluate an expression whose value escapes to code that may retain it."""
         if not isinstance(node, ast.Constant):
             self._value(node)
 
-    def _give_parts(self, node: ast.AST) -> None:
+    def _escape_children(self, node: ast.AST) -> None:
         for part in parts_of(node):
             if isinstance(part, ast.expr):
-                self._give(part)
+                self._escape(part)
             else:
-                self._give_parts(part)
+                self._escape_children(part)
 
     def _value(self, node: ast.expr) -> str | None:
         """Evaluate an expression into a temporary. Return None if the value is not tracked."""
         path = self._path(node)
         if path is None:
             return None
-        return path[0] if _is_temporary(path) else self._take(self._temporary(), path)
+        return path[0] if _is_temporary(path) else self._move(self._temporary(), path)
 
     def _values(self, nodes: Sequence[ast.expr]) -> list[str | None]:
         """Evaluate the components of a new value.
@@ -236,7 +236,7 @@ class _Builder(Graph):
             # of its success.
             last.target = target
         else:
-            self._take(target, path)
+            self._move(target, path)
 
     # ------------------------------------------------------------ expressions
 
@@ -262,7 +262,7 @@ class _Builder(Graph):
             case ast.Dict(keys, values):
                 for pair in zip(keys, values, strict=True):
                     for part in filter(None, pair):
-                        self._give(part)
+                        self._escape(part)
                 return self._result(Construct(None, {VALUES: None} if values else {}))
             case ast.IfExp(test, then, orelse):
                 own = self._temporary()
@@ -271,19 +271,19 @@ class _Builder(Graph):
                 return (own,)
             case ast.BoolOp(op, [first, *others]):
                 rest = ast.BoolOp(op, others) if len(others) > 1 else others[0]
-                ways = (lambda: self._look(self._path(rest)), lambda: None)
+                ways = (lambda: self._borrow(self._path(rest)), lambda: None)
                 # Unpack here: with `*ways` in the call, a long chain would overflow the C stack on
                 # Python 3.12.
                 holds, fails = ways if isinstance(op, ast.And) else ways[::-1]
                 self._branch(first, holds, fails)
             case ast.UnaryOp(ast.Not(), operand):
-                self._look(self._path(operand))
+                self._borrow(self._path(operand))
             case ast.Compare(left, [ast.Is() | ast.IsNot()], [right]):
-                self._look(self._path(left))
-                self._look(self._path(right))
+                self._borrow(self._path(left))
+                self._borrow(self._path(right))
             case ast.Compare(key, [ast.In() | ast.NotIn()], [table]):
-                self._give(key)
-                self._look(self._path(table), node)
+                self._escape(key)
+                self._borrow(self._path(table), node)
             case ast.Lambda():
                 self._capture(node)
             case ast.ListComp():
@@ -291,14 +291,14 @@ class _Builder(Graph):
             case ast.GeneratorExp() | ast.DictComp() | ast.SetComp() | ast.Starred():
                 raise Unsupported
             case _:
-                self._give_parts(node)
+                self._escape_children(node)
         return None
 
     def _name(self, name: str) -> Path | None:
         if name in self._known.functions:
             self.flow.escaping.add(name)
         if name in self._locals:
-            return (name,) if name in self._followed else None
+            return (name,) if name in self._tracked else None
         return self._result(Construct(None, {})) if name in self._known.unchanging else None
 
     def _part(self, node: ast.Attribute | ast.Subscript) -> Path | None:
@@ -310,16 +310,16 @@ class _Builder(Graph):
         if isinstance(node, Component) and isinstance(index, ast.Constant):
             return path and (*path, str(index.value))
         if index is not None:
-            self._give(index)
+            self._escape(index)
         if isinstance(node, Field) and node.owner in self._known.labels:
             label = self._known.labels[node.owner][node.attr]
             if label is not None:
                 return path and (*path, label)
-            self._look(path)
+            self._borrow(path)
         elif is_item or _is_header(node):
-            self._look(path)
+            self._borrow(path)
         else:
-            self._take(None, path)
+            self._move(None, path)
         return None
 
     def _call(self, node: ast.Call) -> Path | None:
@@ -331,34 +331,36 @@ class _Builder(Graph):
                 paths = [self._path(arg) for arg in args]
                 for one, other in permutations(filter(None, paths), 2):
                     if overlap(one, other):
-                        self._take(None, one)
+                        self._move(None, one)
                 return self._result(Call(None, name, paths))
             case ast.Name(name) if name in known.classes:
                 return self._construct(node, known.classes[name])
             case ast.Name(name) if name in known.readers:
-                self._look(self._with_arguments(args[0], args[1:]))
+                self._borrow(self._with_arguments(args[0], args[1:]))
                 return None
-            case ast.Name(name) if name in known.makers:
-                self._give_parts(node)
+            case ast.Name(name) if name in known.constructors:
+                self._escape_children(node)
                 return self._result(Construct(None, {VALUES: None}))
             case ast.Name("panic"):
-                self._give_parts(node)
+                self._escape_children(node)
                 return self._result(Construct(None, {}))
             case ast.Name("Map" | "Set"):
                 entries = self._value(args[0] if args else ast.Constant(None))
                 return None if entries is None else (entries,)
-            case Operation(ast.Name("List" | "Map" | "Set" as cls), name) if name in MAKING_METHODS:
-                self._give_parts(node)
+            case Operation(ast.Name("List" | "Map" | "Set" as cls), name) if (
+                name in CONSTRUCTOR_METHODS
+            ):
+                self._escape_children(node)
                 return self._result(Construct(None, {VALUES: None} if cls == "Map" else {}))
             case Operation() as method:
                 return self._method(node, method)
-        self._give_parts(node)
+        self._escape_children(node)
         return None
 
     def _with_arguments(self, first: ast.expr, others: Sequence[ast.expr]) -> Path | None:
         path = self._path(first)
         for other in others:
-            self._give(other)
+            self._escape(other)
         return path
 
     def _method(self, node: ast.Call, method: Operation) -> Path | None:
@@ -375,10 +377,10 @@ class _Builder(Graph):
         if name == "with_values" or (
             name in ("difference", "intersection") and isinstance(method, KeyedOperation)
         ):
-            self._look(path)
+            self._borrow(path)
             return self._result(Construct(None, {VALUES: None}))
-        if name == "take" and is_few(args[0]):
-            self._look(path)
+        if name == "take" and is_small_count(args[0]):
+            self._borrow(path)
             return self._result(Construct(None, {}))
         if path is None:
             return None
@@ -388,12 +390,12 @@ class _Builder(Graph):
         if name in MERGES and isinstance(method, KeyedOperation):
             return self._result(Update(None, path, None, {VALUES: None}, node))
         if name in READING_METHODS:
-            self._look(path)
+            self._borrow(path)
         elif name in ("pairs", "values"):
-            self._look(path)
-            self._take(None, (*path, VALUES))
+            self._borrow(path)
+            self._move(None, (*path, VALUES))
         else:
-            self._take(None, path)
+            self._move(None, path)
         return None
 
     def _get(self, site: ast.AST, table: ast.expr, key: ast.expr, default: ast.expr) -> Path | None:
@@ -405,7 +407,7 @@ class _Builder(Graph):
         """Return the syntactic form of a key, and keep its variables live up to this point."""
         key = key_of(node)
         if key is not None:
-            self._give(node)
+            self._escape(node)
         return key
 
     def _construct(self, node: ast.Call, made: Constructor) -> Path:
@@ -416,7 +418,7 @@ class _Builder(Graph):
             for field in certain_fields(node)
             if field.owner == made.owner and isinstance(field.value, ast.Name)
         ]
-        donors = [name for name in read if name in self._followed and made.owner.module]
+        donors = [name for name in read if name in self._tracked and made.owner.module]
         return self._result(Construct(None, parts, node, max(donors, key=read.count, default=None)))
 
 

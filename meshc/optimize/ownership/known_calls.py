@@ -24,8 +24,8 @@ READING_METHODS = frozenset({"front", "keys", "to_python"})
 _READING_FUNCTIONS = [("meshrt.std.list", name) for name in ("get", "head", "last")]
 
 # These return a fresh collection that shares only items with their arguments.
-MAKING_METHODS = frozenset({"adopt", "from_pairs", "of_list"})
-_MAKING_FUNCTIONS = [
+CONSTRUCTOR_METHODS = frozenset({"adopt", "from_pairs", "of_list"})
+_CONSTRUCTOR_FUNCTIONS = [
     *(("meshrt.std.list", name) for name in ("collect", "flatten", "map_items", "sort_by")),
     *(("meshrt.std.list_groups", name) for name in ("frequencies", "group_by", "grouped")),
     *(("meshrt.std.map", name) for name in ("collect", "map_values")),
@@ -47,7 +47,7 @@ class KnownCalls:
         self.classes = classes
         self.labels = {made.owner: made.labels for made in classes.values()}
         self.readers = {"len", "no_item", "place_in", "sum", *map(imports.get, _READING_FUNCTIONS)}
-        self.makers = set(map(imports.get, _MAKING_FUNCTIONS))
+        self.constructors = set(map(imports.get, _CONSTRUCTOR_FUNCTIONS))
         self.unchanging = {"ABSENT", "EMPTY_LIST", "NONE"}
         self.unchanging.update(name for name, made in classes.items() if not made.labels)
         # With a user-defined iterator, a loop may pass its iterable to an impl that retains it.

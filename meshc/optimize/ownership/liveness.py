@@ -20,7 +20,7 @@ from collections.abc import Iterable, Mapping
 from enum import IntEnum
 
 from meshc.optimize.ownership.ops import (
-    BUT,
+    EXCEPT,
     Branch,
     Call,
     Flow,
@@ -58,12 +58,12 @@ class Liveness:
     """The liveness solution for a set of functions that call each other.
 
     Attributes:
-        behind: The paths that are live after each step, excluding the new value of its target.
+        live_after: The paths that are live after each step, excluding the new value of its target.
         needs: The combined `Need` of all callers, by function and parameter.
     """
 
     def __init__(self, flows: Mapping[str, Flow]) -> None:
-        self.behind: dict[Step, Live] = {}
+        self.live_after: dict[Step, Live] = {}
         self.needs = {
             name: dict.fromkeys(flow.parameters, Need.NEVER) for name, flow in flows.items()
         }
@@ -88,7 +88,7 @@ class Liveness:
             else:
                 live = self._at(step.after, step.target)
             used.update(step.after)
-            self.behind[step] = live
+            self.live_after[step] = live
             live = live.union(reads(step))
             if live != self._before.get(step):
                 self._before[step] = live
@@ -105,13 +105,13 @@ class Liveness:
     def _demand(self, call: Call) -> bool:
         """Add this call's needs to those of the callee, and return whether they changed."""
         needs = self.needs.get(call.function, {})
-        on_success = self.behind[call]
+        on_success = self.live_after[call]
         match call.after:
             case [Branch(variable=call.target) as fork]:
                 on_success = self._at(fork.after[:1], call.target)
         before = dict(needs)
         for name, path in zip(needs, call.arguments, strict=False):
-            if path is not None and is_live(path, self.behind[call]):
+            if path is not None and is_live(path, self.live_after[call]):
                 need = Need.ALWAYS if is_live(path, on_success) else Need.AFTER_FAILURE
                 needs[name] = max(needs[name], need)
         return needs != before
@@ -119,6 +119,6 @@ class Liveness:
 
 def _without_key(path: Path, variable: str) -> Path:
     """Widen a path to all values of a map if the key that it excludes depends on `variable`."""
-    if BUT in path and variable in path[path.index(BUT) :]:
-        return path[: path.index(BUT)]
+    if EXCEPT in path and variable in path[path.index(EXCEPT) :]:
+        return path[: path.index(EXCEPT)]
     return path

@@ -20,7 +20,7 @@ VALUES = "*"
 SHELL = ""
 """The path label for the untracked parts of a value, such as its class, keys and scalars."""
 
-BUT = "-"
+EXCEPT = "-"
 """The path label, after `VALUES`, that excludes the value for the key that follows."""
 
 Key = tuple[str, ...]
@@ -132,7 +132,7 @@ def overlap(a: Path, b: Path) -> bool:
 
 def other_values(table: Path, key: Key | None) -> Path:
     """Return the path for all values of a map except the value for `key`."""
-    return (*table, VALUES) if key is None else (*table, VALUES, BUT, *key)
+    return (*table, VALUES) if key is None else (*table, VALUES, EXCEPT, *key)
 
 
 def reads(step: Step) -> Iterable[Path]:

@@ -54,7 +54,7 @@ def change_in_place(module: ModuleContext, body: Statements) -> None:
     sites = owned_sites(flows, entries)
     for name, function in functions.items():
         if sites.get(name) or contains([function], (KeyedOperation, KeyedEntry, KeyIn, KeyNotIn)):
-            writer = _Writer(module.reopened(function), classes, sites.get(name, {}))
+            writer = _Rewriter(module.reopened(function), classes, sites.get(name, {}))
             function.body = writer.block(function.body)
 
 
@@ -75,7 +75,7 @@ def _writable(target: ast.expr) -> ast.expr:
     return replace(target, attr=alias_of(target.attr)) if isinstance(target, Field) else target
 
 
-class _Writer:
+class _Rewriter:
     """A rewriter for one function."""
 
     def __init__(self, f: Lowerer, classes: Mapping[str, Constructor], sites: Sites) -> None:
@@ -138,7 +138,7 @@ class _Writer:
             return node
         if isinstance(node, ast.Lambda | ast.FunctionDef):
             # Mutate the node, because portable functions are recorded by node identity.
-            inner = _Writer(self._f, self._classes, {})
+            inner = _Rewriter(self._f, self._classes, {})
             node.body = with_parts(node, inner._expression).body
             return node
         made = with_parts(node, self._expression)
@@ -234,7 +234,7 @@ class _Writer:
             if _slot(self._copies.get(getattr(value, "id", ""), value), donor) != slot
         ]
         # Store names and constants last, so that other values can still read the old fields.
-        changes.sort(key=lambda change: _is_there(change[1], donor))
+        changes.sort(key=lambda change: _is_unaffected(change[1], donor))
         while changes and not any(_reads(value, donor, changes[0][0]) for _, value in changes[1:]):
             slot, value = changes.pop(0)
             out.append(ast.Assign([py.field(own, slot, made.owner, STORE)], value, **py.place))
@@ -255,7 +255,7 @@ _IN_PLACE = {
 }
 
 
-def _is_there(value: ast.expr, donor: str) -> bool:
+def _is_unaffected(value: ast.expr, donor: str) -> bool:
     """Return whether a value is a name or constant that updates to `donor` cannot affect."""
     return isinstance(value, ast.Constant | ast.Name) and not is_name(value, donor)
 

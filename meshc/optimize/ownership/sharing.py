@@ -36,8 +36,8 @@ _SHARED: Sharing = frozenset({()})
 
 # Limits on path length and path count. Beyond them, paths are truncated, so a larger part counts as
 # shared.
-_DEEPEST = 5
-_WIDEST = 40
+_MAX_PATH_LENGTH = 5
+_MAX_PATHS = 40
 
 State = dict[str, Sharing]
 """The sharing of each variable. Fully shared variables are omitted."""
@@ -66,8 +66,8 @@ class _Summary:
 
     Attributes:
         leaks: The parts of each argument that become shared while the caller still holds it.
-        refused: The sites that were reached with a shared value. A node may appear several times in
-            the tree, and one shared occurrence disqualifies it.
+        rejected: The sites that were reached with a shared value. A node may appear several
+            times in the tree, and one shared occurrence disqualifies it.
     """
 
     parameters: dict[str, Sharing]
@@ -75,7 +75,7 @@ class _Summary:
     result: Sharing = _OWNED
     callers: dict[str, None] = field(default_factory=dict)
     sites: Sites = field(default_factory=dict)
-    refused: set[ast.AST] = field(default_factory=set)
+    rejected: set[ast.AST] = field(default_factory=set)
 
 
 class _Analysis:
@@ -119,37 +119,39 @@ class _Analysis:
                     _set(state, step.target, result)
                 for following in step.after:
                     if isinstance(step, Branch) and following is step.after[1]:
-                        state = state | {step.variable: _failed(_of(state, (step.variable,)))}
+                        state = state | {
+                            step.variable: _failed(_sharing_at(state, (step.variable,)))
+                        }
                     known = states.get(following)
-                    both = state if known is None else _either(known, state)
+                    both = state if known is None else _join(known, state)
                     if both != known:
                         states[following] = both
                         changed.add(following)
 
     def _step(self, step: Step, state: State, own: _Summary) -> Sharing:
         """Apply a step's transfer function to `state`, and return its target's sharing."""
-        live = self._liveness.behind[step]
+        live = self._liveness.live_after[step]
         match step:
             case Move():
                 return self._taken(state, step.path, live)
             case Read(site=ast.AST() as site):
-                self._decide(site, step.path, _of(state, step.path))
+                self._decide(site, step.path, _sharing_at(state, step.path))
             case Construct():
                 if step.donor is not None and step.site is not None:
                     donor = (step.donor,)
                     is_free = not is_live(donor, live)
                     self._decide(step.site, donor, _moved(state, donor) if is_free else _SHARED)
-                return _made(state, step.parts)
+                return _constructed(state, step.parts)
             case MapGet():
-                self._decide(step.site, step.path, _of(state, step.path))
+                self._decide(step.site, step.path, _sharing_at(state, step.path))
                 values = (*step.path, VALUES)
                 if is_entry_live(values, step.key, live):
                     self._leak(state, values, _SHARED)
-                return _of(state, values) | _used(state, step.default)
+                return _sharing_at(state, values) | _used(state, step.default)
             case Update():
                 before = self._taken(state, step.path, live)
                 if self._decide(step.site, step.path, before):
-                    return before | _made(state, step.parts)
+                    return before | _constructed(state, step.parts)
             case Call():
                 return self._call(step, state, live)
             case Return():
@@ -159,10 +161,10 @@ class _Analysis:
     def _decide(self, site: ast.AST, path: Path, sharing: Sharing) -> bool:
         """Record and return whether a site uniquely owns the value at `path`."""
         own = self._summaries[self._name]
-        if () not in sharing and site not in own.refused:
+        if () not in sharing and site not in own.rejected:
             own.sites[site] = path[0]
             return True
-        own.refused.add(site)
+        own.rejected.add(site)
         if own.sites.pop(site, None) is not None:
             self._pending[self._name] = None
         return False
@@ -194,7 +196,7 @@ class _Analysis:
             if path is None:
                 given = _SHARED
             elif is_live(path, live):
-                given = _of(state, path)
+                given = _sharing_at(state, path)
                 self._leak(state, path, callee.leaks[name])
             else:
                 given = _moved(state, path)
@@ -204,7 +206,7 @@ class _Analysis:
         return callee.result
 
 
-def _of(state: State, path: Path) -> Sharing:
+def _sharing_at(state: State, path: Path) -> Sharing:
     sharing = state.get(path[0], _SHARED)
     for label in path[1:]:
         if () in sharing:
@@ -223,7 +225,7 @@ def _failed(outcome: Sharing) -> Sharing:
 
 def _moved(state: State, path: Path) -> Sharing:
     """Move the value out of `path` and return its sharing. The path is then marked as shared."""
-    sharing = _of(state, path)
+    sharing = _sharing_at(state, path)
     _set(state, path[0], state.get(path[0], _SHARED) | {path[1:]})
     return sharing
 
@@ -232,7 +234,7 @@ def _used(state: State, temporary: str | None) -> Sharing:
     return _SHARED if temporary is None else state.pop(temporary, _SHARED)
 
 
-def _made(state: State, parts: Mapping[str, str | None]) -> Sharing:
+def _constructed(state: State, parts: Mapping[str, str | None]) -> Sharing:
     return frozenset((label, *path) for label, part in parts.items() for path in _used(state, part))
 
 
@@ -243,7 +245,7 @@ def _set(state: State, variable: str, sharing: Sharing) -> None:
         state[variable] = _bounded(sharing)
 
 
-def _either(one: State, other: State) -> State:
+def _join(one: State, other: State) -> State:
     return {
         name: sharing if sharing == other[name] else _bounded(sharing | other[name])
         for name, sharing in one.items()
@@ -253,6 +255,6 @@ def _either(one: State, other: State) -> State:
 
 def _bounded(sharing: Sharing) -> Sharing:
     """Over-approximate a sharing with a bounded number of short paths."""
-    depth = _DEEPEST if len(sharing) <= _WIDEST else 1
+    depth = _MAX_PATH_LENGTH if len(sharing) <= _MAX_PATHS else 1
     cut = {path[:depth] for path in sharing}
     return frozenset(path for path in cut if not any(path[:at] in cut for at in range(len(path))))

@@ -8,7 +8,7 @@ from collections.abc import Hashable, Iterable
 from meshc.lower.constructors import constructors
 from meshc.lower.core import ModuleContext, Statements
 from meshc.lower.pyast.facts import Field, Storage
-from meshc.lower.pyast.option_result import ERR, tested
+from meshc.lower.pyast.option_result import ERR, variant_test
 from meshc.lower.pyast.queries import loaded_names
 from meshc.lower.pyast.rewriting import stored_names
 from meshc.lower.pyast.walking import parts_of, walk
@@ -23,13 +23,13 @@ from meshc.optimize.unboxing.shapes import (
     UNKNOWN,
     Shape,
     Sites,
+    add_flags,
     escape,
     made_of,
-    note,
     part,
     sequence,
     table,
-    unite,
+    unify,
 )
 from meshc.optimize.unboxing.stdlib_summaries import RESULT, argument
 
@@ -50,7 +50,7 @@ def infer_shapes(module: ModuleContext, body: Statements) -> Sites:
         if isinstance(node, ast.FunctionDef):
             inference.top_level(node)
         else:
-            escape(*map(inference.followed.get, loaded_names(node)))
+            escape(*map(inference.tracked.get, loaded_names(node)))
     return inference.settled()
 
 
@@ -66,7 +66,7 @@ class _Inference(Operations):
 
     def __init__(self, module: ModuleContext, followed: dict[str, Shape]) -> None:
         super().__init__(module)
-        self.followed = followed
+        self.tracked = followed
         self._lets = _lets(module)
         self._classes = constructors(module)
         self._empty = {"ABSENT", "NONE", *(n for n, c in self._classes.items() if not c.labels)}
@@ -85,14 +85,14 @@ class _Inference(Operations):
                 self._declare(node.id)
             elif isinstance(node, ast.FunctionDef) and node is not function:
                 self._declare(node.name)
-        unite(self.followed.get(function.name, UNKNOWN), self._function(function))
+        unify(self.tracked.get(function.name, UNKNOWN), self._function(function))
 
     def _declare(self, name: str) -> None:
         if name in self._lets:
-            self._variables[name] = self.followed.get(name, UNKNOWN)
+            self._variables[name] = self.tracked.get(name, UNKNOWN)
         elif name in self._globals:
             # The same name may refer to the global elsewhere in the function.
-            self._variables[name] = escape(self.followed.get(name))
+            self._variables[name] = escape(self.tracked.get(name))
         elif name not in self._variables:
             self._variables[name] = Shape()
 
@@ -109,7 +109,7 @@ class _Inference(Operations):
             *zip(parameters.kwonlyargs, parameters.kw_defaults, strict=True),
         ]
         for parameter, default in defaults:
-            unite(self._variables[parameter.arg], self.value(default) if default else UNKNOWN)
+            unify(self._variables[parameter.arg], self.value(default) if default else UNKNOWN)
         if isinstance(node, ast.Lambda):
             parts[RESULT] = self.value(node.body)
         else:
@@ -129,7 +129,7 @@ class _Inference(Operations):
         own = {each.arg for each in node.args.args}
         names = loaded_names(node).intersection(self._variables) - own
         captured = made_of({(node, name): self._variables[name] for name in sorted(names)})
-        return unite(self._function(node), captured)
+        return unify(self._function(node), captured)
 
     # ------------------------------------------------------------ statements
 
@@ -143,23 +143,23 @@ class _Inference(Operations):
                 self._store(target, self.value(value))
             case ast.AugAssign(ast.Name(name), _, value):
                 own = self._name(name)
-                note(own, CHANGED)
-                unite(part(own, EACH), part(self.value(value), EACH))
+                add_flags(own, CHANGED)
+                unify(part(own, EACH), part(self.value(value), EACH))
             case ast.Return(value):
-                unite(self._result, None if value is None else self.value(value))
+                unify(self._result, None if value is None else self.value(value))
             case ast.Expr(value):
                 self.value(value)
             case ast.If(test, then, orelse):
                 self.value(test)
                 for branch, holds in ((then, True), (orelse, False)):
-                    before = self._knowing(test, holds, branch)
+                    before = self._enter_branch(test, holds, branch)
                     self._block(branch)
                     self._failed = before
             case ast.For(target, items, body, orelse):
                 self._store(target, self.items(items))
                 self._block([*body, *orelse])
             case ast.FunctionDef(name):
-                unite(self._variables[name], self._closure(node))
+                unify(self._variables[name], self._closure(node))
             case ast.AsyncFunctionDef():
                 outer, self._result = self._result, UNKNOWN
                 self._unknown(node)
@@ -167,10 +167,12 @@ class _Inference(Operations):
             case _:
                 self._unknown(node)
 
-    def _knowing(self, test: ast.expr, holds: bool, branch: Iterable[ast.AST]) -> frozenset[str]:
+    def _enter_branch(
+        self, test: ast.expr, holds: bool, branch: Iterable[ast.AST]
+    ) -> frozenset[str]:
         """Record any failure that a branch's test implies. Return the previous `_failed`."""
         before = self._failed
-        match tested(test):
+        match variant_test(test):
             case ast.Name(name), succeeds if succeeds != holds:
                 if not any(name in stored_names(node) for node in branch):
                     self._failed = before | {name}
@@ -179,17 +181,17 @@ class _Inference(Operations):
     def _store(self, target: ast.expr, value: Shape | None) -> None:
         match target:
             case ast.Name(name):
-                unite(self._name(name), value)
+                unify(self._name(name), value)
             case ast.Tuple(targets):
                 for at, inner in enumerate(targets):
                     self._store(inner, part(value, at))
             case ast.Subscript(whole, index):
                 own = self.value(whole)
-                note(own, CHANGED)
+                add_flags(own, CHANGED)
                 escape(self.value(index))
-                unite(part(own, AT), part(value, EACH) if isinstance(index, ast.Slice) else value)
+                unify(part(own, AT), part(value, EACH) if isinstance(index, ast.Slice) else value)
             case _:
-                unite(self.value(target), value)
+                unify(self.value(target), value)
 
     def _unknown(self, node: ast.AST) -> Shape:
         for inner in parts_of(node):
@@ -226,10 +228,10 @@ class _Inference(Operations):
                 return None
             case ast.IfExp(test, then, orelse):
                 self.value(test)
-                return unite(self.value(then), self.value(orelse))
+                return unify(self.value(then), self.value(orelse))
             case ast.BinOp(left, ast.Add(), right):
                 both = part(self.value(left), EACH), part(self.value(right), EACH)
-                return None if None in both else sequence(unite(*both))
+                return None if None in both else sequence(unify(*both))
             case ast.BinOp(ast.List() as items, ast.Mult(), count):
                 escape(self.value(count))
                 return sequence(self.items(items))
@@ -237,17 +239,17 @@ class _Inference(Operations):
                 self._store(target, self.value(inner))
                 return self._name(target.id)
             case ast.BoolOp(_, operands):
-                return unite(*map(self.value, operands))
+                return unify(*map(self.value, operands))
             case ast.UnaryOp(ast.Not(), operand):
                 self.value(operand)
                 return None
             case ast.Tuple(items) if not any(isinstance(item, ast.Starred) for item in items):
                 return made_of(dict(enumerate(map(self.value, items))))
             case ast.List(items):
-                return sequence(unite(*map(self.value, items)))
+                return sequence(unify(*map(self.value, items)))
             case ast.Dict(keys, values):
                 escape(*map(self.value, filter(None, keys)))
-                return table(unite(*map(self.value, values)))
+                return table(unify(*map(self.value, values)))
             case ast.ListComp(item, loops):
                 for loop in loops:
                     self._store(loop.target, self.items(loop.iter))
@@ -261,7 +263,7 @@ class _Inference(Operations):
         return self._unknown(node)
 
     def _name(self, name: str) -> Shape | None:
-        found = self._variables.get(name) or self.followed.get(name)
+        found = self._variables.get(name) or self.tracked.get(name)
         return found or (None if name in self._empty else UNKNOWN)
 
     def _attribute(self, node: ast.Attribute) -> Shape | None:
@@ -287,11 +289,11 @@ class _Inference(Operations):
         match node.ops:
             case [ast.In() | ast.NotIn()]:
                 escape(operands[0], part(operands[1], EACH))
-                note(operands[1], SEARCHED)
+                add_flags(operands[1], SEARCHED)
             case [ast.Eq() | ast.NotEq()]:
                 # Lowering emits `==` only where Python's equality is correct for both boxed and
                 # unboxed values.
-                self._compared.append(unite(*operands))
+                self._compared.append(unify(*operands))
             case [ast.Is() | ast.IsNot()]:
                 pass
             case _:
@@ -308,9 +310,9 @@ class _Inference(Operations):
             if made is not None:
                 labels = [(made.owner, slot) for slot in made.labels]
                 return made_of(dict(zip(labels, map(self.value, node.args), strict=True)))
-            if function.id not in self.followed:
+            if function.id not in self.tracked:
                 return self.function(node, function.id)
         called = self.value(function)
         for at, given in enumerate(node.args):
-            unite(part(called, argument(at)), self.value(given))
+            unify(part(called, argument(at)), self.value(given))
         return part(called, RESULT)

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from meshc.lower.checks.bounds import item_at
 from meshc.lower.core import Lowerer, Statements
 from meshc.lower.pyast.facts import Method, Operation, Storage
-from meshc.lower.pyast.queries import is_few, is_stable, is_unnoticed, loaded_names
+from meshc.lower.pyast.queries import is_small_count, is_stable, is_unobservable, loaded_names
 from meshc.lower.pyast.rewriting import as_python, contains, is_name, mentions, replace
 from meshc.optimize.unboxing.operations import CONSUMING, IN_PLACE, SHARING, plain_name
 from meshc.optimize.unboxing.shapes import LIST, Shape, Site, Sites, bare_kind, is_changed, size_of
@@ -24,16 +24,16 @@ class Lists:
         self.f = f
         self.py = f.py
         self.sites = sites
-        self.may_name = True
+        self.allows_walrus = True
         """Whether `:=` is allowed at the current position."""
         imports = f.module.names.imports
-        self._askers = {imports.get(("meshrt.std.list", n)): n for n in ("get", "head", "last")}
+        self._accessors = {imports.get(("meshrt.std.list", n)): n for n in ("get", "head", "last")}
 
     def expression(self, node: ast.expr) -> ast.expr:
         """Rewrite an expression."""
         raise NotImplementedError
 
-    def helped(self, name: str, args: Sequence[ast.expr]) -> ast.expr:
+    def call_helper(self, name: str, args: Sequence[ast.expr]) -> ast.expr:
         """Return a call to a helper in `meshrt.values.collections.unboxed`."""
         return self.py.call(self.f.runtime("meshrt.values.collections.unboxed", name), [*args])
 
@@ -41,7 +41,7 @@ class Lists:
         if all(bound is None or _is_count(bound) for bound in (first, last)):
             return self.py.subscript(items, ast.Slice(first, last, None, **self.py.place))
         assert last is not None
-        return self.helped("items_between", [items, first or self.py.constant(0), last])
+        return self.call_helper("items_between", [items, first or self.py.constant(0), last])
 
     # ------------------------------------------------------------ the attributes of a box
 
@@ -90,18 +90,18 @@ class Lists:
                 return bare_kind(self.sites[node].operands[0])
         return 0
 
-    def gone_through(self, items: ast.expr, meanwhile: Sequence[ast.AST] = ()) -> ast.expr:
+    def iterable(self, items: ast.expr, during: Sequence[ast.AST] = ()) -> ast.expr:
         """Rewrite an iterable whose consumer retains only its items, avoiding a copy.
 
-        `meanwhile` is the code that runs during the iteration. It can mutate the collection only
+        `during` is the code that runs during the iteration. It can mutate the collection only
         through the variable that owns it.
         """
         match items:
             case ast.Call(ast.Name("enumerate" | "reversed"), [inner]):
-                return replace(items, args=[self.gone_through(inner, meanwhile)])
+                return replace(items, args=[self.iterable(inner, during)])
             case ast.Call(Operation(whole, name)) if self.is_copy(items):
                 shape = self.sites[items].operands[0]
-                if not (is_changed(shape) and mentions(meanwhile, *_owners(whole))):
+                if not (is_changed(shape) and mentions(during, *_owners(whole))):
                     return self.contents(name, self.expression(whole))
         return self.expression(items)
 
@@ -131,10 +131,10 @@ class Lists:
             case "drop", [count] if _is_count(count):
                 return self._sliced(own, count, None)
             case "drop", _:
-                return self.helped("items_behind", [own, *values])
+                return self.call_helper("items_behind", [own, *values])
             case "tail", _:
-                return self.helped("without_head", [own])
-        return self.helped("item_prepended", [own, *values])
+                return self.call_helper("without_head", [own])
+        return self.call_helper("item_prepended", [own, *values])
 
     # ------------------------------------------------------------ methods
 
@@ -148,19 +148,19 @@ class Lists:
             case "front":
                 return self.py.subscript(own, self.py.constant(0))
             case _ if name in IN_PLACE:
-                return self.helped(IN_PLACE[name], [own, *values])
+                return self.call_helper(IN_PLACE[name], [own, *values])
             case _ if name in CONSUMING and not bare_kind(site.result):
                 return self.py.operation(self.f.adopted(own), name, values)
             case "prepend_in_place":
-                made = self.helped("item_prepended", [own, *values])
+                made = self.call_helper("item_prepended", [own, *values])
             case "tail_in_place":
-                made = self.helped("without_head", [own])
+                made = self.call_helper("without_head", [own])
             case "drop_in_place":
-                made = self.helped("items_behind", [own, *values])
-            case "take" if is_few(args[0]):
+                made = self.call_helper("items_behind", [own, *values])
+            case "take" if is_small_count(args[0]):
                 made = self._sliced(own, None, values[0])
             case _:
-                made = self.helped("first_items", [own, *values])
+                made = self.call_helper("first_items", [own, *values])
         return made if bare_kind(site.result) else self.f.adopted(made)
 
     def popped(self, pair: ast.Tuple) -> ast.expr | None:
@@ -210,7 +210,7 @@ class Lists:
             return py.change(own, method, [self.expression(item)])
         # Python evaluates the assigned value before the index.
         if not is_stable(index[0]) or (
-            isinstance(index[0], ast.Attribute) and not is_unnoticed(item)
+            isinstance(index[0], ast.Attribute) and not is_unobservable(item)
         ):
             return None
         place = item_at(
@@ -218,15 +218,15 @@ class Lists:
             py.call("len", [own]),
             index[0],
             lambda at: at,
-            lambda at: self.helped("no_item", [own, at]),
+            lambda at: self.call_helper("no_item", [own, at]),
         )
         return py.assign_item(own, place, self.expression(item))
 
     # ------------------------------------------------------------ items
 
-    def asked(self, node: ast.Call, site: Site) -> ast.expr | None:
+    def item_access(self, node: ast.Call, site: Site) -> ast.expr | None:
         """Rewrite `List.get`, `List.head` or `List.last`. Return None for any other call."""
-        which = self._askers.get(getattr(node.func, "id", ""))
+        which = self._accessors.get(getattr(node.func, "id", ""))
         if which is None:
             return None
         items, shape = node.args[0], site.operands[0]
@@ -239,7 +239,7 @@ class Lists:
             if isinstance(as_python(items), ast.List):
                 # A call on a literal is the fallback of an inlined lookup, and reports the missing
                 # item.
-                return self.helped("item_of", [own, index])
+                return self.call_helper("item_of", [own, index])
             return self._item(own, shape, index)
         py = self.py
         at = py.constant(0 if which == "head" else -1)
@@ -252,7 +252,7 @@ class Lists:
                 return py.choose(keys, first, replace(node, args=[nothing]))
         if size_of(shape):
             return py.subscript(own, at)
-        if not (self.may_name or is_stable(own)):
+        if not (self.allows_walrus or is_stable(own)):
             return replace(node, args=[self.f.adopted(own)])
         first, again = self.f.named(own, "items")
         return py.choose(first, py.subscript(again, at), replace(node, args=[nothing]))
@@ -263,21 +263,21 @@ class Lists:
         low, high = f.module.positions.get(index, FULL)
         if size is not None and low >= 0 and high < size:
             return py.subscript(own, index)
-        if not (self.may_name or (is_stable(own) and is_stable(index))):
-            return self.helped("item_of", [own, index])
+        if not (self.allows_walrus or (is_stable(own) and is_stable(index))):
+            return self.call_helper("item_of", [own, index])
         if is_stable(own):
             return item_at(
                 f,
                 py.call("len", [own]) if size is None else py.constant(size),
                 index,
                 lambda at: py.subscript(own, at),
-                lambda at: self.helped("item_of", [own, at]),
+                lambda at: self.call_helper("item_of", [own, at]),
             )
         (first, items), (place, at) = f.named(own, "items"), f.named(index, "at")
         tests = [py.compare(py.call("len", [first]), ">", place)]
         tests += [py.compare(at, ">=", py.constant(0))] if low < 0 else []
         return py.choose(
-            py.all_of(tests), py.subscript(items, at), self.helped("item_of", [items, at])
+            py.all_of(tests), py.subscript(items, at), self.call_helper("item_of", [items, at])
         )
 
 

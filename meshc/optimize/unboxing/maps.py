@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 
 from meshc.lower.pyast.facts import Method, Operation
-from meshc.lower.pyast.queries import contains_walrus, is_stable, is_unnoticed, loaded_names
+from meshc.lower.pyast.queries import contains_walrus, is_stable, is_unobservable, loaded_names
 from meshc.lower.pyast.rewriting import mentions, replace
 from meshc.optimize.unboxing.lists import Lists
 from meshc.optimize.unboxing.shapes import Site, bare_kind
@@ -34,12 +34,12 @@ class Tables(Lists):
         py, is_bare = self.py, bare_kind(site.result)
         match node:
             case ast.Call(Operation(ast.Name(kind), "of_list" | "from_pairs"), [items]) if (
-                node.func in self.f.module.plain_makers
+                node.func in self.f.module.native_constructors
             ):
                 # With processes, keep the runtime call, which works in chunks so that other
                 # processes can run.
                 if not self.f.module.effects.uses_processes:
-                    made = self._filled(kind, self.gone_through(items))
+                    made = self._filled(kind, self.iterable(items))
                     return made if is_bare else self.table_of(made, is_map=kind == "Map")
                 call = replace(node, args=[self.expression(items)])
                 return py.storage(call, "entries") if is_bare else call
@@ -49,7 +49,7 @@ class Tables(Lists):
                 return self.expression(entries)
             case ast.Call(_, []):
                 return py.dict_()
-        return self.helped("groups_of", [*map(self.expression, node.args)])
+        return self.call_helper("groups_of", [*map(self.expression, node.args)])
 
     def _filled(self, kind: str, items: ast.expr) -> ast.expr:
         py = self.py
@@ -96,7 +96,11 @@ class Tables(Lists):
         if not is_entry or not _is_alike(target.value, table) or not _is_alike(target.slice, key):  # type: ignore[attr-defined]
             return None
         # `setdefault` creates the entry before the item is evaluated, which must be unobservable.
-        if not is_unnoticed(key) or not is_unnoticed(item) or mentions(item, *loaded_names(table)):
+        if (
+            not is_unobservable(key)
+            or not is_unobservable(item)
+            or mentions(item, *loaded_names(table))
+        ):
             return None
         group = self.py.method(table, "setdefault", [key, self.py.list_([])])
         return self.py.change(group, "append", [item])
@@ -111,7 +115,7 @@ class Tables(Lists):
         if name == "with_values":
             made = py.call("dict", [py.call("zip", [own, *values])])
         else:
-            made = self.helped(_HELPERS[name], [own, *values])
+            made = self.call_helper(_HELPERS[name], [own, *values])
         is_map = name == "with_values"
         return made if bare_kind(site.result) else self.table_of(made, is_map=is_map)
 

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from meshc.lower.core import ModuleContext
 from meshc.lower.pyast.facts import Changing, Inspecting, Method, Operation
-from meshc.lower.pyast.queries import is_few
+from meshc.lower.pyast.queries import is_small_count
 from meshc.lower.pyast.rewriting import is_name
 from meshc.optimize.unboxing.shapes import (
     ANY_SIZE,
@@ -15,31 +15,31 @@ from meshc.optimize.unboxing.shapes import (
     BOXED,
     CHANGED,
     EACH,
+    ESCAPED,
+    ITERATED,
     LIST,
     MAP,
     QUEUE,
-    SEEN,
     SET,
     UNKNOWN,
-    WALKED,
     Shape,
     Site,
     Sites,
+    add_flags,
     bare_kind,
     escape,
     has,
     made_of,
-    note,
     on_cycles,
     part,
     sequence,
     table,
-    unite,
+    unify,
     with_all_parts,
 )
 from meshc.optimize.unboxing.stdlib_summaries import library_call, library_functions
 
-ASKERS = ("List.get", "List.head", "List.last")
+ITEM_ACCESSORS = ("List.get", "List.head", "List.last")
 
 SHARING = frozenset({"append", "between", "concat", "drop", "prepend", "tail"})
 """List methods whose result shares the receiver's buffer. Their `_in_place` forms do too."""
@@ -93,31 +93,31 @@ class Operations:
         """Record the shapes at a node, unifying repeated occurrences. Return `result`."""
         known = self._sites.get(node)
         if known is not None:
-            operands = [unite(*pair) for pair in zip(known.operands, operands, strict=True)]
-            result = unite(known.result, result)
+            operands = [unify(*pair) for pair in zip(known.operands, operands, strict=True)]
+            result = unify(known.result, result)
         self._sites[node] = Site(operands, result)
         return result
 
     def settled(self) -> Sites:
         """Solve the deferred constraints after all unification is done, and return the sites."""
         for shape in with_all_parts(self._compared):
-            note(shape, WALKED)
+            add_flags(shape, ITERATED)
         for shape in on_cycles(self._copied):
-            note(shape, BOXED)
+            add_flags(shape, BOXED)
         while True:
             boxed = [made for of, made in self._following if not bare_kind(of)]
             boxed = [shape for shape in boxed if shape and not has(shape, BOXED)]
             if not boxed:
                 return self._sites
             for each in boxed:
-                note(each, BOXED)
+                add_flags(each, BOXED)
 
     def items(self, node: ast.expr) -> Shape | None:
         """Return the shape of the items that iterating over an expression yields."""
         whole = self.value(node)
         if self._loops_call and not _is_python_list(node):
             return escape(whole)
-        note(whole, WALKED)
+        add_flags(whole, ITERATED)
         return part(whole, EACH)
 
     # ------------------------------------------------------------ functions
@@ -165,11 +165,11 @@ class Operations:
             case "grouped", [values, keys]:
                 escape(self.items(keys))
                 group = sequence(self.items(values), LIST)
-                groups = self._maker(node, table(group, MAP))
+                groups = self._constructor(node, table(group, MAP))
                 self._following += [(group, groups), (groups, group)]
                 return groups
             case (("Map" | "Set"), []):
-                return self._maker(node, table(None, _TABLES[name]))
+                return self._constructor(node, table(None, _TABLES[name]))
             case (("Map" | "Set"), [entries]):
                 return self._boxed_dict(node, name, entries)
         return self._of_library(node, name)
@@ -177,33 +177,33 @@ class Operations:
     def _of_library(self, node: ast.Call, name: str) -> Shape | None:
         operands = [self.value(each) for each in node.args]
         function = self._library.get(name)
-        if function is not None and function.name in ASKERS:
+        if function is not None and function.name in ITEM_ACCESSORS:
             escape(*operands[1:])
             return self.site(node, operands, part(operands[0], AT))
         if function is not None and function.name == "Queue.new":
             return self.site(node, [], sequence(None, QUEUE))
         if isinstance(node.func, Inspecting):
             for operand in operands:
-                note(operand, SEEN)
+                add_flags(operand, ESCAPED)
             return self.site(node, operands, UNKNOWN)
         found = None if function is None else library_call(function, operands)
         if found is None:
             return escape(*operands)
         site, result = found
-        self._maker(node, site.result, site.operands)
+        self._constructor(node, site.result, site.operands)
         return result
 
-    def _maker(
+    def _constructor(
         self, node: ast.Call, made: Shape | None, operands: Sequence[Shape | None] = ()
     ) -> Shape | None:
         """Record a call that creates a new value. A table stays boxed unless it has native keys."""
-        if has(made, MAP | SET) and node.func not in self._module.plain_makers:
-            note(made, BOXED)
+        if has(made, MAP | SET) and node.func not in self._module.native_constructors:
+            add_flags(made, BOXED)
         return self.site(node, operands, made)
 
     def _boxed_dict(self, node: ast.Call, kind: str, entries: ast.expr) -> Shape | None:
         own = self.value(entries)
-        note(own, _TABLES[kind])
+        add_flags(own, _TABLES[kind])
         return self.site(node, [own], own)
 
     # ------------------------------------------------------------ methods
@@ -221,11 +221,11 @@ class Operations:
             return self._copy(node, method.value)
         own = self.value(method.value)
         operands = [own, *map(self.value, args)]
-        if name == "take" and len(args) == 1 and not is_few(args[0]):
+        if name == "take" and len(args) == 1 and not is_small_count(args[0]):
             # The result may be the list itself, returned in constant time, so the two share a
             # shape.
             escape(operands[1])
-            return self.site(node, operands, unite(own, sequence(None, LIST)))
+            return self.site(node, operands, unify(own, sequence(None, LIST)))
         for rules in (self._of_list, self._of_table):
             result = rules(name, operands)
             if result is not None:
@@ -237,16 +237,16 @@ class Operations:
         own = self.value(method.value)
         match method, node.args:
             case Changing(_, "append"), [item]:
-                unite(part(own, EACH), self.value(item))
+                unify(part(own, EACH), self.value(item))
             case Changing(_, "extend"), [items]:
-                unite(part(own, EACH), self.items(items))
+                unify(part(own, EACH), self.items(items))
             case Changing(_, "pop"), [key, _]:
                 escape(self.value(key))
             case Method(_, "fromkeys" | "join"), [items]:
                 return escape(own, self.items(items))
             case _:
                 return escape(own, *map(self.value, node.args))
-        note(own, CHANGED)
+        add_flags(own, CHANGED)
         return self.site(node, [own], None)
 
     def _new_list(self, node: ast.Call, name: str) -> Shape | None:
@@ -254,7 +254,7 @@ class Operations:
             return escape(*map(self.value, node.args))
         (items,) = node.args
         given = self.value(items)
-        note(given, CHANGED)
+        add_flags(given, CHANGED)
         made = sequence(part(given, EACH), LIST)
         if isinstance(items, ast.List):
             is_known = not any(isinstance(item, ast.Starred) for item in items.elts)
@@ -266,7 +266,9 @@ class Operations:
             return escape(*map(self.value, node.args))
         item = self.items(node.args[0])
         escape(part(item, 0) if kind == "Map" else item)
-        return self._maker(node, table(part(item, 1) if kind == "Map" else None, _TABLES[kind]))
+        return self._constructor(
+            node, table(part(item, 1) if kind == "Map" else None, _TABLES[kind])
+        )
 
     def _copy(self, node: ast.Call, items: ast.expr) -> Shape | None:
         """Infer `items.to_python()`. A version created only for this call needs no box."""
@@ -284,10 +286,10 @@ class Operations:
         """Constrain the arguments of a method that returns a new version of a list."""
         own, *args = operands
         if name == "concat":
-            unite(own, *args)
+            unify(own, *args)
         elif name in ("append", "prepend", "push", "replaced"):
             escape(*args[:-1])
-            unite(part(own, EACH), args[-1])
+            unify(part(own, EACH), args[-1])
         else:
             escape(*args)
 
@@ -295,11 +297,11 @@ class Operations:
         own = operands[0]
         if name in IN_PLACE:
             self._put_into(plain_name(name), operands)
-            note(own, CHANGED)
+            add_flags(own, CHANGED)
             return own
         if name in CONSUMING:
             self._put_into(plain_name(name), operands)
-            note(own, CHANGED)
+            add_flags(own, CHANGED)
             made = sequence(part(own, EACH), LIST)
             self._following.append((own, made))
             self._copied.append((own, made))
@@ -308,7 +310,7 @@ class Operations:
             return part(own, EACH)
         if plain_name(name) in SHARING or name in ("push", "replaced", "rest"):
             self._put_into(plain_name(name), operands)
-            note(own, BOXED)
+            add_flags(own, BOXED)
             return own
         if name == "take":
             self._put_into(name, operands)
@@ -322,30 +324,30 @@ class Operations:
         match plain_name(name), args:
             case "get", [key, default]:
                 escape(key)
-                return unite(part(own, AT), default)
+                return unify(part(own, AT), default)
             case (("keys" | "values" | "pairs"), []):
-                note(own, WALKED)
+                add_flags(own, ITERATED)
                 value = part(own, AT)
                 pair = made_of({0: UNKNOWN, 1: value})
                 return sequence({"keys": UNKNOWN, "values": value, "pairs": pair}[name])
             case "with_values", [values]:
-                note(own, WALKED)
+                add_flags(own, ITERATED)
                 made = table(part(values, EACH), MAP)
                 self._following.append((own, made))
                 return made
             case (("intersection" | "difference"), [other]):
-                note(unite(own, other), WALKED)
+                add_flags(unify(own, other), ITERATED)
                 made = table(None, SET)
                 self._following.append((own, made))
                 return made
             case (("put" | "add" | "delete" | "remove"), [key, *value]):
                 escape(key)
-                unite(part(own, AT), *value)
+                unify(part(own, AT), *value)
             case (("merge" | "union"), [other]):
-                note(unite(own, other), WALKED)
+                add_flags(unify(own, other), ITERATED)
             case _:
                 return None
-        note(own, CHANGED if name.endswith("_in_place") else BOXED)
+        add_flags(own, CHANGED if name.endswith("_in_place") else BOXED)
         return own
 
 

@@ -13,11 +13,11 @@ from meshc.optimize.unboxing.extend_idiom import as_extension
 from meshc.optimize.unboxing.inference import infer_shapes
 from meshc.optimize.unboxing.maps import Tables
 from meshc.optimize.unboxing.shapes import (
+    ITERATED,
     LIST,
     MAP,
     QUEUE,
     TABLE,
-    WALKED,
     Site,
     Sites,
     bare_kind,
@@ -31,7 +31,7 @@ _CONSUMERS = frozenset(
 )
 
 # Building a collection of up to this many items is as fast as loading a constant.
-_FEW = 3
+_MAX_UNHOISTED_ITEMS = 3
 # Nested lists are excluded, because they might be mutated.
 _LITERAL = (ast.Constant, ast.Tuple, ast.UnaryOp, ast.USub)
 
@@ -41,10 +41,10 @@ def unbox(module: ModuleContext, body: Statements) -> None:
     sites = infer_shapes(module, body)
     for node in body:
         if isinstance(node, ast.FunctionDef):
-            node.body = _Writer(module.reopened(node), sites, node.name).block(node.body)
+            node.body = _Rewriter(module.reopened(node), sites, node.name).block(node.body)
 
 
-class _Writer(Tables):
+class _Rewriter(Tables):
     """A rewriter for one function."""
 
     def __init__(self, f: Lowerer, sites: Sites, name: str) -> None:
@@ -76,7 +76,7 @@ class _Writer(Tables):
             case ast.If(test, then, orelse):
                 out.append(self.py.if_(self.test(test), self.block(then), self.block(orelse)))
             case ast.For(_, items, body, _):
-                loop = replace(node, iter=self.gone_through(items, body), body=self.block(body))
+                loop = replace(node, iter=self.iterable(items, body), body=self.block(body))
                 out.append(as_extension(self.py, loop) or loop)
             case ast.FunctionDef():
                 # Mutate the node, because portable functions are recorded by node identity.
@@ -103,7 +103,7 @@ class _Writer(Tables):
         if isinstance(node, ast.Name) and site is None:
             return node
         before = self.py.beside(node)
-        made = (site and self._at_site(node, site)) or self._around(node)
+        made = (site and self._at_site(node, site)) or self._rewrite_children(node)
         self.py.back(before)
         if made is not node and node in self.f.module.positions:
             self.f.module.positions[made] = self.f.module.positions[node]
@@ -122,16 +122,16 @@ class _Writer(Tables):
             case ast.Call(ast.Name("Map" | "Set" | "grouped") | Operation(ast.Name("Map" | "Set"))):
                 return self.new_table(node, site)
             case ast.Call(Changing(whole, "pop"), [key, _]) if own and has(
-                site.operands[0], WALKED
+                site.operands[0], ITERATED
             ):
-                return self.helped("entry_deleted", [*map(self.expression, (whole, key))])
+                return self.call_helper("entry_deleted", [*map(self.expression, (whole, key))])
             case ast.Call(Operation(whole, name)) if own:
                 rule = self.of_table if own & TABLE else self.of_list
                 return rule(name, whole, node.args, site)
             case ast.Call(ast.Name(), []) if bare_kind(site.result) == QUEUE:
-                return self.helped("new_deque", [])
+                return self.call_helper("new_deque", [])
             case ast.Call(ast.Name()):
-                return self.asked(node, site) or self._of_library(node, site)
+                return self.item_access(node, site) or self._of_library(node, site)
         return None
 
     def _once(self, node: ast.expr, made: ast.expr, wanted: str) -> ast.expr:
@@ -158,7 +158,7 @@ class _Writer(Tables):
                 return made
         return self.f.adopted(value) if kind == LIST else self.table_of(value, is_map=kind == MAP)
 
-    def _around(self, node: ast.expr) -> ast.expr:
+    def _rewrite_children(self, node: ast.expr) -> ast.expr:
         """Rewrite the children of a node, applying peephole rules where they match."""
         match node:
             case ast.Lambda():
@@ -178,15 +178,11 @@ class _Writer(Tables):
             case ast.Call(ast.Name(name) | Method(_, name), [items]) if (
                 name in _CONSUMERS and self.is_copy(items)
             ):
-                return replace(
-                    node, func=self.expression(node.func), args=[self.gone_through(items)]
-                )
+                return replace(node, func=self.expression(node.func), args=[self.iterable(items)])
             case ast.Subscript(items, ast.Slice() as bounds) if self.is_copy(items) == LIST:
-                return replace(node, value=self.gone_through(items), slice=self.expression(bounds))
+                return replace(node, value=self.iterable(items), slice=self.expression(bounds))
             case ast.Compare(item, [ast.In() | ast.NotIn()], [items]) if self.is_copy(items):
-                return replace(
-                    node, left=self.expression(item), comparators=[self.gone_through(items)]
-                )
+                return replace(node, left=self.expression(item), comparators=[self.iterable(items)])
             case ast.Call(ast.Name("len"), [items]) if (common := self.common(items)) is not None:
                 return replace(node, args=[common])
             case ast.Compare() if (asked := self.emptiness(node)) is not None:
@@ -208,9 +204,9 @@ class _Writer(Tables):
         for at, loop in enumerate(node.generators):
             later = [node.elt, *loop.ifs, *node.generators[at + 1 :]]
             # Python does not allow `:=` in the iterable of a comprehension.
-            before, self.may_name = self.may_name, False
-            items = self.gone_through(loop.iter, later)
-            self.may_name = before
+            before, self.allows_walrus = self.allows_walrus, False
+            items = self.iterable(loop.iter, later)
+            self.allows_walrus = before
             loops.append(_with(loop, iter=items, ifs=[*map(self.test, loop.ifs)]))
         return _with(node, elt=self.expression(node.elt), generators=loops)
 
@@ -223,7 +219,7 @@ class _Writer(Tables):
 def _is_long_literal(value: ast.expr) -> bool:
     match value:
         case ast.List(parts) | ast.Dict(_, parts):
-            return len(parts) > _FEW and all(
+            return len(parts) > _MAX_UNHOISTED_ITEMS and all(
                 isinstance(n, _LITERAL) for part in parts_of(value) for n in walk(part)
             )
         case ast.Call(

@@ -18,13 +18,13 @@ TABLE = MAP | SET
 
 BOXED = 8
 """Flag: some use requires the box."""
-SEEN = 16
+ESCAPED = 16
 """Flag: all parts may escape to unknown code, or come from it."""
 CHANGED = 32
 """Flag: some value is mutated in place, or becomes the buffer of a list."""
 SEARCHED = 64
 """Flag: some value is the container in a membership test."""
-WALKED = 128
+ITERATED = 128
 """Flag: some value is iterated over."""
 
 EACH, AT = "each", "at"
@@ -63,7 +63,7 @@ class Shape:
         return root
 
 
-UNKNOWN: Final = Shape(BOXED | SEEN | CHANGED, ANY_SIZE)
+UNKNOWN: Final = Shape(BOXED | ESCAPED | CHANGED, ANY_SIZE)
 """The shape of values that unknown code can reach, and of all their parts. It never changes."""
 
 
@@ -72,12 +72,12 @@ def part(whole: Shape | None, label: Hashable) -> Shape | None:
     if whole is None:
         return None
     whole = whole.found()
-    if whole.facts & SEEN:
+    if whole.facts & ESCAPED:
         return UNKNOWN
     found = whole.parts.get(label)
     if found is None:
         found = whole.parts[label] = Shape()
-        _unite_all(_implied(whole))
+        _unify_all(_implied(whole))
     return found
 
 
@@ -99,27 +99,27 @@ def table(value: Shape | None, facts: int = 0) -> Shape:
     return made_of({EACH: UNKNOWN, AT: value or Shape()}, facts)
 
 
-def unite(*shapes: Shape | None) -> Shape | None:
+def unify(*shapes: Shape | None) -> Shape | None:
     """Unify the shapes of values that may flow to the same location, and return the result."""
     found = [shape for shape in shapes if shape is not None]
-    _unite_all([(found[0], other) for other in found[1:]])
+    _unify_all([(found[0], other) for other in found[1:]])
     return found[0] if found else None
 
 
 def escape(*shapes: Shape | None) -> Shape:
     """Mark shapes as escaping to unknown code, and return `UNKNOWN` as that code's result."""
-    unite(UNKNOWN, *shapes)
+    unify(UNKNOWN, *shapes)
     return UNKNOWN
 
 
-def note(shape: Shape | None, facts: int) -> None:
+def add_flags(shape: Shape | None, facts: int) -> None:
     if shape is not None and (shape := shape.found()) is not UNKNOWN:
         shape.facts |= facts
-        if facts & SEEN:
-            _unite_all(_implied(shape))
+        if facts & ESCAPED:
+            _unify_all(_implied(shape))
 
 
-def _unite_all(pairs: list[tuple[Shape, Shape]]) -> None:
+def _unify_all(pairs: list[tuple[Shape, Shape]]) -> None:
     while pairs:
         kept, other = (shape.found() for shape in pairs.pop())
         if kept is other:
@@ -140,7 +140,7 @@ def _unite_all(pairs: list[tuple[Shape, Shape]]) -> None:
 def _implied(shape: Shape) -> list[tuple[Shape, Shape]]:
     """Return the pairs that must be unified because of this shape's flags and labels."""
     parts = shape.parts
-    if shape.facts & SEEN:
+    if shape.facts & ESCAPED:
         return [(UNKNOWN, inner) for inner in parts.values()]
     numbered = [inner for label, inner in parts.items() if isinstance(label, int)]
     return [(parts[label], inner) for label in (EACH, AT) if label in parts for inner in numbered]

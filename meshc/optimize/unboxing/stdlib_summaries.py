@@ -21,7 +21,7 @@ from meshc.optimize.unboxing.shapes import (
     made_of,
     sequence,
     table,
-    unite,
+    unify,
 )
 from meshc.types.constraints.stdlib_signatures import library, library_function
 from meshc.types.terms.term import Scheme, TCon, TFun, TTuple, TVar, Type
@@ -107,7 +107,7 @@ def library_call(
     shapes = _Instance(function.name)
     outermost = 0 if function.name in _COPYING else BOXED
     for wanted, given in zip(type_.params, operands, strict=True):
-        unite(shapes.of(wanted, outermost, is_given=True), given)
+        unify(shapes.of(wanted, outermost, is_given=True), given)
     result = shapes.of(type_.result, outermost)
     *arguments, made = (
         shape if isinstance(of, TCon) and of.name in ("List", "Map", "Set") else None
