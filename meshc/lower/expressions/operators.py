@@ -141,8 +141,6 @@ def _concatenation(f: Lowerer, node: tree.Binary, out: Statements) -> ast.expr:
         else:
             result = f.py.binary(result, "+", value)
         if i % MAX_CHAIN_LENGTH == 0:
-            rest = values[i + 1 :]
-            f.save(rest, out)
             result = f.saved(result, out)
     return result
 
