@@ -39,8 +39,9 @@ PROCESS_WIDE = {
     "process.scheduling.async_stdio": {"_streams"},
     "process.scheduling.stall_detector": {"_before", "_held", "_last", "_reported"},
     "python.asyncio": {"_loop"},
-    "python.embedding": {"_forked", "_thread"},
-    "python.thread": {"_free", "_long_calls", "_starting", "_usual_interval"},
+    "python.embedding": {"_forked", "_started", "_thread", "_ticker"},
+    "python.exception_mapping": {"HOSTED"},
+    "python.thread": {"_free", "_starting"},
     "sql.sqlite.session": {"_workers"},
 }
 
