@@ -1,4 +1,4 @@
-"""What docs/internals/overview.md names is there: folders, files, and what is in them."""
+"""Checks that the modules, attributes and paths that docs/internals mentions exist."""
 
 from __future__ import annotations
 
@@ -9,13 +9,19 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).parents[2]
-TEXT = (ROOT / "docs/internals/overview.md").read_text(encoding="utf-8")
+PAGES = sorted((ROOT / "docs/internals").glob("*.md"))
+TEXT = "\n".join(page.read_text(encoding="utf-8") for page in PAGES)
 DOTTED = sorted(set(re.findall(r"`(mesh(?:c|rt)(?:\.\w+)+)[`(]", TEXT)))
 PATHS = sorted(set(re.findall(r"`((?:tests|docs|scripts|meshc|meshrt|samples)/[\w./]+)`", TEXT)))
 
 
+@pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)
+def test_index_links_to_page(page: Path) -> None:
+    assert f"](internals/{page.name})" in (ROOT / "docs/README.md").read_text(encoding="utf-8")
+
+
 @pytest.mark.parametrize("name", DOTTED)
-def test_a_module_or_what_is_in_it(name: str) -> None:
+def test_dotted_name_exists(name: str) -> None:
     parts, inside = name.split("."), list[str]()
     while not _is_module(parts):
         inside.insert(0, parts.pop())
@@ -33,17 +39,17 @@ def _is_module(parts: list[str]) -> bool:
 
 
 @pytest.mark.parametrize("path", PATHS)
-def test_a_path(path: str) -> None:
+def test_path_exists(path: str) -> None:
     assert (ROOT / path).exists()
 
 
-MAPS = ("meshc/ranges", "meshc/types/constraints", "meshc/types/resolution", "meshrt/process")
+COMPILER = ("meshc/ranges", "meshc/types/constraints", "meshc/types/resolution")
 NODE = ("meshrt/node", "meshrt/node/wire", "meshrt/node/state")
 PROCESS = [f"meshrt/process/{name}" for name in ("behaviours", "core", "observe", "scheduling")]
 
 
-@pytest.mark.parametrize("folder", [*MAPS, *NODE, *PROCESS])
-def test_a_folder_that_says_what_is_in_it_names_every_file(folder: str) -> None:
+@pytest.mark.parametrize("folder", [*COMPILER, *NODE, "meshrt/process", *PROCESS])
+def test_package_docstring_lists_every_module(folder: str) -> None:
     text = import_module(folder.replace("/", ".")).__doc__ or ""
     files = {path.stem for path in (ROOT / folder).glob("*.py")} - {"__init__"}
     assert files - set(re.findall(r"\w+", text)) == set()

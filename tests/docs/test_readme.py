@@ -258,7 +258,8 @@ def test_links_lead_somewhere() -> None:
 EXECUTED = {
     "sh": {"README.md", "docs/how-to/cluster.md", "docs/guide/14-deploying.md"},
     "python": {
-        *("docs/internals/overview.md", "docs/guide/from-python.md"),
+        *("docs/internals/generated-code.md", "docs/internals/scheduler.md"),
+        "docs/guide/from-python.md",
         *("docs/how-to/python.md", "docs/how-to/mesh-in-python.md"),
     },
     "elixir": {"docs/guide/from-elixir.md"},
@@ -275,8 +276,8 @@ EXECUTED = {
     "json": {"docs/guide/13-projects-and-tools.md"},
     "peg": {"docs/reference/grammar.md"},
 }
-"""Where blocks of a kind have a test, besides programs, what they print, and sessions. Python in
-architecture.md is what the compiler emits, in excerpts that nothing runs."""
+"""The documents that may contain each kind of code block, apart from programs, their output and
+shell sessions. Each kind has its own test, except for the Python excerpts in docs/internals."""
 
 
 def test_every_block_is_of_a_kind_that_is_tried() -> None:
