@@ -70,7 +70,7 @@ Branch = Callable[[Scope], str]
 
 
 class ExpressionGenerator(ABC):
-    """Generates expressions of a given type. `depth` limits their nesting."""
+    """Generator of expressions of a given type. `depth` limits their nesting."""
 
     def __init__(self, rng: random.Random) -> None:
         self.rng = rng
@@ -394,7 +394,7 @@ class ExpressionGenerator(ABC):
         return self.rng.choice("00001")
 
     def _operation(self, type_: Type, scope: Scope, depth: int) -> str:
-        """Apply a row of the table, preferably to a variable."""
+        """Apply an operation from the `operations` table, preferably to a variable."""
         candidates, weights = [], []
         types = [*dict.fromkeys(each.type for each in scope.variables)]
         for operation, known in producing(type_):

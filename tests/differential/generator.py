@@ -26,14 +26,17 @@ def _indent(source: str) -> str:
 
 
 class _ProgramGenerator(ExpressionGenerator):
-    """Adds loops and `main` to the expressions."""
+    """An expression generator that also generates loops and `main`."""
 
     def __init__(self, rng: random.Random) -> None:
         super().__init__(rng)
         self._is_long = self.chance(0.08)
         """Whether collections cross the sizes at which the runtime changes its strategy."""
         self._may_double = not self._is_long
-        """Whether a loop may still concatenate two accumulators. One short loop can afford it."""
+        """Whether a loop may still concatenate two accumulators.
+
+        This doubles their size in each iteration, so a program does it in at most one short loop.
+        """
 
     def program(self) -> str:
         self.favorites = [self.new_type(2) for _ in range(self.rng.choice([1, 1, 2]))]
@@ -47,7 +50,7 @@ class _ProgramGenerator(ExpressionGenerator):
             annotation = f" :: {type_}" * (len(variables) == 1)
             lines.append(f"let {_tuple([each.text for each in variables])}{annotation} = {value}")
             scope = self.bind(scope, variables)
-            # A value that is printed later stays alive, and one that is not can be reused.
+            # A value that is printed later stays live. Otherwise the optimizer may reuse it.
             if growing or self.chance(0.6):
                 shown.extend(variables)
 
@@ -74,7 +77,7 @@ class _ProgramGenerator(ExpressionGenerator):
             let(type_, value)
         lines.append(self.show(shown))
         for function in [each for each in self.functions if T in each.params]:
-            # A second instance keeps a function generic. Without one, it is specialized.
+            # The optimizer specializes a generic function that is called with only one type.
             instance = self.rng.choice([INT, INT, STRING, FLOAT])
             if function.traits <= self.traits_of(instance) and self.chance(0.5):
                 (result,) = self.variables([function.result.substitute({T: instance})])
@@ -86,7 +89,7 @@ class _ProgramGenerator(ExpressionGenerator):
         return sum(map(len, [*lines, *self.declarations]))
 
     def _large(self, type_: Type, scope: Scope) -> str:
-        """Return a value that has many items if the program is a long one."""
+        """Return a large collection if `_is_long` is set, and otherwise a literal."""
         if not self._is_long or type_.name not in ("List", "Map", "Set"):
             return self.literal(type_, scope, 0)
         item = of("Tuple", *type_.args) if type_.name == "Map" else type_.args[0]

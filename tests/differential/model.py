@@ -70,7 +70,7 @@ class Scope:
     returns: Type | None = None
     """The result type of the enclosing function, if `?` and `return` are allowed."""
     in_impl: bool = False
-    """Methods call neither functions nor other methods, so they cannot recurse."""
+    """Whether this is a method body. Methods call no functions or methods, to avoid recursion."""
 
     def bounded(self) -> Scope:
         """Return this scope without its growing variables."""

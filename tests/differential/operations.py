@@ -9,7 +9,7 @@ from typing import NamedTuple
 from tests.differential.model import Type
 
 A, B, K = PLACEHOLDERS = Type("A"), Type("B"), Type("K")
-"""`A` and `B` stand for any type, and `K` for the type of a key."""
+"""Type variables: `A` and `B` match any type, and `K` matches any key type."""
 
 # Columns: weight, result, parameters, Mesh code. `$0` is the first argument.
 # A parameter with `!` gets a bounded value. One with `~` gets a small index.

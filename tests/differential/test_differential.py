@@ -28,7 +28,7 @@ def test_a_seed_determines_its_program() -> None:
 
 
 def test_random_programs_expose_a_planted_miscompilation(monkeypatch: pytest.MonkeyPatch) -> None:
-    # With this defect, the pass assumes that no variable is used after its loop.
+    # With this bug, the pass assumes that no variable is used after its loop.
     monkeypatch.setattr(loop_variables, "live_before", lambda _: frozenset())
     with pytest.raises(compare.Mismatch):
         for seed in range(1, 300):

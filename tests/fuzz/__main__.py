@@ -36,26 +36,26 @@ COMPILER_TARGETS: dict[str, Target] = {
 """Targets that compile and run code, which the audit hook forbids for the cluster's targets."""
 ROOT = Path(__file__).parents[2]
 BATCH = 500
-LONGEST = 5.0
+MAX_SECONDS = 5.0
 """CPU time limit for one input, in seconds on the reference machine."""
-MOST_GROWTH = 200_000
-"""KiB by which a process may grow over its first batch. A single message may have 64 MiB."""
-ENOUGH = 10
-"""So many failures end it."""
+MAX_GROWTH_KIB = 200_000
+"""Limit on a worker's memory growth after its first batch, in KiB. A message may take 64 MiB."""
+MAX_FAILURES = 10
+"""The run stops after this many failures."""
 FORBIDDEN = ("exec", "compile", "import", "open", "os.", "subprocess.", "socket.", "ctypes.",
              "pickle.", "marshal.", "code.", "shutil.")  # fmt: skip
 
-_watching = False
+_auditing = False
 
 
 def _audit(event: str, _arguments: object) -> None:
-    if _watching and event.startswith(FORBIDDEN):
-        raise decoders.Broken(f"an input makes the decoder do this: {event}")
+    if _auditing and event.startswith(FORBIDDEN):
+        raise decoders.Broken(f"an input triggered a forbidden operation: {event}")
 
 
 @dataclass(frozen=True, slots=True)
 class Batch:
-    """Inputs with the seeds from `first` on; `target` is None for all of them in turn."""
+    """`size` inputs with consecutive seeds from `first`. A `target` of None rotates the targets."""
 
     first: int
     size: int
@@ -64,7 +64,14 @@ class Batch:
 
 @dataclass(slots=True)
 class Outcome:
-    """Of a batch. `failures`: (seed, target, what went wrong). `slowest`: (seconds, seed)."""
+    """The result of a batch.
+
+    Attributes:
+        size: The number of inputs.
+        slowest: The CPU seconds and the seed of the slowest input.
+        grown: The growth of the worker's peak memory, in KiB.
+        failures: The seed, target and description of each failure.
+    """
 
     size: int
     slowest: tuple[float, int]
@@ -76,27 +83,27 @@ _baseline: list[int] = []
 
 
 def feed(seed: int, target: str) -> str:
-    """Make one input and give it to the target: what went wrong, empty if nothing did."""
-    global _watching
+    """Run `target` on the input for `seed`. Return a description of the failure, or ""."""
+    global _auditing
     rng = random.Random(seed)
     begin = time.process_time()
     try:
-        _watching = target in TARGETS
+        _auditing = target in TARGETS
         (TARGETS.get(target) or COMPILER_TARGETS[target])(rng)
     except Exception as failure:
-        _watching = False
+        _auditing = False
         where = traceback.extract_tb(failure.__traceback__)[-1]
-        place = f" ({os.path.basename(where.filename)}:{where.lineno})"
-        longest = 20_000 if target in COMPILER_TARGETS else 500
-        return f"{type(failure).__name__}: {str(failure)[:longest]}{place}"
+        location = f" ({os.path.basename(where.filename)}:{where.lineno})"
+        max_length = 20_000 if target in COMPILER_TARGETS else 500
+        return f"{type(failure).__name__}: {str(failure)[:max_length]}{location}"
     finally:
-        _watching = False
+        _auditing = False
     took = time.process_time() - begin
-    return f"it takes {took:.1f} s" if took > scaled(LONGEST) else ""
+    return f"too slow: {took:.1f} s of CPU time" if took > scaled(MAX_SECONDS) else ""
 
 
 def feed_all(batch: Batch) -> Outcome:
-    """All inputs of a batch."""
+    """Run all inputs of a batch, and check the memory growth of this process."""
     names = list(TARGETS)
     outcome = Outcome(batch.size, (0.0, batch.first), 0)
     for seed in range(batch.first, batch.first + batch.size):
@@ -110,19 +117,19 @@ def feed_all(batch: Batch) -> Outcome:
     if not _baseline:
         _baseline.append(peak)
     outcome.grown = peak - _baseline[0]
-    if outcome.grown > MOST_GROWTH:
-        outcome.failures.append((batch.first, "memory", f"grown by {outcome.grown:,} KiB"))
+    if outcome.grown > MAX_GROWTH_KIB:
+        outcome.failures.append((batch.first, "memory", f"grew by {outcome.grown:,} KiB"))
         # The peak never falls, so later batches would report the same growth again.
         _baseline[0] = peak
     return outcome
 
 
 def outcomes(batches: Iterator[Batch], jobs: int) -> Iterator[Outcome]:
-    """Of all batches, as they end."""
+    """Run the batches in `jobs` OS processes and yield their outcomes in order of completion."""
     if jobs == 1:
         yield from map(feed_all, batches)
         return
-    # An interrupt is for the parent, which ends the others: they inherit the mask.
+    # Workers inherit the signal mask, so only the parent handles Ctrl-C. It then terminates them.
     signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGINT])
     with multiprocessing.Pool(jobs) as pool:
         signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGINT])
@@ -130,11 +137,11 @@ def outcomes(batches: Iterator[Batch], jobs: int) -> Iterator[Outcome]:
 
 
 def fuzz(options: argparse.Namespace) -> int:
-    """Feed all inputs: 0 if nothing went wrong."""
+    """Run all inputs and return the exit status: 0, 1 after a failure, or 130 if interrupted."""
     starts = range(options.seed, options.seed + options.inputs, BATCH)
     end = options.seed + options.inputs
     batches = (Batch(first, min(BATCH, end - first), options.target) for first in starts)
-    begin = told = time.monotonic()
+    begin = last_report = time.monotonic()
     done, grown, slowest, failed, status = 0, 0, (0.0, options.seed), 0, 0
     rejected = 0
     try:
@@ -142,21 +149,21 @@ def fuzz(options: argparse.Namespace) -> int:
         for outcome in outcomes(batches, options.jobs):
             done += outcome.size
             grown, slowest = max(grown, outcome.grown), max(slowest, outcome.slowest)
-            for seed, target, failure in itertools.islice(outcome.failures, ENOUGH - failed):
+            for seed, target, failure in itertools.islice(outcome.failures, MAX_FAILURES - failed):
                 failed += 1
                 rejected += failure.startswith(compare.Rejected.__name__)
                 status = 1
                 chosen = target if target in COMPILER_TARGETS else f"--target {target}"
                 again = f"./scripts/fuzz {chosen} --inputs 1 --seed {seed}"
                 print(f"FAILED {target}: {failure}\n  replay: {again}", flush=True)
-            if failed == ENOUGH:
-                print(f"{ENOUGH} failures are enough")
+            if failed == MAX_FAILURES:
+                print(f"stopping after {MAX_FAILURES} failures")
                 break
-            if time.monotonic() - told > (1 if sys.stderr.isatty() else 15):
-                told = time.monotonic()
-                left = (told - begin) / done * (options.inputs - done)
+            if time.monotonic() - last_report > (1 if sys.stderr.isatty() else 15):
+                last_report = time.monotonic()
+                left = (last_report - begin) / done * (options.inputs - done)
                 start, stop = ("\r\x1b[K", "") if sys.stderr.isatty() else ("", "\n")
-                line = f"{done:,}/{options.inputs:,} inputs, {failed} failed, {left:.0f} s to go"
+                line = f"{done:,}/{options.inputs:,} inputs, {failed} failed, {left:.0f} s left"
                 print(start + line, end=stop, file=sys.stderr, flush=True)
     except KeyboardInterrupt:
         print("interrupted", file=sys.stderr)
@@ -172,37 +179,55 @@ def fuzz(options: argparse.Namespace) -> int:
 
 
 def guided(inputs: int, seed: int) -> int:
-    """Let atheris make the inputs."""
+    """Run coverage-guided fuzzing with atheris and return the exit status."""
     try:
         import atheris  # noqa: F401
     except ImportError:
         print("atheris is not installed: pip install atheris", file=sys.stderr)
         return 2
-    # Nothing of what is to be instrumented may be imported yet.
+    # Use a new interpreter, because atheris cannot instrument modules that are already imported.
     begin = f"from tests.fuzz import guided; guided.main({inputs}, {seed})"
     return subprocess.run([sys.executable, "-c", begin], cwd=ROOT, check=False).returncode
 
 
 def main(arguments: list[str]) -> int:
-    """The command."""
+    """Parse the command line, run the fuzzer and return the exit status."""
     parser = argparse.ArgumentParser(
         prog="fuzz",
-        description="Mutated and random input for what the cluster reads from strangers and "
-        "peers: decoders and state machines. Or random programs, "
-        "whose output is compared with what "
-        "the rules of the language say. `optimizer` runs random programs with and without the "
-        "optimizer and compares the results. An input depends only on its seed.",
+        description="Fuzz the runtime or the compiler. `cluster` (the default) feeds random and "
+        "mutated input to the cluster's decoders and state machines. `programs` compares the "
+        "output of random programs with a model of the language. `optimizer` runs random "
+        "programs with and without the optimizer and compares the results. An input depends "
+        "only on its seed.",
     )
     parser.add_argument(
         "what", nargs="?", choices=("cluster", *COMPILER_TARGETS), default="cluster"
     )
-    parser.add_argument("--inputs", type=positive, default=1_000_000, metavar="N", help="1000000")
-    parser.add_argument("--seed", type=positive, metavar="S", help="of the first; a random one")
-    parser.add_argument("--target", choices=TARGETS, help="one of them instead of all in turn")
-    jobs = os.cpu_count() or 1
-    parser.add_argument("--jobs", type=positive, default=jobs, metavar="N", help="at a time")
     parser.add_argument(
-        "--guided", action="store_true", help="led by the code reached, by atheris (decoders only)"
+        "--inputs",
+        type=positive,
+        default=1_000_000,
+        metavar="N",
+        help="number of inputs (default: 1000000)",
+    )
+    parser.add_argument(
+        "--seed", type=positive, metavar="S", help="seed of the first input (default: random)"
+    )
+    parser.add_argument(
+        "--target", choices=TARGETS, help="fuzz only this cluster target (default: all)"
+    )
+    jobs = os.cpu_count() or 1
+    parser.add_argument(
+        "--jobs",
+        type=positive,
+        default=jobs,
+        metavar="N",
+        help="number of worker processes (default: one per CPU)",
+    )
+    parser.add_argument(
+        "--guided",
+        action="store_true",
+        help="use coverage-guided fuzzing with atheris (decoders only)",
     )
     options = parser.parse_args(arguments)
     if options.seed is None:
@@ -212,7 +237,7 @@ def main(arguments: list[str]) -> int:
         return fuzz(options)
     if options.guided:
         return guided(options.inputs, options.seed)
-    # Decoders import what they need when they are first used.
+    # Warm up first: the decoders import modules lazily, which the audit hook would reject.
     for target in TARGETS:
         for seed in range(40):
             feed(seed, target)

@@ -1,5 +1,8 @@
-"""Targets: what turns bytes from strangers into values. Each takes a random generator, makes one
-input of it, and raises `Broken` (or whatever the code under test raised) if that does harm."""
+"""Fuzz targets for the decoders of untrusted bytes: terms, frames and the handshake.
+
+Each target builds one input from a random generator. It raises `Broken` if the input violates an
+invariant, and lets unexpected exceptions from the code under test propagate.
+"""
 
 from __future__ import annotations
 
@@ -31,30 +34,30 @@ _HEADER = struct.Struct(">BI")
 
 
 class Broken(Exception):
-    """A promise that an input has broken."""
+    """An input violated an invariant of the code under test."""
 
 
-# ------------------------------------------------------------------------------- terms
+# Terms
 
 
 def terms(rng: random.Random) -> None:
-    """Bytes → a value. A value that comes out can be sent again, and is the same then."""
+    """Fuzz the term decoder. Any value that it accepts must survive a round trip."""
     codec = wellformed.codec().terms
-    sort = rng.randrange(10)
-    if sort == 0:
+    variant = rng.randrange(10)
+    if variant == 0:
         data = noise(rng, 60)
-    elif sort < 4:
+    elif variant < 4:
         data = msgpack.packb(wellformed.any_object(rng))
     else:
         data = codec.pack(wellformed.term(rng))
-        if sort < 9:
+        if variant < 9:
             data = mutated(rng, data, [codec.pack(wellformed.term(rng))])
-    if not judge_term(data) and sort == 9:
-        raise Broken(f"a sent value is refused: {data!r}")
+    if not check_term(data) and variant == 9:
+        raise Broken(f"a valid term was rejected: {data!r}")
 
 
-def judge_term(data: bytes) -> bool:
-    """Whether it is a value."""
+def check_term(data: bytes) -> bool:
+    """Check the term decoder on `data`, and return whether it accepted the input."""
     codec = wellformed.codec().terms
     try:
         value = codec.decode(data)
@@ -62,15 +65,15 @@ def judge_term(data: bytes) -> bool:
         return False
     again = codec.pack(value)
     if codec.pack(codec.decode(again)) != again:
-        raise Broken(f"{value!r} is another value when it is sent again")
+        raise Broken(f"{value!r} changed in a round trip")
     return True
 
 
-# ------------------------------------------------------------------------------ frames
+# Frames
 
 
 def stream(messages: list[Message], senders: Sequence[int | None] = (1,)) -> bytes:
-    """As the processes `senders` of a node send them in turn."""
+    """Encode messages as a stream of frames, rotating through the processes in `senders`."""
     writer = FrameWriter(wellformed.codec())
     for number, message in enumerate(messages):
         writer.put(message, senders[number % len(senders)])
@@ -81,13 +84,16 @@ def stream(messages: list[Message], senders: Sequence[int | None] = (1,)) -> byt
 
 
 def frames(rng: random.Random) -> None:
-    """A stream → messages, in pieces of any length. What is taken is of the catalogue, can be sent
-    on, and the reader keeps no more than what came."""
-    sort = rng.randrange(10)
-    if sort == 0:
+    """Fuzz the frame reader with a stream that is split into chunks of random length.
+
+    Every accepted message must have a known type and survive a round trip. The reader must not
+    buffer more bytes than it received.
+    """
+    variant = rng.randrange(10)
+    if variant == 0:
         data = noise(rng, 200)
-    elif sort < 3:
-        payload = noise(rng, 60) if sort == 1 else msgpack.packb(_any_message(rng))
+    elif variant < 3:
+        payload = noise(rng, 60) if variant == 1 else msgpack.packb(_any_message(rng))
         data = _HEADER.pack(rng.choice((ONE, MANY, PIECE, LAST)), len(payload)) + payload
     else:
         messages = [wellformed.message(rng) for _ in range(rng.choice((1, 1, 2, 5)))]
@@ -96,34 +102,34 @@ def frames(rng: random.Random) -> None:
         if rng.random() < 0.01:
             messages.append(MESSAGES[0x10](1, 1, "x" * LONG))  # type: ignore[call-arg]
         data = stream(messages, rng.choice(((1,), (1, 2), (None, 3))))
-        if sort < 9:
+        if variant < 9:
             data = mutated(rng, data, [stream([wellformed.message(rng)])])
-    if not judge_stream(chunks(rng, data)) and sort == 9:
-        raise Broken(f"a stream of a node is refused: {data!r}")
+    if not check_stream(chunks(rng, data)) and variant == 9:
+        raise Broken(f"a valid stream was rejected: {data!r}")
 
 
-def judge_stream(parts: list[bytes]) -> bool:
-    """Whether it is one of messages, as far as it goes."""
+def check_stream(parts: list[bytes]) -> bool:
+    """Check the frame reader on `parts`, and return whether they are a prefix of a valid stream."""
     codec = wellformed.codec()
     reader = FrameReader(codec, lambda name, message: None)
-    taken: list[Message] = []
+    accepted: list[Message] = []
     fed = 0
     try:
         for chunk in parts:
             fed += len(chunk)
-            taken += reader.receive(chunk)
+            accepted += reader.receive(chunk)
             if len(reader._buffer) + len(reader._pieces) > fed:
-                raise Broken("the reader keeps more than what came")
+                raise Broken("the reader buffers more bytes than it received")
             if len(reader._buffer) > MAX_PAYLOAD + _HEADER.size:
-                raise Broken("the reader keeps more than a frame")
+                raise Broken("the reader buffers more than one frame")
     except ProtocolError:
         return False
-    for message in taken:
+    for message in accepted:
         if MESSAGES.get(message.tag) is not message.__class__:
-            raise Broken(f"{message} is no message")
+            raise Broken(f"{message} is not a known message type")
         again = FrameReader(codec, _never_unknown).receive(stream([message]))
         if [codec.encode(one) for one in again] != [codec.encode(message)]:
-            raise Broken(f"{message} is another message when it is sent again")
+            raise Broken(f"{message} changed in a round trip")
     return True
 
 
@@ -133,18 +139,18 @@ def _any_message(rng: random.Random) -> list[Any]:
 
 
 def _never_unknown(name: str, message: Message) -> None:
-    raise Broken(f"{message} with an unknown {name} was taken")
+    raise Broken(f"{message} with an unknown {name} was accepted")
 
 
-# --------------------------------------------------------------------------- handshake
+# Handshake
 
 ALICE = Identity("alice@h:1", 1, "secret")
 BOB = Identity("bob@h:2", 2, "secret")
 CERTIFICATE = bytes(range(32))
 
 
-def _conversation(cookie: str, nonce: int, certificate: bytes) -> list[bytes]:
-    """The four messages of a handshake that succeeds."""
+def _transcript(cookie: str, nonce: int, certificate: bytes) -> list[bytes]:
+    """Return the four messages of a successful handshake."""
     alice = Initiator(
         Identity(ALICE.name, 1, cookie), certificate, BOB.name, nonce=bytes([nonce]) * 32
     )
@@ -160,66 +166,71 @@ def _conversation(cookie: str, nonce: int, certificate: bytes) -> list[bytes]:
     return [hello, challenge, proof, bob.data_to_send()]
 
 
-GENUINE = _conversation("secret", 1, CERTIFICATE)
-# Another time, another cookie, another TLS connection.
+GENUINE = _transcript("secret", 1, CERTIFICATE)
+# Handshakes with different nonces, a different cookie and a different TLS connection.
 FOREIGN = [
-    *_conversation("secret", 7, CERTIFICATE),
-    *_conversation("other", 1, CERTIFICATE),
-    *_conversation("secret", 1, bytes(32)),
+    *_transcript("secret", 7, CERTIFICATE),
+    *_transcript("other", 1, CERTIFICATE),
+    *_transcript("secret", 1, bytes(32)),
 ]
 
 
-def _utterance(rng: random.Random, said: list[bytes]) -> bytes:
-    """Something that a stranger may say, who has heard others, and what this end has `said`."""
-    sort = rng.randrange(8)
-    if sort < 3:
+def _attacker_message(rng: random.Random, sent: list[bytes]) -> bytes:
+    """Return a message from an attacker who has recorded other handshakes.
+
+    The attacker may also reflect the messages in `sent`, which the local side has sent.
+    """
+    variant = rng.randrange(8)
+    if variant < 3:
         return rng.choice(GENUINE)
-    if sort == 3:
+    if variant == 3:
         return rng.choice(FOREIGN)
-    if sort == 4 and said:
-        return rng.choice(said)
-    if sort == 5:
+    if variant == 4 and sent:
+        return rng.choice(sent)
+    if variant == 5:
         return mutated(rng, rng.choice(GENUINE), FOREIGN)
     payload = bytes([rng.randrange(6)]) + noise(rng, 120)
-    return len(payload).to_bytes(4, "big") + payload if sort == 6 else payload
+    return len(payload).to_bytes(4, "big") + payload if variant == 6 else payload
 
 
 def handshake(rng: random.Random) -> None:
-    """Bytes before the cookie is proved. Nobody gets in but by the genuine conversation, and
-    nothing is kept beyond one message."""
+    """Fuzz one side of the handshake with bytes from an unauthenticated peer.
+
+    Only the genuine message sequence may authenticate, and at most one message may be buffered.
+    """
     role = rng.randrange(2)
     machine = _machine(role, rng.choice((BOB.name, None)))
     genuine = b"".join(GENUINE[1 - role :: 2])
-    said = [machine.data_to_send()]
-    heard = b""
+    sent = [machine.data_to_send()]
+    received = b""
     parts = GENUINE[1 - role :: 2]
-    sort = rng.randrange(10)
-    if sort < 4:
-        parts = [_utterance(rng, said) for _ in range(rng.randint(1, 4))]
-    elif sort < 9:
+    variant = rng.randrange(10)
+    if variant < 4:
+        parts = [_attacker_message(rng, sent) for _ in range(rng.randint(1, 4))]
+    elif variant < 9:
         at = rng.randrange(2)
         parts[at] = mutated(rng, parts[at], FOREIGN)
     established = False
     try:
         for part in parts:
             for chunk in chunks(rng, part) if part else []:
-                heard += chunk
+                received += chunk
                 for event in machine.receive(chunk):
                     if isinstance(event, Established):
                         established = True
                     elif isinstance(event, Hello):
-                        _answer(rng, sort, machine)
+                        _accept_or_reject(rng, variant, machine)
                 if len(machine._buffer) > 4100 + len(chunk):
-                    raise Broken("a stranger makes the machine keep more than one message")
-            said.append(machine.data_to_send())
-            if len(said[-1]) > 4096:
-                raise Broken("a stranger gets a long answer")
+                    raise Broken("more than one unauthenticated message is buffered")
+            sent.append(machine.data_to_send())
+            if len(sent[-1]) > 4096:
+                raise Broken("the reply to an unauthenticated peer is too long")
     except HandshakeFailed:
         established = False
-    if established and not heard.startswith(genuine):
-        raise Broken(f"{type(machine).__name__} lets somebody in who said {heard!r}")
-    if sort == 9 and not established:
-        raise Broken("the genuine conversation fails")
+    if established and not received.startswith(genuine):
+        raise Broken(f"{type(machine).__name__} authenticated a peer that sent {received!r}")
+    if variant == 9 and not established:
+        raise Broken("the genuine handshake failed")
 
 
 def _machine(role: int, dialled: str | None) -> Initiator | Acceptor:
@@ -230,8 +241,8 @@ def _machine(role: int, dialled: str | None) -> Initiator | Acceptor:
     return initiator
 
 
-def judge_handshake(role: int, data: bytes) -> None:
-    """What a stranger says at once, to an initiator (0) or an acceptor (1)."""
+def check_handshake(role: int, data: bytes) -> None:
+    """Check an initiator (`role` 0) or an acceptor (1) that receives `data` in a single chunk."""
     machine = _machine(role, BOB.name)
     try:
         events = machine.receive(data)
@@ -241,24 +252,24 @@ def judge_handshake(role: int, data: bytes) -> None:
         return
     genuine = b"".join(GENUINE[1 - role :: 2])
     if any(isinstance(event, Established) for event in events) and not data.startswith(genuine):
-        raise Broken(f"{type(machine).__name__} lets somebody in who said {data!r}")
+        raise Broken(f"{type(machine).__name__} authenticated a peer that sent {data!r}")
 
 
-def judge(data: bytes) -> None:
-    """Bytes for any of them; the first says for which."""
+def check_any(data: bytes) -> None:
+    """Check one of the decoders on `data`. The first byte selects the decoder."""
     which, rest = data[:1], data[1:]
     match which[0] % 4 if which else 0:
         case 0:
-            judge_term(rest)
+            check_term(rest)
         case 1:
-            judge_stream([rest])
+            check_stream([rest])
         case role:
-            judge_handshake(role - 2, rest)
+            check_handshake(role - 2, rest)
 
 
-def _answer(rng: random.Random, sort: int, machine: Initiator | Acceptor) -> None:
+def _accept_or_reject(rng: random.Random, variant: int, machine: Initiator | Acceptor) -> None:
     assert isinstance(machine, Acceptor)
-    if sort != 9 and rng.random() < 0.1:
+    if variant != 9 and rng.random() < 0.1:
         event = machine.refuse(rng.choice(list(Refusal)), "no")
         assert isinstance(event, Refused)
     else:

@@ -1,4 +1,4 @@
-"""Random programs against what the rules of the language say that they print."""
+"""Fuzz target that compares the output of random programs with a model of the language."""
 
 from __future__ import annotations
 
@@ -13,24 +13,24 @@ from tests.unit.lower.test_emitted_code import emitted_module
 
 
 class Differs(Exception):
-    """A program that is refused, fails, or prints something else."""
+    """A program failed to compile, crashed, or printed unexpected output."""
 
 
 def programs(rng: random.Random) -> None:
-    """Check a program of each kind."""
+    """Check one program from `random_program` and one from `random_state`."""
     mixed_program(rng)
     check(*random_state(rng.getrandbits(32)))
 
 
 def mixed_program(rng: random.Random) -> None:
-    """Check a program of `random_program`. Every fifth one may wait wherever it prints."""
+    """Check a program from `random_program`. One in five suspends whenever it prints."""
     seed = rng.getrandbits(32)
     waits = rng.random() < 0.2
     check(*random_program(seed, waits=waits), waits=waits)
 
 
 def check(text: str, expected: str, *, waits: bool = False) -> None:
-    """Compile a program and run it: it must print what is expected."""
+    """Compile and run a program. Raise `Differs` unless it prints `expected`."""
     module: dict[str, object] = {"__name__": "mesh.main"}
     printed = io.StringIO()
     try:

@@ -1,5 +1,8 @@
-"""Target: a node's state under peers that send any message at any time, and a program and a network
-that do anything. Nothing may raise, every call gets one answer, and a lost peer leaves nothing."""
+"""Fuzz target for the cluster state machine.
+
+It applies a random sequence of peer messages, network events and local calls. The state machine
+must not raise, must resolve every call exactly once, and must release all state of a lost peer.
+"""
 
 from __future__ import annotations
 
@@ -33,12 +36,12 @@ from tests.fuzz.wellformed import CREATIONS, NODES, OWN, OWN_CREATION, TEXTS
 SETTINGS = Settings(ticktime=8.0)
 PEERS = [name for name in NODES if name != OWN]
 CRASH = WireReason("error", "crash")
-ANSWERS = (SpawnReply, CallReply, HomeReply)
-DEADLINES = 3000
+REPLIES = (SpawnReply, CallReply, HomeReply)
+MAX_DEADLINES = 3000
 
 
 class FuzzConnection:
-    """A connection that keeps nothing."""
+    """A fake connection that buffers no data."""
 
     def __init__(self, name: str, creation: int, now: float, *, dialled: bool) -> None:
         self.peer = PeerInfo(name, creation, dialled=dialled)
@@ -47,7 +50,7 @@ class FuzzConnection:
         self.last_received = self.last_sent = now
 
     def send(self, message: Message, sender: int | None = None) -> None:
-        raise Broken("the state half sends by effects")
+        raise Broken("the state machine must send through effects")
 
     def push(self) -> None:
         return
@@ -63,34 +66,34 @@ class FuzzConnection:
 
 
 class Mailbox(list[Any]):
-    """What a process gets, and nobody reads."""
+    """A fake mailbox that collects messages and is never read."""
 
     send, send_all = list.append, list.extend
 
 
 class World:
-    """One node, what it is connected to, and what it asked for."""
+    """The simulated environment of one node: its processes, connections and pending calls."""
 
     def __init__(self, rng: random.Random) -> None:
         self.rng = rng
         self.now = 1000.0
         self.alive = {1, 2, 3, 4, 5}
-        # That of the last process; none is used again.
+        # The highest process number so far. Numbers are never reused.
         self.numbers = 5
         self.cluster = Cluster(SETTINGS, self.alive.__contains__, 10**18)
         self.codec = wellformed.codec()
         self.connections: list[FuzzConnection] = []
         self.dials: list[do.Dial] = []
         self.keys = 0
-        # The calls under way, with the process that waits; 0 for the program as such.
+        # The calling process of each pending call, by key. 0 means no particular process.
         self.open: dict[int, int] = {}
         self.cluster.start(OWN, OWN_CREATION, self.now)
         self.flush()
 
-    # ------------------------------------------------------------------------- effects
+    # Effects
 
     def flush(self) -> None:
-        """Carry out the effects, and look at them."""
+        """Check and apply all pending effects."""
         while effects := self.cluster.take_effects():
             for effect in effects:
                 self._do_one(effect)
@@ -102,16 +105,16 @@ class World:
         return Mailbox() if number in self.alive else None
 
     def serve(self, connection: Connection, request: Request) -> None:
-        """All processes are services."""
+        """Reply to a request, as if every process were a service."""
         if request.request and not connection.closed:
             self.cluster.call_ended(connection, CallReply(request.request, True, 1, ""))
 
     def _do_one(self, effect: do.Effect) -> None:
         match effect:
             case do.Transmit(connection=connection, message=message):
-                # Answers may come late.
-                if connection.closed and not isinstance(message, ANSWERS):
-                    raise Broken(f"{message} for a connection that is closed")
+                # A reply may be produced after its connection has closed.
+                if connection.closed and not isinstance(message, REPLIES):
+                    raise Broken(f"{message} was sent on a closed connection")
                 self.codec.encode(message)
             case do.Dial():
                 self.dials.append(effect)
@@ -119,15 +122,15 @@ class World:
                 connection.close()
             case do.Resolve(key=key):
                 if key not in self.open:
-                    raise Broken(f"call {key} is answered twice")
+                    raise Broken(f"call {key} was resolved twice")
                 del self.open[key]
             case do.AddMonitor(number=number):
                 if number not in self.alive:
-                    raise Broken(f"process {number}, which has ended, is watched")
+                    raise Broken(f"a monitor was added for the exited process {number}")
             case do.StartProcess(connection=connection, spawn=spawn):
                 peer = connection.peer
                 if (spawn.requester.node, spawn.requester.creation) != (peer.name, peer.creation):
-                    raise Broken("a process is started for somebody else's")
+                    raise Broken("a process was spawned for a requester on another node")
                 self._start(effect)
             case do.StartCall(connection=caller, call=call):
                 self.cluster.call_ended(caller, CallReply(call.request, True, 1, ""))
@@ -147,15 +150,15 @@ class World:
         self.cluster.process_started(connection, spawn, number, "")
 
     def key(self, caller: int = 0) -> int:
-        """That of a new call."""
+        """Register a pending call and return its key."""
         self.keys += 1
         self.open[self.keys] = caller
         return self.keys
 
-    # --------------------------------------------------------------------------- events
+    # Events
 
-    def arrive(self) -> None:
-        """Somebody dials this node, and proves the cookie."""
+    def accept_peer(self) -> None:
+        """Simulate an incoming connection from a peer that knows the cookie."""
         rng, cluster = self.rng, self.cluster
         name, creation = rng.choice(PEERS), rng.choice((1, 1, 2))
         if cluster.admit(name, creation) is not None or rng.random() < 0.05:
@@ -163,8 +166,8 @@ class World:
         if cluster.confirm(name, creation, self.now) is None:
             self._up(name, creation, dialled=False)
 
-    def answer(self) -> None:
-        """A dial comes to something, or to nothing."""
+    def finish_dial(self) -> None:
+        """Complete a pending dial with success or failure."""
         rng = self.rng
         if not self.dials:
             return
@@ -182,8 +185,8 @@ class World:
         if self.rng.random() < 0.7:
             self.cluster.receive(connection, RegistrySync((), True), self.now)
 
-    def hear(self) -> None:
-        """A peer says something; sometimes not what it meant."""
+    def deliver_message(self) -> None:
+        """Deliver a random message from a peer. Some messages are corrupted first."""
         rng = self.rng
         if not self.connections:
             return
@@ -199,20 +202,20 @@ class World:
         connection.last_received = self.now
         receive(self, connection, messages)
 
-    def lose(self) -> None:
-        """A connection ends."""
+    def drop_connection(self) -> None:
+        """Drop a random connection."""
         if self.connections:
             connection = self.connections.pop(self.rng.randrange(len(self.connections)))
             connection.closed = True
             self.cluster.connection_lost(connection, "reset", self.now)
 
-    def wait(self) -> None:
-        """Time passes; ticks come when they are due, or late."""
+    def advance_time(self) -> None:
+        """Advance the clock and run a tick, which may be late."""
         self.now += self.rng.choice((0.0, 0.01, 0.3, 2.0, 5.0, 20.0))
         self.cluster.tick(self.now)
 
-    def program(self) -> None:
-        """The program calls something."""
+    def call_locally(self) -> None:
+        """Make a random cluster call on behalf of the local program."""
         rng, cluster, now = self.rng, self.cluster, self.now
         number = rng.choice(sorted(self.alive)) if self.alive else 1
         name = rng.choice(TEXTS)
@@ -265,17 +268,17 @@ class World:
             self.cluster.process_gone(number, CRASH, self.now)
             self.cluster.links.exit(number, wellformed.pid(self.rng), CRASH, True)
 
-    # ------------------------------------------------------------------------ the end
+    # Final checks
 
-    def end(self) -> None:
-        """Everybody goes, and all deadlines pass: nothing is left."""
+    def check_cleanup(self) -> None:
+        """Disconnect all peers, let all deadlines expire, and check that no state is leaked."""
         cluster = self.cluster
         while self.connections:
-            self.lose()
+            self.drop_connection()
             self.flush()
         if cluster.nodes() or cluster.sessions.all():
             raise Broken(f"sessions without connections: {cluster.nodes()}")
-        for _ in range(DEADLINES):
+        for _ in range(MAX_DEADLINES):
             while self.dials:
                 dial = self.dials.pop()
                 cluster.dial_did_fail(dial.name, dial.attempt, Outcome.NO_ANSWER, "no", self.now)
@@ -287,24 +290,31 @@ class World:
             cluster.tick(self.now)
             self.flush()
         else:
-            raise Broken("there is always something due")
+            raise Broken("the deadlines never stop")
         waiting = {key: caller for key, caller in self.open.items() if caller in (0, *self.alive)}
         if waiting:
-            raise Broken(f"calls without an answer: {waiting}")
+            raise Broken(f"unresolved calls: {waiting}")
         known, _ = cluster.some_names(sys.maxsize)
-        strangers = [pid for _, pid in known if pid.node != OWN or pid.number not in self.alive]
-        if strangers:
-            raise Broken(f"names of the dead: {strangers}")
+        stale = [pid for _, pid in known if pid.node != OWN or pid.number not in self.alive]
+        if stale:
+            raise Broken(f"leaked names of exited processes: {stale}")
         names: Any = cluster._names
         if names._locks._holders or names._locks._queues or names._ballots or names._forwarded:
-            raise Broken("locks or ballots are left")
+            raise Broken("leaked locks or ballots")
 
 
 def states(rng: random.Random) -> None:
-    """One life of a node."""
+    """Run a node through up to 40 random events, and then check for leaked state."""
     world = World(rng)
-    events = [world.arrive, world.answer, world.hear, world.lose, world.wait, world.program]
+    events = [
+        world.accept_peer,
+        world.finish_dial,
+        world.deliver_message,
+        world.drop_connection,
+        world.advance_time,
+        world.call_locally,
+    ]
     for event in rng.choices(events, [4, 4, 14, 1, 2, 6], k=rng.randint(1, 40)):
         event()
         world.flush()
-    world.end()
+    world.check_cleanup()

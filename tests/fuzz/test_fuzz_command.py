@@ -1,4 +1,4 @@
-"""`./scripts/fuzz` in small: nothing goes wrong, and what goes wrong is found."""
+"""Short runs of `./scripts/fuzz`: the real code passes, and planted bugs are detected."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def start(*arguments: str) -> subprocess.Popen[str]:
 
 
 @pytest.mark.parametrize("target", TARGETS)
-def test_some_inputs(target: str) -> None:
+def test_target_passes_on_fixed_seeds(target: str) -> None:
     for seed in range(300 if target == "states" else 1500):
         try:
             TARGETS[target](random.Random(seed))
@@ -49,23 +49,23 @@ def test_some_inputs(target: str) -> None:
 
 
 @pytest.mark.slow
-def test_the_command() -> None:
+def test_command_fuzzes_the_cluster_and_prints_a_summary() -> None:
     process = start("--inputs=2400", "--seed=5", "--jobs=2")
-    told, errors = process.communicate()
-    assert process.returncode == 0, told + errors
-    assert "2,400 inputs from seed 5" in told
-    assert "2,400 of 2,400 inputs in " in told and " 0 failed; " in told
+    output, errors = process.communicate()
+    assert process.returncode == 0, output + errors
+    assert "2,400 inputs from seed 5" in output
+    assert "2,400 of 2,400 inputs in " in output and " 0 failed; " in output
 
 
 @pytest.mark.slow
-def test_random_programs() -> None:
+def test_command_fuzzes_random_programs() -> None:
     process = start("programs", "--inputs=12", "--seed=5", "--jobs=1")
-    told, errors = process.communicate()
-    assert process.returncode == 0, told + errors
-    assert "12 of 12 inputs in " in told and " 0 failed; " in told
+    output, errors = process.communicate()
+    assert process.returncode == 0, output + errors
+    assert "12 of 12 inputs in " in output and " 0 failed; " in output
 
 
-def test_a_program_that_prints_something_else_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_wrong_program_output_is_detected(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("tests.unit.lower.random_meaning.wrap", lambda number: number + 1)
     monkeypatch.setattr("tests.unit.lower.random_expressions.wrap", lambda number: number + 1)
     with pytest.raises(programs.Differs, match="instead of"):
@@ -74,19 +74,19 @@ def test_a_program_that_prints_something_else_is_found(monkeypatch: pytest.Monke
 
 
 @pytest.mark.slow
-def test_an_interrupt_ends_it_with_a_summary() -> None:
+def test_interrupt_stops_the_run_and_prints_a_summary() -> None:
     process = start("--inputs=100000000", "--seed=1", "--jobs=2")
     assert process.stdout is not None
     assert "100,000,000 inputs" in process.stdout.readline()
     process.send_signal(signal.SIGINT)
-    told, errors = process.communicate()
+    output, errors = process.communicate()
     assert process.returncode == 130
-    assert " of 100,000,000 inputs in " in told
+    assert " of 100,000,000 inputs in " in output
     assert "Traceback" not in errors
 
 
-def broken(target: str, inputs: int) -> set[str]:
-    """What goes wrong, shortened."""
+def failures_of(target: str, inputs: int) -> set[str]:
+    """Run a target on `inputs` seeds and return its distinct failure messages, truncated."""
     found = set()
     for seed in range(inputs):
         try:
@@ -96,32 +96,32 @@ def broken(target: str, inputs: int) -> set[str]:
     return found
 
 
-def test_another_exception_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unexpected_decoder_exception_is_detected(monkeypatch: pytest.MonkeyPatch) -> None:
     def decode(self: TermCodec, data: bytes) -> object:
         return msgpack.unpackb(data, strict_map_key=False)
 
     monkeypatch.setattr(TermCodec, "decode", decode)
-    assert broken("terms", 100)
+    assert failures_of("terms", 100)
 
 
-def test_who_is_let_in_without_a_proof_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_authentication_bypass_is_detected(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(Acceptor, "_check_proof", lambda self, payload, label: None)
-    assert any("lets somebody in" in text for text in broken("handshake", 300))
+    assert any("authenticated a peer" in text for text in failures_of("handshake", 300))
 
 
-def test_what_a_lost_peer_leaves_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_leaked_state_of_a_lost_peer_is_detected(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
         "meshrt.node.state.name_registration.GlobalNames.closed", lambda self, session, now: None
     )
-    assert any("left" in text or "dead" in text for text in broken("states", 300))
+    assert any("leaked" in text for text in failures_of("states", 300))
 
 
-def test_an_assertion_in_a_state_machine_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_exception_in_the_state_machine_is_detected(monkeypatch: pytest.MonkeyPatch) -> None:
     def receive(self: Cluster, *arguments: object) -> None:
         raise KeyError(3)
 
     monkeypatch.setattr(Cluster, "receive", receive)
-    assert "KeyError: 3" in broken("states", 100)
+    assert "KeyError: 3" in failures_of("states", 100)
 
 
 @pytest.fixture(scope="module")
@@ -134,11 +134,11 @@ def command() -> ModuleType:
     return module
 
 
-def test_executed_code_is_found(command: ModuleType) -> None:
-    # The hook stays, as hooks do, and does nothing while no input is being fed.
+def test_code_execution_by_a_decoder_is_detected(command: ModuleType) -> None:
+    # An audit hook cannot be removed, but this hook is inactive outside `feed`.
     sys.addaudithook(command._audit)
     command.TARGETS["evil"] = lambda rng: exec("1")
     try:
-        assert "makes the decoder do this" in command.feed(1, "evil")
+        assert "forbidden operation" in command.feed(1, "evil")
     finally:
         del command.TARGETS["evil"]

@@ -1,4 +1,4 @@
-"""Well-formed values and messages of every kind, from a random generator."""
+"""Random generators of well-formed terms and protocol messages of every kind."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ TEXTS = ("", "db", "db", "svc", "f", "()", "(Int)", "error", "normal", "linked",
 
 
 class Process:
-    """A pid in a term."""
+    """A fake pid for use in terms."""
 
     def __init__(self, triple: PidTriple) -> None:
         self.triple = triple
@@ -49,7 +49,7 @@ class Process:
 
 
 def codec() -> MessageCodec:
-    """That of a node."""
+    """Return a node's message codec, with `Process` as the pid type."""
     return MessageCodec(TermCodec(lambda value: getattr(value, "triple", None), Process))
 
 
@@ -78,7 +78,7 @@ class Leaf(Variant):
 
 
 def term(rng: random.Random, depth: int = 0) -> Any:
-    """A value that can be sent."""
+    """Return a random serializable value."""
     kind = rng.randrange(9 if depth > 3 else 20)
 
     def some() -> list[Any]:
@@ -120,7 +120,7 @@ def term(rng: random.Random, depth: int = 0) -> Any:
 
 
 def any_object(rng: random.Random, depth: int = 0) -> Any:
-    """What msgpack can express, whether it means anything here or not."""
+    """Return a random msgpack value, which need not be a valid term."""
     kind = rng.randrange(6 if depth > 4 else 11)
     inner = [any_object(rng, depth + 1) for _ in range(rng.randrange(5))] if kind > 5 else []
     match kind:
@@ -154,7 +154,7 @@ def pid(rng: random.Random) -> PidTriple:
 
 
 def field_value(rng: random.Random, kind: Any) -> Any:
-    """A value of a field of a message with that annotation."""
+    """Return a random value for a message field with the type annotation `kind`."""
     if kind == Term:
         return term(rng)
     if kind == U32:
@@ -175,14 +175,14 @@ def field_value(rng: random.Random, kind: Any) -> Any:
     if origin in (types.UnionType, typing.Union):
         chosen = rng.choice(args)
         return None if chosen is types.NoneType else field_value(rng, chosen)
-    raise TypeError(f"a field of a kind that the samples do not know: {kind}")
+    raise TypeError(f"no generator for the field type: {kind}")
 
 
 _HINTS: dict[type, dict[str, Any]] = {}
 
 
 def record(rng: random.Random, cls: type) -> Any:
-    """A message, or a record in one, with random fields."""
+    """Return an instance of a message or nested record class, with random fields."""
     hints = _HINTS.get(cls)
     if hints is None:
         hints = typing.get_type_hints(cls, include_extras=True)
@@ -195,7 +195,7 @@ _KINDS = list(MESSAGES.values())
 
 
 def message(rng: random.Random) -> Message:
-    """A message of any kind."""
+    """Return a random message of any kind."""
     cls = rng.choice(_KINDS)
     if cls is SendMany:
         counts = [rng.choice((0, 1, 1, 2, 3)) for _ in range(rng.choice((1, 2, 5)))]
@@ -206,7 +206,7 @@ def message(rng: random.Random) -> Message:
 
 
 def row(rng: random.Random) -> list[Message]:
-    """What is sent to one process, or to some, without anything else in between."""
+    """Return a run of consecutive `Send` messages to up to three processes."""
     numbers = rng.sample(NUMBERS, rng.choice((1, 1, 3)))
     creation = rng.choice(CREATIONS)
     count = rng.choice((2, 3, 5, 70))
