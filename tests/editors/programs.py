@@ -1,4 +1,4 @@
-"""Editors, and the parts of them that tests need."""
+"""Installation of the editors and editor components that the tests need."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ TEXTMATE = ("vscode-textmate@9", "vscode-oniguruma@2")
 
 
 def neovim() -> str:
-    """Neovim, of the machine or from conda-forge; without it the test is skipped."""
+    """Return the path of Neovim, from `PATH` or conda-forge. Skip the test if it is unavailable."""
     known = shutil.which("nvim")
     try:
         return known or str(programs(["nvim"], KEPT / "neovim") / "nvim")
@@ -25,10 +25,12 @@ def neovim() -> str:
 
 
 def treesitter() -> str:
-    """The command of Tree-sitter, from conda-forge; without it, or a compiler for C, the test is
-    skipped."""
+    """Return the path of the Tree-sitter CLI, installed from conda-forge.
+
+    Skips the test if the CLI or a C compiler is unavailable.
+    """
     if shutil.which("cc") is None:
-        pytest.skip("there is no C compiler, which Tree-sitter needs")
+        pytest.skip("Tree-sitter needs a C compiler")
     try:
         return str(programs(["tree-sitter-cli"], KEPT / "tree-sitter") / "tree-sitter")
     except Missing as reason:
@@ -36,10 +38,13 @@ def treesitter() -> str:
 
 
 def code_server() -> Path:
-    """The folder of programs with VS Code for browsers, from conda-forge; without it the test is
-    skipped. It takes most of a minute, so it has to be asked for."""
+    """Return the `bin` directory of code-server (VS Code in a browser), from conda-forge.
+
+    Skips the test if code-server is unavailable or `MESH_CODE_SERVER` is not set. The test is
+    opt-in because it takes almost a minute.
+    """
     if "MESH_CODE_SERVER" not in os.environ:
-        pytest.skip("VS Code takes long: MESH_CODE_SERVER=1 runs this")
+        pytest.skip("this test is slow; set MESH_CODE_SERVER=1 to run it")
     try:
         return programs(["code-server"], KEPT / "code-server")
     except Missing as reason:
@@ -47,14 +52,17 @@ def code_server() -> Path:
 
 
 def textmate() -> Path:
-    """A folder with the engine by which VS Code colours texts; without it the test is skipped."""
+    """Install VS Code's syntax highlighting engine with `packages` and return its directory."""
     return packages("textmate", TEXTMATE)
 
 
 def packages(name: str, wanted: Sequence[str]) -> Path:
-    """A folder of that name with packages of npm; where they cannot be had the test is skipped."""
+    """Install npm packages in the directory `name` and return its path.
+
+    Skips the test if Node.js is missing or the installation fails.
+    """
     if shutil.which("node") is None or shutil.which("npm") is None:
-        pytest.skip("there is no Node.js")
+        pytest.skip("Node.js is not installed")
     folder = KEPT / name
     complete = folder / ".complete"
     if not complete.exists():
@@ -62,6 +70,6 @@ def packages(name: str, wanted: Sequence[str]) -> Path:
         install = ["npm", "install", "--no-audit", "--no-fund", "--prefix", folder, *wanted]
         done = subprocess.run(install, capture_output=True, text=True, check=False)
         if done.returncode:
-            pytest.skip(f"{', '.join(wanted)} cannot be had: {done.stderr}")
+            pytest.skip(f"cannot install {', '.join(wanted)}: {done.stderr}")
         complete.touch()
     return folder

@@ -1,4 +1,4 @@
-"""What each token of sample programs is, by the compiler's own lexer."""
+"""Sample programs and their tokens, as classified by the compiler's lexer."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ SAMPLES = [
     *sorted((ROOT / "tests" / "web" / "programs" / "lookout").rglob("*.mpl")),
 ]
 
-WORDS_BY_PLACE = {
+CONTEXTUAL_KEYWORDS = {
     "as",
     "from",
     "deriving",
@@ -29,7 +29,7 @@ WORDS_BY_PLACE = {
     "teardown",
     "assert_receive",
 }
-"""Words that the lexer takes for names at first."""
+"""Contextual keywords, which the lexer initially treats as identifiers."""
 
 _CLASSES = {
     **dict.fromkeys((*KEYWORDS, "FROM", "DERIVING"), "word"),
@@ -41,8 +41,11 @@ _CLASSES = {
 
 
 class Token(NamedTuple):
-    """A place (from 0 on) with its text, and what stands there: word, string, hole, number, atom,
-    type or name."""
+    """A token with its zero-based position.
+
+    `kind` is "word" (keyword), "string", "hole" (interpolation delimiter), "number", "atom", "type"
+    or "name".
+    """
 
     line: int
     column: int
@@ -51,7 +54,7 @@ class Token(NamedTuple):
 
 
 def tokens(path: Path) -> list[Token]:
-    """The tokens of a program that have a colour."""
+    """Return the tokens of a program that an editor should highlight."""
     source = Source(str(path), path.read_text())
     found = []
     for code, start, end in zip(*scan(source.text, SyntaxErrors(source)), strict=True):
@@ -59,8 +62,8 @@ def tokens(path: Path) -> list[Token]:
         kind = _CLASSES.get(NAME[code])
         if NAME[code] == "ID":
             kind = "type" if text[0].isupper() else "name"
-        if kind is not None and text.strip() and text not in WORDS_BY_PLACE:
-            # Texts may begin at the end of a line.
+        if kind is not None and text.strip() and text not in CONTEXTUAL_KEYWORDS:
+            # Skip leading whitespace, because a string fragment may start with a newline.
             line, column = source.position(start + len(text) - len(text.lstrip()))
             found.append(Token(line - 1, column - 1, text, kind))
     return found

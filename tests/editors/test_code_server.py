@@ -1,4 +1,4 @@
-"""The extension for VS Code at work: in code-server, which is VS Code in a browser."""
+"""End-to-end test of the VS Code extension in code-server (VS Code in a browser)."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from tests.editors.samples import ROOT
 from tests.support.project_files import write_files
 from tests.web.browser import Page, running_browser
 
-WRONG = """fn main() do
+ILL_TYPED = """fn main() do
   let total = 1 + "2"
   println("${total}")
 end
@@ -33,14 +33,14 @@ KEYS = {"ArrowDown": 40, "F5": 116, "F9": 120}
 
 
 def press(page: Page, key: str) -> None:
-    """Press a key where the cursor is."""
+    """Send a key press to the focused element."""
     for kind in ("rawKeyDown", "keyUp"):
         codes = {"key": key, "code": key, "windowsVirtualKeyCode": KEYS[key]}
         page.ask("Input.dispatchKeyEvent", type=kind, **codes)
 
 
 def install_extension(folder: Path) -> None:
-    """Put the extension, with what it needs, into a folder of extensions."""
+    """Install the extension and its dependencies in the extensions directory `folder`."""
     package = json.loads((ROOT / "editors/vscode/package.json").read_text())
     needed = [f"{name}@{version}" for name, version in package["dependencies"].items()]
     installed = folder / f"{package['publisher']}.{package['name']}-{package['version']}"
@@ -51,7 +51,7 @@ def install_extension(folder: Path) -> None:
 
 @contextmanager
 def running_code_server(home: Path) -> Iterator[str]:
-    """VS Code with the extension; gives its address."""
+    """Start code-server with the extension and yield its URL."""
     programs = code_server()
     install_extension(home / "extensions")
     options = [
@@ -59,7 +59,7 @@ def running_code_server(home: Path) -> Iterator[str]:
         *("--disable-telemetry", "--disable-update-check"),
         *("--extensions-dir", home / "extensions", "--user-data-dir", home / "data"),
     ]
-    # Its own script does not pass on what ends it.
+    # Run Node.js directly, because code-server's launcher script does not forward signals.
     entry = programs.parent / "share" / "code-server" / "out" / "node" / "entry.js"
     process = subprocess.Popen(
         [programs / "node", entry, *options],
@@ -71,11 +71,11 @@ def running_code_server(home: Path) -> Iterator[str]:
     )
     try:
         assert process.stdout is not None
-        said = ""
-        while not (found := re.search(r"listening on (http://\S+?)/?$", said, re.MULTILINE)):
+        output = ""
+        while not (found := re.search(r"listening on (http://\S+?)/?$", output, re.MULTILINE)):
             line = process.stdout.readline()
-            assert line, said
-            said += line
+            assert line, output
+            output += line
         threading.Thread(target=process.stdout.read, daemon=True).start()
         yield found[1]
     finally:
@@ -84,17 +84,17 @@ def running_code_server(home: Path) -> Iterator[str]:
 
 
 @pytest.mark.external
-def test_errors_and_breakpoints(tmp_path: Path) -> None:
+def test_editor_shows_errors_and_stops_at_a_breakpoint(tmp_path: Path) -> None:
     pytest.importorskip("debugpy")
     project = tmp_path / "app"
-    write_files(project, {"main.mpl": WRONG})
+    write_files(project, {"main.mpl": ILL_TYPED})
     main = project / "main.mpl"
     with running_browser() as browser, running_code_server(tmp_path) as address:
         file = f"vscode-remote://{address.partition('//')[2]}{main}"
         payload = quote(json.dumps([["openFile", file]]))
         page = browser.open(f"{address}/?folder={quote(str(project))}&payload={payload}")
         page.wait("document.querySelector('.squiggly-error')")
-        main.write_text(WRONG.replace('"2"', "2"))
+        main.write_text(ILL_TYPED.replace('"2"', "2"))
         page.wait("!document.querySelector('.squiggly-error')")
         page.value(f"document.querySelector({EDITOR!r}).focus()")
         for key in ("ArrowDown", "F9", "F5"):

@@ -1,5 +1,4 @@
-"""A breakpoint in a program of Mesh, as VS Code sets it: the extension's configuration, and
-debugpy."""
+"""Debugging a Mesh program as VS Code does, with the extension's configuration and debugpy."""
 
 from __future__ import annotations
 
@@ -34,7 +33,7 @@ end
 
 
 class Adapter:
-    """The Debug Adapter Protocol, as an editor speaks it."""
+    """A Debug Adapter Protocol client for a `meshc dap` subprocess."""
 
     def __init__(self) -> None:
         command = [sys.executable, "-m", "meshc", "dap"]
@@ -49,19 +48,19 @@ class Adapter:
         self.process.stdin.write(b"Content-Length: %d\r\n\r\n%b" % (len(data), data))
         self.process.stdin.flush()
 
-    def ask(self, command: str, **arguments: Any) -> Any:
-        """Send a request and wait for its answer."""
+    def request(self, command: str, **arguments: Any) -> Any:
+        """Send a request and return its response."""
         self.send(command, **arguments)
         return self.until(lambda message: message.get("command") == command)
 
     def event(self, *names: str) -> dict[str, Any]:
-        """Wait for one of these events."""
+        """Wait for any of the named events and return it."""
         return self.until(lambda message: message.get("event") in names)
 
-    def stop(self) -> tuple[int, list[dict[str, Any]]]:
-        """Wait until the program stands still: the thread, and its frames."""
+    def wait_for_stop(self) -> tuple[int, list[dict[str, Any]]]:
+        """Wait until the program pauses, and return the thread ID and its stack frames."""
         thread: int = self.event("stopped", "terminated")["body"]["threadId"]
-        return thread, self.ask("stackTrace", threadId=thread)["body"]["stackFrames"]
+        return thread, self.request("stackTrace", threadId=thread)["body"]["stackFrames"]
 
     def until(self, wanted: Callable[[dict[str, Any]], bool]) -> dict[str, Any]:
         stream = self.process.stdout
@@ -70,7 +69,7 @@ class Adapter:
             length = 0
             while line := stream.readline().strip():
                 length = int(line.partition(b":")[2])
-            assert length, "the adapter has ended"
+            assert length, "the adapter has exited"
             message: dict[str, Any] = json.loads(stream.read(length))
             assert message.get("success", True), message
             if wanted(message):
@@ -78,7 +77,7 @@ class Adapter:
 
 
 def configuration(program: Path, **settings: Any) -> dict[str, Any]:
-    """What the extension makes of a launch of the program."""
+    """Return the launch configuration that the extension resolves for `program`."""
     given = {"type": "mesh", "program": str(program), **settings}
     script = (
         f"const {{ resolveDebugConfiguration: resolve }} = "
@@ -90,36 +89,36 @@ def configuration(program: Path, **settings: Any) -> dict[str, Any]:
 
 
 @pytest.mark.external
-def test_breakpoints_in_functions_and_actors(tmp_path: Path) -> None:
+def test_debugger_stops_at_breakpoints_in_functions_and_actors(tmp_path: Path) -> None:
     pytest.importorskip("debugpy")
     if shutil.which("node") is None:
-        pytest.skip("there is no Node.js")
+        pytest.skip("Node.js is not installed")
     main = tmp_path / "main.mpl"
     main.write_text(PROGRAM)
     (tmp_path / "meshc.py").write_text("raise SystemExit('imported from the project')")
     adapter = Adapter()
     try:
-        adapter.ask("initialize", adapterID="mesh", pathFormat="path")
+        adapter.request("initialize", adapterID="mesh", pathFormat="path")
         launch = configuration(tmp_path, console="internalConsole", cwd=str(tmp_path))
         adapter.send("launch", **launch)
         adapter.event("initialized")
-        adapter.ask("setBreakpoints", source={"path": str(main)}, breakpoints=[{"line": 3}])
+        adapter.request("setBreakpoints", source={"path": str(main)}, breakpoints=[{"line": 3}])
         adapter.send("configurationDone")
         for caller in (("main", 13), ("clerk", 8)):
-            thread, frames = adapter.stop()
+            thread, frames = adapter.wait_for_stop()
             assert [(frame["name"], frame["line"]) for frame in frames[:2]] == [
                 ("twice", 3),
                 caller,
             ]
-            scopes = adapter.ask("scopes", frameId=frames[0]["id"])["body"]["scopes"]
-            found = adapter.ask("variables", variablesReference=scopes[0]["variablesReference"])
+            scopes = adapter.request("scopes", frameId=frames[0]["id"])["body"]["scopes"]
+            found = adapter.request("variables", variablesReference=scopes[0]["variablesReference"])
             values = {each["name"]: each["value"] for each in found["body"]["variables"]}
             assert int(values["doubled"]) == 2 * int(values["n"])
             if caller[0] == "main":
-                # Past `println`, whose parts are in Python.
+                # Stepping must skip `println`, which is implemented in Python.
                 for line in (13, 14):
                     adapter.send("next", threadId=thread)
-                    thread, frames = adapter.stop()
+                    thread, frames = adapter.wait_for_stop()
                     assert (frames[0]["name"], frames[0]["line"]) == ("main", line)
             adapter.send("continue", threadId=thread)
         adapter.event("terminated")
@@ -128,7 +127,7 @@ def test_breakpoints_in_functions_and_actors(tmp_path: Path) -> None:
         adapter.process.communicate()
 
 
-def test_without_debugpy_the_editor_is_told_what_is_missing() -> None:
+def test_adapter_reports_missing_debugpy_to_the_editor() -> None:
     script = (
         "import sys; sys.modules['debugpy'] = None; from meshc.cli import main;"
         "sys.exit(main(['dap']))"
@@ -141,8 +140,8 @@ def test_without_debugpy_the_editor_is_told_what_is_missing() -> None:
         check=False,
     )
     head, _, body = done.stdout.partition(b"\r\n\r\n")
-    answer = json.loads(body)
+    response = json.loads(body)
     assert head == b"Content-Length: %d" % len(body)
-    assert (answer["request_seq"], answer["success"]) == (1, False)
-    assert "pip install 'mesh-lang-py[debug]'" in answer["body"]["error"]["format"]
+    assert (response["request_seq"], response["success"]) == (1, False)
+    assert "pip install 'mesh-lang-py[debug]'" in response["body"]["error"]["format"]
     assert done.returncode == 1

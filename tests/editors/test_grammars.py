@@ -1,7 +1,6 @@
-"""The files for editors are made from the lexer's tables, and colour programs as the lexer reads
-them.
+"""Editor grammars are generated from the lexer's tables and classify tokens as the lexer does.
 
-After a change of the grammars: MESH_UPDATE=1 pytest tests/editors/test_grammars.py
+To regenerate the grammars: MESH_UPDATE=1 pytest tests/editors/test_grammars.py
 """
 
 from __future__ import annotations
@@ -37,15 +36,15 @@ TREE = ROOT / "editors" / "tree-sitter"
         (TREE / "words.json", json.dumps(treesitter.tables(), indent=2) + "\n"),
         (TREE / "queries" / "highlights.scm", treesitter.highlights()),
     ],
-    ids=["textmate", "vim", "treesitter-words", "treesitter-colours"],
+    ids=["textmate", "vim", "treesitter-words", "treesitter-highlights"],
 )
-def test_files_are_made_from_the_tables(path: Path, text: str) -> None:
+def test_generated_grammar_is_up_to_date(path: Path, text: str) -> None:
     if os.environ.get("MESH_UPDATE"):
         path.write_text(text)
     assert path.read_text() == text
 
 
-def test_every_keyword_counts_as_something_once() -> None:
+def test_every_keyword_is_in_exactly_one_token_class() -> None:
     known = [
         *token_classes.CONTROL,
         *token_classes.DECLARATIONS,
@@ -55,11 +54,14 @@ def test_every_keyword_counts_as_something_once() -> None:
     assert sorted(known) == sorted(KEYWORDS)
 
 
-# ------------------------------------------------------------------------------ colours
+# Syntax highlighting
 
 
-def differing(path: Path, seen: dict[tuple[int, int], str]) -> list[tuple[Token, str | None]]:
-    """The tokens that an editor takes for something else; `seen` is by line and column."""
+def misclassified(path: Path, seen: dict[tuple[int, int], str]) -> list[tuple[Token, str | None]]:
+    """Return the tokens that an editor misclassifies, each with the kind that it assigned.
+
+    `seen` maps a line and column to the editor's token kind.
+    """
     found = []
     for token in tokens(path):
         kind = seen.get((token.line, token.column))
@@ -86,15 +88,15 @@ SCOPES = {
 
 
 def kind_of_scope(scopes: list[str]) -> str:
-    """What the innermost scope with a colour means."""
+    """Return the token kind of the innermost highlighted TextMate scope."""
     return next(
         (SCOPES[p] for scope in reversed(scopes) for p in SCOPES if scope.startswith(p)), ""
     )
 
 
 @pytest.mark.external
-def test_colours_of_textmate() -> None:
-    """By the engine of VS Code."""
+def test_textmate_highlighting_matches_the_lexer() -> None:
+    """The test uses VS Code's own TextMate engine."""
     driver = Path(__file__).with_name("textmate.mjs")
     command = ["node", driver, textmate(), GRAMMAR, *SAMPLES]
     printed = subprocess.run(command, capture_output=True, text=True, check=True).stdout
@@ -105,10 +107,10 @@ def test_colours_of_textmate() -> None:
             for start, end, scopes in line
             for column in range(start, end)
         }
-        assert differing(path, seen) == [], path
+        assert misclassified(path, seen) == [], path
 
 
-def test_colours_of_pygments() -> None:
+def test_pygments_highlighting_matches_the_lexer() -> None:
     assert get_lexer_by_name("mesh").__class__ is MeshLexer
     assert [each.value for each in entry_points(group="pygments.lexers", name="mesh")]
     kinds = {
@@ -132,7 +134,7 @@ def test_colours_of_pygments() -> None:
             for character in text:
                 seen[line, column] = kind
                 line, column = (line + 1, 0) if character == "\n" else (line, column + 1)
-        assert differing(path, seen) == [], path
+        assert misclassified(path, seen) == [], path
 
 
 GROUPS = {
@@ -148,15 +150,15 @@ GROUPS = {
 
 
 @pytest.mark.external
-def test_colours_of_neovim(tmp_path: Path) -> None:
-    places = [
+def test_neovim_highlighting_matches_the_lexer(tmp_path: Path) -> None:
+    positions = [
         [
             str(path),
             [[token.line + 1, token.column + 1] for token in tokens(path)],
         ]
         for path in SAMPLES
     ]
-    (tmp_path / "places.json").write_text(json.dumps(places))
+    (tmp_path / "places.json").write_text(json.dumps(positions))
     driver = Path(__file__).with_name("groups.lua")
     settings = ["--headless", "-u", "NONE", "--cmd", f"set rtp^={ROOT / 'editors' / 'neovim'}"]
     subprocess.run([neovim(), *settings, "-l", driver, tmp_path / "places.json"], check=True)
@@ -167,7 +169,7 @@ def test_colours_of_neovim(tmp_path: Path) -> None:
             (token.line, token.column): GROUPS[group.removeprefix("mesh")]
             for token, group in zip(wanted, found, strict=True)
         }
-        assert differing(path, seen) == [], path
+        assert misclassified(path, seen) == [], path
 
 
 def test_unicode_escape_is_highlighted_as_one_token() -> None:

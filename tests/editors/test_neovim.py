@@ -1,4 +1,4 @@
-"""The plugin for Neovim: files of Mesh get their language server."""
+"""The Neovim plugin starts the language server for Mesh files."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from tests.editors.programs import neovim
 from tests.editors.samples import ROOT
 from tests.support.project_files import write_files
 
-# Waits for what the server says, and prints it.
+# Waits for the server's first diagnostic and prints it.
 SCRIPT = """
 vim.cmd("edit lib/start.mpl")
 vim.wait(40000, function() return #vim.diagnostic.get(0) > 0 end, 20)
@@ -27,9 +27,9 @@ vim.cmd("quitall!")
 
 
 @pytest.mark.external
-def test_the_server_starts_in_the_nearest_project(tmp_path: Path) -> None:
+def test_language_server_starts_in_the_project_root(tmp_path: Path) -> None:
     manifest = '[package]\nname = "app"\nversion = "1"\nentrypoint = "lib/main.mpl"\n'
-    # A manifest counts for more than a nearer main.mpl.
+    # A manifest takes precedence over a closer main.mpl.
     write_files(
         tmp_path,
         {
@@ -53,5 +53,5 @@ def test_the_server_starts_in_the_nearest_project(tmp_path: Path) -> None:
         timeout=60,
         check=True,
     )
-    said = done.stderr.replace("\r", "").split("\n")
-    assert said == ["mesh", "# %s", str(tmp_path), "E0004", "1"]
+    lines = done.stderr.replace("\r", "").split("\n")
+    assert lines == ["mesh", "# %s", str(tmp_path), "E0004", "1"]

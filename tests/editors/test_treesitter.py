@@ -1,5 +1,4 @@
-"""The Tree-sitter grammar: it reads all programs of the project, and colours them as the compiler's
-lexer does."""
+"""The Tree-sitter grammar parses the repository's programs and classifies tokens like the lexer."""
 
 from __future__ import annotations
 
@@ -15,10 +14,10 @@ import pytest
 from meshc.cli.arguments import COMMANDS
 from tests.editors.programs import treesitter
 from tests.editors.samples import ROOT, SAMPLES
-from tests.editors.test_grammars import differing
+from tests.editors.test_grammars import misclassified
 from tests.support.standard_form import EXCEPTIONS
 
-UNREADABLE = tuple(path for path, why in EXCEPTIONS.items() if "parse" in why)
+UNPARSABLE = tuple(path for path, why in EXCEPTIONS.items() if "parse" in why)
 
 KINDS = {
     "punctuation.special": "hole",
@@ -31,13 +30,13 @@ KINDS = {
     "constant.builtin": "word",
     "comment": "comment",
 }
-"""What colours mean, by the beginnings of their names. All others are names."""
+"""Token kinds by prefix of the capture name. Any other capture has the kind "name"."""
 
 CAPTURE = re.compile(r"capture: \d+ - ([\w.]+), start: \((\d+), (\d+)\), end: \((\d+), (\d+)\)")
 
 
 class Parser:
-    """The command of Tree-sitter, in a copy of the grammar for which it has made a parser."""
+    """The Tree-sitter CLI, run in a copy of the grammar with a freshly generated parser."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder / "grammar"
@@ -46,7 +45,7 @@ class Parser:
         self.run("generate", "--js-runtime", "native")
 
     def run(self, *arguments: str) -> str:
-        """What the command prints; it has to succeed."""
+        """Run the CLI, assert that it succeeds, and return its standard output."""
         done = subprocess.run(
             [treesitter(), *arguments],
             cwd=self.folder,
@@ -65,11 +64,11 @@ def parser(tmp_path_factory: pytest.TempPathFactory) -> Parser:
 
 
 @pytest.mark.external
-def test_it_reads_all_programs(parser: Parser) -> None:
+def test_grammar_parses_every_program_in_the_repository(parser: Parser) -> None:
     found = [
         path
         for path in ROOT.rglob("*.mpl")
-        if not str(path.relative_to(ROOT)).startswith((*UNREADABLE, "."))
+        if not str(path.relative_to(ROOT)).startswith((*UNPARSABLE, "."))
     ]
     assert len(found) > 800
     (parser.folder / "paths").write_text("".join(f"{path}\n" for path in found))
@@ -77,13 +76,13 @@ def test_it_reads_all_programs(parser: Parser) -> None:
 
 
 def kind_of(capture: str) -> str:
-    """What a colour means; the longest beginning counts."""
+    """Return the token kind of a capture, by the longest matching prefix in `KINDS`."""
     known = [name for name in KINDS if capture.startswith(name)]
     return KINDS[max(known, key=len)] if known else "name"
 
 
 @pytest.mark.external
-def test_colours(parser: Parser) -> None:
+def test_highlighting_matches_the_lexer(parser: Parser) -> None:
     for path in SAMPLES:
         lines = path.read_bytes().split(b"\n")
         seen: dict[tuple[int, int], tuple[int, str]] = {}
@@ -96,15 +95,17 @@ def test_colours(parser: Parser) -> None:
                 first = start if at == line else 0
                 last = end if at == end_line else len(lines[at])
                 for column in range(first, last):
-                    place = at, len(lines[at][:column].decode(errors="ignore"))
-                    # What is inside of something counts for more, and of equals the last one.
-                    if place not in seen or seen[place][0] >= length:
-                        seen[place] = length, kind_of(name)
-        assert differing(path, {place: kind for place, (_, kind) in seen.items()}) == [], path
+                    position = at, len(lines[at][:column].decode(errors="ignore"))
+                    # The innermost capture wins. Among captures of equal length, the last wins.
+                    if position not in seen or seen[position][0] >= length:
+                        seen[position] = length, kind_of(name)
+        assert (
+            misclassified(path, {position: kind for position, (_, kind) in seen.items()}) == []
+        ), path
 
 
-def test_settings_of_helix() -> None:
-    """They are TOML, and name a command that there is, and the grammar's folder."""
+def test_documented_helix_configuration_is_valid() -> None:
+    """It must be valid TOML, and name an existing command and the grammar's directory."""
     recipe = (ROOT / "docs/how-to/editors.md").read_text().partition("```toml\n")[2]
     settings = tomllib.loads(recipe.partition("```")[0])
     [language], [grammar] = settings["language"], settings["grammar"]

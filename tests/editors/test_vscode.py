@@ -1,4 +1,4 @@
-"""The extension for VS Code: what it names is there, and it starts the right `meshc`."""
+"""The VS Code extension: its manifest, its indentation rules and its search for `meshc`."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def read(name: str) -> Any:
     return json.loads((EXTENSION / name).read_text())
 
 
-def test_every_file_that_it_names_is_there() -> None:
+def test_every_file_in_the_manifest_exists() -> None:
     package = read("package.json")
     contributes = package["contributes"]
     named = [
@@ -31,7 +31,7 @@ def test_every_file_that_it_names_is_there() -> None:
 
 
 @pytest.mark.parametrize(
-    ("line", "more", "less"),
+    ("line", "indents", "dedents"),
     [
         *(("fn main() do", True, False), ("  first :: rest ->", True, False)),
         *(("  call Add(n :: Int) :: Int do |state|", True, False), ("  else", True, True)),
@@ -40,15 +40,15 @@ def test_every_file_that_it_names_is_there() -> None:
         ("  let x = f()  # do", False, False),
     ],
 )
-def test_indentation(line: str, more: bool, less: bool) -> None:
+def test_indentation_rules_match_block_delimiters(line: str, indents: bool, dedents: bool) -> None:
     rules = read("language-configuration.json")["indentationRules"]
-    assert bool(re.search(rules["increaseIndentPattern"], line)) is more
-    assert bool(re.search(rules["decreaseIndentPattern"], line)) is less
+    assert bool(re.search(rules["increaseIndentPattern"], line)) is indents
+    assert bool(re.search(rules["decreaseIndentPattern"], line)) is dedents
 
 
 @pytest.mark.external
 @pytest.mark.parametrize(
-    ("setting", "there", "found"),
+    ("setting", "existing", "found"),
     [
         ("/own/meshc", [], "/own/meshc"),
         ("meshc", [], "meshc"),
@@ -57,12 +57,14 @@ def test_indentation(line: str, more: bool, less: bool) -> None:
         ("meshc", ["/py/bin/meshc", "/env/bin/meshc"], "/env/bin/meshc"),
     ],
 )
-def test_which_meshc_is_started(setting: str, there: list[str], found: str) -> None:
+def test_extension_finds_meshc_in_order_of_precedence(
+    setting: str, existing: list[str], found: str
+) -> None:
     if shutil.which("node") is None:
-        pytest.skip("there is no Node.js")
+        pytest.skip("Node.js is not installed")
     script = (
         f"const {{ findMeshc }} = require({json.dumps(str(EXTENSION / 'meshc.js'))});"
-        f"const there = {json.dumps(there)};"
+        f"const there = {json.dumps(existing)};"
         f"console.log(findMeshc({json.dumps(setting)}, ['/work'], '/py/bin/python',"
         " { VIRTUAL_ENV: '/env' }, (path) => there.includes(path)));"
     )
